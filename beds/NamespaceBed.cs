@@ -64,10 +64,11 @@ public sealed class NamespaceBed(string home, int? hostPid) : Bed
             await RunAsync("", "unshare", [$"--net={NamespaceOf(number)}", "true"], stop);
             for (var die = 0; die < BedMap.DieCount; die++)
             {
+                // One segment in a packet, as on a wire: else the switch sees sizes that no adapter would send.
                 var (port, node) = (PortOf(number, die), NamespaceOf(number));
                 ours.Append(
                     CultureInfo.InvariantCulture,
-                    $"link add {port} type veth peer name die{die} netns {node}\nlink set {port} master die{die} up\n"
+                    $"link add {port} type veth peer name die{die} gso_max_segs 1 netns {node}\nlink set {port} master die{die} up\n"
                 );
             }
         }

@@ -30,7 +30,7 @@ public static class LinkHosting
             {
                 if (connection.Features.Get<IConnectionSocketFeature>()?.Socket is { } socket)
                 {
-                    SocketTimeouts.Set(socket);
+                    TcpOptions.Set(socket);
                 }
 
                 if (connection.Features.Get<IConnectionHeartbeatFeature>() is { } seconds)

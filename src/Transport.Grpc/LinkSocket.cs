@@ -62,7 +62,8 @@ internal sealed class LinkSocket(GrpcLinkAddress address, TimeSpan connectWithin
         var socket = new Socket(remote.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            SocketTimeouts.Set(socket);
+            TcpOptions.Set(socket);
+            TcpOptions.LimitSegments(socket);
             if (address.Local is { } local)
             {
                 socket.Bind(new IPEndPoint(local, 0));

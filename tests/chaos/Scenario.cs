@@ -113,6 +113,7 @@ internal sealed record Scenario(
                 BytesPerSecond(rate)
             ),
             ["lose", var percent] => new Step.Lose(Number(percent.TrimEnd('%'))),
+            ["mtu", var bytes] => new Step.Mtu(Number(bytes)),
             ["split", .. var sizes] when sizes.Length > 1 => new Step.Split([.. sizes.Select(Number)]),
             ["flap", var whose, var times, "times", "every", var every] => new Step.Flap(
                 Who(whose),

@@ -33,6 +33,9 @@ internal abstract record Step
     /// <summary>So many of 100 frames get lost, everywhere.</summary>
     public sealed record Lose(int Percent) : Step;
 
+    /// <summary>The switch drops larger packets and tells nobody, until the end of the trial: who has died comes back under it, too.</summary>
+    public sealed record Mtu(int Bytes) : Step;
+
     /// <summary>Groups of so many nodes each, drawn, that do not reach each other on any rail.</summary>
     public sealed record Split(IReadOnlyList<int> Sizes) : Step;
 

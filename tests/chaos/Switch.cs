@@ -16,6 +16,8 @@ internal sealed class Switch(NamespaceBed bed, Site site)
             set link { type ifname . ifname; counter; }
             chain loss {
             }
+            chain mtu {
+            }
             chain forw {
                 type filter hook forward priority 0; policy accept;
                 iifname . oifname @link drop
@@ -24,6 +26,7 @@ internal sealed class Switch(NamespaceBed bed, Site site)
                 iifname @dead drop
                 oifname @dead drop
                 jump loss
+                jump mtu
             }
         }
 
@@ -116,6 +119,15 @@ internal sealed class Switch(NamespaceBed bed, Site site)
                 CultureInfo.InvariantCulture,
                 $"add rule bridge chaos loss numgen random mod 100 < {percent} counter drop\n"
             )
+        );
+
+    /// <summary>Larger packets get lost, whatever the nodes take their MTU for.</summary>
+    /// <param name="bytes">Null: none do.</param>
+    public Task SetMtuAsync(int? bytes) =>
+        NftAsync(
+            bytes is null
+                ? "flush chain bridge chaos mtu\n"
+                : string.Create(CultureInfo.InvariantCulture, $"add rule bridge chaos mtu meta length > {bytes} drop\n")
         );
 
     /// <summary>What was dropped by cuts and losses since the last mend.</summary>

@@ -49,6 +49,11 @@ internal sealed class TrialRunner(
 
         await MendAsync(play);
         await EndAsync(play);
+        if (scenario.Steps.OfType<Step.Mtu>().Any())
+        {
+            await @switch.SetMtuAsync(null);
+        }
+
         trial.MachinePause = pauses.Take();
         if (trial.MachinePause > PauseWatch.Borne)
         {
@@ -96,6 +101,9 @@ internal sealed class TrialRunner(
             case Step.Delay or Step.Throttle:
                 tap.Forget(way => play.Hits(step, way));
                 await play.SlowAsync(step, stop);
+                break;
+            case Step.Mtu mtu:
+                await @switch.SetMtuAsync(mtu.Bytes);
                 break;
             case Step.Panic panic:
                 await PanicAsync(panic, play);
