@@ -38,7 +38,7 @@ public sealed partial class NodeMachine
     private readonly LocalReclaim reclaim;
     private readonly Prng founding;
     private readonly LogIndex provenMap;
-    private readonly SortedDictionary<ulong, PendingWish> wishes = [];
+    private readonly SortedList<ulong, PendingWish> wishes = [];
     private readonly Dictionary<NodeId, NodeHealth> healthTold = [];
     private IncidentBook book = IncidentBook.Empty;
     private EquatableArray<string> handlersHere;
@@ -429,9 +429,9 @@ public sealed partial class NodeMachine
             wake = Instant.Min(wake, outlet.Now + WakeWhileCopiesCome);
         }
 
-        if (wishes.Count > 0)
+        for (var at = 0; at < wishes.Count; at++)
         {
-            wake = Instant.Min(wake, wishes.Values.Min(wish => wish.RepeatAt));
+            wake = Instant.Min(wake, wishes.GetValueAtIndex(at).RepeatAt);
         }
 
         return wake;

@@ -87,8 +87,12 @@ internal sealed class Outlet(LinkTable links)
             outboxDrop.Clear();
         }
 
-        effects.AddRange(behindWrite);
-        behindWrite.Clear();
+        if (behindWrite.Count > 0)
+        {
+            effects.AddRange(behindWrite);
+            behindWrite.Clear();
+        }
+
         links.Flush(Now, this);
     }
 

@@ -172,6 +172,9 @@ internal sealed class MiniCluster
     /// <summary>What an fsync takes beyond the 1 ms, on every disk.</summary>
     public TimeSpan SlowFsync { get; set; }
 
+    /// <summary>Told of each step: the node, what it took, and the bytes that it allocated for that.</summary>
+    public Action<int, Input, long>? Stepped { get; set; }
+
     /// <summary>The disk takes no writes for now.</summary>
     public void Stall(int node) => stalled.TryAdd(node, []);
 
@@ -274,7 +277,9 @@ internal sealed class MiniCluster
     private void Step(int node, Input input)
     {
         var effects = new List<Effect>();
+        var bytesBefore = GC.GetAllocatedBytesForCurrentThread();
         Machines[node].Step(Now, input, effects);
+        Stepped?.Invoke(node, input, GC.GetAllocatedBytesForCurrentThread() - bytesBefore);
         (Machines[node].NextWake > Now).ShouldBeTrue("a machine asked to be woken in the past");
         foreach (var effect in effects)
         {

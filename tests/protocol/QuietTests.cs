@@ -27,7 +27,22 @@ public class QuietTests
     private static void IsQuiet(MiniCluster cluster, int atRest)
     {
         cluster.Run(2);
+        var heartbeats = new List<(int Node, long Bytes)>();
+        cluster.Stepped = (node, input, bytes) =>
+        {
+            if (input is Input.Arrived { Frame.Message: Message.Heartbeat })
+            {
+                heartbeats.Add((node, bytes));
+            }
+        };
         StepsInFiveSeconds(cluster).ShouldBeLessThan((int)(atRest * MoreMax));
+
+        // A few are taken just when something else is due.
+        foreach (var node in cluster.Running)
+        {
+            var bytes = heartbeats.Where(beat => beat.Node == node).Select(beat => beat.Bytes).Order().ToArray();
+            bytes[bytes.Length * 9 / 10].ShouldBe(0, $"bytes for a heartbeat at node {node}");
+        }
     }
 
     [Fact]

@@ -15,7 +15,7 @@ internal sealed class SilenceWatch(
 )
 {
     private readonly Instant startedAt = outlet.Now;
-    private readonly SortedDictionary<NodeId, Suspicion> suspicions = [];
+    private readonly SortedList<NodeId, Suspicion> suspicions = [];
     private readonly Dictionary<NodeId, Answer> answers = [];
     private readonly HashSet<NodeId> missed = [];
     private ulong number = process;
@@ -57,8 +57,21 @@ internal sealed class SilenceWatch(
         && echo.TakenUpTo >= RipeAt(suspicion);
 
     /// <summary>Suspects on whom the log has nothing yet and of whom only the others' word is missing.</summary>
-    public NodeId[] Overdue() =>
-        suspicions.Count == 0 ? [] : [.. suspicions.Keys.Where(node => !IsKnown(node) && WasAskedInVain(node))];
+    public NodeId[] Overdue()
+    {
+        // Asked for with each heartbeat, and a dead node is a suspect for as long as it is dead: nothing is allocated for that one.
+        NodeId[] overdue = [];
+        for (var at = 0; at < suspicions.Count; at++)
+        {
+            var node = suspicions.GetKeyAtIndex(at);
+            if (!IsKnown(node) && WasAskedInVain(node))
+            {
+                overdue = [.. overdue, node];
+            }
+        }
+
+        return overdue;
+    }
 
     /// <summary>Looks who is missed; does nothing before it is time.</summary>
     public void Wake()

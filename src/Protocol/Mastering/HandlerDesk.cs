@@ -5,7 +5,7 @@ namespace ClusterRas.Protocol;
 /// <summary>Starts handlers for committed incidents and gathers their answers (H1 to H5). Only the ready master uses it.</summary>
 internal sealed class HandlerDesk(ProtocolOptions options, Outlet outlet, NodeId self, HandlerPlaces places)
 {
-    private readonly SortedDictionary<IncidentId, List<HandlerRun>> runs = [];
+    private readonly SortedList<IncidentId, List<HandlerRun>> runs = [];
 
     /// <summary>Verdicts that are appended; their runs are kept until the book has them, or they would begin anew.</summary>
     private readonly HashSet<IncidentId> completed = [];
@@ -34,17 +34,16 @@ internal sealed class HandlerDesk(ProtocolOptions options, Outlet outlet, NodeId
     {
         get
         {
+            // Asked for after every frame, so it is looked through by index, which allocates nothing.
             var wake = Instant.Never;
-            if (runs.Count == 0)
+            for (var at = 0; at < runs.Count; at++)
             {
-                return wake;
-            }
-
-            foreach (var run in runs.Values.SelectMany(list => list))
-            {
-                if (run.Result is null)
+                foreach (var run in runs.GetValueAtIndex(at))
                 {
-                    wake = Instant.Min(wake, Instant.Min(run.Due, run.SayAt));
+                    if (run.Result is null)
+                    {
+                        wake = Instant.Min(wake, Instant.Min(run.Due, run.SayAt));
+                    }
                 }
             }
 
