@@ -46,8 +46,12 @@ internal sealed class NodeTable<T>
 
     public bool Remove(NodeId node, [MaybeNullWhen(false)] out T value)
     {
-        var isKnown = TryGetValue(node, out value);
+        if (!TryGetValue(node, out value))
+        {
+            return false;
+        }
+
         (values[node.Value], known) = (default, known.Without(NodeSet.One(node)));
-        return isKnown;
+        return true;
     }
 }

@@ -7,11 +7,9 @@ namespace ClusterRas.Simulator;
 
 /// <summary>What can be seen of a cluster from outside: inputs, effects, disks and kernels. Never a machine's inside.</summary>
 /// <param name="At">Since the world began; every node's clock differs from it.</param>
-internal abstract record Sighting(TimeSpan At, NodeId Node)
+/// <param name="Routine">Which of the things that are seen all the time.</param>
+internal abstract record Sighting(TimeSpan At, NodeId Node, Routine Routine = Routine.None)
 {
-    /// <summary>Which of the things that are seen all the time.</summary>
-    public virtual Routine Routine => Routine.None;
-
     /// <summary>A fault begins; the node is known by now.</summary>
     internal sealed record FaultBegan(TimeSpan At, NodeId Node, Fault Fault) : Sighting(At, Node);
 
@@ -36,22 +34,15 @@ internal abstract record Sighting(TimeSpan At, NodeId Node)
 
     /// <summary>A machine took an input.</summary>
     internal sealed record Took(TimeSpan At, NodeId Node, Instant Now, Input Input, Instant NextWake)
-        : Sighting(At, Node)
-    {
-        public override Routine Routine { get; } = Routines.Of(Input);
-    }
+        : Sighting(At, Node, Routines.Of(Input));
 
     /// <summary>A machine asked for an effect.</summary>
-    internal sealed record Decided(TimeSpan At, NodeId Node, Instant Now, Effect Effect) : Sighting(At, Node)
-    {
-        public override Routine Routine { get; } = Routines.OfDecided(Effect);
-    }
+    internal sealed record Decided(TimeSpan At, NodeId Node, Instant Now, Effect Effect)
+        : Sighting(At, Node, Routines.OfDecided(Effect));
 
     /// <summary>An effect was carried out.</summary>
-    internal sealed record Done(TimeSpan At, NodeId Node, Instant Now, Effect Effect) : Sighting(At, Node)
-    {
-        public override Routine Routine { get; } = Routines.OfDone(Effect);
-    }
+    internal sealed record Done(TimeSpan At, NodeId Node, Instant Now, Effect Effect)
+        : Sighting(At, Node, Routines.OfDone(Effect));
 
     /// <summary>A write is on disk.</summary>
     internal sealed record Stored(TimeSpan At, NodeId Node, DiskWrite Write) : Sighting(At, Node);

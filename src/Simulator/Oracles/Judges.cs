@@ -10,24 +10,21 @@ internal sealed record Violation(string Oracle, Type SeenBy, TimeSpan At, string
 /// <summary>All oracles over one chronicle; the first violation stands.</summary>
 internal sealed class Judges
 {
-    // By the routine that is seen; place 0 is for all else. As delegates: so many kinds behind one interface are looked up at each call.
-    private readonly Func<Sighting, Chronicle, string?>[][] asked = new Func<Sighting, Chronicle, string?>[
-        (int)Routine.CommitNoted + 1
-    ][];
-
+    // By the routine that is seen; place 0 is for all else.
+    private readonly Panel[] asked = new Panel[(int)Routine.CommitNoted + 1];
     private readonly Action<Sighting>[][] told = new Action<Sighting>[(int)Routine.CommitNoted + 1][];
 
     public Judges(Shape shape, params IOracle[] oracles)
     {
         Chronicle = new Chronicle(shape);
         IRegister[] registers = [.. oracles.SelectMany(oracle => oracle.Reads).Distinct()];
-        asked[0] = Array.ConvertAll(oracles, SeenBy);
+        asked[0] = new Panel(oracles);
         told[0] = Array.ConvertAll(registers, TakenBy);
         foreach (var routine in Enum.GetValues<Routine>())
         {
             if (routine is not (Routine.None or Routine.Taken))
             {
-                asked[(int)routine] = [.. oracles.Where(oracle => (oracle.Sees & routine) != 0).Select(SeenBy)];
+                asked[(int)routine] = new Panel(Array.FindAll(oracles, oracle => (oracle.Sees & routine) != 0));
                 told[(int)routine] = [.. registers.Where(register => (register.Sees & routine) != 0).Select(TakenBy)];
             }
         }
@@ -165,18 +162,11 @@ internal sealed class Judges
             take(sighting);
         }
 
-        foreach (var see in asked[(int)sighting.Routine])
+        if (asked[(int)sighting.Routine].Ask(sighting, Chronicle) is { } broken)
         {
-            if (see(sighting, Chronicle) is { } reason)
-            {
-                var oracle = (IOracle)see.Target!;
-                Violation = new Violation(oracle.Name, oracle.GetType(), sighting.At, reason);
-                return;
-            }
+            Violation = broken;
         }
     }
-
-    private static Func<Sighting, Chronicle, string?> SeenBy(IOracle oracle) => oracle.See;
 
     private static Action<Sighting> TakenBy(IRegister register) => register.See;
 }

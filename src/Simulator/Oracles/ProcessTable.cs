@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Simulator.Oracles;
@@ -14,20 +15,13 @@ internal sealed class ProcessTable<T>(Func<Sighting.Started, T> begin)
 
     /// <summary>Takes a sighting.</summary>
     /// <returns>What is kept of the process that does this; null: it starts or ends, or there is none.</returns>
-    public T? See(Sighting sighting)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public T? See(Sighting sighting) =>
+        sighting is Sighting.Started or Sighting.Stopped ? Replace(sighting) : Of(sighting.Node);
+
+    private T? Replace(Sighting sighting)
     {
-        // No reference into the table: the runtime would look at its type each time, which is a fiftieth of a sweep.
-        var place = sighting.Node.Value;
-        switch (sighting)
-        {
-            case Sighting.Started started:
-                processes[place] = begin(started);
-                return null;
-            case Sighting.Stopped:
-                processes[place] = null;
-                return null;
-            default:
-                return processes[place];
-        }
+        processes[sighting.Node.Value] = sighting is Sighting.Started started ? begin(started) : null;
+        return null;
     }
 }

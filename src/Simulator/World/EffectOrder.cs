@@ -26,18 +26,17 @@ internal sealed class EffectOrder
     public List<Effect> Shuffle(List<Effect> effects)
     {
         var count = effects.Count;
+        if (count == 1)
+        {
+            return effects;
+        }
+
         if (count > slots.Length)
         {
             (next, slots) = (new int[count * 2], new int[count * 2]);
         }
 
-        mixed.Clear();
-        mixed.AddRange(effects);
-        if (count == 1)
-        {
-            return mixed;
-        }
-
+        CollectionsMarshal.SetCount(mixed, count);
         Chain(effects);
         for (var i = count - 1; i > 0; i--)
         {
