@@ -120,6 +120,31 @@ public class GroupOfTwoTests
         bed.Raft.IsLeader.ShouldBeFalse("a third one has a vote");
     }
 
+    // Scenario handed-over-by-a-lost-disk: the last master was the one with the lost disk, and the other never read that the loss is committed.
+    [Theory]
+    [InlineData(2, true, 5, true)]
+    [InlineData(2, false, 5, false)]
+    [InlineData(2, true, 6, false)]
+    [InlineData(3, true, 5, false)]
+    public void Two_LostDisk_VotesOnlyForTheOtherWhoHasItsLogAndDoesNotKnow(
+        int voters,
+        bool hasAsked,
+        long upTo,
+        bool isGranted
+    )
+    {
+        var bed = new RaftBed(voters, self: 1);
+        bed.Lost.Add(RaftBed.Seat(1));
+        var (term, disk, last) = (new Term(2), RaftBed.Seat(0).Disk, new LogIndex(upTo));
+        if (hasAsked)
+        {
+            bed.Comes(0, new Message.PreVote(term, disk, last, new Term(1), null));
+        }
+
+        bed.Comes(0, new Message.RequestVote(term, disk, last, new Term(1), null, false));
+        bed.Said<Message.RequestVoteReply>(0).ShouldHaveSingleItem().Granted.ShouldBe(isGranted);
+    }
+
     // What its operator is told: it may go on without the other one (protocol.md 14).
     [Fact]
     public void Two_MasterBesideALostDisk_LeadsNobodyWhileThatDiskDoesNotAnswer()

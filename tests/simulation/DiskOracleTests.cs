@@ -24,7 +24,9 @@ public sealed class DiskOracleTests
         }
 
         IsReported(
-                trace.Send(B, C, new Message.RequestVoteReply(new Term(2), DiskOf(B), true)).Judge(new LostDisks()),
+                trace
+                    .Send(B, C, new Message.RequestVoteReply(new Term(2), DiskOf(B), true))
+                    .Judge(new LostDisks(new ProtocolOptions())),
                 "knows that its disk"
             )
             .ShouldBe(isKnown);
@@ -39,7 +41,7 @@ public sealed class DiskOracleTests
             .Agree(Entry(2, OfB))
             .Agree(Entry(3, Changed(GroupCause.DiskLost, A, C)))
             .Store(A, Entry(4, Changed(GroupCause.Seated, A, C, B)))
-            .Judge(new LostDisks())
+            .Judge(new LostDisks(new ProtocolOptions()))
             .ShouldNotBeNull()
             .ShouldContain("which is lost");
     }
@@ -61,7 +63,24 @@ public sealed class DiskOracleTests
             trace.After(answersEvery).Take(A, Reply(accepted: false, 1));
         }
 
-        IsReported(trace.Send(A, C, Beat(3)).Judge(new LostDisks()), "went back from 3 to 1").ShouldBe(isReported);
+        IsReported(trace.Send(A, C, Beat(3)).Judge(new LostDisks(new ProtocolOptions())), "went back from 3 to 1")
+            .ShouldBe(isReported);
+    }
+
+    // A master takes no entries while it hands over, and with slow rhythms that lasts for seconds.
+    [Theory]
+    [InlineData(4, false)]
+    [InlineData(6, true)]
+    public void Disk_ThatWentBack_MayWaitForAHandoverOfSlowRhythms(int seconds, bool isReported)
+    {
+        var trace = WentBack();
+        for (var answer = 0; answer < seconds; answer++)
+        {
+            trace.After(1).Take(A, Reply(accepted: false, 1));
+        }
+
+        var oracle = new LostDisks(TunedProtocol.Of(TimingProfile.Calm.Tuning));
+        IsReported(trace.Send(A, C, Beat(3)).Judge(oracle), "went back from 3 to 1").ShouldBe(isReported);
     }
 
     [Theory]
@@ -76,7 +95,7 @@ public sealed class DiskOracleTests
                         isByC ? [Entry(4, OfB)] : [Entry(2, new EntryPayload.NoOp()), Third, Entry(4, OfB)]
                     )
                     .Commit(A, Entry(4, OfB))
-                    .Judge(new LostDisks()),
+                    .Judge(new LostDisks(new ProtocolOptions())),
                 "that it has called lost"
             )
             .ShouldBe(!isByC);
@@ -168,20 +187,7 @@ public sealed class DiskOracleTests
     private static Trace WentBack()
     {
         var trace = Founded().Agree(Second, Third).Send(A, B, Beat(3));
-        return trace
-            .Take(A, Reply(accepted: true, 3))
-            .Add(
-                new Sighting.Started(
-                    trace.At,
-                    B,
-                    new NodeIdentity(B, LifeOf(B), 1),
-                    StoredState.Empty(DiskOf(B)) with
-                    {
-                        Entries = [Founding],
-                    }
-                )
-            )
-            .Take(A, Reply(accepted: false, 1));
+        return trace.Take(A, Reply(accepted: true, 3)).StartAgain(B).Take(A, Reply(accepted: false, 1));
     }
 
     private static Input.Arrived Reply(bool accepted, long matched) =>

@@ -91,6 +91,20 @@ internal sealed class Trace
                 )
             );
 
+    /// <summary>Another process in the same life, on a disk that has the first entry.</summary>
+    public Trace StartAgain(NodeId node) =>
+        Add(
+            new Sighting.Started(
+                At,
+                node,
+                new NodeIdentity(node, LifeOf(node), 1),
+                StoredState.Empty(DiskOf(node)) with
+                {
+                    Entries = [Founding],
+                }
+            )
+        );
+
     public Trace StartOnAnotherDisk(NodeId node) =>
         Add(
             new Sighting.Started(
@@ -138,6 +152,9 @@ internal sealed class Trace
 
     public Trace Take(NodeId node, Input input) =>
         Add(new Sighting.Took(At, node, Now, input, Now + TimeSpan.FromMilliseconds(1)));
+
+    public Trace Hear(NodeId node, NodeId from, Message message) =>
+        Take(node, new Input.Arrived(new LinkId(from, new Die(0), TransportKind.Grpc), new Frame(1, 0, 0, message)));
 
     /// <summary>It is awake for a fifth of a second, whenever its timers want it.</summary>
     public Trace Runs(NodeId node)

@@ -17,6 +17,7 @@ internal sealed partial class RaftMachine
     private int triesByWord;
     private Report? because;
     private bool byTransfer;
+    private (NodeId From, Term Term) lastPreVote;
 
     private TimeSpan MissedBeats => options.BeatEvery * 1.5;
 
@@ -258,6 +259,7 @@ internal sealed partial class RaftMachine
 
     private void OnPreVote(NodeId from, Message.PreVote asked)
     {
+        lastPreVote = (from, asked.Term);
         var grant =
             asked.Term.CompareTo(term) > 0
             && IsUpToDate(asked.LastIndex, asked.LastTerm)
@@ -310,7 +312,7 @@ internal sealed partial class RaftMachine
         var grant =
             asked.Term == term
             && !cluster.IsNone
-            && !IsLost(new Voter(self, disk))
+            && (!IsLost(new Voter(self, disk)) || IsKeptFromLeading(candidate, asked))
             && log.Epoch >= Epoch
             && (vote is null || vote == candidate)
             && IsUpToDate(asked.LastIndex, asked.LastTerm);
@@ -324,6 +326,16 @@ internal sealed partial class RaftMachine
 
         Say(from, new Message.RequestVoteReply(term, disk, grant), Spread.All);
     }
+
+    /// <summary>The other one of two needs no vote of a lost disk (<see cref="VotesWanted"/>), and asks for no pre-vote then. One that does ask has
+    /// not learned that the loss is committed, and only a master could tell it.</summary>
+    /// <remarks>With the same log it has the same group, in which nobody else can lead: the vote gives it nothing that is not its due.</remarks>
+    private bool IsKeptFromLeading(Voter candidate, Message.RequestVote asked) =>
+        lastPreVote == (candidate.Node, asked.Term)
+        && OtherOfTwo == candidate
+        && SeatOf(new Voter(self, disk)) >= 0
+        && OpenChange is null
+        && (asked.LastIndex, asked.LastTerm) == (log.LastIndex, log.LastTerm);
 
     private void OnRequestVoteReply(NodeId from, Message.RequestVoteReply reply)
     {

@@ -114,7 +114,7 @@ internal sealed class Judges
                 new SoundMaps(options),
                 new SoundRecovery(),
                 new WrittenRecoveries(),
-                new LostDisks(),
+                new LostDisks(options),
                 new FirstStart(options, hearing),
                 new Admissions(),
                 new Outsiders(),

@@ -5,10 +5,12 @@ namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>B4 and B5: a disk that has gone back is found out by the master that knew what it had, and its copies count no more; and whatever disk
 /// is lost by the log votes for nobody and gets no seat again.</summary>
-internal sealed class LostDisks : IOracle
+internal sealed class LostDisks(ProtocolOptions options) : IOracle
 {
-    // A few beats until it is found out, and what may keep a master from appending meanwhile.
-    private static readonly TimeSpan FoundWithin = TimeSpan.FromSeconds(3);
+    // A few beats until it is found out, and what may keep a master from appending meanwhile: a handover that comes to nothing lasts an election timeout.
+    private readonly TimeSpan foundWithin = TimeSpan.FromSeconds(
+        Math.Max(3, options.ElectionTimeoutMin.TotalSeconds + 2.5)
+    );
 
     // Whoever answers more seldom is cut off, and no single answer tells it.
     private static readonly TimeSpan AnswersEvery = TimeSpan.FromSeconds(1);
@@ -49,7 +51,10 @@ internal sealed class LostDisks : IOracle
             case Sighting.Decided
             {
                 Effect: Effect.Send { Frame.Message: Message.RequestVoteReply { Granted: true } vote }
-            } when votes.Add(vote) && lost.Contains((sighting.Node, vote.Disk)):
+            }
+                when votes.Add(vote)
+                    && lost.Contains((sighting.Node, vote.Disk))
+                    && !IsOneOfTwo(sighting.Node, vote.Disk, chronicle):
                 return $"{sighting.Node} votes in term {vote.Term}, and knows that its disk {vote.Disk} is lost";
             case Sighting.Done { Effect: Effect.Send { Frame.Message: Message.AppendEntries beat } }
                 when answers.Count > 0:
@@ -58,6 +63,10 @@ internal sealed class LostDisks : IOracle
                 return null;
         }
     }
+
+    // The other one would need no vote at all, if it knew.
+    private static bool IsOneOfTwo(NodeId node, DiskId disk, Chronicle chronicle) =>
+        chronicle.Groups.Of(node) is { Count: 2 } voters && voters.Contains(new Voter(node, disk));
 
     private void Start(Sighting.Started started, Chronicle chronicle)
     {
@@ -186,7 +195,7 @@ internal sealed class LostDisks : IOracle
             if (
                 known.Master == beat.Node
                 && known.Term == term
-                && last - since > FoundWithin
+                && last - since > foundWithin
                 && !found.Contains(known)
                 && chronicle.Groups.Of(beat.Node).Contains(new Voter(wentBack[known.Disk].Node, known.Disk))
             )
