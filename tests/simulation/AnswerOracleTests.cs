@@ -269,12 +269,22 @@ public sealed class AnswerOracleTests
 
     // The log says nothing about a word whose incident is kept no more.
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void EveryWordEnds_OvertakenWhileItsIncidentIsForgotten_IsFineUnlessItIsShownAgain(bool isShownAgain)
+    [InlineData(false, false, false)]
+    [InlineData(true, false, true)]
+    [InlineData(true, true, false)]
+    public void EveryWordEnds_OvertakenWhileItsIncidentIsForgotten_IsFineUnlessItIsShownAgain(
+        bool isShownAgain,
+        bool isOlderThanItsProcess,
+        bool isReported
+    )
     {
         var trace = Opening()
             .Agree(Entry(3, new EntryPayload.Closed(new IncidentId(new LogIndex(2)), CloseReason.Operator, "")));
+        if (isOlderThanItsProcess)
+        {
+            trace.After(0.1).StartAgain(B);
+        }
+
         var kept = new Snapshot(new LogIndex(3), new Term(1), []);
         trace.Decide(A, new Effect.Persist(default, new DiskWrite(null, null, [], kept, [], [])));
         trace.Decide(
@@ -289,7 +299,7 @@ public sealed class AnswerOracleTests
         (
             trace.Settle(A, B, C).Judge(new EveryWordEnds())?.Contains("neither let go", StringComparison.Ordinal)
             ?? false
-        ).ShouldBe(isShownAgain);
+        ).ShouldBe(isReported);
     }
 
     [Fact]

@@ -223,6 +223,31 @@ public sealed class GroupOracleTests
             .ShouldBe(says is null ? null : $"G6: {A} {says}");
     }
 
+    // Those who were seated in its place have died in turn, and keep their seats too.
+    [Theory]
+    [InlineData(3, null)]
+    [InlineData(6, "G6: #0 makes a group of 7, and 8 nodes live")]
+    public void Seat_BeyondFiveThatAreKept_IsFineOnlyWhereVotersAreMissed(int answering, string? says)
+    {
+        EquatableArray<Voter> eight = [.. Enumerable.Range(0, 8).Select(node => Seat(new NodeId(node)))];
+        var trace = Founded()
+            .Agree(Entry(2, new EntryPayload.StopPlanned(B, LifeOf(B), false, new Warrant("anna", "", 0))));
+        foreach (var (node, _) in eight.Skip(3))
+        {
+            trace.Start(node);
+        }
+
+        foreach (var (node, disk) in eight.Skip(1).Take(answering))
+        {
+            trace.Hear(A, node, new Message.AppendEntriesReply(new Term(1), disk, true, new LogIndex(2), 1));
+        }
+
+        trace
+            .Store(A, Entry(3, new EntryPayload.GroupChanged(eight, eight[^1], GroupCause.Seated, null)))
+            .Judge(new SeatsWanted(new ProtocolOptions()), new Shape(8, 3, 1, false))
+            .ShouldBe(says);
+    }
+
     [Fact]
     public void Disk_CalledLostThatIsTheSameAsEver_IsReported() =>
         Founded()

@@ -193,6 +193,57 @@ public sealed class HandlerOracleTests
         IsReported(trace.Judge(new HandlerCalls()), "has not said for 7.0 s").ShouldBe(isReported);
     }
 
+    [Theory]
+    [InlineData(8, true)]
+    [InlineData(7, false)]
+    public void Start_ThatCameBackAfterAPause_IsOwedOnceAMajorityHasAnsweredALaterBeat(ulong answered, bool isReported)
+    {
+        var trace = Founded()
+            .Take(A, new Input.HandlersPresent(["drain"]))
+            .Decide(A, new Effect.Note(new Fact.RoleChanged(RaftRole.Leader, new Term(1))))
+            .Agree(Entry(2, Opened(OfC, C, Handler("drain"))))
+            .Send(A, B, new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 7, []));
+        var call = new HandlerCall(Second, "drain", C, EventKind.Panic, OfC, TimeSpan.FromSeconds(1), new Term(1));
+        var start = new Effect.StartHandler(call, new Decision(new Term(1), trace.Now));
+        trace
+            .After(0.6)
+            .Decide(A, new Effect.Note(new Fact.Paused(TimeSpan.FromSeconds(0.6))))
+            .Take(A, new Input.Returned(start))
+            .Hear(A, B, new Message.AppendEntriesReply(new Term(1), DiskOf(B), true, new LogIndex(2), answered));
+        for (var step = 0; step < 30; step++)
+        {
+            trace.After(0.1).Take(A, new Input.Persisted(default));
+        }
+
+        var options = new ProtocolOptions();
+        IsReported(trace.Judge(new StartsMadeAnew(options, new Hearing(options))), "is not made anew")
+            .ShouldBe(isReported);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Handler_ThatWaitedForSilence_IsDueUnlessItsVictimHasAnsweredThroughAPeer(bool hasAnswered)
+    {
+        var fence = Handler("fence") with { Required = false, NeedsSilence = true };
+        var trace = Founded()
+            .Take(A, new Input.HandlersPresent(["fence"]))
+            .Decide(A, new Effect.Note(new Fact.RoleChanged(RaftRole.Leader, new Term(1))))
+            .Agree(Entry(2, Opened(OfC, C, Handler("drain"), fence)))
+            .Agree(Entry(3, new EntryPayload.FellSilent(Second, LifeOf(C))));
+        if (hasAnswered)
+        {
+            trace.Hear(A, B, new Message.Relayed(C, A, 1, 0, new Message.LifeReply(1, LifeOf(C))));
+        }
+
+        var options = new ProtocolOptions();
+        var reason = trace
+            .After(0.5)
+            .Take(A, new Input.Persisted(default))
+            .Judge(new StartsWhenDue(options, new Hearing(options)));
+        IsReported(reason, "fence is due").ShouldBe(!hasAnswered);
+    }
+
     private static bool IsReported(string? reason, string words) =>
         reason?.Contains(words, StringComparison.Ordinal) ?? false;
 

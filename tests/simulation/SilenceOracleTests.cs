@@ -58,6 +58,20 @@ public sealed class SilenceOracleTests
         );
     }
 
+    // Who has stood still reads the last beat of a process, and then that its connection has ended.
+    [Fact]
+    public void Silence_ByTheLateWordOfAFormerProcess_IsFine() =>
+        (
+            Missed()
+                .Start(B)
+                .After(0.3)
+                .Take(A, Beat(ToB, new Heard(C, new Die(0), -1, false)))
+                .Take(A, new Input.LinkClosed(ToB, LinkLoss.Closed))
+                .Store(A, Entry(2, SilentC))
+                .Judge(new FalseSilence(Options, new Hearing(Options)))
+            ?? ""
+        ).ShouldNotContain("has started only");
+
     [Theory]
     [InlineData(0.3, true)]
     [InlineData(1.2, false)]

@@ -32,6 +32,38 @@ public sealed class ToldOracleTests
         IsReported(trace.Judge(new StatusAtTheEnd(new ProtocolOptions())), "tells another story").ShouldBe(isReported);
     }
 
+    // Who has no seat learns of a new master with its next heartbeat.
+    [Theory]
+    [InlineData(0.2, false)]
+    [InlineData(1, true)]
+    public void Node_ThatNamesTheFormerMaster_IsReportedUnlessTheNewOneHasJustBegun(double leadsFor, bool isReported)
+    {
+        var trace = Founded().After(30).Agree(Entry(2, new EntryPayload.NoOp(), term: 2)).After(leadsFor);
+        foreach (var node in new[] { A, B, C })
+        {
+            var stored = StoredState.Empty(DiskOf(node)) with { Entries = [Founding], CommitIndex = new LogIndex(1) };
+            var machine = new NodeMachine(
+                new NodeIdentity(node, LifeOf(node), 1),
+                Three.Topology,
+                new ProtocolOptions(),
+                stored,
+                trace.Now
+            );
+            var status = machine.Status(trace.Now) with
+            {
+                Role = node == B ? RaftRole.Leader : RaftRole.Follower,
+                IsReady = node == B,
+                Master = node == C ? A : B,
+                Term = new Term(node == C ? 1 : 2),
+                Health = [NodeHealth.Up, NodeHealth.Up, NodeHealth.Up],
+            };
+            trace.Add(new Sighting.Told(trace.At, node, status));
+        }
+
+        IsReported(trace.Settle(A, B, C).Judge(new StatusAtTheEnd(new ProtocolOptions())), "#2 says that #0 is master")
+            .ShouldBe(isReported);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -57,6 +57,26 @@ public sealed class WishOracleTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    public void Handover_RefusedForOneOfLongAgo_IsReportedUnlessItsMasterHasStoodStill(bool hasStoodStill)
+    {
+        var trace = Founded()
+            .Send(A, B, new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 1, []))
+            .Agree(Entry(2, Away))
+            .After(10)
+            .Take(A, new Input.Asked(7, Away with { To = C }));
+        if (hasStoodStill)
+        {
+            trace.Decide(A, new Effect.Note(new Fact.Paused(TimeSpan.FromSeconds(9.9))));
+        }
+
+        trace.Decide(A, new Effect.Granted(7, "another handover is going on; try again in a second"));
+        IsReported(trace.After(1).Take(A, new Input.Persisted(default)).Judge(new OneHandover()), "and none is")
+            .ShouldBe(!hasStoodStill);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
     public void Silence_ThatAnOperatorHasClosed_IsNotToldAgain(bool hasBooted)
     {
         var silent = new EntryPayload.Opened(C, LifeOf(C), 0, EventKind.Silent, null, 0, null, []);

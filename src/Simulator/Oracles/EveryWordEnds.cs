@@ -16,6 +16,7 @@ internal sealed class EveryWordEnds : IOracle
     private readonly Dictionary<ReportId, int> letGo = [];
     private readonly HashSet<ReportId> statedLetGo = [];
     private readonly NodeTable<DiskId> disks = new();
+    private readonly NodeTable<TimeSpan> startedAt = new();
     private readonly Dictionary<IncidentId, bool> released = [];
     private readonly HashSet<IncidentId> closed = [];
 
@@ -83,7 +84,10 @@ internal sealed class EveryWordEnds : IOracle
             case Sighting.Took { Input: Input.Released { Outcome: ReleaseOutcome.Acked } acked }:
                 letGo[acked.Report] = chronicle.Run(sighting.Node);
                 return null;
-            case Sighting.Took { Input: Input.Raised { Report.Id: var id } } when overtaken.ContainsKey(id):
+            // A copy of what is older than its process may be the one that an ack of the last one has left behind, and begins nothing (D3).
+            case Sighting.Took { Input: Input.Raised { Report.Id: var id } }
+                when overtaken.ContainsKey(id)
+                    && chronicle.Words[id].SaidAt >= startedAt.GetValueOrDefault(sighting.Node):
                 overtaken[id] = false;
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.OutboxShed shed } }:
@@ -96,6 +100,7 @@ internal sealed class EveryWordEnds : IOracle
                 closed.Add(over.Incident);
                 return null;
             case Sighting.Started started:
+                startedAt[started.Node] = started.At;
                 Start(started.Node, started.State.Disk);
                 return null;
             case Sighting.Stored stored:

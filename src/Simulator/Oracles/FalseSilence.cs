@@ -11,7 +11,7 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
     private readonly NodeTable<EquatableArray<LinkId>> links = new();
     private readonly NodeTable<TimeSpan> startedAt = new();
 
-    // What a peer's process before had said last, when the next one connected: read late, it is true all the same.
+    // What a peer's process before had said last, when its connection ended or the next one's began: read late, it is true all the same.
     private readonly Dictionary<(NodeId Hearer, NodeId Peer), Hearing.Said> former = [];
 
     public string Name => "S9";
@@ -71,14 +71,11 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
                 break;
             case Sighting.Took { Input: Input.LinkClosed closed }:
                 lost[sighting.Node, closed.Link] = closed.Loss;
+                NoteFormer(sighting.Node, closed.Link.Peer);
                 break;
             case Sighting.Took { Input: Input.LinkOpened opened }:
                 lost[sighting.Node, opened.Link] = null;
-                if (hearing.Of(sighting.Node) is { } ears && ears.Told.TryGetValue(opened.Link.Peer, out var told))
-                {
-                    former[(sighting.Node, opened.Link.Peer)] = told;
-                }
-
+                NoteFormer(sighting.Node, opened.Link.Peer);
                 break;
             case Sighting.Decided { Effect: Effect.MapTaken taken }:
                 // What a link was told before its peer left the map says nothing to the one that is there since it is back.
@@ -92,6 +89,14 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
                 break;
             default:
                 break;
+        }
+    }
+
+    private void NoteFormer(NodeId hearer, NodeId peer)
+    {
+        if (hearing.Of(hearer) is { } ears && ears.Told.TryGetValue(peer, out var told))
+        {
+            former[(hearer, peer)] = told;
         }
     }
 

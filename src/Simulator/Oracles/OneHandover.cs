@@ -51,6 +51,11 @@ internal sealed class OneHandover : IOracle
                 when last is var (wish, _) && chronicle.Log.Fresh.Contains(wish):
                 last = (wish, sighting.At);
                 return null;
+            // It gives one up by its timers, and what has waited for it may be taken before those.
+            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.Paused paused } }
+                when last is var (wish, since) && chronicle.IsMaster(sighting.Node):
+                last = (wish, since + paused.For);
+                return null;
             case Sighting.Decided { Effect: Effect.Granted granted }
                 when asked.Remove(granted.Nonce)
                     && !isTold

@@ -14,7 +14,12 @@ internal sealed class SeatsWanted(ProtocolOptions options) : IOracle
     private readonly PlannedStops stops = new();
     private readonly Dictionary<NodeId, TimeSpan> stoppedAt = [];
 
+    // Over any rail, in the place of the first one.
+    private readonly RoadTable<TimeSpan> answeredAt = new();
+
     public string Name => "G";
+
+    public Routine Sees => Routine.AppendTaken;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -22,6 +27,10 @@ internal sealed class SeatsWanted(ProtocolOptions options) : IOracle
         {
             case Sighting.Stopped:
                 stoppedAt[sighting.Node] = sighting.At;
+                return null;
+            case Sighting.Took { Input: Input.Arrived arrived }
+                when arrived.HeardBy(sighting.Node) is (Message.AppendEntriesReply, var from):
+                answeredAt[sighting.Node, from, default] = sighting.At;
                 return null;
             case Sighting.Decided { Effect: Effect.Committed }:
                 stops.Take(chronicle);
@@ -53,9 +62,18 @@ internal sealed class SeatsWanted(ProtocolOptions options) : IOracle
         var most = SeatsAtTheEnd.Wanted(live) + (chronicle.Maps.VersionAt(master.Node) > 0 ? 1 : 0);
 
         // G5: where dead voters keep their seats, whoever is to stop can go only when one more has a seat in its place. From an odd number to an even one.
-        var isInPlace = kept < change.Voters.Count && change.Voters.Count % 2 == 0 && kept <= SeatsMax;
+        // Whoever was seated so may die in turn, and keeps his seat too.
+        var isInPlace =
+            kept < change.Voters.Count
+            && change.Voters.Count % 2 == 0
+            && (
+                kept <= SeatsMax || change.Voters.Any(voter => voter != change.Changed && IsMissed(master, voter.Node))
+            );
         return kept > most && !isInPlace ? $"G6: {master.Node} makes a group of {kept}, and {live} nodes live" : null;
     }
+
+    private bool IsMissed(Sighting master, NodeId voter) =>
+        voter != master.Node && master.At - answeredAt[master.Node, voter, default] > options.BeatEvery * 2;
 
     private bool MayLive(NodeId node, TimeSpan at, Chronicle chronicle) =>
         chronicle.Running(node) is not null

@@ -19,6 +19,8 @@ internal sealed class StartsMadeAnew(ProtocolOptions options, Hearing hearing) :
 
     public IReadOnlyList<IRegister> Reads { get; } = [hearing];
 
+    public Routine Sees => Routine.AppendTaken | Routine.AppendDecided;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (sighting is Sighting.Booted booted)
@@ -34,7 +36,11 @@ internal sealed class StartsMadeAnew(ProtocolOptions options, Hearing hearing) :
         switch (sighting)
         {
             case Sighting.Took took:
-                return Took(took, master, chronicle);
+                master.Hear(took);
+                return took.Routine == Routine.None ? Took(took, master, chronicle) : null;
+            case Sighting.Decided { Effect: Effect.Send { Frame.Message: Message.AppendEntries beat } }:
+                master.LastProbe = Math.Max(master.LastProbe, beat.Probe);
+                return null;
             case Sighting.Decided decided when decided.Effect.CallBy(sighting.Node) is { } call:
                 master.Owed.Remove((call.Incident, call.Handler));
                 return null;
@@ -45,6 +51,7 @@ internal sealed class StartsMadeAnew(ProtocolOptions options, Hearing hearing) :
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.Paused } }:
                 // By now it may not know any more where the handler is, nor that it is master.
                 master.Owed.Clear();
+                master.Doubt = (master.LastProbe, NodeSet.One(sighting.Node));
                 return null;
             default:
                 return null;
@@ -71,11 +78,20 @@ internal sealed class StartsMadeAnew(ProtocolOptions options, Hearing hearing) :
             master.Owed.Remove(answer);
         }
 
+        // Who has stood still asks a majority first whether it leads yet, and may never learn it.
+        if (master.Doubt is var (_, answered))
+        {
+            var voters = chronicle.Groups.Of(took.Node);
+            master.SureSince = Ran(took);
+            master.Doubt =
+                voters.Count(voter => answered.Contains(voter.Node)) > voters.Count / 2 ? null : master.Doubt;
+        }
+
         foreach (var ((incident, handler), since) in master.Owed)
         {
-            // Who has stood still asks a majority first whether it leads yet.
             if (
-                Ran(took) - since > looksEvery + (options.SilentAfter * 2)
+                Ran(took) - (since > master.SureSince ? since : master.SureSince)
+                    > looksEvery + (options.SilentAfter * 2)
                 && IsWanted(incident, handler, took.Node, master, chronicle)
             )
             {
@@ -147,5 +163,26 @@ internal sealed class StartsMadeAnew(ProtocolOptions options, Hearing hearing) :
         public Dictionary<(IncidentId Incident, string Handler), TimeSpan> Owed { get; } = [];
 
         public HashSet<(IncidentId Incident, string Handler)> Answered { get; } = [];
+
+        /// <summary>The number of its newest beat.</summary>
+        public ulong LastProbe { get; set; }
+
+        /// <summary>Its last beat before it stood still, and who has answered a later one; null: a majority has, or it never stood still.</summary>
+        public (ulong Probe, NodeSet Answered)? Doubt { get; set; }
+
+        /// <summary>How long it had run when it was last in doubt.</summary>
+        public TimeSpan SureSince { get; set; }
+
+        public void Hear(Sighting.Took took)
+        {
+            if (
+                Doubt is var (probe, answered)
+                && (took.Input as Input.Arrived)?.HeardBy(took.Node) is (Message.AppendEntriesReply reply, var from)
+                && reply.Probe > probe
+            )
+            {
+                Doubt = (probe, answered.With(from));
+            }
+        }
     }
 }

@@ -12,6 +12,7 @@ internal sealed class StartsWhenDue(ProtocolOptions options, Hearing hearing) : 
     private readonly Dictionary<NodeId, EquatableArray<string>> present = [];
     private readonly Dictionary<NodeId, Life> lives = [];
     private readonly Dictionary<NodeId, TimeSpan> pausedUntil = [];
+    private readonly Dictionary<(NodeId Asker, NodeId Suspect), TimeSpan> answeredAt = [];
 
     public string Name => "H";
 
@@ -48,6 +49,11 @@ internal sealed class StartsWhenDue(ProtocolOptions options, Hearing hearing) : 
                 Expect(sighting, chronicle);
                 return null;
             case Sighting.Took took:
+                if ((took.Input as Input.Arrived)?.HeardBy(took.Node) is (Message.LifeReply, var suspect))
+                {
+                    answeredAt[(took.Node, suspect)] = took.At;
+                }
+
                 return Overdue(took, chronicle);
             default:
                 return null;
@@ -122,17 +128,20 @@ internal sealed class StartsWhenDue(ProtocolOptions options, Hearing hearing) : 
             }
 
             // A cut may end as its silence is written: nobody is started against who is heard again.
-            if (
-                !(
-                    hearing.Of(took.Node)?.HeardAgo(victim)
-                    <= options.SilentAfter + (options.BeatEvery * 2) + Hearing.Blur
-                )
-            )
+            if (!IsHeard(took, victim))
             {
                 return $"H1: {handler} is due for incident {incident}, as it has waited for, and is not asked";
             }
         }
 
         return null;
+    }
+
+    // By its heartbeats, or by an answer that peers have carried.
+    private bool IsHeard(Sighting.Took took, NodeId victim)
+    {
+        var lately = options.SilentAfter + (options.BeatEvery * 2) + Hearing.Blur;
+        return hearing.Of(took.Node)?.HeardAgo(victim) <= lately
+            || (answeredAt.TryGetValue((took.Node, victim), out var at) && took.At - at <= lately);
     }
 }

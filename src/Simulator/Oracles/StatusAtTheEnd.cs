@@ -56,7 +56,7 @@ internal sealed class StatusAtTheEnd(ProtocolOptions options) : IOracle
             return null;
         }
 
-        if (status.Master != master.Node || status.Term != master.Term)
+        if ((status.Master != master.Node || status.Term != master.Term) && !IsNews(master.Term, settled, chronicle))
         {
             return $"that {status.Master?.ToString() ?? "nobody"} is master in term {status.Term}, and {master.Node} is in term {master.Term}";
         }
@@ -86,6 +86,10 @@ internal sealed class StatusAtTheEnd(ProtocolOptions options) : IOracle
                 ? $"that {refused.Link} is up and refused: {refused.Refusal}"
             : null;
     }
+
+    // Who has no seat is beaten by the rhythm of heartbeats, and learns of a new master with the next one.
+    private bool IsNews(Term term, Sighting.Settled settled, Chronicle chronicle) =>
+        chronicle.Log.Find(chronicle.Log.LastAt(settled.At - (options.HeartbeatEvery * 2)))?.Term != term;
 
     private const int LossMax = 300;
 }

@@ -9,6 +9,10 @@ internal sealed class TrueAcks : IOracle
     private const int Bits = 64;
 
     private readonly RoadTable<Came> came = new();
+
+    // The highest number that the present process has given.
+    private readonly RoadTable<ulong> numbered = new();
+    private NodeSet restarted;
     private readonly (LinkId Link, Came Before)?[] newest = new (LinkId, Came)?[Limits.NodeCountMax];
 
     public string Name => "L2";
@@ -20,6 +24,8 @@ internal sealed class TrueAcks : IOracle
         switch (sighting)
         {
             case Sighting.Decided { Effect: Effect.Send send }:
+                ref var highest = ref numbered[sighting.Node, send.Link];
+                highest = Math.Max(highest, send.Frame.Sequence);
                 return Judge(sighting.Node, send);
             case Sighting.Took { Input: Input.Arrived arrived }:
                 Take(sighting.Node, arrived);
@@ -42,6 +48,8 @@ internal sealed class TrueAcks : IOracle
                 return null;
             case Sighting.Started:
                 came.Clear(sighting.Node);
+                numbered.Clear(sighting.Node);
+                restarted = chronicle.Run(sighting.Node) > 1 ? restarted.With(sighting.Node) : restarted;
                 return null;
             default:
                 return null;
@@ -76,7 +84,9 @@ internal sealed class TrueAcks : IOracle
         }
         else if (arrived.Frame.Sequence > 0 && !(arrived.Frame.SentAt < road.Since))
         {
-            road = road.With(arrived.Frame.Sequence);
+            var (link, number) = (arrived.Link, arrived.Frame.Sequence);
+            var isOfFormer = restarted.Contains(link.Peer) && number > numbered[link.Peer, node, link.Die];
+            road = road.With(number) with { Stray = isOfFormer ? Math.Max(road.Stray, number) : road.Stray };
         }
     }
 
@@ -89,7 +99,7 @@ internal sealed class TrueAcks : IOracle
             return $"{node} acknowledges frame {frame.AckHighest} of {send.Link}, and {road.Highest} is the highest that has come";
         }
 
-        if (road.Highest == 0 || road.Highest != frame.AckHighest)
+        if (road.Highest == 0 || road.Highest != frame.AckHighest || road.IsInDoubt)
         {
             return null;
         }
@@ -114,6 +124,11 @@ internal sealed class TrueAcks : IOracle
     {
         /// <summary>When this process said hello first; null: there was none before it.</summary>
         public Instant? Since { get; init; }
+
+        /// <summary>The highest number of a former process that came after the hello of this one. A node may tell it by its clock, or not; 0: none.</summary>
+        public ulong Stray { get; init; }
+
+        public bool IsInDoubt => Stray > 0 && Highest <= Stray + Bits;
 
         public Came With(ulong number) =>
             Highest == 0 ? new Came(Process, number, number, 1) { Since = Since }

@@ -165,7 +165,9 @@ internal sealed class Operator(Cluster cluster, Prng chance)
         if ((Asked(removedFrom, but: node) ?? Asked(removedFrom)) is ({ } process, var now))
         {
             var has = now.Topology.FindNode(node) is not null;
-            if (has && awayIn > 0 && now.Version > awayIn)
+
+            // Whoever is out himself goes by his file, which has everybody: it is the log that says who has left.
+            if (has && awayIn > 0 && now.Version > awayIn && !now.Former.Any(former => former.Node == node))
             {
                 done(now.Topology);
                 return;
