@@ -242,9 +242,10 @@ public sealed class ConsensusOracleTests
             .ShouldBe("#0 commits 3 after 1");
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void PresentLives_StandingBecauseOfAnEarlierLife_IsReported(bool isEarlier)
+    [InlineData(true, true, true)]
+    [InlineData(false, true, false)]
+    [InlineData(true, false, false)]
+    public void PresentLives_StandingBecauseOfAnEarlierLife_IsReported(bool isEarlier, bool hasMaster, bool isReported)
     {
         var word = WordsOf(B, A);
         var trace = Founded();
@@ -262,12 +263,17 @@ public sealed class ConsensusOracleTests
             trace.Raise(word);
         }
 
+        if (!hasMaster)
+        {
+            trace.Decide(C, new Effect.Note(new Fact.MasterChanged(null, new Term(2))));
+        }
+
         var because = new Report(word, trace.Now, null);
         var reason = trace
             .Decide(C, new Effect.Note(new Fact.RoleChanged(RaftRole.PreCandidate, new Term(2))))
             .Send(C, B, new Message.PreVote(new Term(3), DiskOf(C), new LogIndex(2), new Term(1), because))
             .Judge(new PresentLives());
-        (reason?.Contains("said of an earlier life", StringComparison.Ordinal) ?? false).ShouldBe(isEarlier);
+        (reason?.Contains("said of an earlier life", StringComparison.Ordinal) ?? false).ShouldBe(isReported);
     }
 
     [Fact]

@@ -58,6 +58,10 @@ internal sealed class PresentLives : IOracle
             case Sighting.Took { Input: Input.Arrived { Frame.Message: Message.AppendEntries beat } arrived }:
                 hears[sighting.Node] = (arrived.Link.Peer, beat.Term);
                 return null;
+            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.MasterChanged { Master: null } } }:
+                // Who has no master stands against none, whatever reason it has kept from its first try.
+                hears.Remove(sighting.Node);
+                return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged { Role: RaftRole.PreCandidate } } }:
                 stood[sighting.Node] = (sighting.At, read[sighting.Node]);
                 return null;
