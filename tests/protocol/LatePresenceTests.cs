@@ -130,6 +130,24 @@ public class LatePresenceTests
         Incident[] Incidents() => [.. cluster.Status(cluster.Master).Book.Incidents.Values];
     }
 
+    // Scenario death-after-a-short-life. The log has boot 2, and the master has had no link to that one.
+    [Theory]
+    [InlineData(1, -1_000, 2)]
+    [InlineData(3, -1_000, 3)]
+    [InlineData(1, 1_000, 1)]
+    public void Death_WithoutATag_IsNotOfALifeThatWasHeardOnlyBeforeTheRegisteredOne(int told, int heardMs, int ends)
+    {
+        const int node = 2;
+        var bed = new MasterBed();
+        bed.Joins(node, boot: 2);
+        (bed.Told, bed.LivedAt) = (MasterBed.LifeOf(node, told), bed.Now + TimeSpan.FromMilliseconds(heardMs));
+        bed.Does(2_000);
+
+        bed.Hears(bed.Word(node));
+
+        bed.Incident.Life.ShouldBe(MasterBed.LifeOf(node, ends));
+    }
+
     // Both are in the master's log and not committed yet, as the disks are slow.
     [Fact]
     public void Presence_OfALifeThatIsOver_DoesNotBringItBack_WhileTheNextOneIsWritten()

@@ -56,6 +56,8 @@ internal sealed partial class MasterMachine
         && !registered.Contains(told)
         && LivedAt(victim, told) is { } lived
         && !(lived > report.RaisedAt + Folding.Slack)
+        // One that never registered may as well lie before the one that has, where this node had no link to that.
+        && !(lived < lives.JoinedAt && told.IsBefore(lives.Current))
             ? report with
             {
                 Words = report.Words with { VictimBoot = told.Boot, Tag = told.Tag },
