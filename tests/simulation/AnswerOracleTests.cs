@@ -190,6 +190,21 @@ public sealed class AnswerOracleTests
             .Judge(new PromptCommit())
             .ShouldBe($"{OfB.Id} was raised at 20 s and not committed within 3.5 s");
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void PromptCommit_LocalWordThatIsNeverCommitted_IsFineOnlyIfAFullOutboxHasShedIt(bool isShed)
+    {
+        var word = WordsOf(B, B, EventKind.OutOfMemory);
+        var trace = Founded().Raise(word);
+        if (isShed)
+        {
+            trace.Decide(B, new Effect.Note(new Fact.OutboxShed(word.Id)));
+        }
+
+        (trace.After(3.6).Take(A, new Input.Woke()).Judge(new PromptCommit()) is null).ShouldBe(isShed);
+    }
+
     // It left the map, so nothing of it is committed; and its record's device was opened anew, so nothing is let go. Life 570441871690 of 5.
     [Theory]
     [InlineData(true)]
@@ -269,11 +284,12 @@ public sealed class AnswerOracleTests
 
     // The log says nothing about a word whose incident is kept no more.
     [Theory]
-    [InlineData(false, false, false)]
-    [InlineData(true, false, true)]
-    [InlineData(true, true, false)]
+    [InlineData(0, false, false)]
+    [InlineData(1, false, true)]
+    [InlineData(2, true, false)]
+    [InlineData(3, true, true)]
     public void EveryWordEnds_OvertakenWhileItsIncidentIsForgotten_IsFineUnlessItIsShownAgain(
-        bool isShownAgain,
+        int copies,
         bool isOlderThanItsProcess,
         bool isReported
     )
@@ -291,9 +307,9 @@ public sealed class AnswerOracleTests
             B,
             new Effect.Note(new Fact.ReleaseDone(OfB.Id, Verdict.Recorded, ReleaseOutcome.Overtaken, 1_000))
         );
-        if (isShownAgain)
+        for (; copies > 0; copies--)
         {
-            trace.Raise(OfB);
+            trace.Raise(OfB).After(1);
         }
 
         (

@@ -32,11 +32,30 @@ public sealed class DiskOracleTests
             .ShouldBe(isKnown);
     }
 
+    [Theory]
+    [InlineData(true, 3, false)]
+    [InlineData(false, 3, true)]
+    [InlineData(true, 4, true)]
+    public void Disk_ThatIsLost_MayVoteOnlyForTheOtherOfTwoWhoDoesNotKnow(bool hasAsked, long upTo, bool isReported)
+    {
+        Entry[] log = [Entry(2, Changed(GroupCause.Stopped, A, B)), Entry(3, OfB)];
+        var trace = Founded().Agree(log).Commit(B, log);
+        var (term, last) = (new Term(2), new LogIndex(upTo));
+        if (hasAsked)
+        {
+            trace.Hear(B, A, new Message.PreVote(term, DiskOf(A), last, new Term(1), null));
+        }
+
+        var reason = trace
+            .Hear(B, A, new Message.RequestVote(term, DiskOf(A), last, new Term(1), null, false))
+            .Send(B, A, new Message.RequestVoteReply(term, DiskOf(B), true))
+            .Judge(new LostDisks(new ProtocolOptions()));
+        IsReported(reason, "knows that its disk").ShouldBe(isReported);
+    }
+
     [Fact]
     public void Disk_ThatIsLostAndGetsASeatAgain_IsReported()
     {
-        EntryPayload.GroupChanged Changed(GroupCause cause, params NodeId[] voters) =>
-            new([.. voters.Select(node => new Voter(node, DiskOf(node)))], new Voter(B, DiskOf(B)), cause, null);
         Founded()
             .Agree(Entry(2, OfB))
             .Agree(Entry(3, Changed(GroupCause.DiskLost, A, C)))
@@ -189,6 +208,9 @@ public sealed class DiskOracleTests
         var trace = Founded().Agree(Second, Third).Send(A, B, Beat(3));
         return trace.Take(A, Reply(accepted: true, 3)).StartAgain(B).Take(A, Reply(accepted: false, 1));
     }
+
+    private static EntryPayload.GroupChanged Changed(GroupCause cause, params NodeId[] voters) =>
+        new([.. voters.Select(node => new Voter(node, DiskOf(node)))], new Voter(B, DiskOf(B)), cause, null);
 
     private static Input.Arrived Reply(bool accepted, long matched) =>
         new(

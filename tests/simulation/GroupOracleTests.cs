@@ -226,7 +226,7 @@ public sealed class GroupOracleTests
     // Those who were seated in its place have died in turn, and keep their seats too.
     [Theory]
     [InlineData(3, null)]
-    [InlineData(6, "G6: #0 makes a group of 7, and 8 nodes live")]
+    [InlineData(4, "G6: #0 makes a group of 7, and 8 nodes live")]
     public void Seat_BeyondFiveThatAreKept_IsFineOnlyWhereVotersAreMissed(int answering, string? says)
     {
         EquatableArray<Voter> eight = [.. Enumerable.Range(0, 8).Select(node => Seat(new NodeId(node)))];

@@ -193,7 +193,7 @@ public sealed class OwedOracleTests
             trace.After(0.1).Send(A, B, Beat);
             if (isHeard)
             {
-                trace.Take(A, Heard(B, new Message.AppendEntriesReply(new Term(1), DiskOf(B), true, default, 1)));
+                trace.Hear(A, B, new Message.AppendEntriesReply(new Term(1), DiskOf(B), true, default, 1));
             }
         }
 
@@ -255,9 +255,6 @@ public sealed class OwedOracleTests
         IsReported(trace.Take(B, new Input.Persisted(default)).Judge(new WordsAreWritten()), "does not write it down")
             .ShouldBe(!isWritten);
     }
-
-    private static Input.Arrived Heard(NodeId from, Message message) =>
-        new(new LinkId(from, new Die(0), TransportKind.Grpc), new Frame(1, 0, 0, message));
 
     private static bool IsReported(string? reason, string words) =>
         reason?.Contains(words, StringComparison.Ordinal) ?? false;

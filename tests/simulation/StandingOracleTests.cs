@@ -102,6 +102,26 @@ public sealed class StandingOracleTests
         Matches(trace.Judge(new DueCandidacies(Options)), stands ? null : "does not stand itself");
     }
 
+    [Theory]
+    [InlineData(false, null)]
+    [InlineData(true, "does not stand itself")]
+    public void Voter_ThatHasHeardOfARecovery_StandsOnlyOnceItsLogHasIt(bool hasIt, string? says)
+    {
+        var (survivor, lost) = (new Voter(B, DiskOf(B)), new Voter(A, DiskOf(A)));
+        var mark = new RecoveryMark(1, new Term(1), new LogIndex(1), survivor, [lost]);
+        var trace = Founded().Decide(B, new Effect.Note(new Fact.RecoveryLearned(mark)));
+        if (hasIt)
+        {
+            var recovered = new EntryPayload.Recovered(1, new Term(1), survivor, [lost], new Warrant("anna", "", 0));
+            trace.Store(B, Entry(2, recovered));
+        }
+
+        Run(trace, B, Frame(C, new Message.PreVote(new Term(2), DiskOf(C), default, new Term(1), null)))
+            .Send(B, C, new Message.PreVoteReply(new Term(1), DiskOf(B), false));
+        Run(trace.After(0.9), B, new Input.Woke());
+        Matches(trace.Judge(new DueCandidacies(Options)), says);
+    }
+
     // The second of three seats has 240 ms, and 480 ms after its second try.
     [Theory]
     [InlineData(0.24, 1, false, null)]

@@ -69,7 +69,7 @@ public sealed class ToldOracleTests
     [InlineData(false)]
     public void NewMaster_AppendsTheWordsThatItHolds(bool isAppended)
     {
-        var trace = Founded().Take(A, Heard(B, new Message.Reporting(new Report(OfC, default, null))));
+        var trace = Founded().Hear(A, B, new Message.Reporting(new Report(OfC, default, null)));
         trace.After(1).Take(A, new Input.Woke());
         trace.Decide(A, new Effect.Note(new Fact.RoleChanged(RaftRole.Leader, new Term(2))));
         if (isAppended)
@@ -256,9 +256,6 @@ public sealed class ToldOracleTests
 
         IsReported(trace.Settle(A, B, C).Judge(new EveryWordEnds()), "was not let go").ShouldBe(!isClosed);
     }
-
-    private static Input.Arrived Heard(NodeId from, Message message) =>
-        new(new LinkId(from, new Die(0), TransportKind.Grpc), new Frame(1, 0, 0, message));
 
     private static bool IsReported(string? reason, string says) =>
         reason?.Contains(says, StringComparison.Ordinal) ?? false;

@@ -92,42 +92,18 @@ internal sealed class Trace
             );
 
     /// <summary>Another process in the same life, on a disk that has the first entry.</summary>
-    public Trace StartAgain(NodeId node) =>
-        Add(
-            new Sighting.Started(
-                At,
-                node,
-                new NodeIdentity(node, LifeOf(node), 1),
-                StoredState.Empty(DiskOf(node)) with
-                {
-                    Entries = [Founding],
-                }
-            )
-        );
+    public Trace StartAgain(NodeId node) => StartOn(node, DiskOf(node), [Founding]);
 
-    public Trace StartOnAnotherDisk(NodeId node) =>
-        Add(
-            new Sighting.Started(
-                At,
-                node,
-                new NodeIdentity(node, LifeOf(node), 1),
-                StoredState.Empty(new DiskId(DiskOf(node).Value + 1000))
-            )
-        );
+    public Trace StartOnAnotherDisk(NodeId node) => StartOn(node, new DiskId(DiskOf(node).Value + 1000), []);
 
     public Trace StartOnAnotherMap(NodeId node, params Entry[] log) =>
-        Add(
-            new Sighting.Started(
-                At,
-                node,
-                new NodeIdentity(node, LifeOf(node), 1),
-                StoredState.Empty(DiskOf(node)) with
-                {
-                    Entries = [.. log],
-                },
-                HasForeignMap: true
-            )
-        );
+        StartOn(node, DiskOf(node), [.. log], hasForeignMap: true);
+
+    private Trace StartOn(NodeId node, DiskId disk, EquatableArray<Entry> log, bool hasForeignMap = false)
+    {
+        var state = StoredState.Empty(disk) with { Entries = log };
+        return Add(new Sighting.Started(At, node, new NodeIdentity(node, LifeOf(node), 1), state, hasForeignMap));
+    }
 
     public Trace Store(NodeId node, DiskWrite write) =>
         Decide(node, new Effect.Persist(new Ticket(sightings.Count), write)).Add(new Sighting.Stored(At, node, write));

@@ -28,6 +28,11 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
             return null;
         }
 
+        if (here.LackedEpoch is { } epoch && sighting is Sighting.Decided { Effect: Effect.Persist persist })
+        {
+            here.LackedEpoch = Brings(persist.Write, epoch) ? null : epoch;
+        }
+
         switch (sighting)
         {
             case Sighting.Took took:
@@ -68,9 +73,9 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
 
                 here.IsExcused &= role.Role == RaftRole.Candidate;
                 return null;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.RecoveryLearned } }:
+            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.RecoveryLearned learned } }:
                 // Until its log has that, it has no vote.
-                here.StandsBy = null;
+                (here.StandsBy, here.LackedEpoch) = (null, learned.Mark.Epoch);
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.FrameDropped } }:
                 (here.Told, here.StandsBy) = (here.ToldBefore, null);
@@ -132,7 +137,8 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
             case Message.PreVoteReply { Granted: false } refused when refused.Term.CompareTo(here.Told) > 0:
                 here.Told = refused.Term;
                 break;
-            case Message.PreVote ask when !here.HasMaster && here.StandsBy is null && IsBehind(ask, took, chronicle):
+            case Message.PreVote ask
+                when here is { HasMaster: false, StandsBy: null, LackedEpoch: null } && IsBehind(ask, took, chronicle):
                 here.HasNewerLog = true;
                 break;
             default:
@@ -141,6 +147,11 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
 
         return null;
     }
+
+    private static bool Brings(DiskWrite write, long epoch) =>
+        write
+            .Append.Concat(write.Snapshot?.Entries ?? [])
+            .Any(entry => entry.Payload is EntryPayload.Recovered recovered && recovered.Epoch >= epoch);
 
     private string? WhyNot(Message.PreVote ask, TimeSpan afterVote, Waiting here) =>
         ask.Term.CompareTo(here.Told) <= 0
@@ -186,6 +197,9 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
         public Instant? VotedAt { get; set; }
 
         public bool HasMaster { get; set; }
+
+        /// <summary>Of a recovery that it has heard of, and that its log has not yet; null: none.</summary>
+        public long? LackedEpoch { get; set; }
 
         /// <summary>How often it has asked to stand since it knew a master.</summary>
         public int Tries { get; set; }

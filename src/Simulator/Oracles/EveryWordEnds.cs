@@ -17,11 +17,15 @@ internal sealed class EveryWordEnds : IOracle
     private readonly HashSet<ReportId> statedLetGo = [];
     private readonly NodeTable<DiskId> disks = new();
     private readonly NodeTable<TimeSpan> startedAt = new();
+    private readonly Dictionary<(ReportId Report, int Run), TimeSpan> readFirst = [];
     private readonly Dictionary<IncidentId, bool> released = [];
     private readonly HashSet<IncidentId> closed = [];
 
     // A word has ended so long after its window at the latest.
     private static readonly TimeSpan EndsWithin = TimeSpan.FromSeconds(10);
+
+    // 1.4 s by the node's own clock, which may be slow.
+    private static readonly TimeSpan LeftBehindWithin = TimeSpan.FromSeconds(1.5);
 
     public string Name => "L5";
 
@@ -84,10 +88,8 @@ internal sealed class EveryWordEnds : IOracle
             case Sighting.Took { Input: Input.Released { Outcome: ReleaseOutcome.Acked } acked }:
                 letGo[acked.Report] = chronicle.Run(sighting.Node);
                 return null;
-            // A copy of what is older than its process may be the one that an ack of the last one has left behind, and begins nothing (D3).
             case Sighting.Took { Input: Input.Raised { Report.Id: var id } }
-                when overtaken.ContainsKey(id)
-                    && chronicle.Words[id].SaidAt >= startedAt.GetValueOrDefault(sighting.Node):
+                when !MayBeLeftBehind(id, sighting, chronicle) && overtaken.ContainsKey(id):
                 overtaken[id] = false;
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.OutboxShed shed } }:
@@ -120,6 +122,15 @@ internal sealed class EveryWordEnds : IOracle
             default:
                 return null;
         }
+    }
+
+    // The first copies of what is older than its process may be those that an ack of the last one has left behind, and begin nothing (D3).
+    private bool MayBeLeftBehind(ReportId id, Sighting read, Chronicle chronicle)
+    {
+        var key = (id, chronicle.Run(read.Node));
+        readFirst.TryAdd(key, read.At);
+        return chronicle.Words[id].SaidAt < startedAt.GetValueOrDefault(read.Node)
+            && read.At - readFirst[key] <= LeftBehindWithin;
     }
 
     private void Start(NodeId node, DiskId disk)

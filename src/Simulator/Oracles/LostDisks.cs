@@ -24,6 +24,10 @@ internal sealed class LostDisks(ProtocolOptions options) : IOracle
     // By reference: one that nobody has acknowledged takes another road, also after its node has learned more.
     private readonly HashSet<Message> votes = new(ReferenceEqualityComparer.Instance);
 
+    // Who was asked for a pre-vote in which term, and how far the log went of who asked for the vote then.
+    private readonly HashSet<(NodeId Voter, Term Term)> preVotes = [];
+    private readonly Dictionary<(NodeId Voter, Term Term), LogIndex> askedUpTo = [];
+
     public string Name => "B5";
 
     public Routine Sees => Routine.AppendTaken | Routine.AppendSent;
@@ -37,6 +41,7 @@ internal sealed class LostDisks(ProtocolOptions options) : IOracle
                 return null;
             case Sighting.Took { Input: Input.Arrived arrived }:
                 Take(sighting, arrived.Frame.Message);
+                NoteCandidacy(sighting.Node, arrived);
                 return null;
             case Sighting.Decided { Effect: Effect.Restored restored }:
                 Learn(sighting.Node, restored.Snapshot.Entries);
@@ -54,7 +59,7 @@ internal sealed class LostDisks(ProtocolOptions options) : IOracle
             }
                 when votes.Add(vote)
                     && lost.Contains((sighting.Node, vote.Disk))
-                    && !IsOneOfTwo(sighting.Node, vote.Disk, chronicle):
+                    && !IsDueToTheOtherOfTwo(sighting.Node, vote, chronicle):
                 return $"{sighting.Node} votes in term {vote.Term}, and knows that its disk {vote.Disk} is lost";
             case Sighting.Done { Effect: Effect.Send { Frame.Message: Message.AppendEntries beat } }
                 when answers.Count > 0:
@@ -64,9 +69,28 @@ internal sealed class LostDisks(ProtocolOptions options) : IOracle
         }
     }
 
-    // The other one would need no vote at all, if it knew.
-    private static bool IsOneOfTwo(NodeId node, DiskId disk, Chronicle chronicle) =>
-        chronicle.Groups.Of(node) is { Count: 2 } voters && voters.Contains(new Voter(node, disk));
+    private void NoteCandidacy(NodeId voter, Input.Arrived arrived)
+    {
+        switch (arrived.HeardBy(voter))
+        {
+            case (Message.PreVote asked, _):
+                preVotes.Add((voter, asked.Term));
+                break;
+            case (Message.RequestVote asked, _):
+                askedUpTo[(voter, asked.Term)] = asked.LastIndex;
+                break;
+            default:
+                break;
+        }
+    }
+
+    // It would need no vote at all, and ask for no pre-vote, if it knew. A longer log may have a group of three (ADR 43).
+    private bool IsDueToTheOtherOfTwo(NodeId node, Message.RequestVoteReply vote, Chronicle chronicle) =>
+        chronicle.Groups.Of(node) is { Count: 2 } voters
+        && voters.Contains(new Voter(node, vote.Disk))
+        && preVotes.Contains((node, vote.Term))
+        && askedUpTo.TryGetValue((node, vote.Term), out var upTo)
+        && upTo.CompareTo(chronicle.Disk(node)!.LastIndex) <= 0;
 
     private void Start(Sighting.Started started, Chronicle chronicle)
     {

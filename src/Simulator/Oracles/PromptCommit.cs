@@ -38,10 +38,6 @@ internal sealed class PromptCommit : IOracle
                 // A node that left the map (F5): nothing is committed of it, nor let go where the device was opened anew meanwhile.
                 answered.Add(done.Report);
                 break;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.OutboxShed shed } }:
-                // A full outbox has given it up: so it ends (S12).
-                answered.Add(shed.Report);
-                break;
             case Sighting.Took { Input: Input.DeviceReopened { Device: var device } }:
                 openings[(sighting.Node, device.Source)] = device.Epoch;
                 break;
@@ -96,7 +92,8 @@ internal sealed class PromptCommit : IOracle
         var kept = answer
             ? answered.Contains(id)
             : chronicle.Log.Find(id) is not null || (id.Kind.IsFatal() && answered.Contains(id));
-        if (kept)
+        // Or a full outbox has given it up: so it ends (S12).
+        if (kept || chronicle.WasShed(id))
         {
             return null;
         }

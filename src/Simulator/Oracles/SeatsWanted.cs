@@ -66,10 +66,18 @@ internal sealed class SeatsWanted(ProtocolOptions options) : IOracle
         var isInPlace =
             kept < change.Voters.Count
             && change.Voters.Count % 2 == 0
-            && (
-                kept <= SeatsMax || change.Voters.Any(voter => voter != change.Changed && IsMissed(master, voter.Node))
-            );
+            && (kept <= SeatsMax || AreTooFewWithoutOne(master, change, chronicle));
         return kept > most && !isInPlace ? $"G6: {master.Node} makes a group of {kept}, and {live} nodes live" : null;
+    }
+
+    // Without who is to go, those who answer are no majority of the group as it was.
+    private bool AreTooFewWithoutOne(Sighting master, EntryPayload.GroupChanged change, Chronicle chronicle)
+    {
+        var left = change.Voters.Count - 2;
+        var answering = change.Voters.Count(voter =>
+            voter != change.Changed && chronicle.Running(voter.Node) is not null && !IsMissed(master, voter.Node)
+        );
+        return answering - 1 <= left / 2;
     }
 
     private bool IsMissed(Sighting master, NodeId voter) =>
