@@ -88,9 +88,13 @@ internal sealed class EveryWordEnds : IOracle
             case Sighting.Took { Input: Input.Released { Outcome: ReleaseOutcome.Acked } acked }:
                 letGo[acked.Report] = chronicle.Run(sighting.Node);
                 return null;
-            case Sighting.Took { Input: Input.Raised { Report.Id: var id } }
-                when !MayBeLeftBehind(id, sighting, chronicle) && overtaken.ContainsKey(id):
-                overtaken[id] = false;
+            case Sighting.Took { Input: Input.Raised { Report.Id: var id } }:
+                readFirst.TryAdd((id, chronicle.Run(sighting.Node)), sighting.At);
+                if (overtaken.ContainsKey(id) && !MayBeLeftBehind(id, sighting, chronicle))
+                {
+                    overtaken[id] = false;
+                }
+
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.OutboxShed shed } }:
                 // A full outbox has its own end for a word, and says so (S12).
@@ -125,13 +129,9 @@ internal sealed class EveryWordEnds : IOracle
     }
 
     // The first copies of what is older than its process may be those that an ack of the last one has left behind, and begin nothing (D3).
-    private bool MayBeLeftBehind(ReportId id, Sighting read, Chronicle chronicle)
-    {
-        var key = (id, chronicle.Run(read.Node));
-        readFirst.TryAdd(key, read.At);
-        return chronicle.Words[id].SaidAt < startedAt.GetValueOrDefault(read.Node)
-            && read.At - readFirst[key] <= LeftBehindWithin;
-    }
+    private bool MayBeLeftBehind(ReportId id, Sighting read, Chronicle chronicle) =>
+        chronicle.Words[id].SaidAt < startedAt.GetValueOrDefault(read.Node)
+        && read.At - readFirst[(id, chronicle.Run(read.Node))] <= LeftBehindWithin;
 
     private void Start(NodeId node, DiskId disk)
     {

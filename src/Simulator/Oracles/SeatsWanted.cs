@@ -70,7 +70,7 @@ internal sealed class SeatsWanted(ProtocolOptions options) : IOracle
         return kept > most && !isInPlace ? $"G6: {master.Node} makes a group of {kept}, and {live} nodes live" : null;
     }
 
-    // Without who is to go, those who answer are no majority of the group as it was.
+    // Of the group as it was, less the one who is to go, those who answer are no majority.
     private bool AreTooFewWithoutOne(Sighting master, EntryPayload.GroupChanged change, Chronicle chronicle)
     {
         var left = change.Voters.Count - 2;
