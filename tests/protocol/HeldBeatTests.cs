@@ -32,6 +32,20 @@ public class HeldBeatTests
     private static (int From, int To)[] Ways(MiniCluster cluster) =>
         [.. from one in cluster.Running from other in cluster.Running where one != other select (one, other)];
 
+    private static VoterBed AskingBecauseOfHeldBeats()
+    {
+        var bed = new VoterBed();
+        for (var beat = 0; bed.Now.Role == RaftRole.Follower; beat++)
+        {
+            beat.ShouldBeLessThan(300);
+            bed.Leads(bed.Master, bed.Term, bed.Last.Index, Held);
+            bed.Comes(bed.Other, new Message.LinkAck(), sentAgo: TimeSpan.Zero);
+        }
+
+        bed.Now.Role.ShouldBe(RaftRole.PreCandidate);
+        return bed;
+    }
+
     [Fact]
     public void Master_WhoseBeatsAreHeld_IsFollowedByOneWhoIsHeardInTime()
     {
@@ -81,15 +95,7 @@ public class HeldBeatTests
     [Fact]
     public void HeldBeats_AreNoBeats_ButTheirEntriesAreTaken()
     {
-        var bed = new VoterBed();
-        for (var beat = 0; bed.Now.Role == RaftRole.Follower; beat++)
-        {
-            beat.ShouldBeLessThan(300);
-            bed.Leads(bed.Master, bed.Term, bed.Last.Index, Held);
-            bed.Comes(bed.Other, new Message.LinkAck(), sentAgo: TimeSpan.Zero);
-        }
-
-        bed.Now.Role.ShouldBe(RaftRole.PreCandidate);
+        var bed = AskingBecauseOfHeldBeats();
         bed.Leads(bed.Master, bed.Term, bed.Beyond(1), Held, bed.More(1, bed.Term));
         bed.Now.Role.ShouldBe(RaftRole.PreCandidate);
         bed.Now.CommitIndex.ShouldBe(bed.Beyond(1));
@@ -98,6 +104,26 @@ public class HeldBeatTests
 
         bed.Leads(bed.Master, bed.Term, bed.Beyond(1));
         bed.Now.Role.ShouldBe(RaftRole.Follower, "one that comes in time is a beat");
+    }
+
+    // With its own vote, which is none, half of a group would elect it: and of three, the two others somebody else in the same term (S1).
+    [Fact]
+    public void HeldBeat_ThatTakesTheSeatOfOneWhoAsks_EndsItsCandidacy()
+    {
+        var bed = AskingBecauseOfHeldBeats();
+        var self = new Voter(new NodeId(bed.Self), bed.DiskOf(bed.Self));
+        var removal = new EntryPayload.GroupChanged(
+            [.. bed.Now.Voters.Where(voter => voter != self)],
+            self,
+            GroupCause.Stopped,
+            null
+        );
+        bed.Leads(bed.Master, bed.Term, bed.Beyond(1), Held, new Entry(bed.Beyond(1), bed.Term, removal));
+        bed.Now.Voters.ShouldNotContain(self);
+
+        bed.Comes(bed.Other, new Message.PreVoteReply(bed.Later(), bed.DiskOf(bed.Other), true));
+        bed.Comes(bed.Master, new Message.PreVoteReply(bed.Later(), bed.DiskOf(bed.Master), true));
+        bed.Now.Term.ShouldBe(bed.Term);
     }
 
     // It has more of the last master than anybody, stands and loses: what it calls committed is what the next one has sent.

@@ -25,6 +25,8 @@ internal sealed class Trace
 
     public static DiskId DiskOf(NodeId node) => new((UInt128)(uint)node.Value + 100);
 
+    public static DiskId AnotherDiskOf(NodeId node) => new(DiskOf(node).Value + 1000);
+
     public static Life LifeOf(NodeId node, int tag = 7) =>
         new(new BootId((UInt128)(uint)(node.Value + (100 * tag))), tag);
 
@@ -94,7 +96,7 @@ internal sealed class Trace
     /// <summary>Another process in the same life, on a disk that has the first entry.</summary>
     public Trace StartAgain(NodeId node) => StartOn(node, DiskOf(node), [Founding]);
 
-    public Trace StartOnAnotherDisk(NodeId node) => StartOn(node, new DiskId(DiskOf(node).Value + 1000), []);
+    public Trace StartOnAnotherDisk(NodeId node) => StartOn(node, AnotherDiskOf(node), []);
 
     public Trace StartOnAnotherMap(NodeId node, params Entry[] log) =>
         StartOn(node, DiskOf(node), [.. log], hasForeignMap: true);

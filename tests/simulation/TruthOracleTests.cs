@@ -58,6 +58,23 @@ public sealed class TruthOracleTests
         (reason?.Contains("whose disk ends at 1", StringComparison.Ordinal) ?? false).ShouldBe(isReported, reason);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Successor_OnANewDisk_IsReportedOnceItHasSaidSo(bool hasSaidSo)
+    {
+        var hello = new Message.Hello(B, LifeOf(B), DiskOf(B), new ClusterId(1), "", 1, 1, false);
+        var reason = Founded()
+            .Hear(A, B, hello)
+            .Agree(Entry(2, new EntryPayload.NoOp()))
+            .Send(A, C, new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 1, []))
+            .StartOnAnotherDisk(B)
+            .Hear(A, B, hasSaidSo ? hello with { Disk = AnotherDiskOf(B) } : hello)
+            .Send(A, B, Wish)
+            .Judge(new SoundSuccessor());
+        (reason?.Contains("whose disk ends at 0", StringComparison.Ordinal) ?? false).ShouldBe(hasSaidSo, reason);
+    }
+
     [Fact]
     public void Successor_ThatIsToldToDie_IsReported() =>
         Told()

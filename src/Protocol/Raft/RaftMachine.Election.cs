@@ -6,7 +6,7 @@ internal sealed partial class RaftMachine
 {
     private const int DoublingsMax = 3;
 
-    private readonly HashSet<NodeId> granted = [];
+    private readonly HashSet<Voter> granted = [];
     private Instant electionDeadline;
     private Instant lastWordsDeadline = Instant.Never;
     private Instant leaderHeardAt;
@@ -20,6 +20,10 @@ internal sealed partial class RaftMachine
     private (NodeId From, Term Term) lastPreVote;
 
     private TimeSpan MissedBeats => options.BeatEvery * 1.5;
+
+    /// <summary>Enough of those who have said yes have a seat.</summary>
+    /// <remarks>By the group as it is now: who asks takes the entries of held beats meanwhile, and they may take any seat, its own too.</remarks>
+    private bool HasEnoughVotes => Voters.Count(granted.Contains) >= VotesWanted;
 
     /// <summary>A word on the leader has come, or may have: see whether to stand because of it.</summary>
     public void ConsiderLastWords()
@@ -179,10 +183,10 @@ internal sealed partial class RaftMachine
 
         Role = RaftRole.PreCandidate;
         granted.Clear();
-        granted.Add(self);
+        granted.Add(new Voter(self, disk));
         ResetElectionDeadline(outlet.Now);
         outlet.Note(new Fact.RoleChanged(Role, term));
-        if (granted.Count >= VotesWanted)
+        if (HasEnoughVotes)
         {
             StartElection(false);
             return;
@@ -228,16 +232,16 @@ internal sealed partial class RaftMachine
             {
                 if (Role == RaftRole.Candidate && term == stoodIn)
                 {
-                    Count(self);
+                    Count(new Voter(self, disk));
                 }
             }
         );
     }
 
-    private void Count(NodeId voter)
+    private void Count(Voter voter)
     {
         granted.Add(voter);
-        if (granted.Count >= VotesWanted)
+        if (HasEnoughVotes)
         {
             BecomeLeader();
         }
@@ -280,15 +284,10 @@ internal sealed partial class RaftMachine
             BecomeFollower(reply.Term, null);
             StandSoon();
         }
-        else if (
-            reply.Granted
-            && Role == RaftRole.PreCandidate
-            && reply.Term.Value == term.Value + 1
-            && SeatOf(new Voter(from, reply.Disk)) >= 0
-        )
+        else if (reply.Granted && Role == RaftRole.PreCandidate && reply.Term.Value == term.Value + 1)
         {
-            granted.Add(from);
-            if (granted.Count >= VotesWanted)
+            granted.Add(new Voter(from, reply.Disk));
+            if (IsVoter && HasEnoughVotes)
             {
                 StartElection(false);
             }
@@ -343,14 +342,9 @@ internal sealed partial class RaftMachine
         {
             BecomeFollower(reply.Term, null);
         }
-        else if (
-            reply.Granted
-            && Role == RaftRole.Candidate
-            && reply.Term == term
-            && SeatOf(new Voter(from, reply.Disk)) >= 0
-        )
+        else if (reply.Granted && Role == RaftRole.Candidate && reply.Term == term)
         {
-            Count(from);
+            Count(new Voter(from, reply.Disk));
         }
     }
 

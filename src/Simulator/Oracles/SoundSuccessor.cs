@@ -9,11 +9,17 @@ namespace ClusterRas.Simulator.Oracles;
 internal sealed class SoundSuccessor : IOracle
 {
     private readonly HashSet<(NodeId To, long Term)> wished = [];
+    private readonly Dictionary<(NodeId At, NodeId By), DiskId> greeted = [];
 
     public string Name => "L4";
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
+        if (sighting is Sighting.Took { Input: Input.Arrived { Frame.Message: Message.Hello hello } })
+        {
+            greeted[(sighting.Node, hello.Node)] = hello.Disk;
+        }
+
         if (sighting is not Sighting.Decided { Effect: Effect.Send send } decided)
         {
             return null;
@@ -29,7 +35,7 @@ internal sealed class SoundSuccessor : IOracle
                 return
                     now.DecidedAt == decided.Now
                     && now.Term == chronicle.MasterTerm
-                    && WhyNot(to, chronicle) is { } reason
+                    && WhyNot(sighting.Node, to, chronicle) is { } reason
                     ? $"{sighting.Node} hands over to {to}, {reason}"
                     : null;
             case Message.RequestVote { Transfer: true } asked:
@@ -41,9 +47,13 @@ internal sealed class SoundSuccessor : IOracle
         }
     }
 
-    private static string? WhyNot(NodeId to, Chronicle chronicle)
+    private string? WhyNot(NodeId master, NodeId to, Chronicle chronicle)
     {
-        if (chronicle.Disk(to) is { } disk && disk.LastIndex.CompareTo(chronicle.Log.Last) < 0)
+        // Of a new disk a master learns by a hello: until then it goes by the one that has answered it.
+        var known = greeted.TryGetValue((master, to), out var id)
+            ? chronicle.Disk(new Voter(to, id))
+            : chronicle.Disk(to);
+        if (known is { } disk && disk.LastIndex.CompareTo(chronicle.Log.Last) < 0)
         {
             return $"whose disk ends at {disk.LastIndex}, where {chronicle.Log.Last} is committed";
         }
