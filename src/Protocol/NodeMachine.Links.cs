@@ -8,6 +8,7 @@ public sealed partial class NodeMachine
     private readonly PeerProcesses processes = new();
     private readonly Dictionary<LinkId, string> refusals = [];
     private readonly Dictionary<LinkId, string> refusedBy = [];
+    private Instant repeatsFrom;
 
     private void OnLinkOpened(LinkId id)
     {
@@ -105,7 +106,9 @@ public sealed partial class NodeMachine
 
         var wasSuspect = link.State == LinkState.Suspect;
         links.NoteFrame(outlet.Now, link, arrived.Frame, outlet);
-        if (wasSuspect && link.State == LinkState.Up)
+        // A link that loses much is suspect and sound by turns, the faster the more is said again over it (S12). Nothing waits for
+        // that: if the last round was lost, the link is suspect once more when its acknowledgement is due.
+        if (wasSuspect && link.State == LinkState.Up && outlet.Now >= repeatsFrom)
         {
             NoteCarries(link);
         }
@@ -120,6 +123,8 @@ public sealed partial class NodeMachine
     {
         if (link.Id.Peer == raft.Leader)
         {
+            repeatsFrom = outlet.Now + options.LinkAckWithin;
+
             // After a while without a word of them, the handlers here count as gone.
             TellHandlers();
             reporter.OnMasterReached();

@@ -163,4 +163,31 @@ public class OutboxTests
         cluster.RunUntil(() => cluster.Of<Effect.Release>(witness).Any(), 2).ShouldBeTrue();
         (cluster.Now - raisedAt).ShouldBeLessThan(cluster.Options.ResendEvery);
     }
+
+    // What is said again may be lost again: the link is suspect once more, and carries again with the next frame.
+    [Fact]
+    public void Words_OverLinksThatLoseMuch_DoNotDriveEachOtherOn()
+    {
+        const int Seconds = 3;
+        var cluster = Joined();
+        cluster.Run(5);
+        var (master, chance) = (cluster.Master, new Prng(1));
+        foreach (var voter in new[] { 0, 1, 2 })
+        {
+            cluster.Stall(voter);
+        }
+
+        cluster.MoreDelay = _ => chance.Chance(1, 3) ? TimeSpan.FromHours(1) : TimeSpan.Zero;
+        cluster.Effects.Clear();
+        var panics = Enumerable.Range(1, 8).Select(msgid => cluster.Panic(4, Witness, (ulong)msgid)).ToArray();
+        Array.ForEach(panics, panic => cluster.Give(Witness, new Input.Raised(panic, null)));
+        cluster.Run(Seconds);
+
+        var link = new LinkId(new NodeId(master), new Die(0), TransportKind.Grpc);
+        var said = cluster
+            .Of<Effect.Send>(Witness)
+            .Count(send => send.Link == link && (send.Frame.Message as Message.Reporting)?.Report.Id == panics[0].Id);
+        var rounds = TimeSpan.FromSeconds(Seconds) / cluster.Options.LinkAckWithin;
+        said.ShouldBeInRange(Seconds, (int)(2 * rounds), "once in each round, and once for the other rail");
+    }
 }
