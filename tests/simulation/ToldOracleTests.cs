@@ -85,6 +85,22 @@ public sealed class ToldOracleTests
     }
 
     [Theory]
+    [InlineData(2, false)]
+    [InlineData(3, true)]
+    public void NewMaster_WhoseLogWasFull_NeedNotHaveAppendedThem(int unpersistedMax, bool isReported)
+    {
+        var noOp = new EntryPayload.NoOp();
+        var reason = Founded()
+            .Hear(A, B, new Message.Reporting(new Report(OfC, default, null)))
+            .Decide(A, new Effect.Note(new Fact.RoleChanged(RaftRole.Leader, new Term(2))))
+            .Store(A, Entry(2, noOp), Entry(3, noOp))
+            .Store(A, Entry(4, noOp))
+            .Take(A, new Input.Persisted(default))
+            .Judge(new HeldWords(new ProtocolOptions { UnpersistedMax = unpersistedMax }));
+        IsReported(reason, "does not append").ShouldBe(isReported);
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void Stop_IsGrantedWhenTheSeatIsFree(bool isFree)

@@ -36,13 +36,14 @@ internal sealed class HeldWords(ProtocolOptions options) : IOracle
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged changed } }:
                 voter.BeginsToLead = changed.Role == RaftRole.Leader && chronicle.Maps.Newest is null;
+                voter.WasFull = false;
                 return null;
             case Sighting.Decided { Effect: Effect.Persist persist }:
                 voter.Write((persist.Write.Snapshot?.Entries ?? []).Concat(persist.Write.Append));
                 if (persist.Write.Append.Count > 0)
                 {
-                    // What has just been written counts from the end of the step that hears of it.
-                    voter.WasFull =
+                    // What has just been written counts from the end of the step that hears of it. Routine steps, which are not seen here, may write after that one.
+                    voter.WasFull |=
                         persist.Write.Append[^1].Index.Value - voter.Fsynced.Value >= options.UnpersistedMax;
                 }
 
@@ -72,7 +73,7 @@ internal sealed class HeldWords(ProtocolOptions options) : IOracle
 
         public LogIndex Fsynced { get; set; }
 
-        /// <summary>After the last step so much waited for the disk that it took no more until that had written (S12).</summary>
+        /// <summary>Since its role has changed, so much waited for the disk that it took no more until that had written (S12).</summary>
         public bool WasFull { get; set; }
 
         public void Hear(Sighting.Took took, Shape shape)
