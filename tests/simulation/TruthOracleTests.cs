@@ -355,6 +355,32 @@ public sealed class TruthOracleTests
         Founded().After(60).Settle(A, B, C).Judge(new SeatsAtTheEnd(new ProtocolOptions())).ShouldBeNull();
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Seat_BeyondFive_MayStayWhereItWasGivenInAnothersPlace(bool isInPlace)
+    {
+        var nodes = Enumerable.Range(0, 8).Select(id => new NodeId(id)).ToArray();
+        var seats = Array.ConvertAll(nodes, node => new Voter(node, DiskOf(node)));
+        var trace = nodes[3..].Aggregate(Founded(), (started, node) => started.StartAgain(node));
+        Entry Stop(int index, NodeId node) =>
+            Entry(index, new EntryPayload.StopPlanned(node, LifeOf(node), false, new Warrant("anna", "", 7)));
+        var seating = new EntryPayload.GroupChanged([.. seats], seats[7], GroupCause.Seated, null);
+        Entry[] entries = isInPlace
+            ? [Stop(2, B), Stop(3, C), Entry(4, seating)]
+            : [Entry(2, seating), Stop(3, B), Stop(4, C)];
+        foreach (var entry in entries)
+        {
+            nodes.Aggregate(trace, (stored, node) => stored.Store(node, entry)).Commit(A, entry);
+        }
+
+        var reason = trace
+            .After(60)
+            .Settle(nodes)
+            .Judge(new SeatsAtTheEnd(new ProtocolOptions()), new Shape(8, 3, 1, false));
+        reason.ShouldBe(isInPlace ? null : "G6: the group has 6 seats at the end");
+    }
+
     [Fact]
     public void Seats_OfANodeWhoseFalseWordWasJustClosed_MayStillBeFree()
     {

@@ -12,6 +12,7 @@ internal sealed class SeatsAtTheEnd(ProtocolOptions options) : IOracle
     private readonly TimeSpan lately = TimeSpan.FromSeconds(10) + (options.ElectionTimeoutMax * 8);
     private readonly Dictionary<NodeId, TimeSpan> startedAt = [];
     private readonly PlannedStops stops = new();
+    private int seatedInPlace;
 
     public string Name => "G";
 
@@ -24,6 +25,7 @@ internal sealed class SeatsAtTheEnd(ProtocolOptions options) : IOracle
                 return null;
             case Sighting.Decided { Effect: Effect.Committed }:
                 stops.Take(chronicle);
+                seatedInPlace += chronicle.Log.Fresh.Count(entry => IsInPlaceBeyondTheAim(entry, chronicle));
                 return null;
             case Sighting.Settled settled when chronicle.Groups.CanLead(settled.Running, chronicle):
                 return Judge(settled, chronicle);
@@ -74,13 +76,21 @@ internal sealed class SeatsAtTheEnd(ProtocolOptions options) : IOracle
             || voters.Any(voter =>
                 !settled.Running.Contains(voter.Node) || MayBeToldToDie(voter.Node, longCommitted, chronicle)
             );
-        var most = SeatsMax + Math.Max(mayWait ? 1 : 0, stops.TakenBack);
+        var most = SeatsMax + seatedInPlace + Math.Max(mayWait ? 1 : 0, stops.TakenBack);
         var kept = voters.Count(voter => !stops.IsStopping(voter.Node, chronicle));
         return kept < wanted && !IsChanging(longCommitted, chronicle)
                 ? $"G6: the group has {kept} seats at the end, and {live} nodes live"
             : kept > most ? $"G6: the group has {kept} seats at the end"
             : null;
     }
+
+    /// <summary>G5: seated so that another can go, beside silent ones who may come back. Whether that was needed, <see cref="SeatsWanted"/> judges.</summary>
+    private bool IsInPlaceBeyondTheAim(Entry entry, Chronicle chronicle) =>
+        entry.Payload is EntryPayload.GroupChanged { Cause: GroupCause.Seated, Voters: var voters }
+        && voters.Count % 2 == 0
+        && voters.Count(voter => !stops.HasPlan(voter.Node) && !chronicle.Maps.IsOut(voter.Node)) is var kept
+        && kept > SeatsMax
+        && kept < voters.Count;
 
     /// <summary>A seat of a lost disk that live voters could take; null: there is none.</summary>
     private static Voter? LostSeat(NodeSet running, Chronicle chronicle)
