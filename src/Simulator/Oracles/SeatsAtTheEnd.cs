@@ -25,7 +25,11 @@ internal sealed class SeatsAtTheEnd(ProtocolOptions options) : IOracle
                 return null;
             case Sighting.Decided { Effect: Effect.Committed }:
                 stops.Take(chronicle);
-                seatedInPlace += chronicle.Log.Fresh.Count(entry => IsInPlaceBeyondTheAim(entry, chronicle));
+                foreach (var entry in chronicle.Log.Fresh)
+                {
+                    seatedInPlace += IsInPlaceBeyondTheAim(entry, chronicle) ? 1 : 0;
+                }
+
                 return null;
             case Sighting.Settled settled when chronicle.Groups.CanLead(settled.Running, chronicle):
                 return Judge(settled, chronicle);
