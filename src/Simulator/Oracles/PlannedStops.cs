@@ -36,6 +36,10 @@ internal sealed class PlannedStops
     /// <summary>In whatever life: one that has just begun is not in the log at once.</summary>
     public bool HasPlan(NodeId node) => stopping.GetValueOrDefault(node) != default;
 
+    /// <summary>Seats of those who have no such plan, and are in the map.</summary>
+    public int SeatsKept(EquatableArray<Voter> voters, Chronicle chronicle) =>
+        voters.Count(voter => !HasPlan(voter.Node) && !chronicle.Maps.IsOut(voter.Node));
+
     /// <summary>In the life in which it runs.</summary>
     public bool IsStopping(NodeId node, Chronicle chronicle) =>
         stopping.TryGetValue(node, out var life) && chronicle.Running(node)?.Life == life;

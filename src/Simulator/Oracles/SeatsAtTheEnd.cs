@@ -92,8 +92,9 @@ internal sealed class SeatsAtTheEnd(ProtocolOptions options) : IOracle
     private bool IsInPlaceBeyondTheAim(Entry entry, Chronicle chronicle) =>
         entry.Payload is EntryPayload.GroupChanged { Cause: GroupCause.Seated, Voters: var voters }
         && voters.Count % 2 == 0
-        && voters.Count(voter => !stops.HasPlan(voter.Node) && !chronicle.Maps.IsOut(voter.Node)) is var kept
-        && kept > SeatsMax
+        && stops.SeatsKept(voters, chronicle) is var kept
+        // Under an applied map a sixth passes there unjudged, as an exchange (G8): that one has to go again.
+        && kept > SeatsMax + (chronicle.Maps.Newest is null ? 0 : 1)
         && kept < voters.Count;
 
     /// <summary>A seat of a lost disk that live voters could take; null: there is none.</summary>

@@ -55,7 +55,7 @@ internal sealed class SeatsWanted(ProtocolOptions options) : IOracle
 
     private string? IsTooMany(Sighting master, EntryPayload.GroupChanged change, Chronicle chronicle)
     {
-        var kept = change.Voters.Count(voter => !stops.HasPlan(voter.Node) && !chronicle.Maps.IsOut(voter.Node));
+        var kept = stops.SeatsKept(change.Voters, chronicle);
         var live = chronicle.Shape.Topology.Nodes.Count(node => MayLive(node.Id, master.At, chronicle));
 
         // G8: a node of a control list that was applied is seated beside who yields to it then.
