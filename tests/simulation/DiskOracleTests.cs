@@ -54,6 +54,22 @@ public sealed class DiskOracleTests
     }
 
     [Fact]
+    public void Disk_ThatIsLost_IsNotExcusedByWhatAThirdNodeHasAsked()
+    {
+        Entry[] log = [Entry(2, Changed(GroupCause.Stopped, A, B)), Entry(3, OfB)];
+        var (term, last) = (new Term(2), new LogIndex(3));
+        Founded()
+            .Agree(log)
+            .Commit(B, log)
+            .Hear(B, C, new Message.PreVote(term, DiskOf(C), last, new Term(1), null))
+            .Hear(B, A, new Message.RequestVote(term, DiskOf(A), last, new Term(1), null, false))
+            .Send(B, A, new Message.RequestVoteReply(term, DiskOf(B), true))
+            .Judge(new LostDisks(new ProtocolOptions()))
+            .ShouldNotBeNull()
+            .ShouldContain("knows that its disk");
+    }
+
+    [Fact]
     public void Disk_ThatIsLostAndGetsASeatAgain_IsReported()
     {
         Founded()

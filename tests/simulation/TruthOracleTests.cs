@@ -9,6 +9,10 @@ namespace ClusterRas.Simulation.Tests;
 /// <summary>The oracles that hold against the world what a master chooses and what handlers wanted.</summary>
 public sealed class TruthOracleTests
 {
+    private const string SixSeats = "G6: the group has 6 seats at the end";
+
+    private static readonly NodeId[] Eight = [.. Enumerable.Range(0, 8).Select(id => new NodeId(id))];
+    private static readonly Warrant Signed = new("anna", "", 7);
     private static readonly Words OfC = WordsOf(A, C);
     private static readonly IncidentId Second = new(new LogIndex(2));
 
@@ -355,31 +359,24 @@ public sealed class TruthOracleTests
         Founded().After(60).Settle(A, B, C).Judge(new SeatsAtTheEnd(new ProtocolOptions())).ShouldBeNull();
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Seat_BeyondFive_MayStayWhereItWasGivenInAnothersPlace(bool isInPlace)
+    [Fact]
+    public void Seat_BeyondFive_MayStayOnlyWhereItWasGivenInAnothersPlace()
     {
-        var nodes = Enumerable.Range(0, 8).Select(id => new NodeId(id)).ToArray();
-        var seats = Array.ConvertAll(nodes, node => new Voter(node, DiskOf(node)));
-        var trace = nodes[3..].Aggregate(Founded(), (started, node) => started.StartAgain(node));
-        Entry Stop(int index, NodeId node) =>
-            Entry(index, new EntryPayload.StopPlanned(node, LifeOf(node), false, new Warrant("anna", "", 7)));
-        var seating = new EntryPayload.GroupChanged([.. seats], seats[7], GroupCause.Seated, null);
-        Entry[] entries = isInPlace
-            ? [Stop(2, B), Stop(3, C), Entry(4, seating)]
-            : [Entry(2, seating), Stop(3, B), Stop(4, C)];
-        foreach (var entry in entries)
-        {
-            nodes.Aggregate(trace, (stored, node) => stored.Store(node, entry)).Commit(A, entry);
-        }
-
-        var reason = trace
-            .After(60)
-            .Settle(nodes)
-            .Judge(new SeatsAtTheEnd(new ProtocolOptions()), new Shape(8, 3, 1, false));
-        reason.ShouldBe(isInPlace ? null : "G6: the group has 6 seats at the end");
+        SeatsAfter(Stop(B), Stop(C), Group(GroupCause.Seated, 8)).ShouldBeNull();
+        SeatsAfter(Group(GroupCause.Seated, 8), Stop(B), Stop(C)).ShouldBe(SixSeats);
     }
+
+    [Fact]
+    public void Seat_TheSixthUnderAnAppliedMap_HasToGoAgain()
+    {
+        var applied = new EntryPayload.MapChanged(1, default, "", [], Signed);
+        SeatsAfter(applied, Stop(B), Stop(C), Group(GroupCause.Seated, 8)).ShouldBe(SixSeats);
+    }
+
+    [Fact]
+    public void Seat_ThatWasGivenInAnothersPlaceAndIsGone_ExcusesNoOther() =>
+        SeatsAfter(Stop(B), Group(GroupCause.Seated, 8), Group(GroupCause.Died, 5), Group(GroupCause.Seated, 7))
+            .ShouldBe(SixSeats);
 
     [Fact]
     public void Seats_OfANodeWhoseFalseWordWasJustClosed_MayStillBeFree()
@@ -406,5 +403,38 @@ public sealed class TruthOracleTests
             .Judge(new SeatsAtTheEnd(new ProtocolOptions()))
             .ShouldNotBeNull()
             .ShouldContain("2 seats at the end");
+    }
+
+    private static EntryPayload.StopPlanned Stop(NodeId node) => new(node, LifeOf(node), false, Signed);
+
+    private static EntryPayload.GroupChanged Group(GroupCause cause, int seats)
+    {
+        var voters = Eight.Select(node => new Voter(node, DiskOf(node))).ToArray();
+        return new([.. voters[..seats]], voters[^1], cause, null);
+    }
+
+    /// <summary>What is said of the seats of eight nodes that all run, long after these entries.</summary>
+    private static string? SeatsAfter(params EntryPayload[] log)
+    {
+        var shape = new Shape(8, 3, 1, false);
+        var trace = Eight[3..].Aggregate(Founded(), (started, node) => started.StartAgain(node));
+        foreach (var entry in log.Select((payload, place) => Entry(place + 2, payload)))
+        {
+            foreach (var node in Eight)
+            {
+                trace.Store(node, entry);
+            }
+
+            foreach (var node in Eight)
+            {
+                trace.Commit(node, entry);
+                if (entry.Payload is EntryPayload.MapChanged map)
+                {
+                    trace.Decide(node, new Effect.MapTaken(shape.Topology, map.Version, [], []));
+                }
+            }
+        }
+
+        return trace.After(60).Settle(Eight).Judge(new SeatsAtTheEnd(new ProtocolOptions()), shape);
     }
 }

@@ -24,9 +24,9 @@ internal sealed class LostDisks(ProtocolOptions options) : IOracle
     // By reference: one that nobody has acknowledged takes another road, also after its node has learned more.
     private readonly HashSet<Message> votes = new(ReferenceEqualityComparer.Instance);
 
-    // Who was asked for a pre-vote in which term, and how far the log went of who asked for the vote then.
-    private readonly HashSet<(NodeId Voter, Term Term)> preVotes = [];
-    private readonly Dictionary<(NodeId Voter, Term Term), LogIndex> askedUpTo = [];
+    // Who asked whom for a pre-vote in which term, and how far its log went when it asked for the vote.
+    private readonly HashSet<(NodeId Voter, NodeId Candidate, Term Term)> preVotes = [];
+    private readonly Dictionary<(NodeId Voter, NodeId Candidate, Term Term), LogIndex> askedUpTo = [];
 
     public string Name => "B5";
 
@@ -55,11 +55,11 @@ internal sealed class LostDisks(ProtocolOptions options) : IOracle
                 return Appended(sighting.Node, persist.Write.Append, chronicle);
             case Sighting.Decided
             {
-                Effect: Effect.Send { Frame.Message: Message.RequestVoteReply { Granted: true } vote }
+                Effect: Effect.Send { Frame.Message: Message.RequestVoteReply { Granted: true } vote } send
             }
                 when votes.Add(vote)
                     && lost.Contains((sighting.Node, vote.Disk))
-                    && !IsDueToTheOtherOfTwo(sighting.Node, vote, chronicle):
+                    && !IsDueToTheOtherOfTwo(sighting.Node, send.Link.Peer, vote, chronicle):
                 return $"{sighting.Node} votes in term {vote.Term}, and knows that its disk {vote.Disk} is lost";
             case Sighting.Done { Effect: Effect.Send { Frame.Message: Message.AppendEntries beat } }
                 when answers.Count > 0:
@@ -73,11 +73,11 @@ internal sealed class LostDisks(ProtocolOptions options) : IOracle
     {
         switch (arrived.HeardBy(voter))
         {
-            case (Message.PreVote asked, _):
-                preVotes.Add((voter, asked.Term));
+            case (Message.PreVote asked, var candidate):
+                preVotes.Add((voter, candidate, asked.Term));
                 break;
-            case (Message.RequestVote asked, _):
-                askedUpTo[(voter, asked.Term)] = asked.LastIndex;
+            case (Message.RequestVote asked, var candidate):
+                askedUpTo[(voter, candidate, asked.Term)] = asked.LastIndex;
                 break;
             default:
                 break;
@@ -85,11 +85,16 @@ internal sealed class LostDisks(ProtocolOptions options) : IOracle
     }
 
     // It would need no vote at all, and ask for no pre-vote, if it knew. A longer log may have a group of three (ADR 43).
-    private bool IsDueToTheOtherOfTwo(NodeId node, Message.RequestVoteReply vote, Chronicle chronicle) =>
+    private bool IsDueToTheOtherOfTwo(
+        NodeId node,
+        NodeId candidate,
+        Message.RequestVoteReply vote,
+        Chronicle chronicle
+    ) =>
         chronicle.Groups.Of(node) is { Count: 2 } voters
         && voters.Contains(new Voter(node, vote.Disk))
-        && preVotes.Contains((node, vote.Term))
-        && askedUpTo.TryGetValue((node, vote.Term), out var upTo)
+        && preVotes.Contains((node, candidate, vote.Term))
+        && askedUpTo.TryGetValue((node, candidate, vote.Term), out var upTo)
         && upTo.CompareTo(chronicle.Disk(node)!.LastIndex) <= 0;
 
     private void Start(Sighting.Started started, Chronicle chronicle)

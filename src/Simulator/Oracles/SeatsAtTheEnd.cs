@@ -28,6 +28,11 @@ internal sealed class SeatsAtTheEnd(ProtocolOptions options) : IOracle
                 foreach (var entry in chronicle.Log.Fresh)
                 {
                     seatedInPlace += IsInPlaceBeyondTheAim(entry, chronicle) ? 1 : 0;
+                    if (GroupHistory.VotersOf(entry) is { } voters)
+                    {
+                        // A seat that is gone again excuses no later one.
+                        seatedInPlace = Math.Min(seatedInPlace, Math.Max(0, voters.Count - SeatsMax));
+                    }
                 }
 
                 return null;
