@@ -25,7 +25,18 @@ internal sealed record ClusterLife(
     public static ClusterLife Play(FaultPlan plan, Transcript? transcript)
     {
         using var cluster = new World.Cluster(plan, transcript);
-        var violation = cluster.Run();
+        Violation? violation;
+        try
+        {
+            violation = cluster.Run();
+        }
+#pragma warning disable CA1031 // Of what is around the machines: a finding like any other, for which no sweep of hours is given up.
+        catch (Exception thrown)
+#pragma warning restore CA1031
+        {
+            violation = new Violation("World", typeof(World.Cluster), cluster.Now, thrown.ToString());
+        }
+
         return new ClusterLife(plan, violation, cluster.Now, cluster.StepCount, cluster.Tally);
     }
 

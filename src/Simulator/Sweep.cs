@@ -64,7 +64,7 @@ internal sealed record Sweep(int LifeCount, TimeSpan Simulated, IReadOnlyList<Cl
                 while (Next() is { } seed)
                 {
                     var (begins, compiled) = (Stopwatch.GetTimestamp(), CompiledHere());
-                    var life = Play(order, seed);
+                    var life = ClusterLife.Play(order.Plan(seed), transcript: null);
                     Note(life, Stopwatch.GetElapsedTime(begins) - (CompiledHere() - compiled));
                 }
             }
@@ -72,19 +72,6 @@ internal sealed record Sweep(int LifeCount, TimeSpan Simulated, IReadOnlyList<Cl
         return new Sweep(played, simulated, [.. broken.Values], tally) { NodeHours = nodeHours, Played = took };
 
         static TimeSpan CompiledHere() => JitInfo.GetCompilationTime(currentThread: true);
-
-        static ClusterLife Play(SweepOrder order, ulong seed)
-        {
-            try
-            {
-                return ClusterLife.Play(order.Plan(seed), transcript: null);
-            }
-            catch (Exception trouble)
-            {
-                // Of the world around the machines, whose own are told as broken promises.
-                throw new InvalidOperationException($"the world of seed {seed} broke", trouble);
-            }
-        }
 
         ulong? Next()
         {

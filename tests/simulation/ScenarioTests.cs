@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using ClusterRas.Simulator;
 using ClusterRas.Simulator.Faults;
+using ClusterRas.Simulator.Oracles;
 using ClusterRas.Simulator.Scenarios;
 
 namespace ClusterRas.Simulation.Tests;
@@ -95,6 +96,31 @@ public sealed class ScenarioTests
                 ? ("made up", plan.End)
                 : null;
         }
+    }
+
+    [Fact]
+    public void Minimiser_TellsFindingsOfOnePromiseApartByTheirWords()
+    {
+        var finding = Of("#2 does not acknowledge frame 199");
+        Of("#0 does not acknowledge frame 7").ShouldBe(finding);
+        Of("#0 has not heard #2 for 2 s").ShouldNotBe(finding);
+
+        static string Of(string reason) => Minimiser.FindingOf(new Violation("L2", typeof(TrueAcks), default, reason));
+    }
+
+    [Fact]
+    public void Life_WhoseWorldThrows_IsBrokenLikeAnyOther()
+    {
+        var ofThree = FaultPlanner.Draw(1, nodeCount: 3);
+        var ofNobody = Enumerable
+            .Range(1, 1000)
+            .SelectMany(seed => FaultPlanner.Draw((ulong)seed, nodeCount: 16).Faults.OfType<Fault.Panic>())
+            .First(panic => panic is { Node.Value: > 2, When: null } && panic.At < ofThree.FaultsEnd);
+
+        var life = ClusterLife.Play(ofThree with { Faults = [ofNobody] }, transcript: null);
+
+        life.Report(3).ShouldStartWith("seed 1: World broken at ");
+        life.Report(3).ShouldEndWith("again: ./x sim 1 --nodes 3");
     }
 
     [Fact]

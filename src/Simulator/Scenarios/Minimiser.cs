@@ -1,12 +1,13 @@
 using ClusterRas.Simulator.Faults;
+using ClusterRas.Simulator.Oracles;
 
 namespace ClusterRas.Simulator.Scenarios;
 
-/// <summary>Shrinks a plan to the fewest faults that still break the same promise.</summary>
-/// <param name="breaks">Plays a plan; the oracle that was broken and when, or null.</param>
-internal sealed class Minimiser(Func<FaultPlan, (string Oracle, TimeSpan At)?> breaks)
+/// <summary>Shrinks a plan to the fewest faults that still break the same promise in the same way.</summary>
+/// <param name="breaks">Plays a plan; what was broken and when, or null.</param>
+internal sealed class Minimiser(Func<FaultPlan, (string Finding, TimeSpan At)?> breaks)
 {
-    private string oracle = "";
+    private string finding = "";
     private TimeSpan brokenAt;
 
     /// <summary>Plans that were played.</summary>
@@ -15,7 +16,7 @@ internal sealed class Minimiser(Func<FaultPlan, (string Oracle, TimeSpan At)?> b
     /// <summary>Of real lives.</summary>
     public static Minimiser OfLives { get; } =
         new(static plan =>
-            ClusterLife.Play(plan, transcript: null).Violation is { } broken ? (broken.Oracle, broken.At) : null
+            ClusterLife.Play(plan, transcript: null).Violation is { } broken ? (FindingOf(broken), broken.At) : null
         );
 
     /// <returns>Null: the plan breaks nothing.</returns>
@@ -26,7 +27,7 @@ internal sealed class Minimiser(Func<FaultPlan, (string Oracle, TimeSpan At)?> b
             return null;
         }
 
-        (oracle, brokenAt) = broken;
+        (finding, brokenAt) = broken;
         plan = End(plan);
         plan = Without(plan);
         plan = Opened(plan);
@@ -34,6 +35,11 @@ internal sealed class Minimiser(Func<FaultPlan, (string Oracle, TimeSpan At)?> b
         plan = Plain(plan);
         return End(plan);
     }
+
+    /// <summary>The promise and the words of the reason; who, when and how many may change.</summary>
+    /// <remarks>One promise is broken in many ways, and a life that is cut short breaks some by that alone.</remarks>
+    internal static string FindingOf(Violation broken) =>
+        $"{broken.Oracle}: {string.Join(' ', broken.Reason.Split(' ').Where(word => !word.Any(char.IsDigit)))}";
 
     // Nothing after the broken promise is needed, if it is not one of the end.
     private FaultPlan End(FaultPlan plan) => Take(plan, plan with { End = brokenAt + TimeSpan.FromMilliseconds(1) });
@@ -86,7 +92,7 @@ internal sealed class Minimiser(Func<FaultPlan, (string Oracle, TimeSpan At)?> b
     private FaultPlan Take(FaultPlan plan, FaultPlan smaller)
     {
         Tried++;
-        if (breaks(smaller) is not { } broken || broken.Oracle != oracle)
+        if (breaks(smaller) is not { } broken || broken.Finding != finding)
         {
             return plan;
         }
