@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ClusterRas.Protocol;
 using V1 = ClusterRas.Wire.V1;
 
@@ -7,12 +8,11 @@ namespace ClusterRas.Transport.Recording;
 /// <remarks>Effects are not written: the same machine makes them again (<see cref="RunReplay"/>).</remarks>
 public sealed class RunRecorder : IDisposable
 {
-    // What is given back was decided an election timeout ago or a little more; far fewer are decided in that time.
-    private const int ReturnableMax = 4096;
-
     private readonly Stream output;
     private readonly EffectDigest digest = new();
-    private readonly Queue<(ulong Number, Effect Effect)> returnable = new();
+
+    // What is given back may wait behind any number of inputs, so its number is kept for as long as anybody holds it.
+    private readonly ConditionalWeakTable<Effect, StrongBox<ulong>> returnable = [];
     private ulong returnableCount;
 
     /// <summary>Begins a recording.</summary>
@@ -73,17 +73,14 @@ public sealed class RunRecorder : IDisposable
 
     private void Keep(Effect effect)
     {
-        if (!IsReturnable(effect))
+        if (IsReturnable(effect))
         {
-            return;
-        }
-
-        returnable.Enqueue((returnableCount++, effect));
-        if (returnable.Count > ReturnableMax)
-        {
-            returnable.Dequeue();
+            returnable.AddOrUpdate(effect, new StrongBox<ulong>(returnableCount++));
         }
     }
 
-    private ulong NumberOf(Effect effect) => returnable.First(known => ReferenceEquals(known.Effect, effect)).Number;
+    private ulong NumberOf(Effect effect) =>
+        returnable.TryGetValue(effect, out var number)
+            ? number.Value
+            : throw new InvalidOperationException($"{effect} was given back and never decided");
 }

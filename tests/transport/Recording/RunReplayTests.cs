@@ -73,9 +73,10 @@ public sealed class RunReplayTests
 
     /// <summary>What wires give back: an answer that peers were to pass on too, and a handover.</summary>
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Decision_TooOldToLeave_IsRecordedAsGivenBack(bool isRelayed)
+    [InlineData(true, 0)]
+    [InlineData(false, 0)]
+    [InlineData(false, 20_000)]
+    public void Decision_TooOldToLeave_IsRecordedAsGivenBack(bool isRelayed, int decidedSince)
     {
         var start = Start();
         var answer = new Message.Answering(Samples.Report.Id, null, Verdict.Recorded, 0, new Term(1), start.Now);
@@ -87,6 +88,8 @@ public sealed class RunReplayTests
         using var output = new MemoryStream();
         using var recorder = new RunRecorder(output, start);
         recorder.Step(start.Now, new Input.Woke(), isFollowed: false, [effect], Instant.Never);
+        Effect[] later = [.. Enumerable.Range(0, decidedSince).Select(_ => effect with { })];
+        recorder.Step(start.Now, new Input.Woke(), isFollowed: false, later, Instant.Never);
 
         Should.NotThrow(() =>
             recorder.Step(start.Now, new Input.Returned(effect), isFollowed: false, [], Instant.Never)
