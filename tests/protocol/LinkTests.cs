@@ -206,6 +206,20 @@ public class LinkTests
         link.Frame(At(2_200), new Message.LinkAck(), default).AckHighest.ShouldBe(highest);
     }
 
+    [Theory]
+    [InlineData(499, 200)]
+    [InlineData(500, 3)]
+    public void Frame_WithALowNumber_BeginsANewCountOnlyIfNotOlderThanTheNewestHello(double sentAtMs, ulong highest)
+    {
+        link.NoteProcess(At(1_000), 7, At(100));
+        link.NoteReceived(At(1_300), 200, At(400));
+        link.NoteProcess(At(1_400), 7, At(500));
+        link.NoteProcess(At(1_410), 7, At(150));
+        link.NoteAnew();
+        link.NoteReceived(At(1_420), 3, At(sentAtMs));
+        link.Frame(At(1_430), new Message.LinkAck(), default).AckHighest.ShouldBe(highest);
+    }
+
     [Fact]
     public void NewProcess_OfThePeer_IsOwedNothingAndOwesNothing()
     {

@@ -120,6 +120,11 @@ internal sealed class Link(LinkId id)
     /// <param name="sentAt">By the peer's clock.</param>
     public void NoteProcess(Instant now, ulong nonce, Instant? sentAt)
     {
+        if (process == nonce && IsBeforeHello(sentAt))
+        {
+            return;
+        }
+
         lastHello = sentAt is { } said ? (said, now) : null;
         if (process != nonce)
         {
@@ -172,6 +177,9 @@ internal sealed class Link(LinkId id)
     private bool IsOfFormerBoot(Instant now, Instant? sentAt) =>
         lastHello is { } hello && sentAt > hello.SentAt + (now - hello.CameAt) + ClocksApartMax;
 
+    /// <summary>It was held on an older connection: a later hello has come before it.</summary>
+    private bool IsBeforeHello(Instant? sentAt) => sentAt < lastHello?.SentAt;
+
     /// <summary>Notes that a numbered frame came.</summary>
     /// <param name="sentAt">By the peer's clock.</param>
     public void NoteReceived(Instant now, ulong sequence, Instant? sentAt = null)
@@ -202,7 +210,7 @@ internal sealed class Link(LinkId id)
         {
             ackBits |= 1UL << (int)(ackHighest - sequence - 1);
         }
-        else if (mayCountAnew && sequence != ackHighest)
+        else if (mayCountAnew && sequence != ackHighest && !IsBeforeHello(sentAt))
         {
             (ackHighest, ackBits, mayCountAnew) = (sequence, 0, false);
         }
