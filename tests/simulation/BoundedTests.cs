@@ -59,6 +59,34 @@ public sealed class BoundedTests
         (judges.Violation is null).ShouldBe(reason is null);
     }
 
+    // Life 852000000000476: 725 open words, two rails to the master that came up, and then another master.
+    [Theory]
+    [InlineData(2, 0, 5_000, null)]
+    [InlineData(2, 0, 5_001, 5_000)]
+    [InlineData(0, 0, 5_000, 4_000)]
+    [InlineData(2, 1, 5_000, 3_000)]
+    public void Words_MayBeSaidOutOfTurn_OnceForANewMasterAndForEachNewLinkToIt(
+        int linked,
+        int afterSeconds,
+        int count,
+        int? passed
+    )
+    {
+        var report = new Report(Trace.WordsOf(Here, Trace.A), default, null);
+        var trace = new Trace()
+            .Decide(Here, new Effect.Note(new Fact.MasterChanged(There.Peer, new Term(2))))
+            .Decide(Here, new Effect.Note(new Fact.LinkUp(There with { Peer = new NodeId(linked) })))
+            .After(afterSeconds);
+        for (var at = 0; at < count; at++)
+        {
+            trace.Decide(Here, new Effect.Send(There, new Frame(0, 0, 0, new Message.Reporting(report))));
+        }
+
+        trace
+            .Judge(new Bounded(new ProtocolOptions()))
+            .ShouldBe(passed is null ? null : $"#1 sends more than {passed} frames over #2/die0/grpc within a second");
+    }
+
     [Theory]
     [InlineData(11, null)]
     [InlineData(12, "#1 takes in 7 entries that wait for its disk")]

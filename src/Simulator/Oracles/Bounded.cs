@@ -35,6 +35,9 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
     // A snapshot on its way to the disk stands for what is missing there.
     private readonly NodeTable<LogIndex> snapshots = new();
 
+    // Whom each follows, and how often it had cause in one second to say all its words out of turn.
+    private readonly NodeTable<(NodeId? Master, long Second, int Count)> extraRounds = new();
+
     public string Name => "S12";
 
     public Routine Sees => Routine.BeatTaken | Routine.BeatDecided | Routine.AppendTaken | Routine.AppendDecided;
@@ -67,10 +70,31 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
                 return null;
             case Sighting.Decided { Effect: Effect.Send send }:
                 return Sent(sighting, send);
+            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.MasterChanged changed } }:
+                AllowRound(sighting, changed.Master);
+                return null;
+            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp up } }
+                when up.Link.Peer == extraRounds.GetValueOrDefault(sighting.Node).Master:
+                AllowRound(sighting, up.Link.Peer);
+                return null;
             default:
                 return null;
         }
     }
+
+    /// <summary>A new master, and one that has a new link, has all open words at once.</summary>
+    private void AllowRound(Sighting sighting, NodeId? master) =>
+        extraRounds[sighting.Node] = (
+            master,
+            (long)sighting.At.TotalSeconds,
+            ExtraRounds(sighting) + (master is null ? 0 : 1)
+        );
+
+    private int ExtraRounds(Sighting sighting) =>
+        extraRounds.GetValueOrDefault(sighting.Node) is var (_, second, count)
+        && second == (long)sighting.At.TotalSeconds
+            ? count
+            : 0;
 
     private string? Unwritten(NodeId node, DiskWrite write, Chronicle chronicle)
     {
@@ -135,7 +159,10 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
                 Load.Forwarded,
                 ForwardedToOnePeerPerSecondMax
             ),
-            Message.Reporting or Message.Relayed { Inner: Message.Reporting } => (Load.Words, words),
+            Message.Reporting or Message.Relayed { Inner: Message.Reporting } => (
+                Load.Words,
+                words + (options.OutboxMax * ExtraRounds(sighting))
+            ),
             Message.Answering or Message.Relayed { Inner: Message.Answering } => (Load.Answers, words),
             _ => (Load.Other, others),
         };
