@@ -79,6 +79,26 @@ public sealed class TruthOracleTests
         (reason?.Contains("whose disk ends at 0", StringComparison.Ordinal) ?? false).ShouldBe(hasSaidSo, reason);
     }
 
+    // Life 853000000043988 of all shapes.
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Successor_WhoseLastHelloWasOfAnotherDisk_IsFineIfItsOwnHasAll(bool hasAll)
+    {
+        var entry = Entry(2, new EntryPayload.NoOp());
+        var reason = Founded()
+            .StartOnAnotherDisk(B)
+            .Hear(A, B, new Message.Hello(B, LifeOf(B), AnotherDiskOf(B), new ClusterId(2), "", 1, 1, false))
+            .StartAgain(B)
+            .Store(A, entry)
+            .Store(hasAll ? B : C, entry)
+            .Commit(A, entry)
+            .Send(A, C, Beat(A, 1))
+            .Send(A, B, Wish)
+            .Judge(new SoundSuccessor());
+        (reason is null).ShouldBe(hasAll, reason);
+    }
+
     [Fact]
     public void Successor_ThatIsToldToDie_IsReported() =>
         Told()

@@ -50,10 +50,12 @@ internal sealed class SoundSuccessor : IOracle
     private string? WhyNot(NodeId master, NodeId to, Chronicle chronicle)
     {
         // Of a new disk a master learns by a hello: until then it goes by the one that has answered it.
+        // And the last hello may be of a disk that has gone since, where its node answers only through peers.
         var known = greeted.TryGetValue((master, to), out var id)
             ? chronicle.Disk(new Voter(to, id))
             : chronicle.Disk(to);
-        if (known is { } disk && disk.LastIndex.CompareTo(chronicle.Log.Last) < 0)
+        var hasAll = chronicle.Disk(to)?.LastIndex.CompareTo(chronicle.Log.Last) >= 0;
+        if (!hasAll && known is { } disk && disk.LastIndex.CompareTo(chronicle.Log.Last) < 0)
         {
             return $"whose disk ends at {disk.LastIndex}, where {chronicle.Log.Last} is committed";
         }
