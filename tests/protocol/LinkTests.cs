@@ -220,6 +220,26 @@ public class LinkTests
         link.Frame(At(1_430), new Message.LinkAck(), default).AckHighest.ShouldBe(highest);
     }
 
+    // The peer had dropped its end and counts from the start; an older connection still holds the last frame of the count before.
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void LateFrame_OfTheCountBefore_DoesNotHideTheNewOne(bool hasBegun)
+    {
+        link.NoteProcess(At(1_000), 7, At(100));
+        link.NoteReceived(At(1_300), 200, At(400));
+        link.NoteProcess(At(1_400), 7, At(500));
+        link.NoteAnew();
+        if (hasBegun)
+        {
+            link.NoteReceived(At(1_410), 1, At(510));
+        }
+
+        link.NoteReceived(At(1_415), 201, At(410));
+        link.NoteReceived(At(1_420), 2, At(520));
+        link.Frame(At(1_430), new Message.LinkAck(), default).AckHighest.ShouldBe(2ul);
+    }
+
     [Fact]
     public void NewProcess_OfThePeer_IsOwedNothingAndOwesNothing()
     {

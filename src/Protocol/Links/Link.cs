@@ -204,7 +204,9 @@ internal sealed class Link(LinkId id)
                     ? 0
                     : (shift == 64 ? 0 : ackBits << (int)shift) | (ackHighest == 0 ? 0 : 1UL << (int)(shift - 1));
             ackHighest = sequence;
-            mayCountAnew = false;
+
+            // What is older than the hello may be of the count before, and must not hide a new one.
+            mayCountAnew = IsBeforeHello(sentAt);
         }
         else if (ackHighest - sequence is > 0 and <= 64)
         {
