@@ -221,6 +221,37 @@ public class HandoverTests
         cluster.RunUntil(() => cluster.Of<Effect.Release>(master).Any(), 2).ShouldBeTrue();
     }
 
+    // Life 857000000032363 of all shapes. An asker learns of a failure only by asking again, which may be after the next wish.
+    [Fact]
+    public void Handover_ThatFailedBeforeAnother_IsStillRefused()
+    {
+        var cluster = Joined();
+        var master = cluster.Master;
+        cluster.MoreDelay = message =>
+            TimeSpan.FromSeconds(
+                message is Message.TimeoutNow or Message.Relayed { Inner: Message.TimeoutNow } ? 60 : 0
+            );
+        AnswerOf(cluster, master, To(null)).ShouldContain("nobody took over");
+        Ask(cluster, master, To(null, "once more"), nonce: 22);
+        cluster.Run(0.1);
+        Ask(cluster, Other(cluster, master), To(null), nonce: 23);
+        cluster.Run(0.1);
+        Answer(cluster, 22).ShouldBeNull();
+        Answer(cluster, 23).ShouldBe($"it came to nothing, and another has begun since; n{master:00} is still master");
+    }
+
+    [Fact]
+    public void Handover_ThatIsDone_IsNotRefusedByTheSuccessor()
+    {
+        var cluster = Joined();
+        var successor = Other(cluster, cluster.Master);
+        AnswerOf(cluster, cluster.Master, To(successor)).ShouldBeEmpty();
+        cluster.RunUntil(() => cluster.Status(successor).IsReady, 1).ShouldBeTrue();
+        Ask(cluster, successor, To(successor), nonce: 22);
+        cluster.Run(0.1);
+        Answer(cluster, 22).ShouldBe("");
+    }
+
     // Found by a simulated life (5 nodes, seed 43000000002194): on a slow road the wish left once more a second later, when the master had
     // taken new entries that the chosen one lacked.
     [Fact]

@@ -30,9 +30,12 @@ internal sealed class HandoverDesk(
     /// <returns>Why it is refused; empty: appended, or so already.</returns>
     public string OnWish(EntryPayload.HandoverAsked wish)
     {
-        if (Appended().Audit.Find(wish) is not null)
+        if (Appended().Audit.Find(wish) is { } entry)
         {
-            return failed is { } ended && ended.Wish == wish ? ended.Reason : "";
+            // A wish of this term that is over has failed, though only the last one's reason is kept.
+            return entry.Term != raft.Term || wish == (running ?? appended) ? ""
+                : failed is { } ended && ended.Wish == wish ? ended.Reason
+                : $"it came to nothing, and another has begun since; {Name(self)} is still master";
         }
 
         if ((running ?? appended) is not null)
