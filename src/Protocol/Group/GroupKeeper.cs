@@ -57,6 +57,9 @@ internal sealed partial class GroupKeeper(
         if (!raft.IsReady)
         {
             waits.Clear();
+
+            // A master that was deposed without knowing it has noted a commit index that was long passed (G4).
+            marks.Clear();
             readySince = null;
             return;
         }
