@@ -24,6 +24,12 @@ public class HandoverTests
         return Answer(cluster)!;
     }
 
+    private static void HoldTimeoutNow(MiniCluster cluster) =>
+        cluster.MoreDelay = message =>
+            TimeSpan.FromSeconds(
+                message is Message.TimeoutNow or Message.Relayed { Inner: Message.TimeoutNow } ? 60 : 0
+            );
+
     private static int Other(MiniCluster cluster, int than) => cluster.Running.Last(node => node < 5 && node != than);
 
     [Fact]
@@ -210,10 +216,7 @@ public class HandoverTests
     {
         var cluster = Joined();
         var master = cluster.Master;
-        cluster.MoreDelay = message =>
-            TimeSpan.FromSeconds(
-                message is Message.TimeoutNow or Message.Relayed { Inner: Message.TimeoutNow } ? 60 : 0
-            );
+        HoldTimeoutNow(cluster);
         AnswerOf(cluster, Other(cluster, master), To(null))
             .ShouldBe($"nobody took over within 500 ms; n{master:00} is still master");
         cluster.Status(master).IsReady.ShouldBeTrue();
@@ -227,10 +230,7 @@ public class HandoverTests
     {
         var cluster = Joined();
         var master = cluster.Master;
-        cluster.MoreDelay = message =>
-            TimeSpan.FromSeconds(
-                message is Message.TimeoutNow or Message.Relayed { Inner: Message.TimeoutNow } ? 60 : 0
-            );
+        HoldTimeoutNow(cluster);
         AnswerOf(cluster, master, To(null)).ShouldContain("nobody took over");
         Ask(cluster, master, To(null, "once more"), nonce: 22);
         cluster.Run(0.1);
@@ -356,10 +356,7 @@ public class HandoverTests
     {
         var cluster = Joined();
         var master = cluster.Master;
-        cluster.MoreDelay = message =>
-            TimeSpan.FromSeconds(
-                message is Message.TimeoutNow or Message.Relayed { Inner: Message.TimeoutNow } ? 60 : 0
-            );
+        HoldTimeoutNow(cluster);
         cluster.Give(
             Other(cluster, master),
             new Input.Raised(cluster.Panic(master, Other(cluster, master)), new DeviceRef(0, 1))
