@@ -143,15 +143,8 @@ public sealed class ApplyTests : IDisposable
         cluster.Dispose();
     }
 
-    private static long StartOf(RealNode node)
-    {
-        // The name in brackets may hold blanks; field 22 of all is the start time, in ticks since boot.
-        var stat = File.ReadAllText($"/proc/{node.ProcessId}/stat");
-        return long.Parse(
-            stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[19],
-            System.Globalization.CultureInfo.InvariantCulture
-        );
-    }
+    private static long StartOf(RealNode node) =>
+        long.Parse(Posix.Stat(node.ProcessId, Posix.StartTimeField), System.Globalization.CultureInfo.InvariantCulture);
 
     private async Task ApplyAsync(Topology map, Topology parent) =>
         await cluster[1]

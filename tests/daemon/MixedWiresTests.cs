@@ -25,20 +25,33 @@ public sealed partial class MixedWiresTests : IDisposable
 
         await cluster.StartAsync(live);
         await cluster.UntilAsync("the best wire that both have carries each link", AreBestInUseAsync);
+        await cluster.UntilAsync(
+            "all five vote",
+            async () => (await cluster[1].StatusAsync())?.Members.Count(member => member.Voter) == Running
+        );
 
-        var told = Enumerable.Range(0, WordCount).Select(Tell).ToArray();
+        var told = Enumerable.Range(0, WordCount / 2).Select(Tell).ToList();
+        await cluster.UntilAsync(
+            "URMA has brought a word, and one is acked",
+            () => Task.FromResult(live.Any(node => node.HasSaid("came first by urma")) && told.Any(one => one.IsAcked))
+        );
 
-        // Looked at without a pause: all are acked within the one between two looks of the bed.
-        SpinWait
-            .SpinUntil(() => told.Count(telling => telling.IsAcked) > WordCount / 20, TimeSpan.FromSeconds(60))
-            .ShouldBeTrue("some words are acked");
+        // Without a majority the other half stays under way, however late this test gets its next turn.
+        // n1 and n4 run on, with URMA between them.
+        List<RealNode> frozen = [cluster[2], cluster[3], cluster[5]];
+        var witness = cluster[4];
+        var mark = witness.LogMark;
+        frozen.ForEach(node => node.Freeze());
+        told.AddRange(Enumerable.Range(WordCount / 2, WordCount / 2).Select(Tell));
+        await cluster.SaidAsync(witness, "word.raised: Panic", mark);
         foreach (var node in live.Where(node => node.Wires!.HasUrma))
         {
             node.Wires!.KillUrma();
         }
 
         var underWay = told.Count(telling => !telling.IsAcked);
-        underWay.ShouldBeGreaterThan(0);
+        told.Skip(WordCount / 2).Count(telling => telling.IsAcked).ShouldBe(0);
+        frozen.ForEach(node => node.Thaw());
         await cluster.AckedAsync(told);
         await cluster.UntilAsync("URMA is told as lost", async () => Lost().IsMatch(await cluster.LinksAsync(live[0])));
 

@@ -139,11 +139,14 @@ internal sealed class RealNode : IDisposable
         Kill();
     }
 
-    /// <summary>SIGSTOP.</summary>
+    /// <summary>SIGSTOP, and waits for it: until one thread gets a processor to take the signal, the others run on.</summary>
     public void Freeze()
     {
         IsFrozen = true;
         rasd?.Signal(Posix.Freeze);
+        SpinWait
+            .SpinUntil(() => Posix.Stat(ProcessId, Posix.StateField) == "T", RealCluster.Patience)
+            .ShouldBeTrue($"{Name} has stopped");
         Say("--- frozen");
     }
 
