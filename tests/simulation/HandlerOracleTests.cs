@@ -221,9 +221,11 @@ public sealed class HandlerOracleTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Handler_ThatWaitedForSilence_IsDueUnlessItsVictimHasAnsweredThroughAPeer(bool hasAnswered)
+    [InlineData("nobody", true)]
+    [InlineData("a peer", true)]
+    [InlineData("the victim through a peer", false)]
+    [InlineData("the victim", false)]
+    public void Handler_ThatWaitedForSilence_IsDueUnlessItsVictimIsHeard(string heard, bool isDue)
     {
         var fence = Handler("fence") with { Required = false, NeedsSilence = true };
         var trace = Founded()
@@ -231,9 +233,18 @@ public sealed class HandlerOracleTests
             .Decide(A, new Effect.Note(new Fact.RoleChanged(RaftRole.Leader, new Term(1))))
             .Agree(Entry(2, Opened(OfC, C, Handler("drain"), fence)))
             .Agree(Entry(3, new EntryPayload.FellSilent(Second, LifeOf(C))));
-        if (hasAnswered)
+        if (heard == "the victim through a peer")
         {
             trace.Hear(A, B, new Message.Relayed(C, A, 1, 0, new Message.LifeReply(1, LifeOf(C))));
+        }
+        else if (heard != "nobody")
+        {
+            // No heartbeat: what a clogged link lets go may be any frame.
+            trace.Hear(
+                A,
+                heard == "a peer" ? B : C,
+                new Message.AppendEntriesReply(new Term(1), default, true, default, 1)
+            );
         }
 
         var options = new ProtocolOptions();
@@ -241,7 +252,7 @@ public sealed class HandlerOracleTests
             .After(0.5)
             .Take(A, new Input.Persisted(default))
             .Judge(new StartsWhenDue(options, new Hearing(options)));
-        IsReported(reason, "fence is due").ShouldBe(!hasAnswered);
+        IsReported(reason, "fence is due").ShouldBe(isDue);
     }
 
     private static bool IsReported(string? reason, string words) =>

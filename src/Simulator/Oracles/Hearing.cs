@@ -58,6 +58,7 @@ internal sealed class Hearing(ProtocolOptions options) : IRegister
     public sealed class Ears(TimeSpan startedAt, TimeSpan runsAtLeastEvery)
     {
         private readonly HashSet<LinkId> accepted = [];
+        private readonly Dictionary<NodeId, TimeSpan> spokeAt = [];
         private TimeSpan lastAt = startedAt;
         private ((NodeId Node, Die Die) Link, TimeSpan? Heard, Said? Told)? last;
 
@@ -84,6 +85,9 @@ internal sealed class Hearing(ProtocolOptions options) : IRegister
             return least;
         }
 
+        /// <summary>For how long a peer has sent no frame but heartbeats and hellos; null: it never has.</summary>
+        public TimeSpan? SpokeAgo(NodeId peer) => Ran - Before(spokeAt, peer);
+
         public void Take(Sighting.Took took)
         {
             var since = took.At - lastAt;
@@ -100,6 +104,9 @@ internal sealed class Hearing(ProtocolOptions options) : IRegister
                     break;
                 case Input.Arrived { Frame.Message: Message.Heartbeat beat } arrived:
                     Hear(arrived.Link, beat);
+                    break;
+                case Input.Arrived { Frame.Message: not Message.Hello } arrived:
+                    spokeAt[arrived.Link.Peer] = Ran;
                     break;
                 default:
                     break;

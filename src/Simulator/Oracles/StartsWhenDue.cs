@@ -137,11 +137,12 @@ internal sealed class StartsWhenDue(ProtocolOptions options, Hearing hearing) : 
         return null;
     }
 
-    // By its heartbeats, or by an answer that peers have carried.
+    // By its heartbeats, by another frame, be it one that a clogged link has held, or by an answer that peers have carried.
     private bool IsHeard(Sighting.Took took, NodeId victim)
     {
         var lately = options.SilentAfter + (options.BeatEvery * 2) + Hearing.Blur;
         return hearing.Of(took.Node)?.HeardAgo(victim) <= lately
+            || hearing.Of(took.Node)?.SpokeAgo(victim) <= lately
             || (answeredAt.TryGetValue((took.Node, victim), out var at) && took.At - at <= lately);
     }
 }
