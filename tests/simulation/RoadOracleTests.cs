@@ -239,6 +239,22 @@ public sealed class RoadOracleTests
         IsReported(trace, new SoundestRail(new ProtocolOptions()), "has lost 31 of 32 beats").ShouldBe(isReported);
     }
 
+    [Fact]
+    public void Entries_OfAMasterThatHasWokenAndNotBeatenYet_MayTakeAnyRail()
+    {
+        var trace = Linked();
+        for (var beat = 0; beat < 40; beat++)
+        {
+            Beats(trace, 0, comes: beat is 0 or 39);
+            Beats(trace.After(0.3), 1, comes: true);
+        }
+
+        trace.Decide(A, new Effect.Note(new Fact.Paused(TimeSpan.FromSeconds(12))));
+        var append = new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 1, []);
+        trace.Decide(A, new Effect.Send(First, new Frame(1, 0, 0, append)));
+        IsReported(trace, new SoundestRail(new ProtocolOptions()), "has lost 31 of 32 beats").ShouldBeFalse();
+    }
+
     [Theory]
     [InlineData(0.5, true)]
     [InlineData(1.5, false)]

@@ -21,7 +21,7 @@ internal sealed class SoundestRail(ProtocolOptions options) : IOracle
     private readonly TimeSpan missedAfter = options.HeartbeatEvery * 3;
     private readonly RoadTable<Rail> rails = new();
     private readonly RoadTable<ulong> lastProbe = new();
-    private readonly NodeTable<TimeSpan> lastBeat = new();
+    private readonly NodeTable<TimeSpan> ranAt = new();
 
     public string Name => "L2";
 
@@ -43,6 +43,10 @@ internal sealed class SoundestRail(ProtocolOptions options) : IOracle
                     Forget(other.Id, sighting.Node);
                 }
 
+                return null;
+            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.Paused } }:
+                // Its entries may leave before its next beat does.
+                NoteRun(sighting, chronicle.Shape.Topology.Nodes);
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: var fact } }:
                 Note(sighting.Node, fact);
@@ -76,21 +80,21 @@ internal sealed class SoundestRail(ProtocolOptions options) : IOracle
     }
 
     /// <summary>Who stands still cannot tell what is lost meanwhile from what was never sent.</summary>
-    private void NoteRun(Sighting beat, ImmutableArray<TopologyNode> nodes)
+    private void NoteRun(Sighting awake, ImmutableArray<TopologyNode> nodes)
     {
-        if (beat.At - lastBeat.GetValueOrDefault(beat.Node) > missedAfter)
+        if (awake.At - ranAt.GetValueOrDefault(awake.Node) > missedAfter)
         {
             foreach (var peer in nodes)
             {
                 for (var die = 0; die < Limits.DieCountMax; die++)
                 {
-                    ref var rail = ref rails[beat.Node, peer.Id, new Die(die)];
+                    ref var rail = ref rails[awake.Node, peer.Id, new Die(die)];
                     rail = rail with { Lost = 0, Proven = 0 };
                 }
             }
         }
 
-        lastBeat[beat.Node] = beat.At;
+        ranAt[awake.Node] = awake.At;
     }
 
     private void Forget(NodeId node, NodeId peer)
