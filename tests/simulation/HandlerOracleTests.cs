@@ -194,22 +194,31 @@ public sealed class HandlerOracleTests
     }
 
     [Theory]
-    [InlineData(8, true)]
-    [InlineData(7, false)]
-    public void Start_ThatCameBackAfterAPause_IsOwedOnceAMajorityHasAnsweredALaterBeat(ulong answered, bool isReported)
+    [InlineData(8, true, false, true)]
+    [InlineData(7, true, false, false)]
+    [InlineData(7, true, true, false)]
+    [InlineData(8, false, false, false)]
+    public void Start_ThatCameBackAfterAPause_IsOwedOnceAMajorityHasAnsweredALaterBeat(
+        ulong answered,
+        bool hasItsDisk,
+        bool isRelayed,
+        bool isReported
+    )
     {
+        var disk = hasItsDisk ? DiskOf(B) : AnotherDiskOf(B);
+        Message beat = new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 7, []);
         var trace = Founded()
             .Take(A, new Input.HandlersPresent(["drain"]))
             .Decide(A, new Effect.Note(new Fact.RoleChanged(RaftRole.Leader, new Term(1))))
             .Agree(Entry(2, Opened(OfC, C, Handler("drain"))))
-            .Send(A, B, new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 7, []));
+            .Send(A, isRelayed ? C : B, isRelayed ? new Message.Relayed(A, B, 1, 1, beat) : beat);
         var call = new HandlerCall(Second, "drain", C, EventKind.Panic, OfC, TimeSpan.FromSeconds(1), new Term(1));
         var start = new Effect.StartHandler(call, new Decision(new Term(1), trace.Now));
         trace
             .After(0.6)
             .Decide(A, new Effect.Note(new Fact.Paused(TimeSpan.FromSeconds(0.6))))
             .Take(A, new Input.Returned(start))
-            .Hear(A, B, new Message.AppendEntriesReply(new Term(1), DiskOf(B), true, new LogIndex(2), answered));
+            .Hear(A, B, new Message.AppendEntriesReply(new Term(1), disk, true, new LogIndex(2), answered));
         for (var step = 0; step < 30; step++)
         {
             trace.After(0.1).Take(A, new Input.Persisted(default));

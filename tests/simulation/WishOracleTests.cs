@@ -92,6 +92,19 @@ public sealed class WishOracleTests
             .ShouldBe(!hasBooted);
     }
 
+    [Fact]
+    public void Silence_OfALifeThatHasJoinedBehindALateClosing_IsNews()
+    {
+        var silent = new EntryPayload.Opened(C, LifeOf(C), 0, EventKind.Silent, null, 0, null, []);
+        var closed = new EntryPayload.Closed(new IncidentId(new LogIndex(2)), CloseReason.Operator, "anna");
+        var trace = Founded().Agree(Entry(2, silent));
+        trace
+            .Add(new Sighting.Off(trace.At, C, "panicked"))
+            .Agree(Entry(3, closed), Entry(4, new EntryPayload.Joined(C, LifeOf(C, 8), DiskOf(C))))
+            .Agree(Entry(5, silent with { Life = LifeOf(C, 8) }));
+        trace.Judge(new DismissedSilence()).ShouldBeNull();
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -50,6 +50,10 @@ internal sealed class DismissedSilence : IOracle
                 when silent.TryGetValue(closed.Incident, out var victim) && off.Contains(victim):
                 dismissed[victim] = closed.Incident;
                 return null;
+            case EntryPayload.Joined joined:
+                // It has lived since the closing was wished, which was committed only when it was off again.
+                dismissed.Remove(joined.Node);
+                return null;
             case EntryPayload.Opened { Kind: EventKind.Silent } opened:
                 silent[new IncidentId(entry.Index)] = opened.Victim;
                 return dismissed.TryGetValue(opened.Victim, out var known) && !log.IsForgotten(known)

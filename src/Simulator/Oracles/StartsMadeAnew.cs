@@ -36,9 +36,10 @@ internal sealed class StartsMadeAnew(ProtocolOptions options, Hearing hearing) :
         switch (sighting)
         {
             case Sighting.Took took:
-                master.Hear(took);
+                master.Hear(took, chronicle);
                 return took.Routine == Routine.None ? Took(took, master, chronicle) : null;
-            case Sighting.Decided { Effect: Effect.Send { Frame.Message: Message.AppendEntries beat } }:
+            case Sighting.Decided { Effect: Effect.Send send }
+                when send.SaidBy(sighting.Node) is (Message.AppendEntries beat, _):
                 master.LastProbe = Math.Max(master.LastProbe, beat.Probe);
                 return null;
             case Sighting.Decided decided when decided.Effect.CallBy(sighting.Node) is { } call:
@@ -173,12 +174,14 @@ internal sealed class StartsMadeAnew(ProtocolOptions options, Hearing hearing) :
         /// <summary>How long it had run when it was last in doubt.</summary>
         public TimeSpan SureSince { get; set; }
 
-        public void Hear(Sighting.Took took)
+        public void Hear(Sighting.Took took, Chronicle chronicle)
         {
             if (
                 Doubt is var (probe, answered)
                 && (took.Input as Input.Arrived)?.HeardBy(took.Node) is (Message.AppendEntriesReply reply, var from)
                 && reply.Probe > probe
+                // A seat is its disk's: who comes back with another one says nothing about who leads (B2).
+                && chronicle.Groups.Of(took.Node).Contains(new Voter(from, reply.Disk))
             )
             {
                 Doubt = (probe, answered.With(from));
