@@ -126,6 +126,7 @@ public sealed partial class NodeMachine
         reporter = new ReporterMachine(self.Node, self.Life, stored, options, outlet, now)
         {
             Targets = ReportTargets,
+            Master = () => raft.Leader,
             ToOwnMaster = report => master.OnReport(report),
             TellReleasing = TellReleasing,
             KnowsVictim = words => Folding.Victim(words, map.Topology) is not null,

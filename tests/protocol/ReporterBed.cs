@@ -13,14 +13,17 @@ public abstract class ReporterBed
     private protected readonly List<Report> said = [];
     private protected readonly List<Message.Releasing> told = [];
     private readonly Outlet outlet;
-    private protected readonly ProtocolOptions options = new() { OutboxMax = 4 };
+    private protected readonly ProtocolOptions options;
     private protected ReporterMachine reporter;
     private protected bool isRecorded;
     private protected bool isKnown = true;
+    private protected bool hasMaster = true;
     private protected Instant now = At(100_000);
 
-    protected ReporterBed()
+    /// <param name="given">Null: an outbox of four words.</param>
+    protected ReporterBed(ProtocolOptions? given = null)
     {
+        options = given ?? new() { OutboxMax = 4 };
         var links = new LinkTable(Self, new MiniCluster(3, 3, dies: 1).Topology, options, new Prng(1), now)
         {
             SayHello = _ => { },
@@ -38,6 +41,7 @@ public abstract class ReporterBed
         {
             KnowsVictim = _ => isKnown,
             Targets = () => [Self],
+            Master = () => hasMaster ? Self : null,
             ToOwnMaster = said.Add,
             TellReleasing = told.Add,
             IsRecorded = _ => isRecorded,

@@ -29,8 +29,73 @@ public sealed class RhythmOracleTests
             }
         }
 
-        IsReported(trace.Judge(new SaidAgain(new ProtocolOptions(), new OpenRoads())), "has not said")
+        IsReported(trace.Judge(new SaidAgain(new ProtocolOptions(), new OpenRoads(), new Backlogs())), "has not said")
             .ShouldBe(!isSaidAgain);
+    }
+
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(30, true)]
+    public void Word_OfAProcessThatWakesLate_IsExcusedForThatTimeAlone(int stepsAfter, bool isReported)
+    {
+        var trace = Founded()
+            .Decide(A, new Effect.Note(new Fact.LinkUp(new LinkId(B, new Die(0), TransportKind.Grpc))))
+            .Raise(OfC)
+            .Take(A, new Input.Woke());
+        for (var at = 0; at <= stepsAfter; at++)
+        {
+            trace.After(at % 10 == 0 ? 1 : 0.03).Take(A, new Input.Woke());
+        }
+
+        IsReported(trace.Judge(new SaidAgain(new ProtocolOptions(), new OpenRoads(), new Backlogs())), "has not said")
+            .ShouldBe(isReported);
+    }
+
+    [Theory]
+    [InlineData(64, false, false, 0.9, true)]
+    [InlineData(128, false, true, 1.5, false)]
+    [InlineData(128, false, true, 1.8, true)]
+    [InlineData(128, false, false, 1.8, false)]
+    [InlineData(128, true, false, 0.9, true)]
+    public void Word_InABacklog_MayWaitForItsTurnUnlessItIsWaitedFor(
+        int words,
+        bool isWaitedFor,
+        bool hasMaster,
+        double seconds,
+        bool isReported
+    )
+    {
+        var trace = Founded()
+            .Decide(A, new Effect.Note(new Fact.LinkUp(new LinkId(B, new Die(0), TransportKind.Grpc))));
+        trace.Decide(A, new Effect.Note(new Fact.MasterChanged(hasMaster ? B : null, new Term(1))));
+        var backlog = Keep(trace, words);
+        var word = isWaitedFor ? new Report(OfC, trace.Now, trace.Now + TimeSpan.FromSeconds(35)) : backlog[0];
+        trace.Take(A, new Input.Raised(word, null)).Send(A, B, new Message.Reporting(word));
+        for (var at = 0; at < seconds / 0.03; at++)
+        {
+            trace.After(0.03).Take(A, new Input.Woke());
+        }
+
+        IsReported(trace.Judge(new SaidAgain(new ProtocolOptions(), new OpenRoads(), new Backlogs())), "has not said")
+            .ShouldBe(isReported);
+    }
+
+    [Theory]
+    [InlineData(128, 5, false)]
+    [InlineData(129, 5, true)]
+    [InlineData(64, 20, false)]
+    [InlineData(1_000, 2, false)]
+    public void Backlog_ThatIsSaidWholeAgainAndAgain_IsReported(int words, int rounds, bool isReported)
+    {
+        var trace = Founded();
+        var backlog = Keep(trace, words);
+        foreach (var word in Enumerable.Repeat(backlog, rounds).SelectMany(round => round))
+        {
+            trace.Send(A, B, new Message.Reporting(word));
+        }
+
+        IsReported(trace.Judge(new RepeatsInTurns(new ProtocolOptions(), new Backlogs())), "repeats more than 384")
+            .ShouldBe(isReported);
     }
 
     [Theory]
@@ -84,4 +149,17 @@ public sealed class RhythmOracleTests
 
     private static bool IsReported(string? reason, string says) =>
         reason?.Contains(says, StringComparison.Ordinal) ?? false;
+
+    private static Report[] Keep(Trace trace, int count)
+    {
+        Report[] faults =
+        [
+            .. Enumerable
+                .Range(1, count)
+                .Select(msgid => new Report(WordsOf(A, A, EventKind.MemoryFault, (ulong)msgid), trace.Now, null)),
+        ];
+        var write = DiskWrite.Nothing with { OutboxPut = [.. faults.Select(fault => new StoredReport(fault, null))] };
+        trace.Decide(A, new Effect.Persist(default, write));
+        return faults;
+    }
 }

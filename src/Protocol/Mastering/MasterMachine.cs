@@ -227,6 +227,7 @@ internal sealed partial class MasterMachine
             return;
         }
 
+        var hasAnswered = false;
         foreach (var entry in entries)
         {
             switch (entry.Payload)
@@ -241,14 +242,14 @@ internal sealed partial class MasterMachine
                     }
 
                     AnnounceOpened(new IncidentId(entry.Index), opened);
-                    AnswerAll();
+                    AnswerOnce();
                     break;
                 case EntryPayload.Reported:
-                    AnswerAll();
+                    AnswerOnce();
                     desk.Wake(raft.Term);
                     break;
                 case EntryPayload.Answered:
-                    AnswerAll();
+                    AnswerOnce();
                     break;
                 case EntryPayload.FellSilent fell when FindCommitted(fell.Incident) is { } incident:
                     OnSilent(incident.Victim, fell.Life);
@@ -262,6 +263,16 @@ internal sealed partial class MasterMachine
         }
 
         FoldRefused();
+
+        // The book has all of these entries already. To look through a backlog for each would keep the master from its beats.
+        void AnswerOnce()
+        {
+            if (!hasAnswered)
+            {
+                hasAnswered = true;
+                AnswerAll();
+            }
+        }
     }
 
     /// <summary>Deadlines of windows and handlers; and, by its own rhythm, the review of open claims.</summary>

@@ -19,6 +19,7 @@ internal sealed partial class ReporterMachine
     private readonly Queue<ReportCase> done = new();
     private readonly LastRead lastRead = new();
     private readonly Dictionary<ReportId, Instant> withheldUntil = [];
+    private readonly RepeatPace pace;
     private readonly Instant startedAt;
     private long order;
 
@@ -34,6 +35,7 @@ internal sealed partial class ReporterMachine
         this.self = self;
         this.options = options;
         this.outlet = outlet;
+        pace = new RepeatPace(options.ResendEvery);
         startedAt = now;
         foreach (var kept in stored.Outbox)
         {
@@ -60,6 +62,9 @@ internal sealed partial class ReporterMachine
     /// <summary>Where words go: the master believed in, and every control node.</summary>
     public required Func<IEnumerable<NodeId>> Targets { get; init; }
 
+    /// <summary>The master believed in, be it this node; null: none.</summary>
+    public required Func<NodeId?> Master { get; init; }
+
     /// <summary>Hands a word to the master's room of this very node.</summary>
     public required Action<Report> ToOwnMaster { get; init; }
 
@@ -81,7 +86,7 @@ internal sealed partial class ReporterMachine
             for (var at = 0; at < open.Count; at++)
             {
                 var known = open.GetValueAtIndex(at);
-                wake = Instant.Min(wake, known.SendAt);
+                wake = Instant.Min(wake, pace.DueAt(outlet.Now, known));
                 if (known.Answer is null && !known.WindowIsOver)
                 {
                     wake = Instant.Min(wake, known.Report.WindowOverAt);
@@ -217,7 +222,7 @@ internal sealed partial class ReporterMachine
     {
         foreach (var known in open.Values)
         {
-            known.SendAt = outlet.Now;
+            Hasten(known);
         }
     }
 
@@ -228,7 +233,7 @@ internal sealed partial class ReporterMachine
         {
             if (known.Answer is null && !known.WindowIsOver)
             {
-                known.SendAt = outlet.Now;
+                Hasten(known);
             }
         }
     }
@@ -236,7 +241,10 @@ internal sealed partial class ReporterMachine
     /// <summary>Windows that are over, and words that are to be said again.</summary>
     public void Wake()
     {
-        foreach (var known in open.Values.ToArray())
+        var words = open.Values.ToArray();
+        List<ReportCase>? crowded = null;
+        pace.Count(outlet.Now, words);
+        foreach (var known in words)
         {
             if (known.Answer is null && !known.WindowIsOver && outlet.Now >= known.Report.WindowOverAt)
             {
@@ -245,12 +253,44 @@ internal sealed partial class ReporterMachine
                 outlet.Emit(new Effect.WindowOver(known.Report.Id));
             }
 
-            if (outlet.Now >= known.SendAt)
+            if (outlet.Now < pace.DueAt(outlet.Now, known))
+            {
+                continue;
+            }
+
+            if (pace.IsCrowded(outlet.Now, known))
+            {
+                (crowded ??= []).Add(known);
+            }
+            else
             {
                 Send(known);
             }
         }
+
+        if (crowded is not null)
+        {
+            SendInTurn(crowded);
+        }
     }
+
+    /// <summary>What has been due for longest goes first, so that each word has its turn.</summary>
+    private void SendInTurn(List<ReportCase> due)
+    {
+        foreach (var known in due.OrderBy(static known => known.SendAt))
+        {
+            if (outlet.Now >= pace.DueAt(outlet.Now, known))
+            {
+                pace.NoteSaid(outlet.Now, known);
+
+                // Copies save a word the time of an election. Those of a backlog that nobody waits for would keep the voters from it.
+                Send(known, known.IsPressing(outlet.Now) ? Spread.All : Spread.One);
+            }
+        }
+    }
+
+    /// <summary>A word is due now; one that waits for its turn keeps its place.</summary>
+    private void Hasten(ReportCase known) => known.SendAt = Instant.Min(known.SendAt, outlet.Now);
 
     /// <summary>The process before may have acked this very record, and what its kernel had shown by then, or leaves behind, is read here.</summary>
     /// <remarks>To ack that would release a later event (D3). The word is taken; a kernel that waits yet shows another copy.</remarks>
@@ -345,7 +385,8 @@ internal sealed partial class ReporterMachine
     private static bool IsAnsweredHere(Words words) =>
         words is { Id.Door: not ReportDoor.Device, WindowMs: not null, Detail: EventDetail.OutOfMemory { Sync: true } };
 
-    private void Send(ReportCase known)
+    /// <param name="spread">All: to every control node by every road; one: to the master by the best.</param>
+    private void Send(ReportCase known, Spread spread = Spread.All)
     {
         if (ReleasingOf(known) is { } releasing)
         {
@@ -370,16 +411,28 @@ internal sealed partial class ReporterMachine
         }
 
         known.SendAt = outlet.Now + (known.WindowIsOver ? options.DeliverEvery : options.ResendEvery);
-        foreach (var target in Targets())
+        if (spread == Spread.All)
         {
-            if (target == self)
+            foreach (var target in Targets())
             {
-                ToOwnMaster(known.Report);
+                SendTo(target, known.Report, spread);
             }
-            else
-            {
-                outlet.Send(target, new Message.Reporting(known.Report), Spread.All);
-            }
+        }
+        else if (Master() is { } master)
+        {
+            SendTo(master, known.Report, spread);
+        }
+    }
+
+    private void SendTo(NodeId target, Report report, Spread spread)
+    {
+        if (target == self)
+        {
+            ToOwnMaster(report);
+        }
+        else
+        {
+            outlet.Send(target, new Message.Reporting(report), spread);
         }
     }
 

@@ -102,4 +102,27 @@ internal abstract partial record Fault
             return ran;
         }
     }
+
+    /// <summary>Local events for which nobody waits, evenly over a time: a memory module that goes bad, a port that flaps.</summary>
+    internal sealed record Storm(TimeSpan At, TimeSpan For, NodeId Node, EventKind Word, int Count) : Fault(At)
+    {
+        internal override string Kind => "storm of local events";
+
+        internal override NodeId Place => Node;
+
+        internal override TimeSpan Lasts => For;
+
+        internal override Unrest Unrest => Unrest.None;
+
+        internal override bool Begin(Cluster cluster)
+        {
+            var host = cluster.Host(Node);
+            for (var told = 0; told < Count; told++)
+            {
+                cluster.Agenda.After(For * told / Count, () => host.Kernel?.Tell(Word, 0));
+            }
+
+            return host.Kernel is { Runs: true };
+        }
+    }
 }

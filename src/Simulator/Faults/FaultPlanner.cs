@@ -23,6 +23,7 @@ internal sealed class FaultPlanner
     private const ulong CrowdStorySalt = 0x6372_6f77_6465_0001;
     private const ulong WornRailSalt = 0x776f_726e_5a11_0001;
     private const ulong OutageSalt = 0x6f75_7461_6765_0001;
+    private const ulong StormSalt = 0x7374_6f72_6d79_0001;
     private static readonly TimeSpan DueEvery = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan AfterMax = TimeSpan.FromMilliseconds(5);
 
@@ -109,6 +110,11 @@ internal sealed class FaultPlanner
         var tables = new CrowdStory(new Dice(new Prng(seed ^ CrowdStorySalt), dice.Shape), faults).Draw(Calm, length);
         new WornRailStory(new Dice(new Prng(seed ^ WornRailSalt), dice.Shape), faults).Draw(Calm, length);
         new OutageStory(new Dice(new Prng(seed ^ OutageSalt), dice.Shape), faults).Draw(Calm, length);
+        if (tables is null)
+        {
+            new StormStory(new Dice(new Prng(seed ^ StormSalt), dice.Shape), faults).Draw(Calm, length);
+        }
+
         var profile = ProfileOf(seed);
         faults.Sort(static (left, right) => left.At.CompareTo(right.At));
         var lastEnds = faults.Max(fault => EndsBy(fault, faultsEnd)) + TimeSpan.FromSeconds(12);

@@ -41,6 +41,7 @@ internal sealed class Judges
     {
         var hearing = new Hearing(options);
         var roads = new OpenRoads();
+        var backlogs = new Backlogs();
 
         // L1 and L4 promise times under the default rhythms only.
         var isDefault = options.BeatEvery == new ProtocolOptions().BeatEvery;
@@ -143,7 +144,8 @@ internal sealed class Judges
                 new TrueEndings(options),
                 new EveryWishAnswered(options),
                 new KnownWishes(),
-                new SaidAgain(options, roads),
+                new SaidAgain(options, roads, backlogs),
+                new RepeatsInTurns(options, backlogs),
                 new TrueTimes(),
             ]
         );

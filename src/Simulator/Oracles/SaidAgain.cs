@@ -5,7 +5,7 @@ namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>L5, on its way: a word that no master has answered is said again by its rhythm, whatever became of those who have heard it.</summary>
 /// <remarks>Mostly one that leads later holds it already; where none does, the first rhythm that is missed is the last.</remarks>
-internal sealed class SaidAgain(ProtocolOptions options, OpenRoads roads) : IOracle
+internal sealed class SaidAgain(ProtocolOptions options, OpenRoads roads, Backlogs backlogs) : IOracle
 {
     private static readonly TimeSpan StoodStill = TimeSpan.FromMilliseconds(40);
 
@@ -16,7 +16,7 @@ internal sealed class SaidAgain(ProtocolOptions options, OpenRoads roads) : IOra
 
     public string Name => "L5";
 
-    public IReadOnlyList<IRegister> Reads { get; } = [roads];
+    public IReadOnlyList<IRegister> Reads { get; } = [roads, backlogs];
 
     public Routine Sees => Routine.Woke;
 
@@ -36,7 +36,10 @@ internal sealed class SaidAgain(ProtocolOptions options, OpenRoads roads) : IOra
                 return Late(took, witness, chronicle);
             case Sighting.Decided { Effect: Effect.Send { Frame.Message: Message.Reporting reporting } }
                 when witness.Words.TryGetValue(reporting.Report.Id, out var word):
-                word.SaidAt = sighting.At;
+                (word.SaidAt, word.Behind) = (sighting.At, 0);
+                return null;
+            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.MasterChanged changed } }:
+                witness.Master = changed.Master;
                 return null;
             case Sighting.Decided { Effect: Effect.Release release }:
                 witness.End(release.Report);
@@ -69,19 +72,30 @@ internal sealed class SaidAgain(ProtocolOptions options, OpenRoads roads) : IOra
 
     private string? Late(Sighting.Took took, Witness witness, Chronicle chronicle)
     {
-        var ranOn = witness.Wake is not { } wake || took.Now - wake < StoodStill;
+        // It may have stood still for as long as it wakes late.
+        var late = witness.Wake is { } wake && took.Now - wake >= StoodStill ? took.Now - wake : TimeSpan.Zero;
         witness.Wake = took.NextWake;
+        var backlog = backlogs.Of(took.Node)!;
         foreach (var (id, word) in witness.Words)
         {
-            if (!ranOn || !HasListener(took.Node, word.SaidAt, chronicle))
+            // Who is waited for stands behind nothing that nobody waits for.
+            var isOver = took.Now >= word.WindowOverAt;
+            var isWaitedFor = !isOver && word.WindowOverAt != Instant.Never;
+            word.Behind = Math.Max(word.Behind, backlog.Count - (isWaitedFor ? backlog.WithoutWindow.Count : 0));
+            word.SaidAt = word.SaidAt + late < took.At ? word.SaidAt + late : took.At;
+            var isHeard =
+                isWaitedFor || word.Behind <= Backlogs.WordsMax
+                    ? HasListener(took.Node, word.SaidAt, chronicle)
+                    : witness.Master is { } master && roads.HasRoad(took.Node, master, word.SaidAt);
+            if (!isHeard)
             {
                 // The rhythm begins anew, as far as anybody can see.
                 word.SaidAt = took.At;
                 continue;
             }
 
-            var every = took.Now >= word.WindowOverAt ? options.DeliverEvery : options.ResendEvery;
-            if (took.At - word.SaidAt > every + Blur)
+            var every = isOver ? options.DeliverEvery : options.ResendEvery;
+            if (took.At - word.SaidAt > every + TurnWithin(word.Behind) + Blur)
             {
                 return $"{took.Node} has not said {id} since {word.SaidAt.TotalSeconds} s, which no master has answered";
             }
@@ -89,6 +103,9 @@ internal sealed class SaidAgain(ProtocolOptions options, OpenRoads roads) : IOra
 
         return null;
     }
+
+    private TimeSpan TurnWithin(int words) =>
+        words > Backlogs.WordsMax ? options.ResendEvery * words / Backlogs.WordsMax : TimeSpan.Zero;
 
     private bool HasListener(NodeId node, TimeSpan since, Chronicle chronicle)
     {
@@ -108,6 +125,9 @@ internal sealed class SaidAgain(ProtocolOptions options, OpenRoads roads) : IOra
         public Dictionary<ReportId, Open> Words => words;
 
         public Instant? Wake { get; set; }
+
+        /// <summary>To whom alone a backlog is said; null: nobody.</summary>
+        public NodeId? Master { get; set; }
 
         // A kernel shows a record again until it is let go, and once more after that.
         private readonly HashSet<ReportId> ended = [];
@@ -132,5 +152,8 @@ internal sealed class SaidAgain(ProtocolOptions options, OpenRoads roads) : IOra
         public Instant WindowOverAt => windowOverAt;
 
         public TimeSpan SaidAt { get; set; } = saidAt;
+
+        /// <summary>The most words that it has taken turns with since then.</summary>
+        public int Behind { get; set; }
     }
 }

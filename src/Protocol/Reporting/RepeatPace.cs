@@ -1,0 +1,68 @@
+namespace ClusterRas.Protocol;
+
+/// <summary>How many words of one witness are said again in a while, where it has many (S12).</summary>
+/// <remarks>
+/// Full outboxes that are said again whole leave no time for votes and entries, so nobody answers them, and they stay full. Words are
+/// counted by their haste: a storm of memory faults takes no turn from a panic. What is said for the first time is not counted.
+/// </remarks>
+/// <param name="resendEvery">In this time no more than <see cref="WordsMax"/> of a crowded lane are said.</param>
+internal sealed class RepeatPace(TimeSpan resendEvery)
+{
+    /// <summary>So many of one haste are not held back: the deaths of all other nodes of the largest cluster, each told by URMA and by UVB.</summary>
+    private const int WordsMax = 64;
+
+    /// <summary>A turn's words come at once at every control node, and from every witness.</summary>
+    private const int TurnsPerResend = 4;
+
+    private readonly Lane dying = new();
+    private readonly Lane waitedFor = new();
+    private readonly Lane rest = new();
+
+    /// <summary>When a word is due, and its lane has a turn.</summary>
+    public Instant DueAt(Instant now, ReportCase known) => Instant.Max(known.SendAt, LaneOf(now, known).HeldUntil);
+
+    /// <summary>Takes stock of the outbox, for <see cref="IsCrowded"/>.</summary>
+    public void Count(Instant now, ReportCase[] open)
+    {
+        dying.Count = waitedFor.Count = rest.Count = 0;
+        foreach (var known in open)
+        {
+            LaneOf(now, known).Count++;
+        }
+    }
+
+    /// <summary>The word must wait for a turn.</summary>
+    public bool IsCrowded(Instant now, ReportCase known) => LaneOf(now, known).Count > WordsMax;
+
+    /// <summary>A word of a crowded lane is said again; not before it is due.</summary>
+    public void NoteSaid(Instant now, ReportCase known)
+    {
+        var lane = LaneOf(now, known);
+        if (now >= lane.TurnEnds)
+        {
+            (lane.TurnEnds, lane.Said) = (now + (resendEvery / TurnsPerResend), 0);
+        }
+
+        if (++lane.Said == WordsMax / TurnsPerResend)
+        {
+            lane.HeldUntil = lane.TurnEnds;
+        }
+    }
+
+    private Lane LaneOf(Instant now, ReportCase known) =>
+        !known.IsPressing(now) ? rest
+        : known.Report.Words.Kind is EventKind.Panic or EventKind.KernelReboot or EventKind.PowerOff ? dying
+        : waitedFor;
+
+    private sealed class Lane
+    {
+        public int Count { get; set; }
+
+        public Instant TurnEnds { get; set; }
+
+        /// <summary>In this turn.</summary>
+        public int Said { get; set; }
+
+        public Instant HeldUntil { get; set; }
+    }
+}
