@@ -66,6 +66,36 @@ public sealed class BacklogTests : ReporterBed
     }
 
     [Fact]
+    public void Backlog_ThatAMasterAnswers_LeavesAsFastAsItIsAnswered()
+    {
+        var heard = new List<Report>();
+        var words = Raise(Many, EventKind.MemoryFault, null);
+        After(500);
+        for (var round = 0; round < 5; round++)
+        {
+            Report[] underWay = [.. said];
+            heard.AddRange(underWay);
+            After(9, () => Array.ForEach(underWay, word => Answers(word)));
+            reporter.NextWake.ShouldBe(now + TimeSpan.FromMilliseconds(1));
+            After(1);
+        }
+
+        heard.ShouldBe(words[..(5 * 16)]);
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData(100.0)]
+    public void Panic_ThatNobodyWaitsFor_IsSaidToAllBehindABacklogToo(double? windowMs)
+    {
+        hasMaster = false;
+        Raise(Many, EventKind.MemoryFault, null);
+        var panic = Raise(1, EventKind.Panic, windowMs);
+        After(500);
+        said.ShouldBe(panic);
+    }
+
+    [Fact]
     public void Backlog_ThatHasHadItsTurn_WakesForTheNextAndNoSooner()
     {
         Raise(Many, EventKind.MemoryFault, null);

@@ -80,15 +80,42 @@ public sealed class RhythmOracleTests
             .ShouldBe(isReported);
     }
 
+    [Fact]
+    public void Word_InABacklog_MayHaveHadItsTurnBetweenTwoMasters()
+    {
+        var trace = Founded()
+            .Decide(A, new Effect.Note(new Fact.LinkUp(new LinkId(B, new Die(0), TransportKind.Grpc))))
+            .Decide(A, new Effect.Note(new Fact.MasterChanged(B, new Term(1))));
+        trace.Take(A, new Input.Raised(Keep(trace, 128)[0], null));
+        for (var at = 0; at < 80; at++)
+        {
+            trace.After(0.03).Take(A, new Input.Woke());
+            if (at == 40)
+            {
+                trace.Decide(A, new Effect.Note(new Fact.MasterChanged(null, new Term(2))));
+                trace.Decide(A, new Effect.Note(new Fact.MasterChanged(B, new Term(2))));
+            }
+        }
+
+        trace.Judge(new SaidAgain(new ProtocolOptions(), new OpenRoads(), new Backlogs())).ShouldBeNull();
+    }
+
     [Theory]
-    [InlineData(128, 5, false)]
-    [InlineData(129, 5, true)]
-    [InlineData(64, 20, false)]
-    [InlineData(1_000, 2, false)]
-    public void Backlog_ThatIsSaidWholeAgainAndAgain_IsReported(int words, int rounds, bool isReported)
+    [InlineData(128, 5, 0, false)]
+    [InlineData(129, 5, 1, true)]
+    [InlineData(129, 5, 2, false)]
+    [InlineData(64, 20, 0, false)]
+    [InlineData(1_000, 2, 0, false)]
+    public void Backlog_ThatIsSaidWholeAgainAndAgain_IsReported(int words, int rounds, int answers, bool isReported)
     {
         var trace = Founded();
         var backlog = Keep(trace, words);
+        foreach (var word in backlog[..answers])
+        {
+            var done = new Fact.ReleaseDone(word.Id, Verdict.Recorded, ReleaseOutcome.NobodyWaits, null);
+            trace.Decide(A, new Effect.Note(done));
+        }
+
         foreach (var word in Enumerable.Repeat(backlog, rounds).SelectMany(round => round))
         {
             trace.Send(A, B, new Message.Reporting(word));

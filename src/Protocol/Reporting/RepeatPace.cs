@@ -5,7 +5,7 @@ namespace ClusterRas.Protocol;
 /// Full outboxes that are said again whole leave no time for votes and entries, so nobody answers them, and they stay full. Words are
 /// counted by their haste: a storm of memory faults takes no turn from a panic. What is said for the first time is not counted.
 /// </remarks>
-/// <param name="resendEvery">In this time no more than <see cref="WordsMax"/> of a crowded lane are said.</param>
+/// <param name="resendEvery">In this time no more than <see cref="WordsMax"/> of a crowded lane are said, and one more for each answer.</param>
 internal sealed class RepeatPace(TimeSpan resendEvery)
 {
     /// <summary>So many of one haste are not held back: the deaths of all other nodes of the largest cluster, each told by URMA and by UVB.</summary>
@@ -14,8 +14,11 @@ internal sealed class RepeatPace(TimeSpan resendEvery)
     /// <summary>A turn's words come at once at every control node, and from every witness.</summary>
     private const int TurnsPerResend = 4;
 
+    /// <summary>Answers come in bursts, and the outbox is looked through once for each.</summary>
+    private static readonly TimeSpan AnswersWithin = TimeSpan.FromMilliseconds(1);
+
     private readonly Lane dying = new();
-    private readonly Lane waitedFor = new();
+    private readonly Lane pressing = new();
     private readonly Lane rest = new();
 
     /// <summary>When a word is due, and its lane has a turn.</summary>
@@ -24,7 +27,7 @@ internal sealed class RepeatPace(TimeSpan resendEvery)
     /// <summary>Takes stock of the outbox, for <see cref="IsCrowded"/>.</summary>
     public void Count(Instant now, ReportCase[] open)
     {
-        dying.Count = waitedFor.Count = rest.Count = 0;
+        dying.Count = pressing.Count = rest.Count = 0;
         foreach (var known in open)
         {
             LaneOf(now, known).Count++;
@@ -33,6 +36,9 @@ internal sealed class RepeatPace(TimeSpan resendEvery)
 
     /// <summary>The word must wait for a turn.</summary>
     public bool IsCrowded(Instant now, ReportCase known) => LaneOf(now, known).Count > WordsMax;
+
+    /// <summary>Nobody waits for it, and it tells of no death that may be unknown yet.</summary>
+    public bool CanWait(Instant now, ReportCase known) => LaneOf(now, known) == rest;
 
     /// <summary>A word of a crowded lane is said again; not before it is due.</summary>
     public void NoteSaid(Instant now, ReportCase known)
@@ -49,10 +55,23 @@ internal sealed class RepeatPace(TimeSpan resendEvery)
         }
     }
 
-    private Lane LaneOf(Instant now, ReportCase known) =>
-        !known.IsPressing(now) ? rest
-        : known.Report.Words.Kind is EventKind.Panic or EventKind.KernelReboot or EventKind.PowerOff ? dying
-        : waitedFor;
+    /// <summary>An answer has come, and is not noted at the word yet. A master that keeps up has a backlog as fast as it takes it (L1).</summary>
+    public void NoteAnswered(Instant now, ReportCase known)
+    {
+        var lane = LaneOf(now, known);
+        lane.Said--;
+        lane.HeldUntil = Instant.Min(lane.HeldUntil, now + AnswersWithin);
+    }
+
+    private Lane LaneOf(Instant now, ReportCase known)
+    {
+        var isWaitedFor = now <= known.Report.WindowEnds;
+        var isLastWord = known.Report.Words.Kind is EventKind.Panic or EventKind.KernelReboot or EventKind.PowerOff;
+        return known.Answer is not null ? rest
+            : isWaitedFor && isLastWord ? dying
+            : isWaitedFor || isLastWord ? pressing
+            : rest;
+    }
 
     private sealed class Lane
     {
@@ -60,7 +79,7 @@ internal sealed class RepeatPace(TimeSpan resendEvery)
 
         public Instant TurnEnds { get; set; }
 
-        /// <summary>In this turn.</summary>
+        /// <summary>In this turn, less those that were answered in it.</summary>
         public int Said { get; set; }
 
         public Instant HeldUntil { get; set; }

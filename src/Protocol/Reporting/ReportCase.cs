@@ -38,7 +38,4 @@ internal sealed class ReportCase(long order, Report report, DeviceRef? device)
 
     /// <summary>When to say it again.</summary>
     public Instant SendAt { get; set; }
-
-    /// <summary>It has no answer, and a window that runs.</summary>
-    public bool IsPressing(Instant now) => Answer is null && now <= report.WindowEnds;
 }

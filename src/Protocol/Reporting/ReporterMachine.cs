@@ -170,6 +170,7 @@ internal sealed partial class ReporterMachine
             return;
         }
 
+        pace.NoteAnswered(outlet.Now, known);
         known.Answer = answer;
         if (IsWaitedFor(known))
         {
@@ -284,7 +285,7 @@ internal sealed partial class ReporterMachine
                 pace.NoteSaid(outlet.Now, known);
 
                 // Copies save a word the time of an election. Those of a backlog that nobody waits for would keep the voters from it.
-                Send(known, known.IsPressing(outlet.Now) ? Spread.All : Spread.One);
+                Send(known, pace.CanWait(outlet.Now, known) ? Spread.One : Spread.All);
             }
         }
     }
@@ -385,7 +386,7 @@ internal sealed partial class ReporterMachine
     private static bool IsAnsweredHere(Words words) =>
         words is { Id.Door: not ReportDoor.Device, WindowMs: not null, Detail: EventDetail.OutOfMemory { Sync: true } };
 
-    /// <param name="spread">All: to every control node by every road; one: to the master by the best.</param>
+    /// <param name="spread">Of a word without an answer. All: to every control node by every road; one: to the master by the best.</param>
     private void Send(ReportCase known, Spread spread = Spread.All)
     {
         if (ReleasingOf(known) is { } releasing)

@@ -39,7 +39,7 @@ internal sealed class SaidAgain(ProtocolOptions options, OpenRoads roads, Backlo
                 (word.SaidAt, word.Behind) = (sighting.At, 0);
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.MasterChanged changed } }:
-                witness.Master = changed.Master;
+                witness.Follow(changed.Master, sighting.At);
                 return null;
             case Sighting.Decided { Effect: Effect.Release release }:
                 witness.End(release.Report);
@@ -78,13 +78,13 @@ internal sealed class SaidAgain(ProtocolOptions options, OpenRoads roads, Backlo
         var backlog = backlogs.Of(took.Node)!;
         foreach (var (id, word) in witness.Words)
         {
-            // Who is waited for stands behind nothing that nobody waits for.
+            // A last word, and one that is waited for, stands behind no storm of local events.
             var isOver = took.Now >= word.WindowOverAt;
-            var isWaitedFor = !isOver && word.WindowOverAt != Instant.Never;
-            word.Behind = Math.Max(word.Behind, backlog.Count - (isWaitedFor ? backlog.WithoutWindow.Count : 0));
+            var isPressing = id.Kind.IsFatal() || (!isOver && word.WindowOverAt != Instant.Never);
+            word.Behind = Math.Max(word.Behind, backlog.Count - (isPressing ? backlog.WithoutWindow.Count : 0));
             word.SaidAt = word.SaidAt + late < took.At ? word.SaidAt + late : took.At;
             var isHeard =
-                isWaitedFor || word.Behind <= Backlogs.WordsMax
+                isPressing || word.Behind <= Backlogs.WordsMax
                     ? HasListener(took.Node, word.SaidAt, chronicle)
                     : witness.Master is { } master && roads.HasRoad(took.Node, master, word.SaidAt);
             if (!isHeard)
@@ -127,7 +127,7 @@ internal sealed class SaidAgain(ProtocolOptions options, OpenRoads roads, Backlo
         public Instant? Wake { get; set; }
 
         /// <summary>To whom alone a backlog is said; null: nobody.</summary>
-        public NodeId? Master { get; set; }
+        public NodeId? Master { get; private set; }
 
         // A kernel shows a record again until it is let go, and once more after that.
         private readonly HashSet<ReportId> ended = [];
@@ -137,6 +137,16 @@ internal sealed class SaidAgain(ProtocolOptions options, OpenRoads roads, Backlo
             if (!ended.Contains(report.Id))
             {
                 words.TryAdd(report.Id, new Open(report.WindowOverAt, at));
+            }
+        }
+
+        public void Follow(NodeId? master, TimeSpan at)
+        {
+            Master = master;
+            foreach (var word in words.Values.Where(static word => word.Behind > Backlogs.WordsMax))
+            {
+                // Its turn may have come while there was none.
+                word.SaidAt = at;
             }
         }
 
