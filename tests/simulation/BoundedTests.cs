@@ -88,6 +88,24 @@ public sealed class BoundedTests
     }
 
     [Theory]
+    [InlineData(0, 2_100, null)]
+    [InlineData(0, 2_101, 2_100)]
+    [InlineData(1, 2_001, 2_000)]
+    public void Entries_OfOneSecond_MayHaveAFrameEach(int afterSeconds, int count, int? passed)
+    {
+        var write = DiskWrite.Nothing with { Append = [.. Noops(2, 101)] };
+        var trace = Trace.Founded().Decide(Here, new Effect.Persist(new Ticket(99), write)).After(afterSeconds);
+        for (var at = 0; at < count; at++)
+        {
+            trace.Decide(Here, new Effect.Send(There, new Frame(0, 0, 0, new Message.LinkAck())));
+        }
+
+        trace
+            .Judge(new Bounded(new ProtocolOptions()))
+            .ShouldBe(passed is null ? null : $"#1 sends more than {passed} frames over #2/die0/grpc within a second");
+    }
+
+    [Theory]
     [InlineData(11, null)]
     [InlineData(12, "#1 takes in 7 entries that wait for its disk")]
     public void Entries_ThatWaitForTheDisk_HaveALimit(long upTo, string? reason)

@@ -275,24 +275,6 @@ internal sealed partial class ReporterMachine
         }
     }
 
-    /// <summary>What has been due for longest goes first, so that each word has its turn.</summary>
-    private void SendInTurn(List<ReportCase> due)
-    {
-        foreach (var known in due.OrderBy(static known => known.SendAt))
-        {
-            if (outlet.Now >= pace.DueAt(outlet.Now, known))
-            {
-                pace.NoteSaid(outlet.Now, known);
-
-                // Copies save a word the time of an election. Those of a backlog that nobody waits for would keep the voters from it.
-                Send(known, pace.CanWait(outlet.Now, known) ? Spread.One : Spread.All);
-            }
-        }
-    }
-
-    /// <summary>A word is due now; one that waits for its turn keeps its place.</summary>
-    private void Hasten(ReportCase known) => known.SendAt = Instant.Min(known.SendAt, outlet.Now);
-
     /// <summary>The process before may have acked this very record, and what its kernel had shown by then, or leaves behind, is read here.</summary>
     /// <remarks>To ack that would release a later event (D3). The word is taken; a kernel that waits yet shows another copy.</remarks>
     private bool IsWithheld(ReportId report)
@@ -385,57 +367,6 @@ internal sealed partial class ReporterMachine
     /// <summary>Its caller waits for the handlers of this node, and not for the cluster (protocol.md 9).</summary>
     private static bool IsAnsweredHere(Words words) =>
         words is { Id.Door: not ReportDoor.Device, WindowMs: not null, Detail: EventDetail.OutOfMemory { Sync: true } };
-
-    /// <param name="spread">Of a word without an answer. All: to every control node by every road; one: to the master by the best.</param>
-    private void Send(ReportCase known, Spread spread = Spread.All)
-    {
-        if (ReleasingOf(known) is { } releasing)
-        {
-            if (IsRecorded(releasing))
-            {
-                Retire(known);
-            }
-            else
-            {
-                known.SendAt = outlet.Now + ReleasingEvery;
-                TellReleasing(releasing);
-            }
-
-            return;
-        }
-
-        if (known.Answer is not null)
-        {
-            // The runner has the release; it will say what became of it.
-            known.SendAt = Instant.Never;
-            return;
-        }
-
-        known.SendAt = outlet.Now + (known.WindowIsOver ? options.DeliverEvery : options.ResendEvery);
-        if (spread == Spread.All)
-        {
-            foreach (var target in Targets())
-            {
-                SendTo(target, known.Report, spread);
-            }
-        }
-        else if (Master() is { } master)
-        {
-            SendTo(master, known.Report, spread);
-        }
-    }
-
-    private void SendTo(NodeId target, Report report, Spread spread)
-    {
-        if (target == self)
-        {
-            ToOwnMaster(report);
-        }
-        else
-        {
-            outlet.Send(target, new Message.Reporting(report), spread);
-        }
-    }
 
     /// <summary>What the log is to know of the end of a word; null: nothing, or not yet.</summary>
     private static Message.Releasing? ReleasingOf(ReportCase known) =>

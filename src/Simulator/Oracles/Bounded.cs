@@ -38,6 +38,9 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
     // Whom each follows, and how often it had cause in one second to say all its words out of turn.
     private readonly NodeTable<(NodeId? Master, long Second, int Count)> extraRounds = new();
 
+    // How many entries each has taken in within one second: each may have a frame of its own.
+    private readonly NodeTable<(long Second, int Count)> entries = new();
+
     public string Name => "S12";
 
     public Routine Sees => Routine.BeatTaken | Routine.BeatDecided | Routine.AppendTaken | Routine.AppendDecided;
@@ -51,6 +54,10 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
                 snapshots.Remove(started.Node);
                 return null;
             case Sighting.Decided { Effect: Effect.Persist persist }:
+                entries[sighting.Node] = (
+                    (long)sighting.At.TotalSeconds,
+                    EntriesTaken(sighting) + persist.Write.Append.Count
+                );
                 return Unwritten(sighting.Node, persist.Write, chronicle);
             case Sighting.Stored stored when outboxes.TryGetValue(stored.Node, out var outbox):
                 outbox.UnionWith(stored.Write.OutboxPut.Select(put => put.Report.Id));
@@ -93,6 +100,11 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
     private int ExtraRounds(Sighting sighting) =>
         extraRounds.GetValueOrDefault(sighting.Node) is var (_, second, count)
         && second == (long)sighting.At.TotalSeconds
+            ? count
+            : 0;
+
+    private int EntriesTaken(Sighting sighting) =>
+        entries.GetValueOrDefault(sighting.Node) is var (second, count) && second == (long)sighting.At.TotalSeconds
             ? count
             : 0;
 
@@ -164,7 +176,7 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
                 words + (options.OutboxMax * ExtraRounds(sighting))
             ),
             Message.Answering or Message.Relayed { Inner: Message.Answering } => (Load.Answers, words),
-            _ => (Load.Other, others),
+            _ => (Load.Other, others + EntriesTaken(sighting)),
         };
         var second = (long)sighting.At.TotalSeconds;
         ref var said = ref sent[(int)load][sighting.Node, send.Link];
