@@ -94,7 +94,11 @@ public sealed class BoundedTests
     public void Entries_OfOneSecond_MayHaveAFrameEach(int afterSeconds, int count, int? passed)
     {
         var write = DiskWrite.Nothing with { Append = [.. Noops(2, 101)] };
-        var trace = Trace.Founded().Decide(Here, new Effect.Persist(new Ticket(99), write)).After(afterSeconds);
+        var trace = Trace
+            .Founded()
+            .After(1)
+            .Decide(Here, new Effect.Persist(new Ticket(99), write))
+            .After(afterSeconds);
         for (var at = 0; at < count; at++)
         {
             trace.Decide(Here, new Effect.Send(There, new Frame(0, 0, 0, new Message.LinkAck())));
