@@ -22,7 +22,7 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
     private const int BacklogFrom = 50;
 
     private readonly NodeTable<HashSet<ReportId>> outboxes = new();
-    private readonly RoadTable<(long Second, int Count)>[] sent = [new(), new(), new(), new()];
+    private readonly RoadTable<CountBySecond>[] sent = [new(), new(), new(), new()];
 
     // Of all rails of a peer, in the place of the first one.
     private readonly RoadTable<(TimeSpan Instant, int Taken, int Answered)> backlogs = new();
@@ -35,11 +35,13 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
     // A snapshot on its way to the disk stands for what is missing there.
     private readonly NodeTable<LogIndex> snapshots = new();
 
-    // Whom each follows, and how often it had cause in one second to say all its words out of turn.
-    private readonly NodeTable<(NodeId? Master, long Second, int Count)> extraRounds = new();
+    private readonly NodeTable<NodeId?> masters = new();
 
-    // How many entries each has taken in within one second: each may have a frame of its own.
-    private readonly NodeTable<(long Second, int Count)> entries = new();
+    // How often each had cause to say all its words out of turn: a new master, and one that has a new link, has them at once.
+    private readonly CountBySecond[] extraRounds = new CountBySecond[Limits.NodeCountMax];
+
+    // How many entries each has taken in: each may have a frame of its own.
+    private readonly CountBySecond[] entries = new CountBySecond[Limits.NodeCountMax];
 
     public string Name => "S12";
 
@@ -54,10 +56,7 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
                 snapshots.Remove(started.Node);
                 return null;
             case Sighting.Decided { Effect: Effect.Persist persist }:
-                entries[sighting.Node] = (
-                    (long)sighting.At.TotalSeconds,
-                    EntriesTaken(sighting) + persist.Write.Append.Count
-                );
+                entries[sighting.Node.Value].Add(sighting.At, persist.Write.Append.Count);
                 return Unwritten(sighting.Node, persist.Write, chronicle);
             case Sighting.Stored stored when outboxes.TryGetValue(stored.Node, out var outbox):
                 outbox.UnionWith(stored.Write.OutboxPut.Select(put => put.Report.Id));
@@ -78,35 +77,17 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
             case Sighting.Decided { Effect: Effect.Send send }:
                 return Sent(sighting, send);
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.MasterChanged changed } }:
-                AllowRound(sighting, changed.Master);
+                masters[sighting.Node] = changed.Master;
+                extraRounds[sighting.Node.Value].Add(sighting.At, changed.Master is null ? 0 : 1);
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp up } }
-                when up.Link.Peer == extraRounds.GetValueOrDefault(sighting.Node).Master:
-                AllowRound(sighting, up.Link.Peer);
+                when up.Link.Peer == masters.GetValueOrDefault(sighting.Node):
+                extraRounds[sighting.Node.Value].Add(sighting.At);
                 return null;
             default:
                 return null;
         }
     }
-
-    /// <summary>A new master, and one that has a new link, has all open words at once.</summary>
-    private void AllowRound(Sighting sighting, NodeId? master) =>
-        extraRounds[sighting.Node] = (
-            master,
-            (long)sighting.At.TotalSeconds,
-            ExtraRounds(sighting) + (master is null ? 0 : 1)
-        );
-
-    private int ExtraRounds(Sighting sighting) =>
-        extraRounds.GetValueOrDefault(sighting.Node) is var (_, second, count)
-        && second == (long)sighting.At.TotalSeconds
-            ? count
-            : 0;
-
-    private int EntriesTaken(Sighting sighting) =>
-        entries.GetValueOrDefault(sighting.Node) is var (second, count) && second == (long)sighting.At.TotalSeconds
-            ? count
-            : 0;
 
     private string? Unwritten(NodeId node, DiskWrite write, Chronicle chronicle)
     {
@@ -173,15 +154,12 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
             ),
             Message.Reporting or Message.Relayed { Inner: Message.Reporting } => (
                 Load.Words,
-                words + (options.OutboxMax * ExtraRounds(sighting))
+                words + (options.OutboxMax * extraRounds[sighting.Node.Value].At(sighting.At))
             ),
             Message.Answering or Message.Relayed { Inner: Message.Answering } => (Load.Answers, words),
-            _ => (Load.Other, others + EntriesTaken(sighting)),
+            _ => (Load.Other, others + entries[sighting.Node.Value].At(sighting.At)),
         };
-        var second = (long)sighting.At.TotalSeconds;
-        ref var said = ref sent[(int)load][sighting.Node, send.Link];
-        said = (second, said.Second == second ? said.Count + 1 : 1);
-        return said.Count <= most
+        return sent[(int)load][sighting.Node, send.Link].Add(sighting.At) <= most
             ? null
             : $"{sighting.Node} sends more than {most} frames over {send.Link} within a second";
     }
