@@ -80,6 +80,24 @@ public sealed class RhythmOracleTests
             .ShouldBe(isReported);
     }
 
+    [Theory]
+    [InlineData(EventKind.PowerOff, true)]
+    [InlineData(EventKind.LinkChange, false)]
+    public void Word_InABacklogWithoutAMaster_IsOwedToTheVotersIfItIsALastOne(EventKind kind, bool isReported)
+    {
+        var trace = Founded()
+            .Decide(A, new Effect.Note(new Fact.LinkUp(new LinkId(B, new Die(0), TransportKind.Grpc))));
+        Keep(trace, 128);
+        trace.Take(A, new Input.Raised(new Report(WordsOf(A, A, kind), trace.Now, null), null));
+        for (var at = 0; at < 30; at++)
+        {
+            trace.After(0.03).Take(A, new Input.Woke());
+        }
+
+        IsReported(trace.Judge(new SaidAgain(new ProtocolOptions(), new OpenRoads(), new Backlogs())), "has not said")
+            .ShouldBe(isReported);
+    }
+
     [Fact]
     public void Word_InABacklog_MayHaveHadItsTurnBetweenTwoMasters()
     {

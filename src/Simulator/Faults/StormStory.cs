@@ -3,7 +3,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Faults;
 
-/// <summary>In a few lives a node has hundreds of words at once, mostly while nobody hears it, and is then told of a death.</summary>
+/// <summary>In a few lives a node has hundreds of words at once, mostly while nobody hears it or nothing is committed, and is then told of a death.</summary>
 /// <param name="dice">Of its own, so that the rest of a plan does not hang on it.</param>
 /// <param name="faults">Of the plan so far.</param>
 internal sealed class StormStory(Dice dice, List<Fault> faults)
@@ -21,25 +21,16 @@ internal sealed class StormStory(Dice dice, List<Fault> faults)
         var node = dice.SomeNode();
         var kind = dice.Chance.Chance(1, 2) ? EventKind.MemoryFault : EventKind.LinkChange;
         faults.Add(new Fault.Storm(at, dice.Between(100, 2_000), node, kind, 50 + (int)dice.Chance.Below(350)));
-        if (dice.Chance.Chance(2, 3))
+        switch (dice.Chance.Below(4))
         {
-            // One way: its links are open, so that it goes on saying its words.
-            var alone = NodeSet.One(node);
-            var isOneWay = dice.Chance.Chance(1, 2);
-            faults.Add(
-                new Fault.Cut(
-                    at,
-                    dice.Between(2_000, 8_000),
-                    alone,
-                    dice.All.Without(alone),
-                    BothRails,
-                    isOneWay,
-                    false
-                )
-                {
-                    Name = "isolated node",
-                }
-            );
+            case 0:
+                Isolate(node, at);
+                break;
+            case 1 or 2:
+                StallOtherVoters(node, at);
+                break;
+            default:
+                break;
         }
 
         faults.Add(
@@ -52,5 +43,27 @@ internal sealed class StormStory(Dice dice, List<Fault> faults)
                 true
             )
         );
+    }
+
+    private void Isolate(NodeId node, TimeSpan at)
+    {
+        var alone = NodeSet.One(node);
+        var isOneWay = dice.Chance.Chance(1, 2);
+        faults.Add(
+            new Fault.Cut(at, dice.Between(2_000, 8_000), alone, dice.All.Without(alone), BothRails, isOneWay, false)
+            {
+                Name = "isolated node",
+            }
+        );
+    }
+
+    /// <summary>Nothing is committed, and all links stay up: whoever is cut off soon has no road to say its words on.</summary>
+    private void StallOtherVoters(NodeId node, TimeSpan at)
+    {
+        var length = dice.Between(3_000, 8_000);
+        foreach (var voter in dice.Shape.Topology.ControlGroup.Where(voter => voter != node))
+        {
+            faults.Add(new Fault.StalledDisk(at, voter, length));
+        }
     }
 }

@@ -80,7 +80,8 @@ internal sealed class SaidAgain(ProtocolOptions options, OpenRoads roads, Backlo
         {
             // A last word, and one that is waited for, stands behind no storm of local events.
             var isOver = took.Now >= word.WindowOverAt;
-            var isPressing = id.Kind.IsFatal() || (!isOver && word.WindowOverAt != Instant.Never);
+            var isLastWord = id.Kind.IsFatal() || id.Kind == EventKind.PowerOff;
+            var isPressing = isLastWord || (!isOver && word.WindowOverAt != Instant.Never);
             word.Behind = Math.Max(word.Behind, backlog.Count - (isPressing ? backlog.WithoutWindow.Count : 0));
             word.SaidAt = word.SaidAt + late < took.At ? word.SaidAt + late : took.At;
             var isHeard =
