@@ -95,6 +95,26 @@ public sealed class BacklogTests : ReporterBed
         said.ShouldBe(panic);
     }
 
+    [Theory]
+    [InlineData(500.0, 16)]
+    [InlineData(499.999, 0)]
+    public void Backlog_AtTheVeryEndOfItsWindows_IsStillSaidToTheVoters(double windowMs, int repeated)
+    {
+        hasMaster = false;
+        Raise(Many, EventKind.OutOfMemory, windowMs);
+        After(500);
+        said.Count.ShouldBe(repeated);
+    }
+
+    [Fact]
+    public void Word_WhoseAckIsWithTheRunner_AsksForNoWake()
+    {
+        var word = Raise(1, EventKind.Panic, 30_000).Single();
+        After(0, () => Answers(word));
+        After(500);
+        reporter.NextWake.ShouldBe(Instant.Never);
+    }
+
     [Fact]
     public void Backlog_ThatHasHadItsTurn_WakesForTheNextAndNoSooner()
     {

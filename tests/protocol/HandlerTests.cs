@@ -50,6 +50,24 @@ public class HandlerTests
         cluster.Of<Effect.StartHandler>().Count().ShouldBe(1);
     }
 
+    [Fact]
+    public void Required_HasAnswered_TheWitnessIsToldAsSoonAsThatIsCommitted()
+    {
+        var (cluster, witness) = With(true, Required());
+        var master = cluster.Master;
+        cluster.Give(witness, new Input.Raised(cluster.Panic(4, witness), new DeviceRef(0, 1)));
+        cluster.Run(1);
+        Answer(cluster, HandlerOutcome.Done);
+        cluster.RunUntil(() => cluster.Of<Effect.Release>(witness).Any()).ShouldBeTrue();
+
+        var ofMaster = cluster.Effects.Where(done => done.Node == master).ToArray();
+        var committed = ofMaster.First(done =>
+            done.Effect is Effect.Committed { Entries: var entries }
+            && entries.Any(entry => entry.Payload is EntryPayload.Answered)
+        );
+        ofMaster.First(done => done.Effect is Effect.Note { Fact: Fact.AnswerSent }).At.ShouldBe(committed.At);
+    }
+
     // Found by a check of 300 simulated lives: 24 had an incident that had "failed" though all who were required had done their part.
     [Fact]
     public void Optional_ThatFailsFirst_SpoilsNothingForTheRequired()
