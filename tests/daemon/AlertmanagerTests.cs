@@ -110,6 +110,9 @@ public sealed class AlertmanagerTests : IDisposable
         (await there.PostAsync(WebhookBody.Of(opened, WebhookFormat.Alertmanager, now))).ShouldBe(HttpStatusCode.OK);
         await cluster.UntilAsync("the alert is there", async () => (await there.AlertsAsync()).Count == 1);
 
+        // It tells no end of what it has not told yet, and lists an alert before it tells it.
+        await PagedAsync("firing");
+
         var closed = opened with { Moment = Moment.Closed, Ended = Reason.Rebooted };
         (await there.PostAsync(WebhookBody.Of(closed, WebhookFormat.Alertmanager, now))).ShouldBe(HttpStatusCode.OK);
         await cluster.UntilAsync("the alert is gone", async () => (await there.AlertsAsync()).Count == 0);
