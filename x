@@ -25,13 +25,14 @@ say() { printf 'x: %s\n' "$*"; }
 refuse() { say "$*" >&2; exit 2; }
 
 # --- children: each in a process group of its own, with a time limit, and gone when we are --------------------------
-child=
+child='' aside='' politely=()
 # `timeout` leads the group, so the group has its number.
 reap() { [ -z "$child" ] || kill -KILL -- "-$child" 2>/dev/null; child=; }
 stop() {
     trap '' INT TERM HUP
     [ -z "$child" ] || { kill -TERM "$child" 2>/dev/null; wait "$child"; }
     reap
+    [ -z "$aside" ] || { kill -TERM "$aside" 2>/dev/null; wait "$aside"; }
     say "stopped" >&2
     exit "$1"
 }
@@ -46,7 +47,7 @@ run() {
     local limit=$1 status
     shift
     printf '+%s\n' "$(printf ' %q' "$@")"
-    timeout --kill-after=10 "$limit" "$@" </dev/null 9>&- &
+    timeout --kill-after=10 "$limit" "${politely[@]}" "$@" </dev/null 9>&- &
     child=$!
     wait "$child"
     status=$?
@@ -250,20 +251,70 @@ judge_skips() {
     done < <(awk -f .ci/report.awk -v what=skips "$1")
 }
 
-# They take 7 to 8 minutes; the limit is there for what hangs, not for a machine that is slow for a while.
+# test_projects SECONDS NAME...: one after the other, each for so long at most, and none after `ends`.
+test_projects() {
+    local limit=$1 name left
+    shift
+    for name; do
+        left=$((ends - SECONDS))
+        [ "$left" -gt 0 ] || { fault "$name: not run, the 15 minutes for all tests are over"; continue; }
+        test_project "$name" $((left < limit ? left : limit))
+    done
+}
+
+# beside WORK NAME...: the tests of these projects wait much, for clocks, sockets and disks. Meanwhile the processors are WORK's, a
+# function that only computes. It has a shell of its own, so what it says and counts is taken over afterwards.
+beside() {
+    local work=$1 line counted=
+    shift
+    [ $# -gt 0 ] || { "$work"; return; }
+    : >"$reports/aside.sum"
+    (
+        trap 'stop 143' TERM HUP
+        politely=(nice -n 10) passed=0 failed=0 skipped=0 failures=()
+        "$work"
+        finish >"$reports/aside.sum"
+    ) >"$reports/aside.log" 2>&1 &
+    aside=$!
+    test_projects 420 "$@"
+    wait "$aside"
+    aside=
+    cat "$reports/aside.log"
+    while IFS= read -r line; do
+        if [[ $line =~ ^([0-9]+)\ passed,\ ([0-9]+)\ failed,\ ([0-9]+)\ skipped$ ]]; then
+            add "${BASH_REMATCH[@]:1}"
+            counted=1
+        else
+            failures+=("${line#x: FAILED }")
+        fi
+    done <"$reports/aside.sum"
+    [ -n "$counted" ] || fault "$work: ended before it had counted"
+}
+
+# They take about 7 minutes; the limits are there for what hangs, not for a machine that is slow for a while.
 run_tests() {
-    local name ends=$((SECONDS + 900)) left found=0
+    local name ends=$((SECONDS + 900)) clockless=() of_daemons=() others=()
     reports=$(mktemp -d "$root/artifacts/test.XXXXXX")
     while read -r name _; do
         [[ $name == *.Tests ]] || continue
         wanted "$name" "$@" || continue
-        found=1
-        left=$((ends - SECONDS))
-        [ "$left" -gt 0 ] || { fault "$name: not run, the 15 minutes for all tests are over"; continue; }
-        test_project "$name" $((left < 420 ? left : 420))
+        case $name in
+            *.Fabric.Tests | *.Protocol.Tests | *.Simulation.Tests) clockless+=("$name") ;;
+            *.Daemon.Tests | *.Browser.Tests) of_daemons+=("$name") ;;
+            *) others+=("$name") ;;
+        esac
     done < <(projects tests)
-    [ "$found" = 1 ] || fault "no test project${1:+ with $* in its name}"
+    [ -n "${clockless[*]}${of_daemons[*]}${others[*]}" ] || fault "no test project${1:+ with $* in its name}"
+    if wanted ClusterRas.Daemon.Tests "$@"; then
+        beside compile_ahead "${others[@]}"
+        [ ! -x artifacts/rasd/rasd ] || export CLUSTERRAS_RASD=${CLUSTERRAS_RASD:-$root/artifacts/rasd/rasd}
+    else
+        test_projects 420 "${others[@]}"
+    fi
+    beside test_clockless "${of_daemons[@]}"
 }
+
+test_clockless() { test_projects 900 "${clockless[@]}"; }
 
 wanted() {
     local name=$1 part
@@ -289,7 +340,6 @@ build_and_test() {
     find_dotnet
     find_test_tools "$@" # before the build, since npm is one of them, and brings what the page is built with
     if build; then
-        ! wanted ClusterRas.Daemon.Tests "$@" || compile_ahead
         run_tests "$@"
     else
         fault "build: $(head -n 1 "$build_errors" 2>/dev/null)"

@@ -24,6 +24,7 @@ internal sealed class Script : IDisposable
         "ldconfig",
         "mkdir",
         "mktemp",
+        "nice",
         "readlink",
         "rm",
         "sed",

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Runtime.Versioning;
 
 namespace ClusterRas.House.Tests;
@@ -104,6 +105,64 @@ public sealed class ScriptTests : IDisposable
         );
         end.ShouldContain("\nFAILED planted bugs: exit code 127\n");
         end.ShouldEndWith("No such file or directory\n4 passed, 12 failed, 0 skipped\n");
+    }
+
+    [Fact]
+    public void Tests_WithoutAClock_RunBesideThoseOfDaemonsAndGiveWayToThem()
+    {
+        // Each ends only when the other has begun.
+        static string Meet(string mine, string other) =>
+            $": >{mine}; until [ -e {other} ]; do [ $SECONDS -lt 60 ] || exit 1; sleep 0.01; done; echo {mine} $(nice)\n";
+
+        script.AddDotnet("10.0.100");
+        script.AddTests("Any.Simulation.Tests", Meet("lives", "daemons") + Report(passed: 2));
+        script.AddTests("Any.Daemon.Tests", Meet("daemons", "lives") + Report(passed: 1));
+
+        var (exitCode, output, _) = script.Run("test");
+
+        output.ShouldEndWith("\n3 passed, 0 failed, 0 skipped\n");
+        exitCode.ShouldBe(0);
+        int Niceness(string of) =>
+            int.Parse(
+                output.Split('\n').Single(line => line.StartsWith(of, StringComparison.Ordinal))[of.Length..],
+                CultureInfo.InvariantCulture
+            );
+        Niceness("lives ").ShouldBe(Math.Min(19, Niceness("daemons ") + 10));
+    }
+
+    [Fact]
+    public void Tests_BesideOthers_AreCountedOnceAndTheirFailuresNamed()
+    {
+        script.AddDotnet("10.0.100");
+        script.AddTests("Crash.Tests", "exit 134");
+        script.AddTests("Good.Tests", Report(passed: 1));
+        script.AddTests("Any.Protocol.Tests", Report(passed: 10, skipped: "Any.Odd.Skips"));
+        script.AddTests("Any.Simulation.Tests", "exit 139");
+        script.AddTests("Any.Daemon.Tests", Report(passed: 100));
+
+        var (exitCode, output, _) = script.Run("test");
+
+        exitCode.ShouldBe(1);
+        output.ShouldEndWith(
+            """
+
+            x: FAILED Crash.Tests: ended with exit code 134 and no report
+            x: FAILED Any.Simulation.Tests: ended with exit code 139 and no report
+            111 passed, 2 failed, 1 skipped
+
+            """
+        );
+    }
+
+    [Fact]
+    public void Tests_BesideOthers_WhoseShellIsKilled_Fail()
+    {
+        script.AddDotnet("10.0.100");
+        // The parent is timeout, and its parent that shell.
+        script.AddTests("Any.Simulation.Tests", "read -r _ _ _ shell _ </proc/$PPID/stat; kill -KILL $shell");
+        script.AddTests("Any.Daemon.Tests", Report(passed: 1));
+
+        script.Run("test").Output.ShouldEndWith("ended before it had counted\n1 passed, 1 failed, 0 skipped\n");
     }
 
     [Fact]
