@@ -57,7 +57,9 @@ internal sealed class StormStory(Dice dice, List<Fault> faults)
         );
     }
 
-    /// <summary>Nothing is committed, and all links stay up: whoever is cut off soon has no road to say its words on.</summary>
+    /// <summary>
+    /// Nothing is committed while the first voters have the seats, and all links stay up: whoever is cut off soon has no road to say its words on.
+    /// </summary>
     private void StallOtherVoters(NodeId node, TimeSpan at)
     {
         var length = dice.Between(3_000, 8_000);
