@@ -274,6 +274,17 @@ public class LeaderEdgeTests
     }
 
     [Fact]
+    public void Handover_ToWhomNoRoadLeads_IsNotBegun_AndGoesToTheNext()
+    {
+        var bed = Leads(voters: 5, have: [1, 2]);
+        bed.LosesLinks(1);
+        bed.Does(0, () => bed.Raft.TransferAway(new NodeId(1)).ShouldBeFalse());
+        bed.Raft.IsTransferring.ShouldBeFalse();
+        bed.Does(0, () => bed.Raft.TransferAway().ShouldBeTrue());
+        bed.Asked<Message.TimeoutNow>().ShouldBe([2]);
+    }
+
+    [Fact]
     public void Handover_ToWhoIsWished_GoesToNobodyElse()
     {
         var bed = Leads(voters: 5, have: [1, 2, 3]);

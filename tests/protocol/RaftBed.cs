@@ -146,6 +146,14 @@ internal sealed class RaftBed
         outlet.Begin(Now, effects);
     }
 
+    public void LosesLinks(int node)
+    {
+        foreach (var link in links.All.Where(link => link.Id.Peer == new NodeId(node)))
+        {
+            link.State = LinkState.Down;
+        }
+    }
+
     public void Wakes(double afterMs = 0, bool isHeartbeat = false) => Does(afterMs, () => Raft.Wake(isHeartbeat));
 
     public void Comes(int from, Message message, double afterMs = 0) =>

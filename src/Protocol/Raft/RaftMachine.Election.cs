@@ -51,7 +51,7 @@ internal sealed partial class RaftMachine
     /// <summary>The leader hands over to a caught-up voter on whom there is no word; nobody there: stays.</summary>
     /// <param name="wished">This one and no other; null: the first in seat order.</param>
     /// <param name="upTo">Who has the log so far counts as caught up; null: who has all of it.</param>
-    /// <returns>False: there is none, or it hands over already.</returns>
+    /// <returns>False: there is none that a road leads to, or it hands over already.</returns>
     public bool TransferAway(NodeId? wished = null, LogIndex? upTo = null)
     {
         // One after the other: two successors at once would stand against each other.
@@ -66,10 +66,11 @@ internal sealed partial class RaftMachine
                 voter.Node != self
                 && (wished is null || voter.Node == wished)
                 && WhyNoSuccessor(voter, upTo is { } enough && progress[voter.Node].Match == enough) is null
+                // Its last answer may be older than the end of its links. To wait for one who was never asked would hold up the log for nothing.
+                && Say(voter.Node, new Message.TimeoutNow(term, outlet.Now), Spread.All)
             )
             {
                 transferUntil = outlet.Now + options.ElectionTimeoutMin;
-                Say(voter.Node, new Message.TimeoutNow(term, outlet.Now), Spread.All);
                 return true;
             }
         }

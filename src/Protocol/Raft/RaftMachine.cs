@@ -319,16 +319,16 @@ internal sealed partial class RaftMachine
     /// <summary>Sends once term and vote are on disk; not at all if the term is over by then.</summary>
     /// <remarks>Of what waits for the same write only the newest of a kind goes: a disk that stands still for minutes would let go
     /// thousands of answers at once (S12), and all but the last are answers to what is over.</remarks>
-    private void Say(NodeId to, Message message, Spread spread = Spread.One)
+    /// <returns>False: no road leads there now, and nothing has left or will.</returns>
+    private bool Say(NodeId to, Message message, Spread spread = Spread.One)
     {
         if (termTicket.CompareTo(outlet.Persisted) <= 0)
         {
-            outlet.Send(to, message, spread);
+            return outlet.Send(to, message, spread);
         }
-        else
-        {
-            SayLater(to, message, spread);
-        }
+
+        SayLater(to, message, spread);
+        return true;
     }
 
     private void SayLater(NodeId to, Message message, Spread spread)
