@@ -34,6 +34,36 @@ public sealed class TrueEndingsTests
             .ShouldNotBeNull()
             .ShouldContain("and it has not");
 
+    [Theory]
+    [InlineData(true, 4, false)]
+    [InlineData(false, 4, true)]
+    [InlineData(true, 2, true)]
+    public void WordThatItsIncidentDidNotStore_EndsAgainOnlyInAnother_WhenTheFirstIsForgotten(
+        bool isForgotten,
+        long endsAgainIn,
+        bool isReported
+    )
+    {
+        var unstored = WordsOf(B, C);
+        var first = Acked with { Report = unstored.Id };
+        var trace = Told()
+            .Raise(unstored)
+            .Take(B, new Input.Released(unstored.Id, ReleaseOutcome.Acked))
+            .Agree(Entry(3, first));
+        if (isForgotten)
+        {
+            var kept = new Snapshot(new LogIndex(3), new Term(1), [Founding]);
+            trace.Decide(A, new Effect.Persist(default, DiskWrite.Nothing with { Snapshot = kept }));
+        }
+
+        var again = first with { Incident = new IncidentId(new LogIndex(endsAgainIn)), Outcome = ReleaseOutcome.Late };
+        var reason = trace
+            .Agree(Entry(4, Opened(unstored, C)), Entry(5, again))
+            .Judge(new TrueEndings(new ProtocolOptions()));
+
+        (reason?.EndsWith("and again as Late by entry 5", StringComparison.Ordinal)).ShouldBe(isReported ? true : null);
+    }
+
     // A witness that started anew does not know that it let its waiter go.
     [Theory]
     [InlineData(ReleaseOutcome.Overtaken, "ended as Acked by entry 3, and again as Overtaken by entry 4")]

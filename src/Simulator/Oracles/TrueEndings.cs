@@ -21,7 +21,7 @@ internal sealed class TrueEndings(ProtocolOptions options) : IOracle
     private readonly Dictionary<(NodeId Node, Life Life), TimeSpan> ranUntil = [];
     private readonly Dictionary<(LogIndex Index, Term Term), TimeSpan> appendedAt = [];
     private readonly Dictionary<(LogIndex Index, Term Term), string> untrue = [];
-    private readonly Dictionary<ReportId, (LogIndex Index, ReleaseOutcome Outcome)> ends = [];
+    private readonly Dictionary<ReportId, (LogIndex Index, IncidentId Incident, ReleaseOutcome Outcome)> ends = [];
 
     public string Name => "L5";
 
@@ -95,11 +95,13 @@ internal sealed class TrueEndings(ProtocolOptions options) : IOracle
     private string? EndedBefore(LogIndex index, EntryPayload.Released released, Chronicle chronicle)
     {
         var isKnown = ends.TryGetValue(released.Report, out var first);
-        ends[released.Report] = (index, released.Outcome);
+        ends[released.Report] = (index, released.Incident, released.Outcome);
         return
             isKnown
             && released.Outcome is ReleaseOutcome.Overtaken or ReleaseOutcome.Late
             && !chronicle.Log.IsForgotten(released.Report)
+            // A full incident answers words that it does not store, and they are told anew like its own.
+            && (first.Incident == released.Incident || !chronicle.Log.IsForgotten(first.Incident))
             && !chronicle.WasShed(released.Report)
             ? $"{released.Report} ended as {first.Outcome} by entry {first.Index}, and again as {released.Outcome} by entry {index}"
             : null;
