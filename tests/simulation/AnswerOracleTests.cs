@@ -13,6 +13,28 @@ public sealed class AnswerOracleTests
     internal static readonly Words OfB = WordsOf(B, C);
     internal static readonly Words OfA = WordsOf(A, C);
 
+    [Theory]
+    [InlineData("of another lineage", 1UL, false)]
+    [InlineData("of another lineage", 2UL, true)]
+    [InlineData("before its hello", 1UL, true)]
+    public void HeldBack_RelayedAnswerAfterOneThatWasDropped_CountsUnlessItIsItsCopy(
+        string droppedAs,
+        ulong sequence,
+        bool isReported
+    )
+    {
+        var trace = Founded().Take(B, new Input.Woke()).Raise(OfB);
+        var answer = new Message.Answering(OfB.Id, null, Verdict.Recorded, 0, new Term(1), trace.Now);
+        var reason = trace
+            .Hear(B, C, new Message.Relayed(A, B, 1, 0, answer))
+            .Decide(B, new Effect.Note(new Fact.FrameDropped(default, droppedAs)))
+            .Hear(B, C, new Message.Relayed(A, B, sequence, 0, answer))
+            .Take(B, new Input.Woke())
+            .Judge(new HeldBack());
+
+        (reason?.EndsWith("does not let go", StringComparison.Ordinal)).ShouldBe(isReported ? true : null);
+    }
+
     [Fact]
     public void ExactRelease_WordNeverCaughtThere_IsReported() =>
         Founded().Release(OfB, 2).Judge(new ExactRelease()).ShouldNotBeNull().ShouldContain("never caught there");

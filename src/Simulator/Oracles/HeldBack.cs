@@ -7,7 +7,8 @@ namespace ClusterRas.Simulator.Oracles;
 /// <remarks>To the very end of the window: together with <see cref="AckInTime"/> it says where exactly that is.</remarks>
 internal sealed class HeldBack : IOracle
 {
-    private readonly NodeTable<(ReportId Report, TimeSpan Left)> due = new();
+    private readonly NodeTable<(ReportId Report, TimeSpan Left, Relaying? By)> due = new();
+    private readonly HashSet<Relaying?> turnedAway = [];
     private readonly HashSet<(NodeId Node, int Run, ReportId Report)> answered = [];
     private readonly Instant?[] startedAt = new Instant?[Limits.NodeCountMax];
     private readonly NodeTable<int> openings = new();
@@ -44,10 +45,16 @@ internal sealed class HeldBack : IOracle
                 // It has no place for it, and so nobody to let go.
                 answered.Add((sighting.Node, chronicle.Run(sighting.Node), shed.Report));
                 break;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.FrameDropped } }
+            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.FrameDropped frame } }
                 when due.Remove(sighting.Node, out var dropped):
                 // Its hello was lost on this road, so nothing that comes on it counts yet.
                 answered.Remove((sighting.Node, chronicle.Run(sighting.Node), dropped.Report));
+                if (dropped.By is not null && frame.Reason == "of another lineage")
+                {
+                    // It was unwrapped, so what a second messenger brings is a copy. The witness asks again.
+                    turnedAway.Add(dropped.By);
+                }
+
                 break;
             default:
                 break;
@@ -85,10 +92,11 @@ internal sealed class HeldBack : IOracle
             && !IsByAnotherMap(took.Node, answer, word, chronicle)
             && IsFirstTakenHere(word, took, chronicle)
             && LeftOf(word, took) is { } left
+            && !turnedAway.Contains(RelayingOf(took))
             && answered.Add((took.Node, chronicle.Run(took.Node), id))
         )
         {
-            due[took.Node] = (id, left);
+            due[took.Node] = (id, left, RelayingOf(took));
         }
         else if (
             took.Input is Input.Returned { Effect: Effect.Release { Report: var returned } }
@@ -97,11 +105,16 @@ internal sealed class HeldBack : IOracle
         )
         {
             // It was decided too long ago to leave the process, be it the first release of its word or another.
-            due[took.Node] = (returned, leftAgain);
+            due[took.Node] = (returned, leftAgain, null);
         }
 
         return null;
     }
+
+    private static Relaying? RelayingOf(Sighting.Took took) =>
+        took.Input is Input.Arrived { Frame.Message: Message.Relayed relayed }
+            ? new Relaying(relayed.Origin, relayed.Sequence)
+            : null;
 
     // The node knows the victim, and so does not believe that it is nobody's (M5).
     private static bool IsByAnotherMap(NodeId node, Message.Answering answer, CaughtWord word, Chronicle chronicle) =>
@@ -128,4 +141,7 @@ internal sealed class HeldBack : IOracle
         )
             ? ends - took.Now
             : null;
+
+    /// <summary>One message that was given to peers, whichever of them brings it.</summary>
+    private readonly record struct Relaying(NodeId Origin, ulong Sequence);
 }
