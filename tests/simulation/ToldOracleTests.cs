@@ -100,6 +100,35 @@ public sealed class ToldOracleTests
         IsReported(reason, "does not append").ShouldBe(isReported);
     }
 
+    // The first of the incident's words is one that this node had written before, as a master whose entry did not last.
+    [Theory]
+    [InlineData(Incident.EvidenceMax, false)]
+    [InlineData(Incident.EvidenceMax - 1, true)]
+    public void NewMaster_NeedNotAppendToAFullIncident(int wordCount, bool isReported)
+    {
+        var words = Enumerable
+            .Range(1, wordCount)
+            .Select(n => OfC with { Id = OfC.Id with { Low = (ulong)(1000 + n) } })
+            .ToArray();
+        var incident = new IncidentId(new LogIndex(3));
+        var reason = Founded()
+            .Store(A, Entry(2, Opened(words[0], C)))
+            .Store(A, Entry(2, new EntryPayload.NoOp(), term: 2), Entry(3, Opened(words[0], C), term: 2))
+            .Store(
+                A,
+                [
+                    .. words
+                        .Skip(1)
+                        .Select((word, n) => Entry(4 + n, new EntryPayload.Reported(incident, word, 0, null), term: 2)),
+                ]
+            )
+            .Hear(A, B, new Message.Reporting(new Report(OfC, default, null)))
+            .Decide(A, new Effect.Note(new Fact.RoleChanged(RaftRole.Leader, new Term(3))))
+            .Take(A, new Input.Persisted(default))
+            .Judge(new HeldWords(new ProtocolOptions()));
+        IsReported(reason, "does not append").ShouldBe(isReported);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

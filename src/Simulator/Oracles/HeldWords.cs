@@ -60,7 +60,9 @@ internal sealed class HeldWords(ProtocolOptions options) : IOracle
     {
         private readonly Dictionary<ReportId, TimeSpan> heard = [];
         private readonly HashSet<ReportId> written = [];
-        private readonly Dictionary<IncidentId, int> stored = [];
+
+        // A word may be in two: an entry that did not last had it first.
+        private readonly HashSet<(IncidentId Incident, ReportId Word)> stored = [];
         private ReportId? last;
 
         public Voter(StoredState state)
@@ -108,9 +110,10 @@ internal sealed class HeldWords(ProtocolOptions options) : IOracle
                     EntryPayload.Reported reported => (reported.Words.Id, reported.Incident),
                     _ => (null, default),
                 };
-                if (word is { } id && written.Add(id))
+                if (word is { } id)
                 {
-                    stored[incident] = stored.GetValueOrDefault(incident) + 1;
+                    written.Add(id);
+                    stored.Add((incident, id));
                 }
             }
         }
@@ -126,7 +129,7 @@ internal sealed class HeldWords(ProtocolOptions options) : IOracle
                     at > since
                     && !isForgotten
                     && !written.Contains(word)
-                    && !stored.Values.Any(count => count >= Incident.EvidenceMax)
+                    && !stored.CountBy(pair => pair.Incident).Any(words => words.Value >= Incident.EvidenceMax)
                 )
                 {
                     return word;
