@@ -220,6 +220,20 @@ public class LinkTests
         link.Frame(At(1_430), new Message.LinkAck(), default).AckHighest.ShouldBe(highest);
     }
 
+    // A hello that was overtaken says that the peer may count anew, and the count that has come since is that very one.
+    [Theory]
+    [InlineData(600, 200)]
+    [InlineData(601, 3)]
+    public void Frame_WithALowNumber_BeginsANewCountOnlyIfSentAfterTheHighest(double sentAtMs, ulong highest)
+    {
+        link.NoteProcess(At(1_000), 7, At(100));
+        link.NoteReceived(At(1_300), 200, At(600));
+        link.NoteProcess(At(1_400), 7, At(500));
+        link.NoteAnew();
+        link.NoteReceived(At(1_420), 3, At(sentAtMs));
+        link.Frame(At(1_430), new Message.LinkAck(), default).AckHighest.ShouldBe(highest);
+    }
+
     // The peer had dropped its end and counts from the start; an older connection still holds the last frame of the count before.
     [Theory]
     [InlineData(false)]

@@ -37,6 +37,7 @@ internal sealed class Link(LinkId id)
     private Instant waitsSince = Instant.Never;
     private ulong nextSequence;
     private ulong ackHighest;
+    private Instant? highestSentAt;
     private ulong ackBits;
     private bool mayCountAnew;
     private Message.AppendEntriesReply? lastReply;
@@ -180,6 +181,9 @@ internal sealed class Link(LinkId id)
     /// <summary>It was held on an older connection: a later hello has come before it.</summary>
     private bool IsBeforeHello(Instant? sentAt) => sentAt < lastHello?.SentAt;
 
+    /// <summary>It left no later than the frame with the highest number: a count that began anew would have begun after that one.</summary>
+    private bool IsOvertaken(Instant? sentAt) => sentAt <= highestSentAt;
+
     /// <summary>Notes that a numbered frame came.</summary>
     /// <param name="sentAt">By the peer's clock.</param>
     public void NoteReceived(Instant now, ulong sequence, Instant? sentAt = null)
@@ -203,7 +207,7 @@ internal sealed class Link(LinkId id)
                 shift > 64
                     ? 0
                     : (shift == 64 ? 0 : ackBits << (int)shift) | (ackHighest == 0 ? 0 : 1UL << (int)(shift - 1));
-            ackHighest = sequence;
+            (ackHighest, highestSentAt) = (sequence, sentAt);
 
             // What is older than the hello may be of the count before, and must not hide a new one.
             mayCountAnew = IsBeforeHello(sentAt);
@@ -212,9 +216,9 @@ internal sealed class Link(LinkId id)
         {
             ackBits |= 1UL << (int)(ackHighest - sequence - 1);
         }
-        else if (mayCountAnew && sequence != ackHighest && !IsBeforeHello(sentAt))
+        else if (mayCountAnew && sequence != ackHighest && !IsBeforeHello(sentAt) && !IsOvertaken(sentAt))
         {
-            (ackHighest, ackBits, mayCountAnew) = (sequence, 0, false);
+            (ackHighest, highestSentAt, ackBits, mayCountAnew) = (sequence, sentAt, 0, false);
         }
     }
 
