@@ -18,6 +18,7 @@ internal sealed class RealNode : IDisposable
     private readonly GrpcChannel channel;
     private Rasd? rasd;
     private string killAt = "";
+    private bool isDisposed;
 
     public RealNode(string parent, string topologyPath, TopologyNode node)
     {
@@ -230,6 +231,10 @@ internal sealed class RealNode : IDisposable
         rasd?.Dispose();
         channel.Dispose();
         Kernel.Dispose();
+        lock (log)
+        {
+            isDisposed = true;
+        }
     }
 
     /// <summary>The wall clock is each node's own; all else is the same on every node.</summary>
@@ -264,7 +269,12 @@ internal sealed class RealNode : IDisposable
         lock (log)
         {
             log.Add(line);
-            File.AppendAllText(LogPath, line + "\n");
+
+            // The last lines of a killed daemon are still read from its pipe while the folder is being removed.
+            if (!isDisposed)
+            {
+                File.AppendAllText(LogPath, line + "\n");
+            }
         }
     }
 }
