@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using Google.Protobuf;
 using Grpc.Core;
@@ -94,6 +95,32 @@ public sealed class ServerTests
         context.Host.ShouldBe(server.Address.Authority);
         // What crosses the wire is the time left, so the way there comes on top.
         context.Deadline.ShouldBeInRange(deadline.AddSeconds(-1), DateTime.UtcNow.AddSeconds(15));
+    }
+
+    // A timer goes by the coarse clock, and beside others that are due it fires up to one tick of that too soon.
+    [Fact]
+    public async Task Deadline_AmongMany_IsNeverEarly()
+    {
+        await using var server = await OurServer.EchoAsync();
+        using var channel = GrpcChannel.ForAddress(server.Address);
+        var client = new Echo.EchoClient(channel);
+        await Task.WhenAll(Enumerable.Range(0, 20).Select(HangAsync));
+
+        async Task HangAsync(int lane)
+        {
+            var limit = TimeSpan.FromMilliseconds(20 + lane);
+            for (var round = 0; round < 20; round++)
+            {
+                var begun = Stopwatch.GetTimestamp();
+                using var call = client.UnaryAsync(
+                    new Ask { Text = $"{lane}.{round}", Hang = true },
+                    deadline: DateTime.UtcNow + limit
+                );
+                var failure = await Record.ExceptionAsync(() => call.ResponseAsync);
+                Stopwatch.GetElapsedTime(begun).ShouldBeGreaterThanOrEqualTo(limit);
+                failure.ShouldBeOfType<RpcException>().StatusCode.ShouldBe(StatusCode.DeadlineExceeded);
+            }
+        }
     }
 
     [Fact]

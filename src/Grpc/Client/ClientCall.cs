@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Headers;
 using Grpc.Core;
@@ -12,19 +11,14 @@ namespace Grpc.Net.Client;
 /// </summary>
 internal abstract class ClientCall : IDisposable
 {
-    // A timer takes at most 2^32 - 2 ms; a longer deadline is waited for in pieces.
-    private static readonly TimeSpan TimerMax = TimeSpan.FromDays(40);
-
     private readonly GrpcChannel channel;
     private readonly IMethod method;
     private readonly CallOptions options;
     private readonly CancellationTokenSource stop = new();
     private readonly TaskCompletionSource<Metadata> headers = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly long startedAt = Stopwatch.GetTimestamp();
-    private readonly TimeSpan? timeout;
+    private readonly DeadlineTimer? deadline;
     private CancellationTokenRegistration callerCancelled;
     private CancellationTokenRegistration channelDisposed;
-    private Timer? deadline;
     private HttpResponseMessage? response;
     private Outcome? outcome;
 
@@ -34,7 +28,7 @@ internal abstract class ClientCall : IDisposable
         this.method = method;
         this.options = options;
         ObjectDisposedException.ThrowIf(channel.Disposed.IsCancellationRequested, channel);
-        timeout = TimeoutOf(options.Deadline);
+        deadline = TimeoutOf(options.Deadline) is { } timeout ? new DeadlineTimer(timeout, OnDeadline) : null;
         Stop = stop.Token;
         Arm();
     }
@@ -160,7 +154,7 @@ internal abstract class ClientCall : IDisposable
         return true;
     }
 
-    private bool IsPastDeadline => timeout is { } limit && Stopwatch.GetElapsedTime(startedAt) >= limit;
+    private bool IsPastDeadline => deadline?.Left <= TimeSpan.Zero;
 
     private static TimeSpan? TimeoutOf(DateTime? deadline)
     {
@@ -180,9 +174,9 @@ internal abstract class ClientCall : IDisposable
 
     private void Arm()
     {
-        if (timeout == TimeSpan.Zero)
+        if (IsPastDeadline)
         {
-            End(DeadlineExceeded(null));
+            OnDeadline();
             return;
         }
 
@@ -194,43 +188,21 @@ internal abstract class ClientCall : IDisposable
             static call => ((ClientCall)call!).Cancel("The call was cancelled by the client."),
             this
         );
-        if (timeout is not null)
-        {
-            deadline = new Timer(static call => ((ClientCall)call!).OnDeadline(), this, TimerMax, TimerMax);
-            OnDeadline();
-        }
-
+        deadline?.Start();
         if (HasEnded)
         {
             Disarm();
         }
     }
 
-    private void OnDeadline()
-    {
-        if (timeout is not { } limit || HasEnded)
-        {
-            return;
-        }
-
-        var left = limit - Stopwatch.GetElapsedTime(startedAt);
-        if (left <= TimeSpan.Zero)
-        {
-            End(DeadlineExceeded(null));
-            return;
-        }
-
-        // Timers count whole milliseconds; rounded up, a deadline is never early.
-        var wait = left < TimerMax ? TimeSpan.FromMilliseconds(Math.Ceiling(left.TotalMilliseconds)) : TimerMax;
-        Volatile.Read(ref deadline)?.Change(wait, TimerMax);
-    }
+    private void OnDeadline() => End(DeadlineExceeded(null));
 
     private void Disarm()
     {
         // Unregister, not Dispose: Dispose would wait for a callback that may be waiting for us.
         callerCancelled.Unregister();
         channelDisposed.Unregister();
-        Volatile.Read(ref deadline)?.Dispose();
+        deadline?.Dispose();
     }
 
     private static Status DeadlineExceeded(Exception? failure) =>
@@ -247,10 +219,9 @@ internal abstract class ClientCall : IDisposable
         content.Headers.TryAddWithoutValidation("Content-Type", GrpcHeaders.ContentType);
         request.Headers.TryAddWithoutValidation("te", "trailers");
         request.Headers.TryAddWithoutValidation(GrpcHeaders.AcceptEncoding, GrpcHeaders.Identity);
-        if (timeout is { } limit)
+        if (deadline is not null)
         {
-            var left = limit - Stopwatch.GetElapsedTime(startedAt);
-            request.Headers.TryAddWithoutValidation(GrpcHeaders.Timeout, TimeoutHeader.Encode(left));
+            request.Headers.TryAddWithoutValidation(GrpcHeaders.Timeout, TimeoutHeader.Encode(deadline.Left));
         }
 
         MetadataHeaders.AddTo(request.Headers, options.Headers);

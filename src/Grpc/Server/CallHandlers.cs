@@ -48,15 +48,13 @@ internal abstract class CallHandler<TService>(
     // A stream may be idle and large in sum; a single request keeps the limits of the server.
     private readonly bool isStream = method.Type is MethodType.ClientStreaming or MethodType.DuplexStreaming;
 
-    public Task HandleAsync(HttpContext http) =>
-        ServerCall.IsAcceptable(http)
-            ? HandleAsync(http, new ServerCall(http, options, isStream, log))
-            : Task.CompletedTask;
+    public Task HandleAsync(HttpContext http) => ServerCall.IsAcceptable(http) ? ServeAsync(http) : Task.CompletedTask;
 
     protected abstract Task InvokeAsync(TService service, ServerCall call);
 
-    private async Task HandleAsync(HttpContext http, ServerCall call)
+    private async Task ServeAsync(HttpContext http)
     {
+        using var call = new ServerCall(http, options, isStream, log);
         Status status;
         try
         {

@@ -47,15 +47,16 @@ internal sealed class GrpcRoutes(IOptions<GrpcServiceOptions> options, ILoggerFa
             .WithOrder(int.MaxValue);
     }
 
-    private Task UnimplementedAsync(HttpContext http)
+    private async Task UnimplementedAsync(HttpContext http)
     {
         if (!ServerCall.IsAcceptable(http))
         {
-            return Task.CompletedTask;
+            return;
         }
 
-        var call = new ServerCall(http, options.Value, isStream: false, log);
-        return call.EndAsync(new Status(StatusCode.Unimplemented, $"There is no method {http.Request.Path}."));
+        using var call = new ServerCall(http, options.Value, isStream: false, log);
+        await call.EndAsync(new Status(StatusCode.Unimplemented, $"There is no method {http.Request.Path}."))
+            .ConfigureAwait(false);
     }
 
     /// <summary>Lets the fallback see gRPC only: other requests belong to other endpoints.</summary>

@@ -11,12 +11,16 @@ using Microsoft.Extensions.Logging;
 namespace Grpc.AspNetCore.Server;
 
 /// <summary>One call on the server, from its request headers to its trailers.</summary>
-internal sealed class ServerCall : ServerCallContext
+internal sealed class ServerCall : ServerCallContext, IDisposable
 {
     private readonly HttpContext http;
     private readonly GrpcServiceOptions options;
     private readonly ILogger log;
+
+    // Never disposed: it has no timer and no parent, and the deadline may cancel it while the call ends.
     private CancellationTokenSource? deadlineSource;
+    private CancellationTokenRegistration aborted;
+    private DeadlineTimer? deadlineTimer;
     private DateTime deadline = DateTime.MaxValue;
     private ResponseSerializer? serializer;
     private Metadata? requestHeaders;
@@ -101,16 +105,14 @@ internal sealed class ServerCall : ServerCallContext
         }
 
         var now = DateTime.UtcNow;
-        if (timeout.TotalMilliseconds >= int.MaxValue)
-        {
-            // Over 24 days: shown to the handler, but no timer waits for it.
-            deadline = timeout < DateTime.MaxValue - now ? now + timeout : DateTime.MaxValue;
-            return;
-        }
-
-        deadline = now + timeout;
-        deadlineSource = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
-        deadlineSource.CancelAfter((int)Math.Ceiling(timeout.TotalMilliseconds));
+        deadline = timeout < DateTime.MaxValue - now ? now + timeout : DateTime.MaxValue;
+        deadlineSource = new CancellationTokenSource();
+        aborted = http.RequestAborted.UnsafeRegister(
+            static source => ((CancellationTokenSource)source!).Cancel(),
+            deadlineSource
+        );
+        deadlineTimer = new DeadlineTimer(timeout, deadlineSource.Cancel);
+        deadlineTimer.Start();
         CallStop = deadlineSource.Token;
     }
 
@@ -206,8 +208,13 @@ internal sealed class ServerCall : ServerCallContext
             AppendTo(trailers, responseTrailers);
             await http.Response.CompleteAsync().ConfigureAwait(false);
         }
+    }
 
-        deadlineSource?.Dispose();
+    /// <summary>Stops the clock of the deadline.</summary>
+    public void Dispose()
+    {
+        aborted.Unregister();
+        deadlineTimer?.Dispose();
     }
 
     protected override async Task WriteResponseHeadersAsyncCore(Metadata responseHeaders)
