@@ -9,6 +9,7 @@ namespace ClusterRas.Simulation.Tests;
 /// <summary>Who may be called silent: a master does so when it may, and when it may not.</summary>
 public sealed class SilenceOracleTests
 {
+    private static readonly Message.Hello HelloOfB = new(B, LifeOf(B), DiskOf(B), new ClusterId(1), "", 2, 0, true);
     private static readonly ProtocolOptions Options = new();
     private static readonly LinkId ToSelf = new(A, new Die(0), TransportKind.Grpc);
     private static readonly LinkId ToB = new(B, new Die(0), TransportKind.Grpc);
@@ -67,19 +68,25 @@ public sealed class SilenceOracleTests
                 .After(0.3)
                 .Take(A, Beat(ToB, new Heard(C, new Die(0), -1, false)))
                 .Take(A, new Input.LinkClosed(ToB, LinkLoss.Closed))
+                .Hear(A, B, HelloOfB)
                 .Store(A, Entry(2, SilentC))
                 .Judge(new FalseSilence(Options, new Hearing(Options)))
             ?? ""
         ).ShouldNotContain("has started only");
 
     [Theory]
-    [InlineData(0.3, true)]
-    [InlineData(1.2, false)]
-    public void Silence_ByTheWordOfWhoHasOnlyJustStarted_IsReported(double startedAgo, bool isReported)
+    [InlineData(0.3, true, true)]
+    [InlineData(1.2, true, false)]
+    // Without a hello it is a beat of the process before, which the network has held.
+    [InlineData(0.3, false, false)]
+    public void Silence_ByTheWordOfWhoHasOnlyJustStarted_IsReported(
+        double startedAgo,
+        bool hasSaidHello,
+        bool isReported
+    )
     {
-        var reason = Missed()
-            .Start(B)
-            .After(startedAgo)
+        var trace = Missed().Start(B).After(startedAgo);
+        var reason = (hasSaidHello ? trace.Hear(A, B, HelloOfB) : trace)
             .Take(A, Beat(ToB, new Heard(C, new Die(0), -1, false)))
             .Store(A, Entry(2, SilentC))
             .Judge(new FalseSilence(Options, new Hearing(Options)));

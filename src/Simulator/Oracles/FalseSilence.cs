@@ -14,6 +14,9 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
     // What a peer's process before had said last, when its connection ended or the next one's began: read late, it is true all the same.
     private readonly Dictionary<(NodeId Hearer, NodeId Peer), Hearing.Said> former = [];
 
+    // A process is heard only after its hello: what comes before that, the network has held of the one before.
+    private readonly Dictionary<(NodeId Hearer, NodeId Peer), TimeSpan> greetedAt = [];
+
     public string Name => "S9";
 
     public IReadOnlyList<IRegister> Reads { get; } = [hearing];
@@ -69,6 +72,9 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
                 links.Remove(sighting.Node);
                 startedAt[sighting.Node] = sighting.At;
                 break;
+            case Sighting.Took { Input: Input.Arrived { Frame.Message: Message.Hello } arrived }:
+                greetedAt[(sighting.Node, arrived.Link.Peer)] = sighting.At;
+                break;
             case Sighting.Took { Input: Input.LinkClosed closed }:
                 lost[sighting.Node, closed.Link] = closed.Loss;
                 NoteFormer(sighting.Node, closed.Link.Peer);
@@ -111,6 +117,7 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
                 && !(former.TryGetValue((hearer, other), out var before) && before == said)
                 && here.Ran - said.At <= options.HeartbeatEvery
                 && startedAt.TryGetValue(other, out var started)
+                && greetedAt.GetValueOrDefault((hearer, other)) > started
                 && said.TakenAt > started + Hearing.Blur
                 && at - started < options.SilentAfter - Hearing.Blur
             )
