@@ -248,6 +248,9 @@ internal sealed partial class RaftMachine
             peer.IsStuck = peer.Refused == peer.Next;
             peer.Refused = peer.Next;
         }
+
+        // That it has led since its pause stays true, whatever becomes of those who have said so.
+        pausedUntil = MayBeReplaced ? pausedUntil : null;
     }
 
     private void AdvanceCommit()
