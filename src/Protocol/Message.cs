@@ -101,7 +101,11 @@ public abstract record Message
     /// <summary>A node asks the master to write down its life, declare handlers, or close an incident.</summary>
     /// <param name="Handlers">Names of the handlers connected here now.</param>
     /// <param name="Process">The speaker's nonce of this process.</param>
-    public sealed record Presence(Life Life, DiskId Disk, ulong Process, EquatableArray<string> Handlers) : Message;
+    public sealed record Presence(Life Life, DiskId Disk, ulong Process, EquatableArray<string> Handlers) : Message
+    {
+        /// <summary>How long it was held on its way so far, by those who took it in.</summary>
+        public TimeSpan Held { get; init; }
+    }
 
     /// <summary>A wish of an operator or program, on its way to the master. Repeated by the asker, so it must be idempotent.</summary>
     public sealed record Asking(ulong Nonce, EntryPayload Wish) : Message;

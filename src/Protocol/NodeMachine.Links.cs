@@ -133,7 +133,7 @@ public sealed partial class NodeMachine
     }
 
     /// <summary>A word that was held on its way is older than it says, and may belong to an earlier claim (F3); a master's beat
-    /// says that it was there then, and not that it is; and a handler's start has used up some of its time (H5).</summary>
+    /// and a node's presence say that it was there then, and not that it is; and a handler's start has used up some of its time (H5).</summary>
     /// <remarks>A word's window is left as it came: the witness alone knows it, and asks its own clock before it lets go.</remarks>
     private Message Aged(Message message, TimeSpan held) =>
         message switch
@@ -142,16 +142,13 @@ public sealed partial class NodeMachine
             {
                 Report = reporting.Report with { RaisedAt = reporting.Report.RaisedAt - held },
             },
+            Message.Presence presence => presence with { Held = presence.Held + held },
             Message.AppendEntries append when held >= options.BeatEvery => append with { Held = append.Held + held },
             Message.HandlerStart start => start with
             {
                 Call = start.Call with { Deadline = start.Call.Deadline - held },
             },
-            Message.Relayed { Inner: Message.Reporting or Message.AppendEntries or Message.HandlerStart } relayed =>
-                relayed with
-                {
-                    Inner = Aged(relayed.Inner, held),
-                },
+            Message.Relayed relayed => relayed with { Inner = Aged(relayed.Inner, held) },
             _ => message,
         };
 
@@ -217,8 +214,7 @@ public sealed partial class NodeMachine
                 master.OnReleasing(releasing);
                 break;
             case Message.Presence presence:
-                var saidAt = from == link.Peer ? links.Find(link)?.LivedAt : null;
-                master.OnPresence(from, presence, saidAt ?? outlet.Now);
+                master.OnPresence(from, presence, outlet.Now - presence.Held);
                 keeper.OnPresence(from, presence.Disk);
                 break;
             case Message.Asking asking:

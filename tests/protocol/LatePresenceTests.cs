@@ -160,6 +160,62 @@ public class LatePresenceTests
         bed.Master.AppendedBook.Lives[new NodeId(node)].Current.ShouldBe(MasterBed.LifeOf(node, 2));
     }
 
+    // The master has no link to the node yet. A word of before is an old death if the new life went on after it, and else may be that one's.
+    [Theory]
+    [InlineData(2_999, 1)]
+    [InlineData(3_000, 2)]
+    public void Presence_ShowsThatItsLifeWentOn_AfterAWordThatNamesNone(double heldMs, int bootThatDied)
+    {
+        const int node = 2;
+        var bed = new MasterBed();
+        bed.Joins(node, boot: 1);
+        bed.Does(10_000);
+        var word = bed.Word(node);
+        bed.Does(5_000);
+        bed.SaidLongAgo(node, boot: 2, heldMs);
+        bed.Hears(word);
+        bed.Incident.Life.ShouldBe(MasterBed.LifeOf(node, bootThatDied));
+    }
+
+    // A peer has held it for some of the time and says so, and the last hop for the rest.
+    [Theory]
+    [InlineData(0, 0, true)]
+    [InlineData(4_000, 0, false)]
+    [InlineData(0, 4_000, false)]
+    public void Presence_ThatIsPassedOn_IsAsOldAsAllHopsHaveHeldIt(double beforeMs, double lastMs, bool isOldDeath)
+    {
+        const int node = 4;
+        var cluster = Joined();
+        var (master, before) = (cluster.Master, cluster.LifeOf(node));
+        var word = cluster.Panic(node, 1);
+        word = word with { Words = word.Words with { Tag = 0, VictimBoot = default } };
+        cluster.Stop(node);
+        cluster.Run(5);
+        cluster.Boot[node]++;
+        var presence = new Message.Presence(cluster.LifeOf(node), cluster.Disks[node].State.Disk, 77, [])
+        {
+            Held = TimeSpan.FromMilliseconds(beforeMs),
+        };
+
+        var rail = new LinkId(new NodeId(3), new Die(0), TransportKind.Grpc);
+        Comes(new Message.LinkAck(), 0);
+        Comes(new Message.Relayed(new NodeId(node), new NodeId(master), 9_999, 0, presence), lastMs);
+        Comes(new Message.Reporting(word), 0);
+        cluster.Run(0.2);
+
+        var book = cluster.Status(master).Book;
+        book.FindByReport(word.Id).ShouldNotBeNull().Life.ShouldBe(isOldDeath ? before : cluster.LifeOf(node));
+
+        void Comes(Message message, double heldMs) =>
+            cluster.Give(
+                master,
+                new Input.Arrived(
+                    rail,
+                    new Frame(0, 0, 0, message) { SentAt = cluster.Now - TimeSpan.FromMilliseconds(heldMs) }
+                )
+            );
+    }
+
     // Its data folder is another for a while, in which tags begin anew.
     [Fact]
     public void Presence_WithTheTagOfBefore_InTheSameBoot_CountsByItsTime()

@@ -83,7 +83,7 @@ internal sealed partial class MasterMachine
     }
 
     private FoldDecision Fold(IncidentBook book, Report report) =>
-        Folding.Decide(book, WithItsLife(report, book), map.Topology, options, LivedAt);
+        Folding.Decide(book, WithItsLife(report, book), map.Topology, options, PresentAt);
 
     /// <summary>Those that are connected where a task waits for memory have been asked there (protocol.md 9).</summary>
     private EquatableArray<HandlerDeclaration> HandlersFor(Words words) =>

@@ -6,6 +6,7 @@ namespace ClusterRas.Protocol;
 internal sealed partial class MasterMachine
 {
     private readonly Seen<Life> registered = new(1024);
+    private readonly Dictionary<NodeId, (Life Life, Instant SaidAt)> presences = [];
 
     /// <summary>A node's life and the handlers connected there.</summary>
     /// <param name="saidAt">When it left the node, as far as this process can tell.</param>
@@ -18,6 +19,7 @@ internal sealed partial class MasterMachine
             return;
         }
 
+        presences[node] = (presence.Life, Instant.Max(saidAt, PresentAt(node, presence.Life) ?? saidAt));
         places.Note(node, presence.Process, presence.Handlers);
         // Who is in the map again joins anew, be it in the same life: that ends no claim, and the ledger's tables need not know it.
         var isBack = appended.IsYetToReturn(node) && !appended.Open.ContainsKey(node);
@@ -27,6 +29,16 @@ internal sealed partial class MasterMachine
         }
 
         desk.Wake(raft.Term);
+    }
+
+    /// <summary>When a node was last there in a life; null: never for this process.</summary>
+    /// <remarks>A life may be registered by what peers pass on, before any link to it is up: words on the death before must not be taken for its own (F3).</remarks>
+    private Instant? PresentAt(NodeId node, Life life)
+    {
+        var lived = LivedAt(node, life);
+        return presences.TryGetValue(node, out var last) && last.Life == life && !(lived > last.SaidAt)
+            ? last.SaidAt
+            : lived;
     }
 
     // One that was too short to register is told by the time, or by its tag where the node itself has told a later one: with another disk it

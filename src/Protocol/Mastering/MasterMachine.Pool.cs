@@ -60,7 +60,7 @@ internal sealed partial class MasterMachine
 
         return Folding.NamesLife(report.Words, lives)
             ? report.Words.Tag == lives.Current.Tag || report.Words.Tag == told.Tag
-            : !Folding.IsAboutLifeBefore(report, lives, LivedAt(node, lives.Current));
+            : !Folding.IsAboutLifeBefore(report, lives, PresentAt(node, lives.Current));
     }
 
     /// <summary>The incident that this leader has appended the word to; null: none, or it does not lead.</summary>

@@ -249,7 +249,10 @@ internal static class MessageReader
             LogReader.Disk(wire.DiskHigh, wire.DiskLow),
             wire.Process,
             Names(wire.Handlers, ref check)
-        );
+        )
+        {
+            Held = TimeSpan.FromMilliseconds(check.DurationMs(wire.HeldMs, "held")),
+        };
 
     private static EquatableArray<string> Names(RepeatedField<string> wire, ref FieldCheck check)
     {

@@ -295,6 +295,7 @@ internal static class MessageWriter
             DiskHigh = LogWriter.High(presence.Disk.Value),
             DiskLow = LogWriter.Low(presence.Disk.Value),
             Process = presence.Process,
+            HeldMs = (ulong)presence.Held.TotalMilliseconds,
         };
         foreach (var handler in presence.Handlers.AsSpan())
         {

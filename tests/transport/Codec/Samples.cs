@@ -258,7 +258,7 @@ internal static class Samples
         new Message.Answering(SaidId, null, Verdict.UnknownVictim, 0, default, Now),
         new Message.Releasing(Incident, DeviceId, Verdict.Handled, ReleaseOutcome.Acked, 33_000),
         new Message.Releasing(Incident, SaidId, Verdict.Closed, ReleaseOutcome.NobodyWaits, null),
-        new Message.Presence(Life, Disk, 77, ["a", "b-2"]),
+        new Message.Presence(Life, Disk, 77, ["a", "b-2"]) { Held = TimeSpan.FromMilliseconds(2_345) },
         .. Payloads.Select(payload => new Message.Asking(77, payload)),
         new Message.Granting(77, "no such incident"),
         new Message.HandlerStart(Call, 77, Now),
