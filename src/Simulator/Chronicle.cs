@@ -19,6 +19,7 @@ internal sealed class Chronicle
     private readonly Dictionary<Voter, DiskImage> lostDisks = [];
     private readonly HashSet<DiskId> wentBack = [];
     private readonly NodeIdentity?[] running;
+    private readonly NodeTable<Sighting.Booted> boots = new();
     private readonly List<Fault> faults = [];
     private readonly Dictionary<ReportId, CaughtWord> words = [];
     private readonly HashSet<ReportId> shed = [];
@@ -75,6 +76,13 @@ internal sealed class Chronicle
 
     /// <summary>The agent that runs at a node; null: none.</summary>
     public NodeIdentity? Running(NodeId node) => running[node.Value];
+
+    /// <summary>When a machine came on last, and in which life; null: it never did.</summary>
+    public Sighting.Booted? LastBoot(NodeId node) => boots.GetValueOrDefault(node);
+
+    /// <summary>When a word was said at the latest, for all its witness knows: of one that it kept through a reboot, only that it is older than that boot.</summary>
+    public TimeSpan SaidBy(CaughtWord word) =>
+        LastBoot(word.Node) is { } boot && boot.At > word.SaidAt ? boot.At : word.SaidAt;
 
     /// <summary>Number of the agent's present or last run at a node, from 1.</summary>
     public int Run(NodeId node) => runs[node.Value];
@@ -148,6 +156,9 @@ internal sealed class Chronicle
                 break;
             case Sighting.Stored stored:
                 Take(stored);
+                break;
+            case Sighting.Booted booted:
+                boots[booted.Node] = booted;
                 break;
             case Sighting.Started started:
                 Take(started);

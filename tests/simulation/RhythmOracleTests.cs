@@ -172,6 +172,18 @@ public sealed class RhythmOracleTests
     }
 
     [Theory]
+    [InlineData(4_000, false)]
+    [InlineData(1_000, false)]
+    [InlineData(0, true)]
+    public void Age_OfAWordKeptThroughAReboot_IsAtLeastThatOfTheBoot(long ageMs, bool isReported)
+    {
+        var kept = WordsOf(B, C);
+        var trace = Founded().Raise(kept).After(3).Start(B, tag: 8).After(1);
+        var reason = trace.Store(A, Entry(2, Opened(kept, C) with { AgeMs = ageMs })).Judge(new TrueTimes());
+        IsReported(reason, "it is at least 1000").ShouldBe(isReported);
+    }
+
+    [Theory]
     [InlineData(9_007, false)]
     [InlineData(10_007, true)]
     public void Time_ThatAnAnswerHadLeft_IsWhatItHad(long leftMs, bool isReported)

@@ -15,8 +15,6 @@ internal sealed class HandlerCalls : IOracle
 
     private readonly HashSet<IncidentId> silent = [];
 
-    private readonly Dictionary<NodeId, Life> boots = [];
-
     // When a node last said to another one, in this run of that, which handlers it has.
     private readonly Dictionary<(NodeId Master, int Run, NodeId Node), Instant> present = [];
 
@@ -29,9 +27,6 @@ internal sealed class HandlerCalls : IOracle
     {
         switch (sighting)
         {
-            case Sighting.Booted booted:
-                boots[booted.Node] = booted.Life;
-                return null;
             case Sighting.Took { Input: Input.Arrived arrived } took
                 when arrived.HeardBy(took.Node) is (Message.Presence, var from):
                 present[(took.Node, chronicle.Run(took.Node), from)] = took.Now;
@@ -140,7 +135,7 @@ internal sealed class HandlerCalls : IOracle
 
     // Against who is back, or heard again where silence was the reason, nothing may be started any more. What its handler has answered is asked
     // for all the same, by a start without time.
-    private bool MayOnlyAsk(HandlerCall call, Chronicle chronicle) =>
+    private static bool MayOnlyAsk(HandlerCall call, Chronicle chronicle) =>
         chronicle.Log.Find(call.Incident) is { Opened: { Life: var ended } opened } story
         && (
             story.Closed is { Reason: not CloseReason.Noted }
@@ -148,7 +143,7 @@ internal sealed class HandlerCalls : IOracle
             || opened.Handlers.Any(handler => handler.NeedsSilence && handler.Name == call.Handler)
             // Of a life that never registered the master has heard nothing, and maybe of one before it that did not either.
             || ended.Boot == default
-            || (boots.TryGetValue(call.Victim, out var life) && life != ended)
+            || (chronicle.LastBoot(call.Victim) is { } boot && boot.Life != ended)
         );
 
     private string? Untrue(HandlerCall call, Chronicle chronicle)

@@ -94,6 +94,7 @@ internal sealed class Judges
                 new OneIncident(),
                 new OldWords(),
                 new TrueLives(),
+                new OldDeaths(),
                 new OneSender(),
                 new DismissedSilence(),
                 new EveryAlarm(),

@@ -6,9 +6,6 @@ namespace ClusterRas.Simulator.Oracles;
 /// <summary>The master's own last words: nobody stands because of a word on an earlier life of a master that it has heard in the present one.</summary>
 internal sealed class PresentLives : IOracle
 {
-    private readonly NodeTable<TimeSpan> bootedAt = new();
-    private readonly NodeTable<Life> lives = new();
-
     // Until a node has read in the log that a new life began, the one before is the present one for it.
     private readonly Dictionary<Life, LogIndex> joined = [];
     private readonly NodeTable<LogIndex> read = new();
@@ -30,8 +27,7 @@ internal sealed class PresentLives : IOracle
     {
         switch (sighting)
         {
-            case Sighting.Booted booted:
-                (bootedAt[sighting.Node], lives[sighting.Node]) = (sighting.At, booted.Life);
+            case Sighting.Booted:
                 leadsSince.Remove(sighting.Node);
                 return null;
             case Sighting.Started started:
@@ -82,9 +78,9 @@ internal sealed class PresentLives : IOracle
         && leadsSince.TryGetValue(heard.Master, out var since)
         && heard.Term.CompareTo(since) >= 0
         && chronicle.Words.TryGetValue(word.Id, out var caught)
-        && caught.SaidAt < bootedAt[heard.Master]
-        && lives.TryGetValue(heard.Master, out var life)
-        && joined.TryGetValue(life, out var registration)
+        && chronicle.LastBoot(heard.Master) is { } boot
+        && caught.SaidAt < boot.At
+        && joined.TryGetValue(boot.Life, out var registration)
         && stood[stands.Node].Read.CompareTo(registration) >= 0
             ? $"{stands.Node} stands against {heard.Master} because of {word.Id}, which was said of an earlier life"
             : null;

@@ -12,7 +12,6 @@ internal sealed class StartsMadeAnew(ProtocolOptions options, Hearing hearing) :
     // What is older may have lost its handler meanwhile.
     private static readonly TimeSpan IsThereFor = TimeSpan.FromSeconds(2);
 
-    private readonly NodeTable<Life> lives = new();
     private readonly ProcessTable<Master> masters = new(static _ => new Master());
 
     public string Name => "H";
@@ -23,11 +22,6 @@ internal sealed class StartsMadeAnew(ProtocolOptions options, Hearing hearing) :
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
-        if (sighting is Sighting.Booted booted)
-        {
-            lives[booted.Node] = booted.Life;
-        }
-
         if (masters.See(sighting) is not { } master)
         {
             return null;
@@ -136,16 +130,16 @@ internal sealed class StartsMadeAnew(ProtocolOptions options, Hearing hearing) :
         && !(MayBeBack(incident, handler, chronicle) && IsHeard(opened.Victim, node));
 
     // Who has had another life since, or was only silent, may be heard again: a master that has stood still listens first.
-    private bool MayBeBack(IncidentId incident, string handler, Chronicle chronicle) =>
+    private static bool MayBeBack(IncidentId incident, string handler, Chronicle chronicle) =>
         chronicle.Log.Find(incident) is { Opened: var opened }
         && (
-            IsFollowed(opened)
+            IsFollowed(opened, chronicle)
             || opened.Kind == EventKind.Silent
             || opened.Handlers.Any(known => known.NeedsSilence && known.Name == handler)
         );
 
-    private bool IsFollowed(EntryPayload.Opened opened) =>
-        lives.TryGetValue(opened.Victim, out var life)
+    private static bool IsFollowed(EntryPayload.Opened opened, Chronicle chronicle) =>
+        chronicle.LastBoot(opened.Victim) is { Life: var life }
         && (opened.Life.Boot == default ? opened.Life.Tag != life.Tag : opened.Life != life);
 
     // The log is about to close the incident.

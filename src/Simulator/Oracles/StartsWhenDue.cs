@@ -10,7 +10,6 @@ internal sealed class StartsWhenDue(ProtocolOptions options, Hearing hearing) : 
     private readonly HashSet<(IncidentId Incident, string Handler)> asked = [];
     private readonly Dictionary<(IncidentId Incident, string Handler), TimeSpan> due = [];
     private readonly Dictionary<NodeId, EquatableArray<string>> present = [];
-    private readonly Dictionary<NodeId, Life> lives = [];
     private readonly Dictionary<NodeId, TimeSpan> pausedUntil = [];
     private readonly Dictionary<(NodeId Asker, NodeId Suspect), TimeSpan> answeredAt = [];
 
@@ -22,9 +21,6 @@ internal sealed class StartsWhenDue(ProtocolOptions options, Hearing hearing) : 
     {
         switch (sighting)
         {
-            case Sighting.Booted booted:
-                lives[booted.Node] = booted.Life;
-                return null;
             case Sighting.Started:
                 present[sighting.Node] = [];
                 due.Clear();
@@ -88,7 +84,7 @@ internal sealed class StartsWhenDue(ProtocolOptions options, Hearing hearing) : 
         committed.At - pausedUntil.GetValueOrDefault(committed.Node, TimeSpan.MinValue / 2) <= options.SilentAfter
         || (
             chronicle.Log.Find(incident) is { Opened: var opened }
-            && lives.GetValueOrDefault(opened.Victim) != opened.Life
+            && chronicle.LastBoot(opened.Victim)?.Life != opened.Life
         )
             ? options.SilentAfter
             : TimeSpan.Zero;

@@ -72,18 +72,24 @@ internal sealed class TrueTimes : IOracle
 
     private static string? Difference(CaughtWord word, long ageMs, TimeSpan at, Chronicle chronicle)
     {
-        // Who waits for memory is answered by his own node, and the cluster is told that nobody waits. Of a word that its witness kept through a
-        // reboot nobody knows the age; and who was held up knows no better.
+        // Who waits for memory is answered by his own node, and the cluster is told that nobody waits. Who was held up knows no better.
         if (
             word.Report.Id.Kind == EventKind.OutOfMemory
-            || chronicle.Running(word.Node)?.Life.Boot != word.Report.Id.Boot
             || MayBeHeld(chronicle, word.SaidAt < at - HeldWithin ? word.SaidAt : at - HeldWithin)
         )
         {
             return null;
         }
 
-        var age = (at - word.SaidAt).TotalMilliseconds;
+        var age = (at - chronicle.SaidBy(word)).TotalMilliseconds;
+        if (chronicle.Running(word.Node)?.Life.Boot != word.Report.Id.Boot)
+        {
+            // Its witness is down, or has kept it through a reboot. Taken for younger, it would be a death of who has booted meanwhile (F3).
+            return age - ageMs > Blur.TotalMilliseconds
+                ? FormattableString.Invariant($"that it is {ageMs} ms old, and it is at least {age:0}")
+                : null;
+        }
+
         return Math.Abs(age - ageMs) > Blur.TotalMilliseconds
             ? FormattableString.Invariant($"that it is {ageMs} ms old, and it is {age:0}")
             : null;
