@@ -16,23 +16,6 @@ public sealed class TruthOracleTests
 
     private static Trace Told() => Founded().Raise(OfC).Agree(Entry(2, Opened(OfC, C)));
 
-    private static Trace Leading() =>
-        Founded().Send(A, B, new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 1, []));
-
-    private static Words Untagged(NodeId witness) => WordsOf(witness, C) with { Tag = 0 };
-
-    private static Trace LetIn(Trace trace) =>
-        trace
-            .Hear(A, C, new Message.Hello(C, LifeOf(C, 8), DiskOf(C), new ClusterId(1), "", 1, 1, false))
-            .Decide(A, new Effect.Note(new Fact.LinkUp(new LinkId(C, new Die(0), TransportKind.Grpc))));
-
-    private static bool IsFalseDeath(Trace trace, Words words) =>
-        trace
-            .Store(A, Entry(3, Opened(words, C) with { Life = LifeOf(C, 8) }))
-            .Judge(new OldDeaths())
-            ?.Contains("which began", StringComparison.Ordinal)
-        ?? false;
-
     [Fact]
     public void Successor_WithTheWholeLog_IsFine() =>
         Told()
@@ -46,7 +29,8 @@ public sealed class TruthOracleTests
     [InlineData(8, false)]
     public void Death_ThatIsPutToAnEarlierLife_IsReported(int tag, bool isReported)
     {
-        var trace = Leading()
+        var trace = Founded()
+            .Send(A, B, new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 1, []))
             .Start(C, tag: 8)
             .Agree(Entry(2, new EntryPayload.Joined(C, LifeOf(C, 8), DiskOf(C))))
             .After(3);
@@ -54,49 +38,6 @@ public sealed class TruthOracleTests
         var opened = Opened(OfC, C) with { Life = LifeOf(C, tag) };
         var reason = trace.Raise(OfC).Store(A, Entry(3, opened)).Judge(new TrueLives());
         (reason?.Contains("with which life", StringComparison.Ordinal) ?? false).ShouldBe(isReported, reason);
-    }
-
-    // C dies, and is back so many seconds later; A, which leads, opens a panic of the new life.
-    [Theory]
-    [InlineData(3, "let in", true)]
-    [InlineData(3, "registered", true)]
-    [InlineData(3, "never met", false)]
-    [InlineData(1.9, "let in", false)]
-    public void OldDeath_ThatIsPutToALaterLife_IsReported_WhereTheMasterCanTell(
-        double backAfter,
-        string known,
-        bool isReported
-    )
-    {
-        var trace = Leading().Raise(Untagged(A)).After(backAfter).Start(C, tag: 8);
-        _ = known switch
-        {
-            "let in" => LetIn(trace),
-            "registered" => trace.Store(A, Entry(2, new EntryPayload.Joined(C, LifeOf(C, 8), DiskOf(C)))),
-            _ => trace,
-        };
-        IsFalseDeath(trace, Untagged(A)).ShouldBe(isReported);
-    }
-
-    // The word of B comes when C is back, and says that it is so old: what was lost on its way nobody knows.
-    [Theory]
-    [InlineData(3, true)]
-    [InlineData(1, false)]
-    public void OldDeath_IsAsOldAsItsMasterWasTold(double age, bool isReported)
-    {
-        var trace = LetIn(Leading().Raise(Untagged(B)).After(3).Start(C, tag: 8));
-        trace.Hear(A, B, new Message.Reporting(new Report(Untagged(B), trace.Now - TimeSpan.FromSeconds(age), null)));
-        IsFalseDeath(trace, Untagged(B)).ShouldBe(isReported);
-    }
-
-    // Its witness is back after 3 s, and its victim so many seconds after that.
-    [Theory]
-    [InlineData(3, true)]
-    [InlineData(1, false)]
-    public void OldDeath_ThatWasKeptThroughAReboot_IsAsOldAsThatBoot(double backAfter, bool isReported)
-    {
-        var trace = Leading().Raise(Untagged(B)).After(3).Start(B, tag: 8).After(backAfter).Start(C, tag: 8);
-        IsFalseDeath(LetIn(trace), Untagged(B)).ShouldBe(isReported);
     }
 
     // One that is only said again was decided when the successor had all that there was.

@@ -95,6 +95,8 @@ internal sealed class Judges
                 new OldWords(),
                 new TrueLives(),
                 new OldDeaths(),
+                new FreshDeaths(),
+                new HeldAges(),
                 new OneSender(),
                 new DismissedSilence(),
                 new EveryAlarm(),

@@ -88,7 +88,7 @@ internal sealed class OneIncident : IOracle
     // F1, F2: words that say which life they are about stand in an incident of that life.
     private static string? Misplaced(Words said, EntryPayload.Opened? opened, LogIndex index)
     {
-        if (opened is null || !said.Kind.IsFatal())
+        if (opened is null)
         {
             return null;
         }

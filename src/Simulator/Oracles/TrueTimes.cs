@@ -50,17 +50,11 @@ internal sealed class TrueTimes : IOracle
     {
         foreach (var entry in entries)
         {
-            var said = entry.Payload switch
-            {
-                EntryPayload.Opened { Words: { } words } opened => (words, opened.AgeMs),
-                EntryPayload.Reported reported => (reported.Words, reported.AgeMs),
-                _ => default((Words Words, long AgeMs)?),
-            };
             if (
-                said is var (word, ageMs)
+                AgedWords.Of(entry) is var (word, age)
                 && appended.Add((entry.Index, entry.Term))
                 && chronicle.Words.TryGetValue(word.Id, out var caught)
-                && Difference(caught, ageMs, sighting.At, chronicle) is { } difference
+                && Difference(caught, (long)age.TotalMilliseconds, sighting.At, chronicle) is { } difference
             )
             {
                 return $"entry {entry.Index} of {sighting.Node} says of {word.Id} {difference}";

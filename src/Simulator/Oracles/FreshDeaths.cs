@@ -1,0 +1,82 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Simulator.Oracles;
+
+/// <summary>S6, F3: words that name no life are news once the time of the last claim is over. Put to that claim, they would start nothing.</summary>
+/// <remarks>By the ages that one master has written itself: the next one reckons from when it has read them.</remarks>
+internal sealed class FreshDeaths : IOracle
+{
+    private static readonly TimeSpan Slack = TimeSpan.FromSeconds(2) + Hearing.Blur;
+    private static readonly TimeSpan UvbSlack = TimeSpan.FromSeconds(40);
+
+    private readonly HashSet<Life> registered = [];
+    private readonly HashSet<(LogIndex Index, Term Term)> judged = [];
+    private readonly Dictionary<
+        (IncidentId Incident, Term Term),
+        (EntryPayload.Opened Opened, TimeSpan EndsAt)
+    > claims = [];
+
+    public string Name => "S6";
+
+    public string? See(Sighting sighting, Chronicle chronicle)
+    {
+        if (sighting is Sighting.Decided { Effect: Effect.Committed })
+        {
+            foreach (var entry in chronicle.Log.Fresh)
+            {
+                if (entry.Payload is EntryPayload.Joined joined)
+                {
+                    registered.Add(joined.Life);
+                }
+            }
+        }
+        else if (sighting is Sighting.Decided { Effect: Effect.Persist persist })
+        {
+            foreach (var entry in persist.Write.Append)
+            {
+                if (Judge(sighting, entry, chronicle) is { } reason)
+                {
+                    return reason;
+                }
+            }
+        }
+
+        return null;
+    }
+
+    private string? Judge(Sighting appends, Entry entry, Chronicle chronicle)
+    {
+        if (
+            AgedWords.Of(entry) is not var (words, age)
+            || !words.Kind.IsFatal()
+            || !judged.Add((entry.Index, entry.Term))
+        )
+        {
+            return null;
+        }
+
+        var saidAt = appends.At - age;
+        // Words on a life that is not registered are given its name.
+        if (
+            entry.Payload is EntryPayload.Opened opened
+            && registered.Contains(opened.Life)
+            && words.WindowMs is { } windowMs
+        )
+        {
+            var repeatsFor = TimeSpan.FromMilliseconds(windowMs) + Slack + (chronicle.Shape.Uvb ? UvbSlack : default);
+            claims[(new IncidentId(entry.Index), entry.Term)] = (opened, saidAt + repeatsFor);
+        }
+
+        // A life that is over takes all as evidence (F4), and of a word that was kept through a reboot nobody knows the age.
+        return
+            entry.Payload is EntryPayload.Reported { Incident: var incident }
+            && words.Tag == 0
+            && words.VictimBoot == default
+            && claims.TryGetValue((incident, entry.Term), out var claim)
+            && saidAt > claim.EndsAt
+            && chronicle.LastBoot(claim.Opened.Victim)?.Life == claim.Opened.Life
+            && chronicle.LastBoot(words.Id.Witness)?.Life.Boot == words.Id.Boot
+            ? $"{appends.Node} puts {words.Id} to incident {incident}, whose victim cannot be repeating itself any more"
+            : null;
+    }
+}

@@ -1,0 +1,117 @@
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Simulator.Oracles;
+
+/// <summary>S6, F3: a word that was held on its way, or in the sockets of a master that stood still, is no younger in the log than it is.</summary>
+/// <remarks>Where the master can tell: a frame that was not held has come by that road before. <see cref="TrueTimes"/> asks for the age of all others.</remarks>
+internal sealed class HeldAges : IOracle
+{
+    private static readonly TimeSpan Quick = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan Blur = Quick + (2 * Hearing.Blur);
+
+    // When each node's clock was zero, by its last input.
+    private readonly NodeTable<TimeSpan> zeroAt = new();
+    private readonly ProcessTable<Memory> memories = new(static _ => new Memory());
+    private readonly HashSet<(LogIndex Index, Term Term)> judged = [];
+
+    public string Name => "S6";
+
+    public string? See(Sighting sighting, Chronicle chronicle)
+    {
+        if (memories.See(sighting) is not { } here)
+        {
+            return null;
+        }
+
+        switch (sighting)
+        {
+            case Sighting.Took took:
+                zeroAt[took.Node] = took.At - (took.Now - Instant.Zero);
+                Take(took, here, chronicle);
+                return null;
+            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.FrameDropped dropped } }:
+                here.QuickAt.Remove(dropped.Link);
+                if (here.Last is { } unheard)
+                {
+                    here.Timed.Remove(unheard);
+                }
+
+                return null;
+            case Sighting.Decided { Effect: Effect.Persist persist }:
+                foreach (var entry in persist.Write.Append)
+                {
+                    if (Judge(sighting, entry, here, chronicle) is { } reason)
+                    {
+                        return reason;
+                    }
+                }
+
+                return null;
+            default:
+                return null;
+        }
+    }
+
+    private void Take(Sighting.Took took, Memory here, Chronicle chronicle)
+    {
+        here.Last = null;
+        if (took.Input is Input.LinkOpened opened)
+        {
+            here.QuickAt.Remove(opened.Link);
+        }
+
+        if (took.Input is not Input.Arrived { Frame: { SentAt: { } stamp } frame, Link: var link })
+        {
+            return;
+        }
+
+        if (frame.Message is Message.Hello)
+        {
+            // It may be another boot's, with another clock.
+            here.QuickAt.Remove(link);
+        }
+
+        var sentAt = zeroAt.GetValueOrDefault(link.Peer) + (stamp - Instant.Zero);
+        if (
+            frame.Message is Message.Reporting { Report.Id: var word }
+            && word.Kind.IsFatal()
+            && here.QuickAt.TryGetValue(link, out var quickAt)
+            && chronicle.LastBoot(link.Peer)?.At <= quickAt
+            && quickAt <= sentAt
+            && here.Timed.Add(word)
+        )
+        {
+            here.Last = word;
+        }
+
+        if ((took.At - sentAt).Duration() < Quick)
+        {
+            here.QuickAt.TryAdd(link, took.At);
+        }
+    }
+
+    private string? Judge(Sighting appends, Entry entry, Memory here, Chronicle chronicle) =>
+        AgedWords.Of(entry) is var (words, age)
+        && judged.Add((entry.Index, entry.Term))
+        && here.Timed.Contains(words.Id)
+        && chronicle.Words.TryGetValue(words.Id, out var word)
+        && appends.At - chronicle.SaidBy(word) is var least
+        && age < least - Blur
+            ? FormattableString.Invariant(
+                $"entry {entry.Index} of {appends.Node} says that {words.Id} is {age.TotalMilliseconds:0} ms old, which was held on its way and is {least.TotalMilliseconds:0}"
+            )
+            : null;
+
+    private sealed class Memory
+    {
+        /// <summary>When the first frame that was not held came by each road.</summary>
+        public Dictionary<LinkId, TimeSpan> QuickAt { get; } = [];
+
+        /// <summary>Words of which a copy has left by such a road after that, and has come.</summary>
+        public HashSet<ReportId> Timed { get; } = [];
+
+        /// <summary>The one that the last input has added to them; null: none.</summary>
+        public ReportId? Last { get; set; }
+    }
+}
