@@ -264,6 +264,28 @@ public sealed class HandlerOracleTests
         IsReported(reason, "fence is due").ShouldBe(isDue);
     }
 
+    // Life 893000000013857 of all shapes: its kernel refuses connections, so the machine that has booted again is there.
+    [Theory]
+    [InlineData(true, NodeHealth.AgentDown, false)]
+    [InlineData(true, NodeHealth.Unheard, true)]
+    [InlineData(false, NodeHealth.AgentDown, true)]
+    public void Handler_IsNotDue_AgainstWhoIsBackWithoutItsAgent(bool isBack, NodeHealth health, bool isDue)
+    {
+        var fence = Handler("fence") with { Required = false, NeedsSilence = true };
+        var trace = Founded()
+            .Take(A, new Input.HandlersPresent(["fence"]))
+            .Decide(A, new Effect.Note(new Fact.RoleChanged(RaftRole.Leader, new Term(1))))
+            .Agree(Entry(2, Opened(OfC, C, Handler("drain"), fence)));
+        var options = new ProtocolOptions();
+        var reason = (isBack ? trace.Start(C, tag: 8) : trace)
+            .Decide(A, new Effect.Note(new Fact.HealthChanged(C, health)))
+            .Agree(Entry(3, new EntryPayload.FellSilent(Second, LifeOf(C))))
+            .After(3)
+            .Take(A, new Input.Persisted(default))
+            .Judge(new StartsWhenDue(options, new Hearing(options)));
+        IsReported(reason, "fence is due").ShouldBe(isDue);
+    }
+
     private static bool IsReported(string? reason, string words) =>
         reason?.Contains(words, StringComparison.Ordinal) ?? false;
 

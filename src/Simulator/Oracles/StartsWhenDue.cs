@@ -12,6 +12,7 @@ internal sealed class StartsWhenDue(ProtocolOptions options, Hearing hearing) : 
     private readonly Dictionary<NodeId, EquatableArray<string>> present = [];
     private readonly Dictionary<NodeId, TimeSpan> pausedUntil = [];
     private readonly Dictionary<(NodeId Asker, NodeId Suspect), TimeSpan> answeredAt = [];
+    private readonly Dictionary<(NodeId Observer, NodeId Node), NodeHealth> health = [];
 
     public string Name => "H";
 
@@ -40,6 +41,9 @@ internal sealed class StartsWhenDue(ProtocolOptions options, Hearing hearing) : 
                     pausedUntil[sighting.Node] = sighting.At;
                 }
 
+                return null;
+            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.HealthChanged changed } }:
+                health[(sighting.Node, changed.Node)] = changed.Health;
                 return null;
             case Sighting.Decided { Effect: Effect.Committed } when chronicle.Master == sighting.Node:
                 Expect(sighting, chronicle);
@@ -118,13 +122,16 @@ internal sealed class StartsWhenDue(ProtocolOptions options, Hearing hearing) : 
 
         foreach (var ((incident, handler), until) in due)
         {
-            if (took.At <= until || chronicle.Log.Find(incident) is not { Closed: null, Opened.Victim: var victim })
+            if (took.At <= until || chronicle.Log.Find(incident) is not { Closed: null, Opened: var opened })
             {
                 continue;
             }
 
-            // A cut may end as its silence is written: nobody is started against who is heard again.
-            if (!IsHeard(took, victim))
+            // A cut may end as its silence is written: nobody is started against who is heard again, or has booted and only lacks its agent.
+            var isBack =
+                health.GetValueOrDefault((took.Node, opened.Victim)) == NodeHealth.AgentDown
+                && chronicle.LastBoot(opened.Victim)?.Life != opened.Life;
+            if (!isBack && !IsHeard(took, opened.Victim))
             {
                 return $"H1: {handler} is due for incident {incident}, as it has waited for, and is not asked";
             }
