@@ -81,7 +81,7 @@ internal sealed class Chronicle
     public Sighting.Booted? LastBoot(NodeId node) => boots.GetValueOrDefault(node);
 
     /// <summary>When a word was said at the latest, for all its witness knows: of one that it kept through a reboot, only that it is older than that boot.</summary>
-    public TimeSpan SaidBy(CaughtWord word) =>
+    public TimeSpan LatestSaidAt(CaughtWord word) =>
         LastBoot(word.Node) is { } boot && boot.At > word.SaidAt ? boot.At : word.SaidAt;
 
     /// <summary>Number of the agent's present or last run at a node, from 1.</summary>

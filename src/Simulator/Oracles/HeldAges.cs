@@ -96,7 +96,7 @@ internal sealed class HeldAges : IOracle
         && judged.Add((entry.Index, entry.Term))
         && here.Timed.Contains(words.Id)
         && chronicle.Words.TryGetValue(words.Id, out var word)
-        && appends.At - chronicle.SaidBy(word) is var least
+        && appends.At - chronicle.LatestSaidAt(word) is var least
         && age < least - Blur
             ? FormattableString.Invariant(
                 $"entry {entry.Index} of {appends.Node} says that {words.Id} is {age.TotalMilliseconds:0} ms old, which was held on its way and is {least.TotalMilliseconds:0}"

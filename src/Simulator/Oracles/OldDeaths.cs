@@ -24,7 +24,7 @@ internal sealed class OldDeaths : IOracle
                 greeted[sighting.Node, arrived.Link] = hello.Life;
                 return null;
             case Sighting.Took { Input: Input.Arrived arrived } took:
-                here?.Hear(arrived.Frame.Message, took);
+                here?.Hear(arrived.HeardBy(took.Node).Message, took);
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp up } }:
                 here?.Met.Add(greeted[sighting.Node, up.Link]);
@@ -68,8 +68,8 @@ internal sealed class OldDeaths : IOracle
             && chronicle.Words.TryGetValue(words.Id, out var word)
             && word.Report.Words is { Tag: 0 } said
             && said.VictimBoot == default
-            && chronicle.SaidBy(word) + Slack < boot.At
-            && here.SaidBy.GetValueOrDefault(words.Id) + Slack < boot.At
+            && chronicle.LatestSaidAt(word) + Slack < boot.At
+            && here.LatestSaidAt.GetValueOrDefault(words.Id) + Slack < boot.At
             ? $"{master} opens incident {entry.Index} on the life {life} of {victim}, which began {(boot.At - word.SaidAt).TotalSeconds:0.0} s after {words.Id} was said"
             : null;
     }
@@ -80,19 +80,18 @@ internal sealed class OldDeaths : IOracle
         public HashSet<Life> Met { get; } = [];
 
         /// <summary>When words were said if no frame was held on its way, by the copy that makes them youngest.</summary>
-        public Dictionary<ReportId, TimeSpan> SaidBy { get; } = [];
+        public Dictionary<ReportId, TimeSpan> LatestSaidAt { get; } = [];
 
-        public void Hear(Message message, Sighting.Took took)
+        public void Hear(Message? message, Sighting.Took took)
         {
             if (
-                (message is Message.Relayed relayed ? relayed.Inner : message)
-                    is Message.Reporting { Report: var report }
+                message is Message.Reporting { Report: var report }
                 && report.Words.Kind.IsFatal()
-                && took.At - (took.Now - report.RaisedAt) is var saidBy
-                && saidBy > SaidBy.GetValueOrDefault(report.Id)
+                && took.At - (took.Now - report.RaisedAt) is var saidAt
+                && saidAt > LatestSaidAt.GetValueOrDefault(report.Id)
             )
             {
-                SaidBy[report.Id] = saidBy;
+                LatestSaidAt[report.Id] = saidAt;
             }
         }
     }

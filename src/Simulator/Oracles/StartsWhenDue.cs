@@ -12,7 +12,7 @@ internal sealed class StartsWhenDue(ProtocolOptions options, Hearing hearing) : 
     private readonly Dictionary<NodeId, EquatableArray<string>> present = [];
     private readonly Dictionary<NodeId, TimeSpan> pausedUntil = [];
     private readonly Dictionary<(NodeId Asker, NodeId Suspect), TimeSpan> answeredAt = [];
-    private readonly Dictionary<(NodeId Observer, NodeId Node), NodeHealth> health = [];
+    private readonly Dictionary<NodeId, Dictionary<NodeId, NodeHealth>> health = [];
 
     public string Name => "H";
 
@@ -24,6 +24,7 @@ internal sealed class StartsWhenDue(ProtocolOptions options, Hearing hearing) : 
         {
             case Sighting.Started:
                 present[sighting.Node] = [];
+                health[sighting.Node] = [];
                 due.Clear();
                 return null;
             case Sighting.Took { Input: Input.HandlersPresent now }:
@@ -43,7 +44,7 @@ internal sealed class StartsWhenDue(ProtocolOptions options, Hearing hearing) : 
 
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.HealthChanged changed } }:
-                health[(sighting.Node, changed.Node)] = changed.Health;
+                health[sighting.Node][changed.Node] = changed.Health;
                 return null;
             case Sighting.Decided { Effect: Effect.Committed } when chronicle.Master == sighting.Node:
                 Expect(sighting, chronicle);
@@ -129,7 +130,7 @@ internal sealed class StartsWhenDue(ProtocolOptions options, Hearing hearing) : 
 
             // A cut may end as its silence is written: nobody is started against who is heard again, or has booted and only lacks its agent.
             var isBack =
-                health.GetValueOrDefault((took.Node, opened.Victim)) == NodeHealth.AgentDown
+                health[took.Node].GetValueOrDefault(opened.Victim) == NodeHealth.AgentDown
                 && chronicle.LastBoot(opened.Victim)?.Life != opened.Life;
             if (!isBack && !IsHeard(took, opened.Victim))
             {

@@ -75,7 +75,7 @@ internal sealed class TrueTimes : IOracle
             return null;
         }
 
-        var age = (at - chronicle.SaidBy(word)).TotalMilliseconds;
+        var age = (at - chronicle.LatestSaidAt(word)).TotalMilliseconds;
         if (chronicle.Running(word.Node)?.Life.Boot != word.Report.Id.Boot)
         {
             // Its witness is down, or has kept it through a reboot. Taken for younger, it would be a death of who has booted meanwhile (F3).
