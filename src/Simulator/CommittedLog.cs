@@ -155,6 +155,22 @@ internal sealed class CommittedLog
         }
     }
 
+    /// <summary>What is committed of an incident's words, and where.</summary>
+    public IEnumerable<(LogIndex Index, Words Words)> WordsOf(IncidentId incident)
+    {
+        foreach (var entry in From(incident.Index))
+        {
+            if (entry.Payload is EntryPayload.Opened { Words: { } first } && entry.Index == incident.Index)
+            {
+                yield return (entry.Index, first);
+            }
+            else if (entry.Payload is EntryPayload.Reported reported && reported.Incident == incident)
+            {
+                yield return (entry.Index, reported.Words);
+            }
+        }
+    }
+
     public void BeginSighting() => fresh.Clear();
 
     public void Take(TimeSpan at, EquatableArray<Entry> committed)

@@ -276,6 +276,32 @@ public sealed class ConsensusOracleTests
         (reason?.Contains("said of an earlier life", StringComparison.Ordinal) ?? false).ShouldBe(isReported);
     }
 
+    [Theory]
+    [InlineData("open", null)]
+    [InlineData("a drill", "which is a drill")]
+    [InlineData("closed", null)]
+    [InlineData("closed and read", "has read to be closed as Contradicted")]
+    public void PresentLives_StandingBecauseOfAWordThatIsVoid_IsReported(string how, string? says)
+    {
+        var word = WordsOf(B, A);
+        word = how == "a drill" ? word with { Id = word.Id with { Door = ReportDoor.Drill } } : word;
+        var opened = Entry(2, Opened(word, A));
+        var closed = Entry(3, new EntryPayload.Closed(new IncidentId(opened.Index), CloseReason.Contradicted, ""));
+        var trace = Founded().Raise(word).Agree(opened).Commit(C, opened).Hear(C, A, Beat(A, 1));
+        _ = how switch
+        {
+            "closed" => trace.Agree(closed),
+            "closed and read" => trace.Agree(closed).Commit(C, closed),
+            _ => trace,
+        };
+        var because = new Report(word, trace.Now, null);
+        trace
+            .Decide(C, new Effect.Note(new Fact.RoleChanged(RaftRole.PreCandidate, new Term(1))))
+            .Send(C, B, new Message.PreVote(new Term(2), DiskOf(C), new LogIndex(2), new Term(1), because))
+            .Reports(new PresentLives(), says ?? "")
+            .ShouldBe(says is not null);
+    }
+
     [Fact]
     public void LogMatching_CommitIndexBeyondEntries_IsReported() =>
         Founded()

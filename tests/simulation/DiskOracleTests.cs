@@ -151,6 +151,17 @@ public sealed class DiskOracleTests
     }
 
     [Theory]
+    [InlineData(5, false)]
+    [InlineData(4, true)]
+    public void Peer_ThatIsLetInByAHelloToAnotherProcess_IsReported(ulong answers, bool isReported) =>
+        Founded()
+            .Send(A, B, new Message.Hello(A, LifeOf(A), DiskOf(A), new ClusterId(1), "", 5, 0, true))
+            .Hear(A, B, new Message.Hello(B, LifeOf(B), DiskOf(B), new ClusterId(1), "", 9, answers, false))
+            .Decide(A, new Effect.Note(new Fact.LinkUp(new LinkId(B, new Die(0), TransportKind.Grpc))))
+            .Reports(new Admissions(), "does not answer its own")
+            .ShouldBe(isReported);
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void Disk_ThatWasDeclaredLostAndIsLetIn_IsReported(bool isLost)

@@ -46,6 +46,30 @@ public sealed class GroupOracleTests
     }
 
     [Theory]
+    [InlineData(0, false)]
+    [InlineData(9, true)]
+    public void FirstStart_BesideAPeerWithACluster_IsReported(uint cluster, bool isReported)
+    {
+        var trace = new Trace().Start(A);
+        foreach (var other in new[] { B, C })
+        {
+            trace
+                .Hear(
+                    A,
+                    other,
+                    new Message.Hello(other, LifeOf(other), DiskOf(other), new ClusterId(cluster), "", 1, 1, false)
+                )
+                .Decide(A, new Effect.Note(new Fact.LinkUp(new LinkId(other, new Die(0), TransportKind.Grpc))));
+        }
+
+        var options = new ProtocolOptions();
+        trace
+            .Store(A, Founding)
+            .Reports(new FirstStart(options, new Hearing(options)), "beside a peer that has one")
+            .ShouldBe(isReported);
+    }
+
+    [Theory]
     [InlineData(0.3, false)]
     [InlineData(3, true)]
     public void Seat_OfADiskThatIsGone_IsReported_OnceItsMasterMustHaveMissedIt(double afterSeconds, bool isReported)

@@ -183,21 +183,25 @@ public sealed class OwedOracleTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void MasterThatHearsNobody_GivesUp(bool isHeard)
+    [InlineData("nobody", true)]
+    [InlineData("a voter", false)]
+    [InlineData("another disk", true)]
+    [InlineData("an earlier term", true)]
+    public void MasterThatHearsNoMajority_GivesUp(string heard, bool isReported)
     {
         var trace = LedByA();
         for (var beats = 0; beats < 20; beats++)
         {
             trace.After(0.1).Send(A, B, Beat);
-            if (isHeard)
+            if (heard != "nobody")
             {
-                trace.Hear(A, B, new Message.AppendEntriesReply(new Term(1), DiskOf(B), true, default, 1));
+                var term = new Term(heard == "an earlier term" ? 0 : 1);
+                var disk = heard == "another disk" ? AnotherDiskOf(B) : DiskOf(B);
+                trace.Hear(A, B, new Message.AppendEntriesReply(term, disk, true, default, 1));
             }
         }
 
-        IsReported(trace.Judge(new CheckQuorum(new ProtocolOptions())), "has heard 1 of 3 voters").ShouldBe(!isHeard);
+        IsReported(trace.Judge(new CheckQuorum(new ProtocolOptions())), "has heard 1 of 3 voters").ShouldBe(isReported);
     }
 
     [Theory]

@@ -109,7 +109,7 @@ public sealed class SilenceOracleTests
         }
 
         trace.Decide(A, new Effect.Note(new Fact.LinkUp(ToB)));
-        var reason = trace.Judge(new KnownHealth(Options, new Hearing(Options)));
+        var reason = trace.Judge(new KnownHealth(Options, new OpenRoads(), new Hearing(Options)));
         (reason?.Contains("was down for 6.0 s", StringComparison.Ordinal) ?? false).ShouldBe(isReported, reason);
     }
 
@@ -128,11 +128,55 @@ public sealed class SilenceOracleTests
         var reason = trace
             .Take(A, new Input.Arrived(ToC, reply))
             .Decide(A, new Effect.Note(new Fact.SuspicionRefuted(C, null)))
-            .Judge(new RefutedQuestions());
+            .Judge(new RefutedQuestions(Options));
         (reason?.Contains("to its question 5 for one to its question 6", StringComparison.Ordinal) ?? false).ShouldBe(
             isReported,
             reason
         );
+    }
+
+    [Theory]
+    [InlineData(0.3, true)]
+    [InlineData(1, false)]
+    public void Suspect_ThatHasJustAnswered_IsNoneAgain(double after, bool isReported) =>
+        Founded()
+            .Send(A, C, new Message.LifeProbe(5))
+            .Hear(A, C, new Message.LifeReply(5, LifeOf(C)))
+            .Decide(A, new Effect.Note(new Fact.SuspicionRefuted(C, null)))
+            .After(after)
+            .Decide(A, new Effect.Note(new Fact.NodeSuspected(C, TimeSpan.FromSeconds(2), [])))
+            .Reports(new RefutedQuestions(Options), "suspects #2 again, 300 ms after its answer")
+            .ShouldBe(isReported);
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Agent_ThatIsCalledDown_IsReportedWhileARailIsUp(bool isUp)
+    {
+        var trace = Founded().Decide(A, new Effect.Note(new Fact.LinkUp(ToB))).Take(A, Beat(ToB)).Take(A, Beat(ToB));
+        (isUp ? trace : trace.Decide(A, new Effect.Note(new Fact.LinkDown(ToB, LinkLoss.Refused))))
+            .Decide(A, new Effect.Note(new Fact.HealthChanged(B, NodeHealth.AgentDown)))
+            .Reports(new KnownHealth(Options, new OpenRoads(), new Hearing(Options)), "hears it on a rail that is up")
+            .ShouldBe(isUp);
+    }
+
+    // Life 902000000000644: a log that was full took another entry between the two.
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Silence_WithoutEvidenceAtTheEnd_IsReported(bool hasEvidence)
+    {
+        var seen = new EntryPayload.SilenceSeen(
+            new IncidentId(new LogIndex(2)),
+            [B],
+            [new(A, new Die(0), 1_400, false)]
+        );
+        var trace = Missed().Agree(Entry(2, SilentC), Entry(3, new EntryPayload.NoOp()));
+        (hasEvidence ? trace.Agree(Entry(4, seen)) : trace)
+            .After(11)
+            .Settle(A, B)
+            .Reports(new TrueSights(new Hearing(Options)), "nothing says who had heard it last")
+            .ShouldBe(!hasEvidence);
     }
 
     private static EntryPayload.Opened SilentC => new(C, LifeOf(C), 0, EventKind.Silent, null, 0, null, []);

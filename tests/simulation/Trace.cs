@@ -198,6 +198,14 @@ internal sealed class Trace
         return phases.At(At);
     }
 
+    /// <summary>Whether the oracle reports it; if it does, it must be with these words.</summary>
+    public bool Reports(IOracle oracle, string words)
+    {
+        var reason = Judge(oracle);
+        reason?.ShouldContain(words);
+        return reason is not null;
+    }
+
     /// <summary>What the oracle says to all of it; null: nothing.</summary>
     public string? Judge(IOracle oracle, Shape? shape = null)
     {

@@ -1,12 +1,11 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
-using ClusterRas.Simulator;
 using ClusterRas.Simulator.Oracles;
 using static ClusterRas.Simulation.Tests.Trace;
 
 namespace ClusterRas.Simulation.Tests;
 
-/// <summary>How words, claims and lives ended, by the log and in truth: <see cref="TrueEndings"/> is shown both.</summary>
+/// <summary>How words and lives ended, by the log and in truth: <see cref="TrueEndings"/> is shown both.</summary>
 public sealed class TrueEndingsTests
 {
     private static readonly Words OfC = WordsOf(A, C);
@@ -17,20 +16,26 @@ public sealed class TrueEndingsTests
     private static EntryPayload.Released Acked =>
         new(Second, OfC.Id, Verdict.Recorded, ReleaseOutcome.Acked, LeftMs: 1);
 
-    [Fact]
-    public void WaiterThatWasLetGo_IsFine() =>
+    private static Effect.Note Telling(EntryPayload.Released end) =>
+        new(new Fact.ReleaseDone(end.Report, end.Verdict, end.Outcome, end.LeftMs));
+
+    [Theory]
+    [InlineData(Verdict.Recorded, false)]
+    [InlineData(Verdict.Handled, true)]
+    public void WaiterThatWasLetGo_IsReported_WhereTheLogHasAnotherVerdict(Verdict verdict, bool isReported) =>
         Told()
             .Take(A, new Input.Released(OfC.Id, ReleaseOutcome.Acked))
+            .Decide(A, Telling(Acked with { Verdict = verdict }))
             .Agree(Entry(3, Acked))
-            .Judge(new TrueEndings(new ProtocolOptions()))
-            .ShouldBeNull();
+            .Reports(new TrueEndings(), "its witness has told otherwise")
+            .ShouldBe(isReported);
 
     [Fact]
     public void WaiterThatWasNot_IsReported() =>
         Told()
             .Take(A, new Input.Released(OfC.Id, ReleaseOutcome.Late))
             .Agree(Entry(3, Acked))
-            .Judge(new TrueEndings(new ProtocolOptions()))
+            .Judge(new TrueEndings())
             .ShouldNotBeNull()
             .ShouldContain("and it has not");
 
@@ -49,6 +54,7 @@ public sealed class TrueEndingsTests
         var trace = Told()
             .Raise(unstored)
             .Take(B, new Input.Released(unstored.Id, ReleaseOutcome.Acked))
+            .Decide(B, Telling(first))
             .Agree(Entry(3, first));
         if (isForgotten)
         {
@@ -58,8 +64,9 @@ public sealed class TrueEndingsTests
 
         var again = first with { Incident = new IncidentId(new LogIndex(endsAgainIn)), Outcome = ReleaseOutcome.Late };
         var reason = trace
+            .Decide(B, Telling(again))
             .Agree(Entry(4, Opened(unstored, C)), Entry(5, again))
-            .Judge(new TrueEndings(new ProtocolOptions()));
+            .Judge(new TrueEndings());
 
         (reason?.EndsWith("and again as Late by entry 5", StringComparison.Ordinal)).ShouldBe(isReported ? true : null);
     }
@@ -72,9 +79,10 @@ public sealed class TrueEndingsTests
     {
         var reason = Told()
             .Take(A, new Input.Released(OfC.Id, ReleaseOutcome.Acked))
+            .Decide(A, Telling(Acked))
             .Agree(Entry(3, Acked))
             .Agree(Entry(4, Acked with { Outcome = outcome }))
-            .Judge(new TrueEndings(new ProtocolOptions()));
+            .Judge(new TrueEndings());
         (reason?.Contains(says ?? "", StringComparison.Ordinal)).ShouldBe(says is null ? null : true);
     }
 
@@ -86,66 +94,7 @@ public sealed class TrueEndingsTests
                 Entry(2, new EntryPayload.Joined(C, LifeOf(C, 8), DiskOf(C))),
                 Entry(3, new EntryPayload.Joined(C, LifeOf(C), DiskOf(C)))
             )
-            .Judge(new TrueEndings(new ProtocolOptions()))
+            .Judge(new TrueEndings())
             .ShouldNotBeNull()
             .ShouldContain("is back in the life");
-
-    [Fact]
-    public void DeadVictimThatIsSaidToHaveOutlivedIt_IsReported()
-    {
-        var trace = Told();
-        trace.Add(new Sighting.Stopped(trace.At, C, "off")).After(12).Start(C, tag: 8);
-        trace
-            .Agree(Entry(3, new EntryPayload.Closed(Second, CloseReason.Contradicted, "")))
-            .Judge(new TrueEndings(new ProtocolOptions()))
-            .ShouldNotBeNull()
-            .ShouldContain("has outlived incident 2");
-    }
-
-    [Fact]
-    public void VictimThatEndsBeforeAnotherIsSentTheEntry_IsFine()
-    {
-        var entry = Entry(3, new EntryPayload.Closed(Second, CloseReason.Contradicted, ""));
-        var trace = Told().After(12).Store(A, entry).After(1);
-        trace.Add(new Sighting.Stopped(trace.At, C, "off")).After(12);
-        trace.Store(B, entry).Commit(A, entry).Judge(new TrueEndings(new ProtocolOptions())).ShouldBeNull();
-    }
-
-    // Life 7770000001587: a node's word of a panic came after its later word of a reboot.
-    [Fact]
-    public void ContradictedLongAfterThePanicThatWasHeardLast_IsFine()
-    {
-        var reboot = WordsOf(A, C, EventKind.KernelReboot, msgid: 2);
-        Founded()
-            .Raise(OfC)
-            .After(12)
-            .Raise(reboot)
-            .Agree(Entry(2, Opened(reboot, C)), Entry(3, new EntryPayload.Reported(Second, OfC, 12_000, 0)))
-            .After(6)
-            .Agree(Entry(4, new EntryPayload.Closed(Second, CloseReason.Contradicted, "")))
-            .Judge(new TrueEndings(new ProtocolOptions()))
-            .ShouldBeNull();
-    }
-
-    // A reboot that did not come; or a forged panic (life 734000000006753).
-    [Theory]
-    [InlineData(EventKind.KernelReboot)]
-    [InlineData(EventKind.Panic)]
-    public void Panic_ContradictedSoonAfterItWasSaid_IsReported_WhateverWasSaidBefore(EventKind before)
-    {
-        var first = WordsOf(A, C, before, msgid: 2);
-        Founded()
-            .Raise(first)
-            .Agree(Entry(2, Opened(first, C)))
-            .After(30)
-            .Raise(OfC)
-            .After(1)
-            .Agree(
-                Entry(3, new EntryPayload.Reported(Second, OfC, 1_000, OfC.WindowMs)),
-                Entry(4, new EntryPayload.Closed(Second, CloseReason.Contradicted, ""))
-            )
-            .Judge(new TrueEndings(new ProtocolOptions()))
-            .ShouldNotBeNull()
-            .ShouldContain("is called contradicted by entry 4, 1 s after a word of Panic");
-    }
 }

@@ -35,6 +35,14 @@ internal static class HandlerDraw
                 };
             }
 
+            if (declaration.Deadline.Milliseconds % 11 == 0)
+            {
+                declaration = declaration with
+                {
+                    Kinds = [.. declaration.Kinds.Where(kind => kind != EventKind.OutOfMemory)],
+                };
+            }
+
             var silent = chance.Chance(1, 3) ? (int)chance.Below(500) : 0;
             handlers.Add(
                 new HandlerPlan(declaration, dice.SomeNode(), dice.Between(1, 2_000), silent, (int)chance.Below(200))

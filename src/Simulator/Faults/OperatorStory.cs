@@ -83,6 +83,15 @@ internal sealed class OperatorStory(Dice dice, List<Fault> faults)
             );
         }
 
+        if (dice.Chance.Chance(1, 16))
+        {
+            // He closes what is said of a machine that is off, mends it, and it fails again: for long enough to outlast what else is wrong.
+            var (at, machine) = (from + dice.Chance.Below(length - TimeSpan.FromSeconds(6)), dice.SomeNode());
+            faults.Add(new Fault.PowerCut(at, machine, TimeSpan.FromSeconds(2.5)));
+            faults.Add(new Fault.Maintenance(at, machine, dice.Between(1_500, 2_500)));
+            faults.Add(new Fault.PowerCut(at + dice.Between(5_000, 6_000), machine, dice.Between(10_000, 20_000)));
+        }
+
         TimeSpan Some() => from + dice.Chance.Below(length);
     }
 }

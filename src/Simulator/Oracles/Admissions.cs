@@ -3,8 +3,8 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>B3 and R5: nobody of another cluster is let in, nor with a disk that a recovery has declared lost; and who has been told that of his own disk
-/// stands no more.</summary>
+/// <summary>B3 and R5: nobody is let in by a hello that answers none of this process, nobody of another cluster, nor with a disk that a recovery
+/// has declared lost; and who has been told that of his own disk stands no more.</summary>
 internal sealed class Admissions : IOracle
 {
     // So long what it has been told may not be on its disk.
@@ -102,6 +102,8 @@ internal sealed class Admissions : IOracle
                 ? $"{node} of cluster {cluster} lets {hello.Node} in, which is of cluster {hello.Cluster}"
             : lost.Contains((node, new Voter(hello.Node, hello.Disk)))
                 ? $"{node} lets {hello.Node} in with disk {hello.Disk}, which was declared lost"
+            : own.TryGetValue(node, out var asked) && hello.Answers != asked.Nonce
+                ? $"{node} lets {hello.Node} in by a hello that does not answer its own"
             : null;
     }
 

@@ -65,11 +65,25 @@ internal sealed class AnswersSaidAgain : IOracle
             {
                 Answer((given.Incident, given.Result.Handler), given.Term);
             }
-            // Of copies that peers pass on, all but the first are dropped.
-            else if (took.Input is Input.Arrived { Frame.Message: Message.HandlerStart start } arrived)
+            else if (
+                took.Input is Input.Arrived arrived
+                && arrived.HeardBy(took.Node).Message is Message.HandlerStart start
+            )
             {
-                heard = start;
                 var name = (start.Call.Incident, start.Call.Handler);
+                if (start.Call.Term.CompareTo(begun.GetValueOrDefault(name).Term) > 0)
+                {
+                    // A later term's call replaces it, also one that comes too late to start anything.
+                    answered.Remove(name);
+                }
+
+                // Of copies that peers pass on, all but the first are dropped.
+                if (arrived.Frame.Message is Message.Relayed)
+                {
+                    return;
+                }
+
+                heard = start;
                 var isAgain = begun.GetValueOrDefault(name) == (start.Call.Term, start.Process);
                 Owed = isAgain && answered.Contains(name) && arrived.Link.Peer == Master ? start.Call : null;
             }

@@ -33,7 +33,12 @@ internal sealed class CheckQuorum(ProtocolOptions options) : IOracle
             case Sighting.Took { Input: Input.Arrived arrived }
                 when leaderships.TryGetValue(sighting.Node, out var leadership):
                 var (message, from) = arrived.HeardBy(sighting.Node);
-                if (message is Message.AppendEntriesReply)
+                // A seat is its disk's (B2).
+                if (
+                    message is Message.AppendEntriesReply reply
+                    && reply.Term == leadership.Term
+                    && leadership.Voters.Contains(new Voter(from, reply.Disk))
+                )
                 {
                     leadership.HeardAt[from.Value] = sighting.At;
                 }

@@ -3,7 +3,8 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>L2, for words: one that is caught leaves at once for every voter that there is a road to, and on every rail that is up.</summary>
+/// <summary>L2, for words: one that is caught leaves at once for every voter that there is a road to, and on every rail that is up; and so does
+/// its answer for the witness.</summary>
 /// <remarks>Where one rail is silently dead, whoever trusts it loses a tenth of a second, and that within no promise of seconds.</remarks>
 internal sealed class EveryRail : IOracle
 {
@@ -24,9 +25,14 @@ internal sealed class EveryRail : IOracle
         {
             case Sighting.Took took:
                 return Took(took, witness, chronicle);
-            case Sighting.Decided { Effect: Effect.Send { Frame.Message: Message.Reporting reporting } send }
-                when witness.Leaving == reporting.Report.Id:
-                witness.Awaited.Remove(send.Link);
+            case Sighting.Decided { Effect: Effect.Send { Frame.Message: Message.Reporting reporting } send }:
+                witness.Awaited.Remove((reporting.Report.Id, send.Link));
+                return null;
+            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.AnswerSent answer } }:
+                witness.Answer(answer.Report);
+                return null;
+            case Sighting.Decided { Effect: Effect.Send { Frame.Message: Message.Answering answering } send }:
+                witness.Awaited.Remove((answering.Report, send.Link));
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp link } }:
                 witness.Up.Add(link.Link);
@@ -55,7 +61,8 @@ internal sealed class EveryRail : IOracle
     {
         if (witness.Awaited.Count > 0)
         {
-            return $"{took.Node} does not tell {witness.Leaving} over {string.Join(" and ", witness.Awaited.Order())}, which is up";
+            var (word, link) = witness.Awaited.First();
+            return $"{took.Node} does not {(word.Witness == took.Node ? "tell" : "answer")} {word} over {link}, which is up";
         }
 
         switch (took.Input)
@@ -84,16 +91,15 @@ internal sealed class EveryRail : IOracle
         /// it is answered already, and out of the outbox.</summary>
         public HashSet<ReportId> Seen { get; } = [.. state.Outbox.Select(kept => kept.Report.Id)];
 
-        /// <summary>What it has caught last.</summary>
-        public ReportId? Leaving { get; private set; }
+        /// <summary>What is still to be said or answered in this step, and where.</summary>
+        public HashSet<(ReportId Word, LinkId Link)> Awaited { get; } = [];
 
-        /// <summary>Where that is still to be said in this step.</summary>
-        public HashSet<LinkId> Awaited { get; } = [];
+        public void Leave(ReportId word, EquatableArray<Voter> voters) =>
+            Awaited.UnionWith(
+                Up.Where(link => voters.Any(voter => voter.Node == link.Peer)).Select(link => (word, link))
+            );
 
-        public void Leave(ReportId word, EquatableArray<Voter> voters)
-        {
-            Leaving = word;
-            Awaited.UnionWith(Up.Where(link => voters.Any(voter => voter.Node == link.Peer)));
-        }
+        public void Answer(ReportId word) =>
+            Awaited.UnionWith(Up.Where(link => link.Peer == word.Witness).Select(link => (word, link)));
     }
 }

@@ -3,7 +3,8 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>B3: a cluster is founded only where more than half of the map is heard, and all of its control nodes unless somebody orders it.</summary>
+/// <summary>B3: a cluster is founded only where more than half of the map is heard, and all of its control nodes unless somebody orders it;
+/// and not beside a peer that has named one.</summary>
 /// <remarks>The others may have the log of a cluster that these have lost: then there would be two.</remarks>
 internal sealed class FirstStart(ProtocolOptions options, Hearing hearing) : IOracle
 {
@@ -12,6 +13,9 @@ internal sealed class FirstStart(ProtocolOptions options, Hearing hearing) : IOr
 
     // When each link has gone, by the time in which its process ran; null: it is up.
     private readonly ProcessTable<Dictionary<LinkId, TimeSpan?>> links = new(static _ => []);
+
+    // What the last hello on each road has said, and on which of them a peer with a cluster is let in.
+    private readonly RoadTable<bool> namesCluster = new();
 
     public string Name => "B3";
 
@@ -26,6 +30,9 @@ internal sealed class FirstStart(ProtocolOptions options, Hearing hearing) : IOr
 
         switch (sighting)
         {
+            case Sighting.Took { Input: Input.Arrived { Frame.Message: Message.Hello hello } arrived }:
+                namesCluster[sighting.Node, arrived.Link] = !hello.Cluster.IsNone;
+                return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp up } }:
                 known[up.Link] = null;
                 return null;
@@ -55,6 +62,11 @@ internal sealed class FirstStart(ProtocolOptions options, Hearing hearing) : IOr
         Topology map
     )
     {
+        if (known.Any(link => link.Value is null && namesCluster[founder, link.Key]))
+        {
+            return $"{founder} founds a cluster beside a peer that has one";
+        }
+
         var here = known
             .Where(link => link.Value is not { } gone || now - gone <= heardFor)
             .Select(link => link.Key.Peer)

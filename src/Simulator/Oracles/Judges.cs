@@ -41,6 +41,7 @@ internal sealed class Judges
     {
         var hearing = new Hearing(options);
         var roads = new OpenRoads();
+        var windows = new ToldWindows();
         var backlogs = new Backlogs();
 
         // L1 and L4 promise times under the default rhythms only.
@@ -84,12 +85,17 @@ internal sealed class Judges
                 new StartsMadeAnew(options, hearing),
                 new StartsWhenDue(options, hearing),
                 new HealthyVictims(options, hearing),
+                new SoundPlaces(options, roads, hearing),
+                new DeadLeftAlone(options),
                 new AnswersSaidAgain(),
                 new PromptPresence(roads),
+                new PatientVerdicts(options),
+                new ReclaimCalls(),
                 new ReclaimsHeardOut(),
                 new ExactRelease(),
                 new SwallowedCopies(),
                 new OneAnswer(),
+                new TrueResults(),
                 new SnapshotBook(options),
                 new OneIncident(),
                 new OldWords(),
@@ -104,11 +110,13 @@ internal sealed class Judges
                 new AckInTime(),
                 new HeldBack(),
                 new AnsweredByAckBy(),
+                new PatientAnswers(windows),
+                new TrueWindows(windows),
                 new DistinctNames(),
                 new FalseSilence(options, hearing),
                 new TakenBeforeSilence(options, hearing),
                 new TrueSights(hearing),
-                new RefutedQuestions(),
+                new RefutedQuestions(options),
                 new OwnPauses(hearing),
                 new RailsInTurn(options),
                 new Bounded(options),
@@ -139,12 +147,14 @@ internal sealed class Judges
                 new ToldIncidents(),
                 new ToldActs(),
                 new ActsOnce(),
-                new KnownHealth(options, hearing),
+                new KnownHealth(options, roads, hearing),
                 new SeatsAtTheEnd(options),
                 new OutlivedAtTheEnd(options),
                 new WordsAreWritten(),
                 new EveryWordEnds(),
-                new TrueEndings(options),
+                new EndedWindows(),
+                new TrueEndings(),
+                new TrueRefutations(options),
                 new EveryWishAnswered(options),
                 new KnownWishes(),
                 new SaidAgain(options, roads, backlogs),

@@ -3,9 +3,10 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>L3 for people, while a fault lasts: a node that is not reached on one of its rails is not called up for long.</summary>
+/// <summary>L3 for people, while a fault lasts: a node that is not reached on one of its rails is not called up for long, and an agent that is
+/// heard on one is not called down.</summary>
 /// <remarks>At the end all is mended; who looks at a dead rail looks before that.</remarks>
-internal sealed class KnownHealth(ProtocolOptions options, Hearing hearing) : IOracle
+internal sealed class KnownHealth(ProtocolOptions options, OpenRoads roads, Hearing hearing) : IOracle
 {
     // It is told each two seconds, and a rail may have been heard until it went down.
     private readonly TimeSpan toldWithin = TimeSpan.FromSeconds(2.5) + options.RailSilentAfter;
@@ -14,7 +15,7 @@ internal sealed class KnownHealth(ProtocolOptions options, Hearing hearing) : IO
 
     public string Name => "L3";
 
-    public IReadOnlyList<IRegister> Reads { get; } = [hearing];
+    public IReadOnlyList<IRegister> Reads { get; } = [roads, hearing];
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -25,7 +26,12 @@ internal sealed class KnownHealth(ProtocolOptions options, Hearing hearing) : IO
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.HealthChanged changed } }:
                 told[(sighting.Node, chronicle.Run(sighting.Node), changed.Node)] = changed.Health;
-                return null;
+                return
+                    changed.Health == NodeHealth.AgentDown
+                    && roads.HasRoad(sighting.Node, changed.Node, sighting.At)
+                    && hearing.Of(sighting.Node)?.HeardAgo(changed.Node) < options.SuspectAfter
+                    ? $"{sighting.Node} calls the agent of {changed.Node} down, and hears it on a rail that is up"
+                    : null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkDown down } }:
                 downSince[sighting.Node, down.Link] = hearing.Of(sighting.Node)?.Ran;
                 return null;

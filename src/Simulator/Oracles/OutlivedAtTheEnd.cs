@@ -69,17 +69,8 @@ internal sealed class OutlivedAtTheEnd(ProtocolOptions options) : IOracle
         var started = startedAt.Values.Max();
         return started < settled.At - lately
             && chronicle
-                .Log.From(story.Id.Index)
-                .All(entry =>
-                    entry.Payload switch
-                    {
-                        EntryPayload.Opened opened when entry.Index == story.Id.Index => opened.Words,
-                        EntryPayload.Reported reported when reported.Incident == story.Id => reported.Words,
-                        _ => null,
-                    }
-                        is not { } words
-                    || IsLongOver(words, entry.Index, started, settled.At - lately, chronicle)
-                );
+                .Log.WordsOf(story.Id)
+                .All(said => IsLongOver(said.Words, said.Index, started, settled.At - lately, chronicle));
     }
 
     // A power-off that was vetoed is over; one that was let go, or that nobody waited for, may happen or not.
@@ -102,11 +93,5 @@ internal sealed class OutlivedAtTheEnd(ProtocolOptions options) : IOracle
         && (word.SaidAt > started ? word.SaidAt : started) + BelievedFor(words) < by
         && readAt.GetValueOrDefault(index) + BelievedFor(words) < by;
 
-    private TimeSpan BelievedFor(Words words)
-    {
-        var window = words.WindowMs is { } ms ? TimeSpan.FromMilliseconds(ms) : options.WindowDefault;
-        return words.Kind == EventKind.Panic
-            ? window + TimeSpan.FromSeconds(10)
-            : (window * 2) + TimeSpan.FromSeconds(60);
-    }
+    private TimeSpan BelievedFor(Words words) => TrueRefutations.BelievedFor(words.Kind, words.WindowMs, options);
 }

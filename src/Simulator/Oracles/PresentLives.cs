@@ -3,7 +3,8 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>The master's own last words: nobody stands because of a word on an earlier life of a master that it has heard in the present one.</summary>
+/// <summary>The master's own last words: nobody stands because of a word on an earlier life of a master that it has heard in the present one,
+/// because of a drill, or because of a word that it has read to be over.</summary>
 internal sealed class PresentLives : IOracle
 {
     // Until a node has read in the log that a new life began, the one before is the present one for it.
@@ -64,11 +65,24 @@ internal sealed class PresentLives : IOracle
             case Sighting.Decided { Effect: Effect.Send { Frame.Message: Message.PreVote { Because: { } word } ask } }
                 // Else it is only said again by another road.
                 when asked.Add(ask) && stood.GetValueOrDefault(sighting.Node).At == sighting.At:
-                return Judge(sighting, word, chronicle);
+                return WhyVoid(sighting.Node, word, chronicle) is { } why
+                    ? $"{sighting.Node} stands because of {word.Id}, which {why}"
+                    : Judge(sighting, word, chronicle);
             default:
                 return null;
         }
     }
+
+    private string? WhyVoid(NodeId node, Report word, Chronicle chronicle) =>
+        word.Words.IsDrill ? "is a drill"
+        : hears.ContainsKey(node)
+        && chronicle.Log.Find(word.Id) is var (incident, stored)
+        && !chronicle.Log.IsForgotten(word.Id)
+        && chronicle.Log.Find(incident)?.Closed is var (reason, closed)
+        && stood[node].Read.CompareTo(stored) >= 0
+        && stood[node].Read.CompareTo(closed) >= 0
+            ? $"it has read to be closed as {reason}"
+        : null;
 
     // A word without a tag or boot says no life, and is told by its time alone (section 13).
     private string? Judge(Sighting stands, Report word, Chronicle chronicle) =>

@@ -3,16 +3,23 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>What a silence was found by, as people read it afterwards: what the master has heard itself is among it, and what others had heard is as long ago
-/// as it was when they were asked for it.</summary>
+/// <summary>What a silence was found by, as people read it afterwards: it is written down, what the master has heard itself is among it, and
+/// what others had heard is as long ago as it was when they were asked for it.</summary>
 internal sealed class TrueSights(Hearing hearing) : IOracle
 {
+    private static readonly TimeSpan Lately = TimeSpan.FromSeconds(10);
+
     public string Name => "S9";
 
     public IReadOnlyList<IRegister> Reads { get; } = [hearing];
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
+        if (sighting is Sighting.Settled settled && chronicle.Groups.CanLead(settled.Running, chronicle))
+        {
+            return Unfounded(chronicle.Log, settled.At);
+        }
+
         if (
             sighting is Sighting.Decided { Effect: Effect.Persist persist }
             && chronicle.IsMaster(sighting.Node)
@@ -36,6 +43,17 @@ internal sealed class TrueSights(Hearing hearing) : IOracle
 
         return null;
     }
+
+    // At the end: a log that is full may take the word and not yet what it stands on.
+    private static string? Unfounded(CommittedLog log, TimeSpan end) =>
+        log.Incidents.FirstOrDefault(story =>
+            story is { Opened.Kind: EventKind.Silent, Closed: null }
+            && story.Id.Index.CompareTo(log.LastAt(end - Lately)) <= 0
+            && !log.From(story.Id.Index).Any(entry => (entry.Payload as EntryPayload.SilenceSeen)?.Incident == story.Id)
+        )
+            is { } bare
+            ? $"incident {bare.Id} calls {bare.Opened.Victim} silent, and nothing says who had heard it last"
+            : null;
 
     private static string? WhatIsWrong(
         NodeId master,

@@ -1,0 +1,76 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Simulator.Oracles;
+
+/// <summary>L5: a window that ends without an answer is told to be over in the first step after its end.</summary>
+/// <remarks>A program that waits learns it by nothing else. The word itself ends all the same, when a master is back.</remarks>
+internal sealed class EndedWindows : IOracle
+{
+    private readonly ProcessTable<Witness> witnesses = new(static started => new Witness(started.State));
+
+    public string Name => "L5";
+
+    public string? See(Sighting sighting, Chronicle chronicle)
+    {
+        if (witnesses.See(sighting) is not { } witness)
+        {
+            return null;
+        }
+
+        switch (sighting)
+        {
+            case Sighting.Took took:
+                return witness.Take(took);
+            case Sighting.Decided decided when EndedBy(decided.Effect) is { } word:
+                witness.Waiting.Remove(word);
+                return null;
+            default:
+                return null;
+        }
+    }
+
+    private static ReportId? EndedBy(Effect effect) =>
+        effect switch
+        {
+            Effect.WindowOver over => over.Report,
+            Effect.Release release => release.Report,
+            Effect.Note { Fact: Fact.ReleaseDone done } => done.Report,
+            Effect.Note { Fact: Fact.OutboxShed shed } => shed.Report,
+            _ => null,
+        };
+
+    private sealed class Witness(StoredState state)
+    {
+        // What it has from its disk may have been answered before.
+        private readonly HashSet<ReportId> seen = [.. state.Outbox.Select(kept => kept.Report.Id)];
+        private Instant steppedAt;
+
+        /// <summary>Words without an answer, and the ends of their windows.</summary>
+        public Dictionary<ReportId, Instant> Waiting { get; } = [];
+
+        public string? Take(Sighting.Took took)
+        {
+            foreach (var (word, ends) in Waiting)
+            {
+                if (ends < steppedAt)
+                {
+                    return $"{took.Node} does not tell that the window of {word} is over, which nobody has answered";
+                }
+            }
+
+            steppedAt = took.Now;
+
+            // A task that waits for memory is answered at its own node.
+            if (
+                took.Input
+                    is Input.Raised { Report: { WindowEnds: { } end, Id: { Kind: not EventKind.OutOfMemory } id } }
+                && seen.Add(id)
+            )
+            {
+                Waiting.Add(id, end);
+            }
+
+            return null;
+        }
+    }
+}

@@ -1,0 +1,42 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Simulator.Oracles;
+
+/// <summary>S5 for the number that goes with a verdict: who waits is told the handlers' result as it is committed, and without one nothing but
+/// the veto of a power-off that needs consent.</summary>
+internal sealed class TrueResults : IOracle
+{
+    public string Name => "S5";
+
+    public string? See(Sighting sighting, Chronicle chronicle) =>
+        sighting switch
+        {
+            Sighting.Done { Effect: Effect.Release { Incident: { } incident } release } => Judge(
+                release.Report,
+                incident,
+                release.Verdict,
+                release.Result,
+                chronicle.Log
+            ),
+            Sighting.Done { Effect: Effect.Delivered { Incident: { } incident } delivered } => Judge(
+                delivered.Report,
+                incident,
+                delivered.Verdict,
+                delivered.Result,
+                chronicle.Log
+            ),
+            _ => null,
+        };
+
+    private static string? Judge(ReportId word, IncidentId incident, Verdict verdict, ulong result, CommittedLog log) =>
+        log.Find(incident) is { } story && !IsDue(story, verdict, result)
+            ? $"{word} is answered {verdict} with the result {result}, which incident {incident} does not have"
+            : null;
+
+    private static bool IsDue(IncidentStory story, Verdict verdict, ulong result) =>
+        verdict is Verdict.Handled or Verdict.Failed ? result == story.Answered?.Result
+        : story.Opened.Kind != EventKind.PowerOff ? result == 0
+        // The verdict may have been committed before this answer was given, or after.
+        : result == story.Answered?.Result
+            || result == (story.Opened.Handlers.Any(handler => handler.Required) ? 1UL : 0);
+}
