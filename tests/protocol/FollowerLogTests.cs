@@ -90,6 +90,30 @@ public class FollowerLogTests
         Told(bed)[^1].ShouldBe(bed.Beyond(2));
     }
 
+    // A copy that took another road, and comes when the entries after it have.
+    [Fact]
+    public void Snapshot_OfLessThanIsCommitted_TakesNothingBack()
+    {
+        var bed = new VoterBed();
+        var snapshot = new Snapshot(bed.Last.Index, bed.Last.Term, [.. bed.Disk.Entries]);
+        bed.Leads(bed.Master, bed.Term, bed.Beyond(2), bed.More(2, bed.Term));
+        bed.Comes(bed.Master, new Message.InstallSnapshot(bed.Term, bed.DiskOf(bed.Master), snapshot, 9_000_000));
+        bed.Now.CommitIndex.ShouldBe(bed.Beyond(2));
+        Told(bed).ShouldBe([bed.Beyond(2)]);
+    }
+
+    [Fact]
+    public void Answer_ThatWaitedForTheDisk_IsNotSaidOnceItsTermIsOver()
+    {
+        var bed = new VoterBed();
+        bed.Cluster.Stall(bed.Self);
+        bed.Leads(bed.Other, bed.Later(), bed.Last.Index);
+        var term = bed.Writes()[^1];
+        bed.Leads(bed.Master, bed.Later(2), bed.Last.Index);
+        bed.Wrote(term);
+        bed.Said<Message.AppendEntriesReply>().ShouldBeEmpty();
+    }
+
     // Figure 8 of the Raft paper: another leader might still replace them.
     [Fact]
     public void Leader_CommitsEntriesOfAnEarlierTermOnlyWithOneOfItsOwn()

@@ -97,6 +97,20 @@ public class GroupKeeperTests
         Seats.ShouldBe([0, 1, 2, 3, 4]);
     }
 
+    // The word was about a life that nobody could tell: of the present one there is only silence, which takes no seat.
+    [Fact]
+    public void Voter_ThatIsSilent_KeepsItsSeat_WhereTheOpenClaimIsOnAnotherLife()
+    {
+        var joined = new EntryPayload.Joined(new NodeId(2), MasterBed.LifeOf(2), RaftBed.Seat(2).Disk);
+        bed.Does(0, () => bed.Raft.Propose(joined).ShouldBeTrue());
+        Beats(5, 1, 2);
+        IsToldToDie(2);
+        silent.Add(2);
+        Beats(12, 1);
+        Fold(bed.Committed).OpenFatal(new NodeId(2)).ShouldNotBeNull();
+        Seats.ShouldBe([0, 1, 2]);
+    }
+
     // It answered a moment ago. If it comes back without its disk, the last of the two commits nothing any more.
     [Fact]
     public void DeadVoter_BesideOneWhoseAgentHasJustEnded_KeepsItsSeatUntilThatIsBack()

@@ -232,6 +232,17 @@ public class HandlerDeskTests
         effects.OfType<Effect.Send>().Select(send => send.Link.Peer.Value).ShouldBe([0, 2]);
     }
 
+    // The node is heard through peers alone, so no hello says which process is the later.
+    [Fact]
+    public void Presence_OfAProcessThatWasReplaced_TakesNoHandlersAway()
+    {
+        var node = new NodeId(2);
+        places.Note(node, 8, []);
+        places.Note(node, 9, ["away"]);
+        places.Note(node, 8, []);
+        places.ProcessWith(node, "away").ShouldBe(9ul);
+    }
+
     [Fact]
     public void Handler_ThatIsNowhereForASecond_IsAbsent()
     {

@@ -188,6 +188,17 @@ public class NodeTests
         empty.Said<Message.LifeReply>().ShouldBeEmpty();
     }
 
+    // Two addresses of the map are mixed up.
+    [Fact]
+    public void Peer_ThatSpeaksWhereAnotherIsExpected_IsRefused()
+    {
+        bed.Does(new Input.LinkOpened(NodeBed.Link(1)));
+        var own = bed.Said<Message.Hello>().ShouldHaveSingleItem();
+        bed.Comes(1, own with { Node = new NodeId(2), Nonce = 502, Answers = own.Nonce });
+        bed.Facts<Fact.LinkUp>().ShouldBeEmpty();
+        bed.Said<Message.Refused>().ShouldHaveSingleItem().Reason.ShouldBe("node #2 speaks where #1 is expected");
+    }
+
     // It believes only what answers its own hello, and shall know by whom it is out.
     [Fact]
     public void Peer_WhoseDiskIsOut_IsToldTheRecoveryWithTheRefusal()

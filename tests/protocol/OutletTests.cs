@@ -30,6 +30,21 @@ public sealed class OutletTests
 
     private IEnumerable<Effect.Persist> Writes => effects.OfType<Effect.Persist>();
 
+    // A disk cuts off first and appends then.
+    [Fact]
+    public void Entry_ThatIsCutOffInTheStepThatAppendedIt_IsNotWritten()
+    {
+        Entry[] entries =
+        [
+            new(new LogIndex(4), new Term(1), new EntryPayload.NoOp()),
+            new(new LogIndex(5), new Term(1), new EntryPayload.NoOp()),
+        ];
+        Array.ForEach(entries, outlet.WriteAppend);
+        outlet.WriteTruncate(new LogIndex(5));
+        outlet.End();
+        Writes.ShouldHaveSingleItem().Write.Append.ShouldBe([entries[0]]);
+    }
+
     [Fact]
     public void Words_ThatComeAndGoWhileNothingIsWritten_DoNotPileUp()
     {
