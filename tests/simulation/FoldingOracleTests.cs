@@ -41,6 +41,14 @@ public sealed class FoldingOracleTests
         IsFalseDeath(trace, Untagged(B)).ShouldBe(isReported);
     }
 
+    [Fact]
+    public void OldDeath_IsNoYoungerByACopyThatItsMasterOnlyPassesOn()
+    {
+        var trace = LetIn(Leading().Raise(Untagged(B)).After(3).Start(C, tag: 8));
+        var copy = new Message.Reporting(new Report(Untagged(B), trace.Now, null));
+        IsFalseDeath(trace.Hear(A, B, new Message.Relayed(B, C, 1, 1, copy)), Untagged(B)).ShouldBeTrue();
+    }
+
     // Its witness is back after 3 s, and its victim so many seconds after that.
     [Theory]
     [InlineData(3, true)]

@@ -180,9 +180,11 @@ public sealed class StandingOracleTests
 
     // Its disk has the second entry of term 1 yet, where C's of term 2 is on its way.
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Follower_SaysThatItHasWhatIsNotWritten_IsReported(bool isWritten)
+    [InlineData(true, 2, false)]
+    [InlineData(false, 2, true)]
+    // Life 910000000014531: what it had told the master before, truly, takes another road now.
+    [InlineData(false, 1, false)]
+    public void Follower_SaysThatItHasWhatIsNotWritten_IsReported(bool isWritten, long term, bool isReported)
     {
         var entry = Entry(2, new EntryPayload.NoOp(), term: 2);
         var append = new Message.AppendEntries(
@@ -201,8 +203,8 @@ public sealed class StandingOracleTests
             trace.Add(new Sighting.Stored(trace.At, B, write));
         }
 
-        trace.Send(B, C, new Message.AppendEntriesReply(new Term(2), DiskOf(B), true, new LogIndex(2), 2));
-        Matches(trace.Judge(new ConfirmedLog()), isWritten ? null : "its disk has still that of term 1");
+        trace.Send(B, C, new Message.AppendEntriesReply(new Term(term), DiskOf(B), true, new LogIndex(2), 2));
+        Matches(trace.Judge(new ConfirmedLog()), isReported ? "its disk has still that of term 1" : null);
     }
 
     [Theory]

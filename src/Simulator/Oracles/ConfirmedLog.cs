@@ -63,7 +63,9 @@ internal sealed class ConfirmedLog : IOracle
     ) =>
         reply.Term == follower.Confirmed.Term && reply.Matched.CompareTo(follower.Confirmed.Index) > 0
             ? $"{node} says that it has {reply.Matched}, and its master of term {reply.Term} has confirmed its log up to {follower.Confirmed.Index}"
-        : chronicle.Disk(node)?.Find(reply.Matched) is { } written
+        // What was true in an earlier term may take another road yet.
+        : reply.Term.CompareTo(follower.Confirmed.Term) >= 0
+        && chronicle.Disk(node)?.Find(reply.Matched) is { } written
         && follower.Log.Find(reply.Matched) is { } held
         && written.Term != held.Term
             ? $"{node} says that it has {reply.Matched} of term {held.Term}, and its disk has still that of term {written.Term}"
