@@ -119,7 +119,10 @@ internal sealed partial class MasterMachine
         }
 
         // Whatever life it was about: one that was too short to register is none that the log has.
-        var last = appended.Incidents.Values.LastOrDefault(incident => incident.Victim == node && incident.FellSilent);
+        // By when they were closed: a power-off may stay open through a silence that ends, and fall silent itself after it.
+        var last = appended
+            .Incidents.Values.Where(incident => incident.Victim == node && incident.FellSilent)
+            .MaxBy(static incident => incident.ClosedAt?.Value);
         // The log knows of a later life, also where this process has started since and heard nothing of it.
         return last?.DismissedAt is { } at
             && !(LivedAt(node, lives.Current) > at)
