@@ -37,6 +37,7 @@ internal static class HandlerDraw
 
             if (declaration.Deadline.Milliseconds % 11 == 0)
             {
+                // Else all would react to memory, and no life could show one that is asked for it by mistake.
                 declaration = declaration with
                 {
                     Kinds = [.. declaration.Kinds.Where(kind => kind != EventKind.OutOfMemory)],

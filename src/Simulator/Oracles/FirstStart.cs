@@ -14,7 +14,7 @@ internal sealed class FirstStart(ProtocolOptions options, Hearing hearing) : IOr
     // When each link has gone, by the time in which its process ran; null: it is up.
     private readonly ProcessTable<Dictionary<LinkId, TimeSpan?>> links = new(static _ => []);
 
-    // What the last hello on each road has said, and on which of them a peer with a cluster is let in.
+    // Whether the last hello on each road has named a cluster.
     private readonly RoadTable<bool> namesCluster = new();
 
     public string Name => "B3";
