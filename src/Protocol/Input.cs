@@ -65,6 +65,7 @@ public abstract record Input
     }
 
     /// <summary>An operator or program wishes an entry; answered by <see cref="Effect.Granted"/>.</summary>
+    /// <param name="Nonce">A new one for each try: a master that has refused one refuses it again.</param>
     public sealed record Asked(ulong Nonce, EntryPayload Wish) : Input;
 
     /// <summary>An operator has this node recover a cluster whose majority is lost; answered by <see cref="Effect.Granted"/>.</summary>

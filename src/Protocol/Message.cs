@@ -108,10 +108,18 @@ public abstract record Message
     }
 
     /// <summary>A wish of an operator or program, on its way to the master. Repeated by the asker, so it must be idempotent.</summary>
-    public sealed record Asking(ulong Nonce, EntryPayload Wish) : Message;
+    public sealed record Asking(ulong Nonce, EntryPayload Wish) : Message
+    {
+        /// <summary>Of the master that is meant: in another term nobody looks at it; 0: not said, by an older version.</summary>
+        public Term Term { get; init; }
+    }
 
     /// <summary>The master's word on a wish: empty text means it is committed.</summary>
-    public sealed record Granting(ulong Nonce, string Refusal) : Message;
+    public sealed record Granting(ulong Nonce, string Refusal) : Message
+    {
+        /// <summary>In which it was judged; 0: not said, by an older version.</summary>
+        public Term Term { get; init; }
+    }
 
     /// <summary>The master starts a handler that is connected at the receiver. Copies start nothing.</summary>
     /// <param name="Process">The receiver's process that is meant, by its presence; another one starts nothing.</param>

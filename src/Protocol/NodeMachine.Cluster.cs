@@ -8,12 +8,16 @@ public sealed partial class NodeMachine
     private static readonly TimeSpan WishRepeats = TimeSpan.FromMilliseconds(500);
 
     private readonly CallsHere calls = new();
+    private readonly RefusedWishes refusedWishes = new();
 
     private sealed class PendingWish(EntryPayload wish)
     {
         public EntryPayload Wish => wish;
 
         public Instant RepeatAt { get; set; }
+
+        /// <summary>The term of the master that was asked last.</summary>
+        public Term AskedIn { get; set; }
     }
 
     private void OnCommitted(EquatableArray<Entry> entries)
@@ -194,42 +198,52 @@ public sealed partial class NodeMachine
 
     private void OnAsked(Input.Asked asked)
     {
-        wishes[asked.Nonce] = new PendingWish(asked.Wish) { RepeatAt = outlet.Now + WishRepeats };
-        Ask(asked.Nonce, asked.Wish);
+        var pending = new PendingWish(asked.Wish) { RepeatAt = outlet.Now + WishRepeats };
+        wishes[asked.Nonce] = pending;
+        Ask(asked.Nonce, pending);
         GrantCommitted();
     }
 
-    private void Ask(ulong wishNonce, EntryPayload wish)
+    private void Ask(ulong wishNonce, PendingWish pending)
     {
         if (raft.IsReady)
         {
-            if (master.OnWish(wish) is { Length: > 0 } refusal)
+            pending.AskedIn = raft.Term;
+            if (master.OnWish(pending.Wish) is { Length: > 0 } refusal)
             {
                 Grant(wishNonce, refusal);
             }
         }
         else if (raft.Leader is { } leader && leader != self)
         {
-            outlet.Send(leader, new Message.Asking(wishNonce, wish), Spread.All);
+            pending.AskedIn = raft.Term;
+            outlet.Send(leader, new Message.Asking(wishNonce, pending.Wish) { Term = raft.Term }, Spread.All);
         }
     }
 
     private void OnAsking(NodeId from, Message.Asking asking)
     {
         // A node that is not ready says nothing: the asker repeats, and by then it may be, or know who is.
-        if (
-            raft.IsReady
-            && master.OnWish(asking.Wish) is var refusal
-            && (refusal.Length > 0 || (IsTakingBack(asking.Wish) && IsTrue(asking.Wish)))
-        )
+        // And a copy for another term may be one of a wish that was refused there.
+        if (!raft.IsReady || (asking.Term != raft.Term && asking.Term != default))
         {
-            outlet.Send(from, new Message.Granting(asking.Nonce, refusal));
+            return;
+        }
+
+        var refusal = refusedWishes.Judge(raft.Term, from, asking.Nonce, () => master.OnWish(asking.Wish));
+        if (refusal.Length > 0 || (IsTakingBack(asking.Wish) && IsTrue(asking.Wish)))
+        {
+            outlet.Send(from, new Message.Granting(asking.Nonce, refusal) { Term = raft.Term });
         }
     }
 
     private void OnGranting(Message.Granting granting)
     {
-        if (wishes.ContainsKey(granting.Nonce))
+        // A master that was asked since may do what an earlier one has refused.
+        if (
+            wishes.TryGetValue(granting.Nonce, out var pending)
+            && (granting.Refusal.Length == 0 || granting.Term == pending.AskedIn || granting.Term == default)
+        )
         {
             Grant(granting.Nonce, granting.Refusal);
         }
@@ -247,7 +261,7 @@ public sealed partial class NodeMachine
             if (outlet.Now >= pending.RepeatAt)
             {
                 pending.RepeatAt = outlet.Now + WishRepeats;
-                Ask(wishNonce, pending.Wish);
+                Ask(wishNonce, pending);
             }
         }
     }

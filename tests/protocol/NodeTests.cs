@@ -90,7 +90,7 @@ public class NodeTests
         var wish = new EntryPayload.HandlerDeclared(new HandlerDeclaration("mail", [], default, false, false, false));
         bed.Follows(1);
         bed.Does(new Input.Asked(9, wish));
-        bed.Said<Message.Asking>().ShouldBe([new Message.Asking(9, wish)]);
+        bed.Said<Message.Asking>().ShouldBe([new Message.Asking(9, wish) { Term = new Term(2) }]);
         bed.Runs(498);
         bed.Said<Message.Asking>().ShouldBeEmpty();
         bed.Runs(3);

@@ -66,9 +66,15 @@ internal static class MessageReader
             case V1.Frame.MessageOneofCase.Presence:
                 return Presence(wire.Presence, ref check);
             case V1.Frame.MessageOneofCase.Asking:
-                return new Message.Asking(wire.Asking.Nonce, PayloadReader.Read(wire.Asking.Wish.Span, ref check));
+                return new Message.Asking(wire.Asking.Nonce, PayloadReader.Read(wire.Asking.Wish.Span, ref check))
+                {
+                    Term = check.Term(wire.Asking.Term),
+                };
             case V1.Frame.MessageOneofCase.Granting:
-                return new Message.Granting(wire.Granting.Nonce, check.Text(wire.Granting.Refusal, "refusal"));
+                return new Message.Granting(wire.Granting.Nonce, check.Text(wire.Granting.Refusal, "refusal"))
+                {
+                    Term = check.Term(wire.Granting.Term),
+                };
             case V1.Frame.MessageOneofCase.HandlerStart:
                 return HandlerStart(wire.HandlerStart, now, ref check);
             case V1.Frame.MessageOneofCase.HandlerAnswer:

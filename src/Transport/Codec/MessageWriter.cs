@@ -90,6 +90,7 @@ internal static class MessageWriter
                 {
                     Nonce = asking.Nonce,
                     Wish = LogWriter.Bytes(EntryCodec.EncodePayload(asking.Wish)),
+                    Term = (ulong)asking.Term.Value,
                 };
                 break;
             case Message.Granting granting:
@@ -97,6 +98,7 @@ internal static class MessageWriter
                 {
                     Nonce = granting.Nonce,
                     Refusal = CodecLimits.Clip(granting.Refusal),
+                    Term = (ulong)granting.Term.Value,
                 };
                 break;
             case Message.HandlerStart start:

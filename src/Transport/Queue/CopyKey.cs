@@ -46,8 +46,12 @@ internal readonly record struct CopyKey(Type Said)
                 Nonce = (ulong)answer.Term.Value,
                 Name = answer.Result.Handler,
             },
-            Message.Asking asking => new(typeof(Message.Asking)) { Nonce = asking.Nonce },
-            Message.Granting granting => new(typeof(Message.Granting)) { Nonce = granting.Nonce },
+            Message.Asking asking => new(typeof(Message.Asking)) { Nonce = asking.Nonce, Number = asking.Term.Value },
+            Message.Granting granting => new(typeof(Message.Granting))
+            {
+                Nonce = granting.Nonce,
+                Number = granting.Term.Value,
+            },
             // Of entries, what begins at the same place; beats without entries are all alike.
             Message.AppendEntries append => new(typeof(Message.AppendEntries))
             {

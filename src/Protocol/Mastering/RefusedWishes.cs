@@ -1,0 +1,36 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The newest wishes that this node has refused as master. A wish comes in copies, and the reason may have passed by the next (S10).</summary>
+internal sealed class RefusedWishes
+{
+    private const int RefusalsMax = 1024;
+
+    private readonly Dictionary<(Term, NodeId, ulong), string> reasons = [];
+    private readonly Queue<(Term, NodeId, ulong)> oldestFirst = new();
+
+    /// <summary>Judges a wish, unless a copy of it was refused in this term.</summary>
+    /// <param name="judge">Says why it is refused; empty: it is not.</param>
+    public string Judge(Term term, NodeId asker, ulong nonce, Func<string> judge)
+    {
+        var name = (term, asker, nonce);
+        if (reasons.TryGetValue(name, out var earlier))
+        {
+            return earlier;
+        }
+
+        var reason = judge();
+        if (reason.Length > 0)
+        {
+            reasons.Add(name, reason);
+            oldestFirst.Enqueue(name);
+            if (oldestFirst.Count > RefusalsMax)
+            {
+                reasons.Remove(oldestFirst.Dequeue());
+            }
+        }
+
+        return reason;
+    }
+}

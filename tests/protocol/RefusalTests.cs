@@ -1,0 +1,76 @@
+using ClusterRas.Fabric;
+using static ClusterRas.Protocol.Tests.GroupTests;
+
+namespace ClusterRas.Protocol.Tests;
+
+/// <summary>A wish travels in copies. Once its operator is told that it is refused, none of them does it after all (S10).</summary>
+public class RefusalTests : MapChangeBed
+{
+    private const int Asker = 4;
+
+    private readonly MiniCluster cluster = Joined(5, control: 3);
+
+    private EntryPayload.MapChanged OneMore => Wish(cluster.Topology, cluster.MapOf(Enumerable.Range(0, 6), [0, 1, 2]));
+
+    private bool IsApplied => cluster.Running.Any(node => cluster.Status(node).Map.Version > 0);
+
+    [Fact]
+    public void Map_RefusedDuringAHandoverThatFails_IsNotAppliedByTheCopyOnTheOtherRail()
+    {
+        var master = cluster.Master;
+        cluster.MoreDelay = static message =>
+            TimeSpan.FromSeconds(message is Message.TimeoutNow or Message.Relayed ? 100 : 0);
+        HandOver();
+        cluster.Run(0.1);
+        var asked = AskWithOneLateCopy(2);
+        cluster.Run(4);
+        cluster.Master.ShouldBe(master);
+        Answer(cluster, asked).ShouldBe("the master takes no entries now");
+        IsApplied.ShouldBeFalse();
+    }
+
+    [Fact]
+    public void Map_RefusedInOneTerm_IsNotAppliedByACopyThatFindsItsMasterElectedAgain()
+    {
+        var master = cluster.Master;
+        cluster.MoreDelay = static message => TimeSpan.FromSeconds(message is Message.TimeoutNow ? 0.2 : 0);
+        HandOver();
+        cluster.Run(0.1);
+        var asked = AskWithOneLateCopy(3);
+        cluster.Run(1);
+        Answer(cluster, asked).ShouldBe("the master takes no entries now");
+        HandOver(master);
+        cluster.Run(4);
+        cluster.Master.ShouldBe(master);
+        IsApplied.ShouldBeFalse();
+    }
+
+    [Fact]
+    public void Refusal_ThatComesWhenTheNextMasterHasTheWish_IsNotTold()
+    {
+        cluster.MoreDelay = static message => TimeSpan.FromSeconds(message is Message.TimeoutNow ? 0.2 : 0);
+        HandOver();
+        cluster.Run(0.1);
+        cluster.MoreDelay = static message => TimeSpan.FromSeconds(message is Message.Granting ? 0.55 : 0);
+        var asked = Ask(cluster, Asker, OneMore);
+        cluster.Run(0.45);
+        cluster.SlowFsync = TimeSpan.FromSeconds(0.15);
+        cluster.Run(3);
+        IsApplied.ShouldBeTrue();
+        Answer(cluster, asked).ShouldBe("");
+    }
+
+    private void HandOver(int? to = null)
+    {
+        var wish = new EntryPayload.HandoverAsked(new NodeId(to ?? (cluster.Master + 1) % 3), new("anna", "", 7));
+        _ = Ask(cluster, cluster.Master, wish);
+    }
+
+    private ulong AskWithOneLateCopy(double seconds)
+    {
+        var (copies, others) = (0, cluster.MoreDelay);
+        cluster.MoreDelay = message =>
+            message is Message.Asking && ++copies == 2 ? TimeSpan.FromSeconds(seconds) : others(message);
+        return Ask(cluster, Asker, OneMore);
+    }
+}
