@@ -155,6 +155,28 @@ internal sealed class CommittedLog
         }
     }
 
+    /// <summary>Committed entries up to an index, and with it.</summary>
+    public IEnumerable<Entry> UpTo(LogIndex last) => From(default).TakeWhile(entry => entry.Index.CompareTo(last) <= 0);
+
+    /// <summary>The handlers that are declared as of an entry, by name.</summary>
+    public SortedDictionary<string, HandlerDeclaration> HandlersAt(LogIndex last)
+    {
+        var declared = new SortedDictionary<string, HandlerDeclaration>(StringComparer.Ordinal);
+        foreach (var entry in UpTo(last))
+        {
+            if (entry.Payload is EntryPayload.HandlerDeclared { Handler: var handler })
+            {
+                declared[handler.Name] = handler;
+            }
+            else if (entry.Payload is EntryPayload.HandlerDropped dropped)
+            {
+                declared.Remove(dropped.Name);
+            }
+        }
+
+        return declared;
+    }
+
     /// <summary>What is committed of an incident's words, and where.</summary>
     public IEnumerable<(LogIndex Index, Words Words)> WordsOf(IncidentId incident)
     {

@@ -23,10 +23,15 @@ internal sealed class MapHistory
     public bool IsOut(NodeId node) => Newest is { } newest && newest.Former.Any(former => former.Node == node);
 
     /// <summary>A control list was applied that does not name this node, and it knows that.</summary>
-    public bool IsToYield(NodeId node) =>
-        Find(VersionAt(node)) is { } change
-        && TopologyFile.Read(change.Text, "map") is TopologyReading.Accepted accepted
-        && !accepted.Topology.IsControl(node);
+    public bool IsToYield(NodeId node) => Read(Find(VersionAt(node))?.Text) is { } map && !map.IsControl(node);
+
+    /// <summary>The map of an entry, whose ids may be all that any cluster can have; null: there is none, or it is no map.</summary>
+    public static Topology? Read(string? text) =>
+        text is not null
+        && TopologyFile.Read(text, "map", new() { NodeCountMax = Limits.NodeCountMax })
+            is TopologyReading.Accepted accepted
+            ? accepted.Topology
+            : null;
 
     /// <summary>The map with which a node runs has another node.</summary>
     public bool Knows(NodeId node, NodeId other) =>

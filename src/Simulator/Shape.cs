@@ -54,7 +54,8 @@ internal sealed record Shape(int NodeCount, int VoterCount, int DieCount, bool U
         return Topology.Create(name, [.. nodes], [.. Enumerable.Range(0, key.Voters).Select(id => new NodeId(id))]);
     }
 
-    private static TopologyDie DieOf(int node, int die)
+    /// <summary>A DIE as the first map has it.</summary>
+    public static TopologyDie DieOf(int node, int die)
     {
         var eid = new Eid(0xfd00_0000_0000_0000 | (uint)die, (ulong)node + 1);
         return TopologyDie.TryGetGrpcDefault(eid, out var grpc)

@@ -17,6 +17,30 @@ public sealed class StandingOracleTests
     public void PreVote_GrantedWhileTheMasterIsHeard_IsReported(double afterSeconds, string? says) =>
         Says(Beaten().After(afterSeconds), says, lastIndex: 1);
 
+    [Theory]
+    [InlineData(0.1, false, "gives its master up for #2")]
+    [InlineData(0.1, true, null)]
+    [InlineData(0.6, false, null)]
+    public void Candidate_ListenedToWhileTheMasterIsHeard_IsReported(double afterSeconds, bool isHeir, string? says)
+    {
+        var request = new Message.RequestVote(new Term(2), DiskOf(C), new LogIndex(1), new Term(1), null, isHeir);
+        var trace = Run(Beaten().After(afterSeconds), B, Frame(C, request))
+            .Decide(B, new Effect.Note(new Fact.MasterChanged(null, new Term(2))));
+        Matches(trace.Judge(new PreVotes(Options)), says);
+    }
+
+    [Theory]
+    [InlineData(3, null)]
+    [InlineData(1, "has read of term 3 (AppendEntriesReply), and stays in term 1")]
+    public void LaterTerm_ThatIsReadAndNotTaken_IsReported(long term, string? says)
+    {
+        var trace = Founded()
+            .Hear(A, B, new Message.AppendEntriesReply(new Term(3), DiskOf(B), false, new LogIndex(1), 0))
+            .Decide(A, new Effect.Note(new Fact.RoleChanged(RaftRole.Follower, new Term(term))))
+            .Raise(WordsOf(A, C));
+        Matches(trace.Judge(new LaterTerms()), says);
+    }
+
     [Fact]
     public void PreVote_GrantedToAShorterLog_IsReported() => Says(Founded(), "has a newer log", lastIndex: 0);
 

@@ -166,15 +166,6 @@ public sealed class ToldOracleTests
         IsReported(Founded().Agree(Entry(2, change)).Judge(new OneMap()), "nor says that it left").ShouldBe(!isSaid);
     }
 
-    [Fact]
-    public void Map_InWhichTwoHaveEachOthersName_IsReported()
-    {
-        var now = Three.Topology;
-        var next = MapEdit.Of(now, C, Simulator.Faults.MapAct.Rename, new Prng(1)).ShouldNotBeNull();
-        var change = MapEdit.Wish(now, next, 1) with { Version = 1 };
-        IsReported(Founded().Agree(Entry(2, change)).Judge(new OneMap()), "has the id of n").ShouldBeTrue();
-    }
-
     [Theory]
     [InlineData(2, true, false)]
     [InlineData(2, false, true)]
@@ -182,15 +173,7 @@ public sealed class ToldOracleTests
     public void Act_OfAnOperatorThatANodeDoesNotTell_IsReported(long knowsUpTo, bool tellsIt, bool isReported)
     {
         var act = Entry(2, new EntryPayload.StopPlanned(C, LifeOf(C), false, Anna));
-        var trace = Founded().Agree(act);
-        var stored = StoredState.Empty(DiskOf(A)) with { Entries = [Founding], CommitIndex = new LogIndex(1) };
-        var machine = new NodeMachine(new NodeIdentity(A, LifeOf(A), 1), Three.Topology, new(), stored, trace.Now);
-        var status = machine.Status(trace.Now) with
-        {
-            CommitIndex = new LogIndex(knowsUpTo),
-            Book = tellsIt ? IncidentBook.Empty.Apply(act, trace.Now) : IncidentBook.Empty,
-        };
-        var reason = trace.Add(new Sighting.Told(trace.At, A, status)).Judge(new ToldActs());
+        var reason = Founded().Agree(act).Tell(A, new LogIndex(knowsUpTo), tellsIt ? [act] : []).Judge(new ToldActs());
         IsReported(reason, "does not tell that somebody did this").ShouldBe(isReported, reason);
     }
 

@@ -170,6 +170,19 @@ internal sealed class Trace
     public static DeviceRecord RecordOf(Words words) =>
         new(words.Kind, words.Id.High, words.Id.Low, words.WindowMs, words.VictimEid, null, null);
 
+    /// <summary>A node is asked, and tells the book of these entries as that of the log up to a place.</summary>
+    public Trace Tell(NodeId node, LogIndex upTo, IEnumerable<Entry> folded)
+    {
+        var stored = StoredState.Empty(DiskOf(node)) with { Entries = [Founding], CommitIndex = Founding.Index };
+        var machine = new NodeMachine(new NodeIdentity(node, LifeOf(node), 1), Three.Topology, new(), stored, Now);
+        var status = machine.Status(Now) with
+        {
+            CommitIndex = upTo,
+            Book = folded.Aggregate(IncidentBook.Empty, (book, entry) => book.Apply(entry, Now)),
+        };
+        return Add(new Sighting.Told(At, node, status));
+    }
+
     public Trace Settle(params NodeId[] running) =>
         Add(new Sighting.Settled(At, running.Aggregate(default(NodeSet), (some, node) => some.With(node))));
 

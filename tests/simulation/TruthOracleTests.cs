@@ -176,6 +176,32 @@ public sealed class TruthOracleTests
             .ShouldContain("which it did not want");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Handler_ThatWasDroppedAndIsAsked_IsReported(bool isDropped) =>
+        Founded()
+            .Agree(Entry(2, new EntryPayload.HandlerDeclared(Handler("drain"))))
+            .Agree(Entry(3, new EntryPayload.HandlerDropped(isDropped ? "drain" : "page")))
+            .Agree(Entry(4, Opened(OfC, C, Handler("drain"))))
+            .Reports(new DeclaredHandlers(), "drain is asked about incident 4, and is not declared so")
+            .ShouldBe(isDropped);
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Drop_GrantedWhileTheHandlerStands_IsReported(bool stands)
+    {
+        var drop = new EntryPayload.HandlerDropped("drain");
+        var trace = Founded()
+            .Agree(Entry(2, new EntryPayload.HandlerDeclared(Handler("drain"))))
+            .Take(A, new Input.Asked(7, drop));
+        (stands ? trace : trace.Agree(Entry(3, drop)))
+            .Decide(A, new Effect.Granted(7, ""))
+            .Reports(new TrueGrants(), "HandlerDropped")
+            .ShouldBe(stands);
+    }
+
     [Fact]
     public void Handlers_HandledThoughOneFailed_IsReported() =>
         Founded()

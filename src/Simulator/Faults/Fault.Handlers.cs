@@ -48,6 +48,25 @@ internal abstract partial record Fault
         }
     }
 
+    /// <summary>An operator declares a handler whose program never comes, and drops it again.</summary>
+    internal sealed record TrialHandler(TimeSpan At, TimeSpan For) : Fault(At)
+    {
+        internal override string Kind => "trial handler";
+
+        internal override Unrest Unrest => Unrest.None;
+
+        internal override bool Begin(Cluster cluster)
+        {
+            var trial = new HandlerDeclaration("trial", [EventKind.Panic], Ms(500), false, true, false);
+            cluster.Operator.Wish(new EntryPayload.HandlerDeclared(trial));
+            cluster.Agenda.At(
+                cluster.EndOf(At + For),
+                () => cluster.Operator.Wish(new EntryPayload.HandlerDropped(trial.Name))
+            );
+            return true;
+        }
+    }
+
     /// <summary>The programs that handle events at a node are started anew: for so long none is connected.</summary>
     internal sealed record HandlersRestart(TimeSpan At, NodeId Node, TimeSpan For) : Fault(At)
     {

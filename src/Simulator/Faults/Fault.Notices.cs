@@ -1,4 +1,5 @@
 using ClusterRas.Fabric;
+using ClusterRas.Protocol;
 using ClusterRas.Simulator.World;
 
 namespace ClusterRas.Simulator.Faults;
@@ -19,10 +20,26 @@ internal abstract partial record Fault
 
         internal override bool Begin(Cluster cluster)
         {
-            cluster.Operator.DeclareChannel($"of-node-{About.Value}");
+            cluster.Operator.Wish(new EntryPayload.ChannelDeclared($"of-node-{About.Value}"));
             cluster.Operator.Mute(About, For);
             cluster.Operator.DeclareAnew(About);
             cluster.Agenda.After(For, () => cluster.Operator.CloseAll(About));
+            return true;
+        }
+    }
+
+    /// <summary>An operator wants no notices for a while, and does not take that back.</summary>
+    /// <param name="About">Null: all nodes.</param>
+    /// <param name="Word">Null: all kinds.</param>
+    internal sealed record Muting(TimeSpan At, NodeId? About, EventKind? Word, TimeSpan For) : Fault(At)
+    {
+        internal override string Kind => "muting";
+
+        internal override Unrest Unrest => Unrest.None;
+
+        internal override bool Begin(Cluster cluster)
+        {
+            cluster.Operator.MuteUntil(About, Word is { } kind ? [kind] : [], At + For);
             return true;
         }
     }

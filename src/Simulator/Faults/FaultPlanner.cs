@@ -101,7 +101,10 @@ internal sealed class FaultPlanner
             length,
             !dice.HasLost
         );
-        new MinorityStory(new Dice(new Prng(seed ^ MinorityStorySalt), dice.Shape), faults).Draw(Calm, length);
+        var batches = new MinorityStory(new Dice(new Prng(seed ^ MinorityStorySalt), dice.Shape), faults).Draw(
+            Calm,
+            length
+        );
         new ClogStory(new Dice(new Prng(seed ^ ClogStorySalt), dice.Shape), faults).Draw(Calm, length);
         AddMissingAtFirst(new Dice(new Prng(seed ^ FirstStartSalt), dice.Shape));
         new StrangerStory(new Dice(new Prng(seed ^ StrangerStorySalt), dice.Shape), faults).Draw(Calm, length);
@@ -110,7 +113,7 @@ internal sealed class FaultPlanner
         var tables = new CrowdStory(new Dice(new Prng(seed ^ CrowdStorySalt), dice.Shape), faults).Draw(Calm, length);
         new WornRailStory(new Dice(new Prng(seed ^ WornRailSalt), dice.Shape), faults).Draw(Calm, length);
         new OutageStory(new Dice(new Prng(seed ^ OutageSalt), dice.Shape), faults).Draw(Calm, length);
-        if (tables is null)
+        if ((tables ?? batches) is null)
         {
             new StormStory(new Dice(new Prng(seed ^ StormSalt), dice.Shape), faults).Draw(Calm, length);
         }
@@ -143,7 +146,7 @@ internal sealed class FaultPlanner
         {
             OnRealLedger = FaultPlan.IsOnRealLedger(seed),
             Profile = profile,
-            Tables = tables,
+            Tables = tables ?? batches,
         };
     }
 

@@ -14,4 +14,16 @@ internal enum MapAct
 
     /// <summary>A node and another one have each other's name, by mistake: it is to be refused.</summary>
     Rename,
+
+    /// <summary>A node has an id that was free. This and all below are mistakes, too.</summary>
+    Renumber,
+
+    /// <summary>It is the file of another cluster.</summary>
+    OtherCluster,
+
+    /// <summary>Every node has a DIE more, or one less.</summary>
+    OtherDies,
+
+    /// <summary>Nothing.</summary>
+    Same,
 }

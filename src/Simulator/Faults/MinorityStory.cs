@@ -7,13 +7,49 @@ internal sealed class MinorityStory(Dice dice, List<Fault> faults)
 {
     private const int WordsMax = 12;
 
-    public void Draw(TimeSpan from, TimeSpan length)
+    /// <returns>The limits of this life; null: as in the product.</returns>
+    public TableLimits? Draw(TimeSpan from, TimeSpan length)
     {
-        if (!dice.Chance.Chance(1, 4) || faults.Exists(static fault => fault is Fault.LostMajority))
+        var isLonely = dice.Chance.Chance(1, 4);
+        if (faults.OfType<Fault.LostMajority>().FirstOrDefault() is { } lost)
         {
-            return;
+            DrawBefore(lost, from);
+            return null;
         }
 
+        if (isLonely)
+        {
+            DrawLonely(from, length);
+            return null;
+        }
+
+        return dice.Chance.Chance(1, 5) ? DrawElectedAgain(from, length) : null;
+    }
+
+    // Where it survives it has the longest log, and not the newest.
+    private void DrawBefore(Fault.LostMajority lost, TimeSpan from)
+    {
+        var alone = dice.Between(1_500, 3_000);
+        if (dice.Shape.NodeCount > 3 && lost.At - alone >= from && dice.Chance.Chance(2, 3))
+        {
+            var words = WordsMax + (int)dice.Chance.Below(WordsMax);
+            faults.Add(new Fault.LonelyMaster(lost.At - alone, null, alone, words, dice.Chance.NextBits()));
+        }
+    }
+
+    private TableLimits? DrawElectedAgain(TimeSpan from, TimeSpan length)
+    {
+        var deaf = dice.Chance.Chance(1, 2) ? dice.Between(100, 400) : TimeSpan.Zero;
+        var entries = WordsMax + (int)dice.Chance.Below(WordsMax);
+        var at = from + dice.Chance.Below(length - TimeSpan.FromSeconds(5));
+        faults.Add(new Fault.ElectedAgain(at, null, deaf, dice.Between(1_200, 2_500), entries, dice.Chance.NextBits()));
+
+        // Then a batch may end where two logs are still equal, and what differs stands behind it.
+        return deaf > TimeSpan.Zero ? TableLimits.OfBatches(1 + (int)dice.Chance.Below(3)) : null;
+    }
+
+    private void DrawLonely(TimeSpan from, TimeSpan length)
+    {
         for (var i = 1 + dice.Chance.Below(2); i > 0; i--)
         {
             var at = from + dice.Chance.Below(length);

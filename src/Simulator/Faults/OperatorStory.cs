@@ -3,7 +3,7 @@ using ClusterRas.Simulator.Faults.Kinds;
 
 namespace ClusterRas.Simulator.Faults;
 
-/// <summary>What operators do in a part of the lives: they move the master, change the map, hold drills, mute what they work on, and in some a majority is destroyed
+/// <summary>What operators do in a part of the lives: they move the master, change the map, try a handler, hold drills, mute what they work on, and in some a majority is destroyed
 /// and they recover.</summary>
 /// <param name="dice">Of its own, so that the rest of a plan does not hang on it.</param>
 /// <param name="faults">Of the plan so far.</param>
@@ -90,6 +90,36 @@ internal sealed class OperatorStory(Dice dice, List<Fault> faults)
             faults.Add(new Fault.PowerCut(at, machine, TimeSpan.FromSeconds(2.5)));
             faults.Add(new Fault.Maintenance(at, machine, dice.Between(1_500, 2_500)));
             faults.Add(new Fault.PowerCut(at + dice.Between(5_000, 6_000), machine, dice.Between(10_000, 20_000)));
+        }
+
+        if (dice.Chance.Chance(1, 6))
+        {
+            faults.Add(new Fault.TrialHandler(Some(), dice.Between(100, 5_000)));
+        }
+
+        if (dice.Chance.Chance(1, 6))
+        {
+            for (var i = 1 + dice.Chance.Below(3); i > 0; i--)
+            {
+                EventKind? kind = dice.Chance.Chance(1, 2) ? null : EventKind.Panic;
+                faults.Add(new Fault.Muting(Some(), dice.AnyNode(), kind, dice.Between(1, 60_000)));
+            }
+        }
+
+        if (dice.Chance.Chance(1, 12))
+        {
+            // For long enough to be let go; and in half of these its machine is off by then.
+            var (at, node, away) = (from + dice.Between(0, 2_000), dice.SomeNode(), dice.Between(10_000, 14_000));
+            faults.Add(new Fault.Apply(at, node, MapAct.Remove, away));
+            if (dice.Chance.Chance(1, 2))
+            {
+                faults.Add(new Fault.PowerCut(at + dice.Between(0, 1_500), node, away));
+            }
+        }
+
+        if (dice.Chance.Chance(1, 12))
+        {
+            faults.Add(new Fault.CrossedMap(Some(), null, dice.Chance.NextBits()));
         }
 
         TimeSpan Some() => from + dice.Chance.Below(length);

@@ -10,6 +10,13 @@ namespace ClusterRas.Simulator.Faults;
 /// <param name="UnpersistedMax">Entries that wait for the disk.</param>
 internal sealed record TableLimits(int OutboxMax, int ClosedIncidentsMax, int EntriesPerAppendMax, int UnpersistedMax)
 {
+    /// <summary>All else is as in the product.</summary>
+    public static TableLimits OfBatches(int entriesMax)
+    {
+        var usual = new ProtocolOptions();
+        return new(usual.OutboxMax, usual.ClosedIncidentsMax, entriesMax, usual.UnpersistedMax);
+    }
+
     public ProtocolOptions Apply(ProtocolOptions options) =>
         options with
         {

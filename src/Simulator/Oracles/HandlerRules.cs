@@ -63,19 +63,7 @@ internal sealed class HandlerRules : IOracle
     // Who is to hear of a panic hears of that of a machine that fell silent before, too.
     private string? Forgotten(EntryPayload.Opened opened, Entry entry, Chronicle chronicle)
     {
-        var declared = new Dictionary<string, HandlerDeclaration>(StringComparer.Ordinal);
-        foreach (var earlier in chronicle.Log.From(default).TakeWhile(one => one.Index.CompareTo(entry.Index) < 0))
-        {
-            if (earlier.Payload is EntryPayload.HandlerDeclared { Handler: var handler })
-            {
-                declared[handler.Name] = handler;
-            }
-            else if (earlier.Payload is EntryPayload.HandlerDropped dropped)
-            {
-                declared.Remove(dropped.Name);
-            }
-        }
-
+        var declared = chronicle.Log.HandlersAt(entry.Index);
         return
             declared.Values.FirstOrDefault(handler =>
                 handler.Kinds.Any(kind => MayBecome(opened.Kind, kind))

@@ -48,10 +48,7 @@ internal sealed class KnownWishes : IOracle
     // These two are never undone.
     private static bool IsKnown(EntryPayload wish, Book book, Chronicle chronicle) =>
         wish is EntryPayload.Muted or EntryPayload.ChannelDeclared
-        && chronicle
-            .Log.From(default)
-            .TakeWhile(entry => entry.Index.CompareTo(book.CommitIndex) <= 0)
-            .Any(entry => entry.Payload == wish);
+        && chronicle.Log.UpTo(book.CommitIndex).Any(entry => entry.Payload == wish);
 
     private sealed class Book
     {

@@ -65,23 +65,29 @@ internal sealed class OneMap : IOracle
             return $"{node} commits map version {change.Version}, which does not know the earlier map {lost}";
         }
 
-        if (TopologyFile.Read(change.Text, "map") is not TopologyReading.Accepted { Topology: var map })
+        if (MapHistory.Read(change.Text) is not { } map)
         {
             return null;
         }
 
-        // A seat, a vote and an alarm go by the id: another name for it is another machine (M2).
-        if (
-            chronicle.Shape.Topology.Nodes.FirstOrDefault(one =>
-                map.FindNode(one.Id) is { } now && now.Name != one.Name
-            ) is
-            { } renamed
-        )
+        var first = chronicle.Shape.Topology;
+        if ((map.Cluster, map.DieCount) != (first.Cluster, first.DieCount))
         {
-            return $"{node} commits map version {change.Version}, in which {map[renamed.Id].Name} has the id of {renamed.Name}";
+            return $"{node} commits map version {change.Version}, which is of cluster {map.Cluster} with {map.DieCount} DIEs a node";
         }
 
-        var unnamed = chronicle.Shape.Topology.Nodes.FirstOrDefault(one =>
+        if (map.Digest.ToString() == change.Ancestors[^1])
+        {
+            return $"{node} commits map version {change.Version}, which changes nothing";
+        }
+
+        if (map.Nodes.FirstOrDefault(one => first.FindNode(one.Name)?.Id != one.Id) is { } renamed)
+        {
+            // A seat, a vote and an alarm go by the id: another name for it is another machine (M2).
+            return $"{node} commits map version {change.Version}, in which {renamed.Name} has the id of {first.FindNode(renamed.Id)?.Name ?? "nobody"}";
+        }
+
+        var unnamed = first.Nodes.FirstOrDefault(one =>
             map.FindNode(one.Id) is null && !change.Former.Any(former => former.Node == one.Id)
         );
         return unnamed is null
@@ -120,8 +126,5 @@ internal sealed class OneMap : IOracle
         return null;
     }
 
-    private static string? DigestOf(string? text) =>
-        text is not null && TopologyFile.Read(text, "map") is TopologyReading.Accepted accepted
-            ? accepted.Topology.Digest.ToString()
-            : null;
+    private static string? DigestOf(string? text) => MapHistory.Read(text)?.Digest.ToString();
 }

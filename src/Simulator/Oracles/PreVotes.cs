@@ -4,7 +4,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>L4, before anybody stands: who asks whether it could win has missed its master for long enough, by its seat, and asks then; a voter says yes only where it misses it
-/// too and its own log is no newer; and who asks for votes has such a yes of a majority.</summary>
+/// too and its own log is no newer; who asks for votes has such a yes of a majority, and is not listened to where the master is heard.</summary>
 /// <remarks>Whoever stands without that costs an election, and perhaps a sound master: the promises of time see it in few lives.</remarks>
 internal sealed class PreVotes(ProtocolOptions options) : IOracle
 {
@@ -45,6 +45,7 @@ internal sealed class PreVotes(ProtocolOptions options) : IOracle
                 return null;
             case Sighting.Took took:
                 here.Run(took);
+                here.Disturber = null;
                 if (took.Input is Input.Arrived arrived)
                 {
                     Take(took, arrived, here, chronicle);
@@ -72,7 +73,9 @@ internal sealed class PreVotes(ProtocolOptions options) : IOracle
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.MasterChanged changed } }:
                 here.Master = changed.Master;
-                return null;
+                return here.Disturber is var (candidate, why)
+                    ? $"{sighting.Node} gives its master up for {candidate}, who stands in term {changed.Term}, and {why}"
+                    : null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.FrameDropped } }:
                 here.Beat = null;
                 return null;
@@ -113,6 +116,9 @@ internal sealed class PreVotes(ProtocolOptions options) : IOracle
                 }
 
                 break;
+            case Message.RequestVote { Transfer: false } request:
+                here.Disturber = HearsMaster(took, request.Because, here) is { } hears ? (from, hears) : null;
+                break;
             case Message.PreVoteReply { Granted: true } reply:
                 here.Granted.Add((reply.Term, new Voter(from, reply.Disk)));
                 break;
@@ -121,29 +127,24 @@ internal sealed class PreVotes(ProtocolOptions options) : IOracle
         }
     }
 
-    private string? WhyNot(Sighting voter, Message.PreVote ask, Follower here, Chronicle chronicle)
-    {
-        var within = (ask.Because is null ? options.ElectionTimeoutMin : missedBeats) - Blur;
-        if (here.Master is { } master)
-        {
-            if (master == voter.Node)
-            {
-                return "is master itself";
-            }
-
-            if (here.Beat is { } beat && beat.Master == master && voter.At - beat.At < within)
-            {
-                return FormattableString.Invariant(
-                    $"heard its master {master} {(voter.At - beat.At).TotalMilliseconds:0} ms ago"
-                );
-            }
-        }
-
-        return
+    private string? WhyNot(Sighting voter, Message.PreVote ask, Follower here, Chronicle chronicle) =>
+        HearsMaster(voter, ask.Because, here)
+        ?? (
             chronicle.Disk(voter.Node) is { } disk
             && ask.LastTerm.CompareTo(disk.LastTerm) is var byTerm
             && (byTerm < 0 || (byTerm == 0 && ask.LastIndex.CompareTo(disk.LastIndex) < 0))
-            ? $"has a newer log, up to {disk.LastIndex} of term {disk.LastTerm}"
+                ? $"has a newer log, up to {disk.LastIndex} of term {disk.LastTerm}"
+                : null
+        );
+
+    private string? HearsMaster(Sighting voter, Report? because, Follower here)
+    {
+        var within = (because is null ? options.ElectionTimeoutMin : missedBeats) - Blur;
+        return here.Master == voter.Node ? "is master itself"
+            : here.Beat is { } beat && beat.Master == here.Master && voter.At - beat.At < within
+                ? FormattableString.Invariant(
+                    $"heard its master {beat.Master} {(voter.At - beat.At).TotalMilliseconds:0} ms ago"
+                )
             : null;
     }
 
@@ -213,6 +214,9 @@ internal sealed class PreVotes(ProtocolOptions options) : IOracle
         public Term Term { get; set; }
 
         public NodeId? Master { get; set; }
+
+        /// <summary>Who asks for its vote in this step, and why it is not to listen.</summary>
+        public (NodeId Candidate, string Why)? Disturber { get; set; }
 
         /// <summary>So long it ran: what it did not run it charges to nobody.</summary>
         public TimeSpan Ran { get; private set; }

@@ -52,6 +52,9 @@ internal sealed class TrueGrants : IOracle
         {
             // Nothing was planned: there is nothing to take back.
             EntryPayload.StopPlanned { IsOff: true } => true,
+            // It may never have been declared, or be so again by now.
+            EntryPayload.HandlerDropped dropped => Has<EntryPayload.HandlerDropped>(chronicle, said => said == dropped)
+                || !chronicle.Log.HandlersAt(committed.GetValueOrDefault(node)).ContainsKey(dropped.Name),
             EntryPayload.StopPlanned stop => Has<EntryPayload.StopPlanned>(
                 chronicle,
                 said => !said.IsOff && said.Node == stop.Node
@@ -72,8 +75,7 @@ internal sealed class TrueGrants : IOracle
 
     private bool HasSeat(NodeId node, Sighting granted, Chronicle chronicle) =>
         chronicle
-            .Log.From(default)
-            .TakeWhile(entry => entry.Index.CompareTo(committed.GetValueOrDefault(granted.Node)) <= 0)
+            .Log.UpTo(committed.GetValueOrDefault(granted.Node))
             .Select(GroupHistory.VotersOf)
             .LastOrDefault(voters => voters is not null)
             ?.Any(voter => voter.Node == node) == true;

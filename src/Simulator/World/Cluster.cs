@@ -61,7 +61,10 @@ internal sealed class Cluster : IDisposable
     public TimeSpan Now => Agenda.Now;
 
     /// <summary>The cluster's first entry is committed.</summary>
-    public bool IsFounded => judges.Chronicle.Log.Voters.Count > 0;
+    public bool IsFounded => Voters.Count > 0;
+
+    /// <summary>The control group, as far as it is committed.</summary>
+    public EquatableArray<Voter> Voters => judges.Chronicle.Log.Voters;
 
     /// <summary>Every disk belongs to it.</summary>
     public bool IsEverywhere => IsFounded && !Array.Exists(hosts, host => host.Disk.Image.HardState.Cluster.IsNone);
@@ -295,12 +298,20 @@ internal sealed class Cluster : IDisposable
     public IReadOnlyList<NodeId>? DrawLostMajority(Prng chance)
     {
         var log = judges.Chronicle.Log;
-        var voters = log.Voters.OrderBy(_ => chance.NextBits()).ToArray();
-        if (voters.Length < 3 || log.Find(log.Last) is not { } last)
+        if (log.Voters.Count < 3 || log.Find(log.Last) is not { } last)
         {
             return null;
         }
 
+        // Who has a log that is longer and not newer is spared: it must not be the one that goes on.
+        var voters = log
+            .Voters.OrderBy(voter =>
+                Host(voter.Node).Disk.Image is var image
+                && image.LastIndex.CompareTo(last.Index) > 0
+                && image.LastTerm.CompareTo(last.Term) < 0
+            )
+            .ThenBy(_ => chance.NextBits())
+            .ToArray();
         var lost = voters.Take((voters.Length / 2) + 1).Select(voter => voter.Node).ToArray();
         var isKept = voters
             .Skip(lost.Length)

@@ -7,6 +7,8 @@ namespace ClusterRas.Simulator.World;
 /// <summary>Maps that an operator makes of the present one.</summary>
 internal static class MapEdit
 {
+    private static readonly NodeId FreeId = new(Limits.NodeCountMax - 1);
+
     /// <summary>The map with one thing changed; null: there is nothing to change.</summary>
     public static Topology? Of(Topology now, NodeId node, MapAct act, Prng chance) =>
         now.FindNode(node) is not { } known
@@ -23,6 +25,13 @@ internal static class MapEdit
                 ),
                 MapAct.Seat => Seated(now, node, chance),
                 MapAct.Rename => Renamed(now, known, chance),
+                MapAct.Renumber => With(
+                    now,
+                    [.. now.Nodes.Select(other => other == known ? other with { Id = FreeId } : other)]
+                ),
+                MapAct.OtherCluster => Topology.Create("next-door", now.Nodes, now.ControlGroup, now.Ub),
+                MapAct.OtherDies => With(now, [.. now.Nodes.Select(WithOtherDies)], now.ControlGroup),
+                MapAct.Same => now,
                 _ => throw new System.Diagnostics.UnreachableException(),
             };
 
@@ -54,6 +63,12 @@ internal static class MapEdit
             now.ControlGroup
         );
     }
+
+    private static TopologyNode WithOtherDies(TopologyNode node) =>
+        node with
+        {
+            Dies = node.Dies.Length > 1 ? [node.Dies[0]] : [node.Dies[0], Shape.DieOf(node.Id.Value, 1)],
+        };
 
     private static Topology? Seated(Topology now, NodeId node, Prng chance)
     {

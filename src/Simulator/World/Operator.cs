@@ -5,11 +5,12 @@ using ClusterRas.Simulator.Faults;
 namespace ClusterRas.Simulator.World;
 
 /// <summary>Declares the plan's handlers, and asks again until it is granted.</summary>
-internal sealed class Operator(Cluster cluster, Prng chance)
+internal sealed partial class Operator(Cluster cluster, Prng chance)
 {
     private static readonly TimeSpan AskFrom = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan AskEvery = TimeSpan.FromMilliseconds(900);
     private readonly Dictionary<ulong, EntryPayload> open = [];
+    private readonly HashSet<ulong> refused = [];
 
     public void Begin()
     {
@@ -26,6 +27,10 @@ internal sealed class Operator(Cluster cluster, Prng chance)
         if (granted.Refusal.Length == 0)
         {
             open.Remove(granted.Nonce);
+        }
+        else
+        {
+            refused.Add(granted.Nonce);
         }
     }
 
@@ -46,13 +51,26 @@ internal sealed class Operator(Cluster cluster, Prng chance)
         AskOnce(nonce, at);
     }
 
-    /// <summary>Notices go to this channel, too.</summary>
-    public void DeclareChannel(string name)
+    /// <summary>Asks somebody, once.</summary>
+    public void Wish(EntryPayload wish)
     {
         var nonce = chance.NextBits();
-        open.Add(nonce, new EntryPayload.ChannelDeclared(name));
+        open.Add(nonce, wish);
         AskOnce(nonce);
     }
+
+    /// <summary>Asks a node, and does not wait long.</summary>
+    public void Try(EntryPayload wish, NodeId at)
+    {
+        if (cluster.Host(at).Process is { } process)
+        {
+            AskBriefly(process, chance.NextBits(), wish);
+        }
+    }
+
+    /// <summary>Wants no notices of some incidents until a time, which wall clocks tell as the world does.</summary>
+    public void MuteUntil(NodeId? about, EquatableArray<EventKind> kinds, TimeSpan until) =>
+        Wish(new EntryPayload.Muted(about, kinds, (long)until.TotalMilliseconds, false, Signed(chance.NextBits())));
 
     /// <summary>Wants no notices of a node's incidents, and takes that back after a while, where anybody knows of it by then.</summary>
     public void Mute(NodeId about, TimeSpan length)
@@ -69,10 +87,8 @@ internal sealed class Operator(Cluster cluster, Prng chance)
     {
         foreach (var handler in cluster.Plan.Handlers.Where(handler => handler.Node == at))
         {
-            var nonce = chance.NextBits();
             var declaration = handler.Declaration;
-            open.Add(nonce, new EntryPayload.HandlerDeclared(declaration with { Deadline = declaration.Deadline * 2 }));
-            AskOnce(nonce);
+            Wish(new EntryPayload.HandlerDeclared(declaration with { Deadline = declaration.Deadline * 2 }));
         }
     }
 
@@ -86,9 +102,7 @@ internal sealed class Operator(Cluster cluster, Prng chance)
         {
             if (incident.IsOpen && incident.Victim == about)
             {
-                var nonce = chance.NextBits();
-                open.Add(nonce, new EntryPayload.Closed(incident.Id, CloseReason.Operator, "operator"));
-                AskOnce(nonce);
+                Wish(new EntryPayload.Closed(incident.Id, CloseReason.Operator, "operator"));
             }
         }
     }
@@ -115,9 +129,13 @@ internal sealed class Operator(Cluster cluster, Prng chance)
 
     /// <summary>Applies the map of some node with one thing changed.</summary>
     /// <returns>False: nobody answers, or there is nothing to change.</returns>
-    public bool Apply(NodeId about, MapAct act)
+    /// <param name="at">Whom he asks first; null: somebody.</param>
+    public bool Apply(NodeId about, MapAct act, NodeId? at = null)
     {
-        if (Asked() is not ({ } process, var now) || MapEdit.Of(now.Topology, about, act, chance) is not { } next)
+        if (
+            Asked(first: at) is not ({ } process, var now)
+            || MapEdit.Of(now.Topology, about, act, chance) is not { } next
+        )
         {
             return false;
         }
@@ -186,13 +204,18 @@ internal sealed class Operator(Cluster cluster, Prng chance)
     private void Apply(AgentProcess process, Topology now, Topology next)
     {
         var nonce = chance.NextBits();
-        process.Give(new Input.Asked(nonce, MapEdit.Wish(now, next, nonce)));
+        AskBriefly(process, nonce, MapEdit.Wish(now, next, nonce));
+    }
+
+    private void AskBriefly(AgentProcess process, ulong nonce, EntryPayload wish)
+    {
+        process.Give(new Input.Asked(nonce, wish));
         cluster.Agenda.After(AskEvery, () => process.Give(new Input.Withdrawn(nonce)));
     }
 
-    private (AgentProcess Process, MapStatus Map)? Asked(long after = -1, NodeId? but = null)
+    private (AgentProcess Process, MapStatus Map)? Asked(long after = -1, NodeId? but = null, NodeId? first = null)
     {
-        var from = (int)chance.Below(cluster.Plan.Shape.NodeCount);
+        var from = first?.Value ?? (int)chance.Below(cluster.Plan.Shape.NodeCount);
         for (var place = 0; place < cluster.Plan.Shape.NodeCount; place++)
         {
             var node = new NodeId((from + place) % cluster.Plan.Shape.NodeCount);
@@ -213,88 +236,6 @@ internal sealed class Operator(Cluster cluster, Prng chance)
     // Who looks at what would change sees that this node was started with another file.
     private bool IsMistaken(NodeId node, MapStatus map) =>
         map.Topology.Digest == cluster.Plan.Shape.ForeignTopology(node).Digest;
-
-    /// <summary>Looks, and orders what was seen, again and again until it is done or given up.</summary>
-    /// <param name="lost">Destroyed.</param>
-    /// <param name="done">Called once it is done.</param>
-    public void Recover(EquatableArray<NodeId> lost, TimeSpan until, Action done)
-    {
-        if (cluster.Now > until)
-        {
-            return;
-        }
-
-        var said = Ask(lost);
-        if (said.Any(state => state is { Epoch: > 0, EpochHeard: > 0 }))
-        {
-            done();
-            return;
-        }
-
-        // A plan wants every node of the map named, so who is off for a while is waited for.
-        if (RecoveryPlan.Draw(cluster.Topology, said, lost).Plan is { } plan)
-        {
-            Order(plan, said, lost);
-        }
-
-        cluster.Agenda.After(AskEvery, () => Recover(lost, until, done));
-    }
-
-    /// <summary>Looks once, and orders what was seen when it is true no more: a majority is there, and can be heard.</summary>
-    /// <param name="off">They are off for a while, and taken for lost.</param>
-    public void RecoverInHaste(EquatableArray<NodeId> off, TimeSpan until)
-    {
-        var said = Ask(off);
-        if (RecoveryPlan.Draw(cluster.Topology, said, off).Plan is { } plan)
-        {
-            OrderLate(plan, said, off, until);
-        }
-    }
-
-    private void OrderLate(
-        RecoveryPlan plan,
-        EquatableArray<SurvivorState> said,
-        EquatableArray<NodeId> off,
-        TimeSpan until
-    )
-    {
-        var isMajorityThere =
-            plan.Chosen.Voters.Count(voter => cluster.Host(voter.Node).Process is not null)
-            > plan.Chosen.Voters.Count / 2;
-
-        // Who has a seat and another disk is lost too, beside those who are off.
-        var isMajorityTold =
-            plan.Chosen.Voters.Count(voter => said.Any(state => state.Node == voter.Node && state.Disk == voter.Disk))
-            > plan.Chosen.Voters.Count / 2;
-
-        // Of those who have come back and are not heard yet nobody could know.
-        if (
-            isMajorityThere
-            && cluster.Host(plan.Chosen.Node).Process?.Survivor is { } now
-            && (isMajorityTold || now.Master is not null || now.Hears.Any(off.Contains))
-        )
-        {
-            Order(plan, said, off);
-        }
-        else if (cluster.Now < until)
-        {
-            cluster.Agenda.After(AskEvery / 4, () => OrderLate(plan, said, off, until));
-        }
-    }
-
-    private EquatableArray<SurvivorState> Ask(EquatableArray<NodeId> lost) =>
-        [
-            .. cluster
-                .Topology.Nodes.Where(node => !lost.Contains(node.Id))
-                .Select(node => cluster.Host(node.Id).Process?.Survivor)
-                .OfType<SurvivorState>(),
-        ];
-
-    private void Order(RecoveryPlan plan, EquatableArray<SurvivorState> said, EquatableArray<NodeId> lost)
-    {
-        var order = new RecoveryOrder(said, lost, plan.Confirmation, new Warrant("operator", "", 0));
-        cluster.Host(plan.Chosen.Node).Process?.Give(new Input.RecoveryOrdered(chance.NextBits(), order));
-    }
 
     /// <summary>Has the first control node that is there found the cluster, again and again until somebody does or the missing one comes.</summary>
     public void FoundWithout(NodeId missing, TimeSpan until)
@@ -329,6 +270,12 @@ internal sealed class Operator(Cluster cluster, Prng chance)
     {
         if (open.TryGetValue(nonce, out var wish))
         {
+            // What was refused is refused again: another try has another name.
+            if (refused.Remove(nonce))
+            {
+                open.Add(++nonce, wish);
+            }
+
             var node = new NodeId((int)chance.Below(cluster.Plan.Shape.NodeCount));
             cluster.Host(node).Process?.Give(new Input.Asked(nonce, wish));
             cluster.Agenda.After(AskEvery, () => Ask(nonce));

@@ -21,6 +21,13 @@ internal static class OperatorKinds
 
     private const string NoMaster = "there is no master yet who could be asked";
 
-    public static Fault.Apply DrawApply(Dice dice, TimeSpan at) =>
-        new(at, dice.AnyNode(), (MapAct)dice.Chance.Below(Enum.GetValues<MapAct>().Length), dice.Between(500, 6_000));
+    /// <summary>One in four is a mistake.</summary>
+    public static Fault.Apply DrawApply(Dice dice, TimeSpan at)
+    {
+        var (node, act, length) = (dice.AnyNode(), (MapAct)dice.Chance.Below(4), dice.Between(500, 6_000));
+
+        // By what is drawn already, so that all else of a seed is as it would be with one mistake only.
+        var mistake = length.Milliseconds % (Enum.GetValues<MapAct>().Length - (int)MapAct.Rename);
+        return new(at, node, act == MapAct.Rename ? act + mistake : act, length);
+    }
 }

@@ -1,0 +1,113 @@
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Simulator.Oracles;
+
+/// <summary>M3, its other half: who is out of the map and has no seat lets go of everybody after a while, and is let go by who does not hear it.</summary>
+/// <remarks>Else a machine that was taken out is dialled for ever, and goes on telling of its peers.</remarks>
+internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : IOracle
+{
+    // Two seconds to read what became of it, and it is looked at every two.
+    private readonly TimeSpan within = TimeSpan.FromSeconds(4.5) + options.SilentAfter;
+    private readonly ProcessTable<Knowledge> known = new(static started => new Knowledge
+    {
+        Committed = started.State.CommitIndex,
+    });
+
+    public string Name => "S10";
+
+    public Routine Sees => Routine.Woke;
+
+    public IReadOnlyList<IRegister> Reads => [hearing];
+
+    public string? See(Sighting sighting, Chronicle chronicle)
+    {
+        if (known.See(sighting) is not { } here)
+        {
+            return null;
+        }
+
+        switch (sighting)
+        {
+            case Sighting.Decided { Effect: Effect.MapTaken taken }:
+                Take(sighting.Node, taken, here.Since);
+                return null;
+            case Sighting.Decided { Effect: Effect.Committed committed }:
+                here.Committed = committed.CommitIndex;
+                return null;
+            case Sighting.Decided { Effect: Effect.Restored restored }:
+                here.Committed = restored.Snapshot.LastIndex;
+                return null;
+            case Sighting.Took { Input: Input.Woke } when here.Since.Count > 0:
+                return Overdue(sighting.Node, here, chronicle);
+            default:
+                return null;
+        }
+    }
+
+    private void Take(NodeId node, Effect.MapTaken taken, Dictionary<NodeId, TimeSpan> since)
+    {
+        since.Clear();
+        foreach (var former in taken.Former)
+        {
+            if (former.Node == node ? taken.Links.Count > 0 : taken.Links.Any(link => link.Peer == former.Node))
+            {
+                since[former.Node] = hearing.Of(node)!.Ran;
+            }
+        }
+    }
+
+    private string? Overdue(NodeId node, Knowledge here, Chronicle chronicle)
+    {
+        var ears = hearing.Of(node)!;
+        foreach (var (leaver, from) in here.Since)
+        {
+            if (HasSeat(leaver, chronicle.Groups.ViewOf(node), here.Committed))
+            {
+                here.Since[leaver] = ears.Ran;
+            }
+            else if (ears.Ran - from > within && (leaver == node || !IsHeard(leaver, ears)))
+            {
+                return leaver == node
+                    ? $"M3: {node} is out of the map and has no seat, and keeps its links"
+                    : $"M3: {node} keeps its links to {leaver}, which is out of the map, has no seat and is not heard";
+            }
+        }
+
+        return null;
+    }
+
+    private bool IsHeard(NodeId leaver, Hearing.Ears ears) =>
+        ears.HeardAgo(leaver) < within || ears.SpokeAgo(leaver) < within;
+
+    // In any group from the newest back to the one that it knows to be committed.
+    private static bool HasSeat(
+        NodeId leaver,
+        IReadOnlyList<(Entry Entry, EquatableArray<Voter> Voters)> view,
+        LogIndex committed
+    )
+    {
+        for (var at = view.Count - 1; at >= 0; at--)
+        {
+            if (GroupHistory.SetOf(view[at].Voters).Contains(leaver))
+            {
+                return true;
+            }
+
+            if (view[at].Entry.Index.CompareTo(committed) <= 0)
+            {
+                break;
+            }
+        }
+
+        return false;
+    }
+
+    private sealed class Knowledge
+    {
+        public LogIndex Committed { get; set; }
+
+        /// <summary>Who is out and still linked, and since when without a seat, by the time in which this process ran.</summary>
+        public Dictionary<NodeId, TimeSpan> Since { get; } = [];
+    }
+}

@@ -1,0 +1,66 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Simulator.Oracles;
+
+/// <summary>S5 for people: the handlers, channels and mutes that a node tells are those of the log, and a mute hides what it names until its end,
+/// and nothing else.</summary>
+/// <remarks>Folded here by the rules alone: where all nodes fold wrongly, they agree.</remarks>
+internal sealed class ToldRules : IOracle
+{
+    public string Name => "S5";
+
+    public string? See(Sighting sighting, Chronicle chronicle) =>
+        sighting is Sighting.Told told && WhatIsWrong(told.Status, chronicle.Log) is { } wrong
+            ? $"{told.Node} says {wrong}"
+            : null;
+
+    private static string? WhatIsWrong(NodeStatus status, CommittedLog log)
+    {
+        var mutes = new SortedDictionary<LogIndex, EntryPayload.Muted>();
+        var channels = new SortedSet<string>(StringComparer.Ordinal);
+        foreach (var entry in log.UpTo(status.CommitIndex))
+        {
+            _ = entry.Payload switch
+            {
+                EntryPayload.Muted muted => mutes.TryAdd(entry.Index, muted),
+                EntryPayload.Unmuted unmuted => mutes.Remove(unmuted.Mute),
+                EntryPayload.ChannelDeclared declared => channels.Add(declared.Name),
+                _ => false,
+            };
+        }
+
+        var book = status.Book;
+        var handlers = book.Handlers.Values.Select(known => known.Handler);
+        return Difference("handlers", handlers, log.HandlersAt(status.CommitIndex).Values)
+            ?? Difference("channels", book.NoticeRules.Channels.Keys, channels)
+            ?? Difference("mutes", book.NoticeRules.Mutes.Keys, mutes.Keys)
+            ?? book.Incidents.Values.Select(incident => WronglyMuted(incident, book.NoticeRules, mutes.Values))
+                .FirstOrDefault(wrong => wrong is not null);
+    }
+
+    private static string? Difference<T>(string what, IEnumerable<T> told, IEnumerable<T> logged) =>
+        told.SequenceEqual(logged)
+            ? null
+            : $"that the {what} are [{string.Join(", ", told)}], and by the log they are [{string.Join(", ", logged)}]";
+
+    // Asked as a sender of notices would: on the last millisecond of each mute, and on the next.
+    private static string? WronglyMuted(Incident incident, NoticeRules told, IEnumerable<EntryPayload.Muted> mutes)
+    {
+        var until = mutes
+            .Where(mute => (mute.Node ?? incident.Victim) == incident.Victim)
+            .Where(mute => mute.Kinds.Count == 0 || mute.Kinds.Contains(incident.Kind))
+            .Max(mute => (long?)mute.UntilUnixMs);
+        foreach (var now in mutes.SelectMany(mute => (long[])[mute.UntilUnixMs - 1, mute.UntilUnixMs]))
+        {
+            var (found, due) = (told.Find(incident, now)?.Mute.UntilUnixMs, until > now ? until : null);
+            if (found != due)
+            {
+                return $"at {now} ms that incident {incident.Id} is {Muted(found)}, and by the log it is {Muted(due)}";
+            }
+        }
+
+        return null;
+    }
+
+    private static string Muted(long? until) => until is null ? "not muted" : $"muted until {until} ms";
+}

@@ -1,0 +1,81 @@
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+using ClusterRas.Simulator.Faults;
+using ClusterRas.Simulator.Oracles;
+using ClusterRas.Simulator.World;
+using static ClusterRas.Simulation.Tests.Trace;
+
+namespace ClusterRas.Simulation.Tests;
+
+/// <summary>Maps that must be refused, refusals that must be true, and links that must end.</summary>
+public sealed class MapOracleTests
+{
+    private static readonly ProtocolOptions Options = new();
+
+    [Theory]
+    [InlineData(nameof(MapAct.Rename), "has the id of n")]
+    [InlineData(nameof(MapAct.Renumber), "n2 has the id of nobody")]
+    [InlineData(nameof(MapAct.OtherCluster), "is of cluster next-door")]
+    [InlineData(nameof(MapAct.OtherDies), "with 2 DIEs")]
+    [InlineData(nameof(MapAct.Same), "changes nothing")]
+    public void Map_ThatIsAMistake_IsReportedOnceCommitted(string act, string words) =>
+        Founded()
+            .Agree(Entry(2, MapOf(Enum.Parse<MapAct>(act))))
+            .Judge(new OneMap())
+            .ShouldNotBeNull()
+            .ShouldContain(words);
+
+    [Theory]
+    [InlineData("busy", true, true)]
+    [InlineData("busy", false, true)]
+    [InlineData("", true, false)]
+    public void Map_ThatIsRefusedAndCommitted_IsReported(string refusal, bool isCommittedFirst, bool isReported)
+    {
+        var map = Entry(2, MapOf(MapAct.Move));
+        var trace = Founded().Take(B, new Input.Asked(7, map.Payload));
+        (isCommittedFirst ? trace.Agree(map) : trace).Decide(B, new Effect.Granted(7, refusal));
+        (isCommittedFirst ? trace : trace.Agree(map))
+            .Reports(new TrueRefusals(), "told that it is refused: busy")
+            .ShouldBe(isReported);
+    }
+
+    [Theory]
+    [InlineData(0, 4, false, null)]
+    [InlineData(0, 7, false, "#0 keeps its links to #2")]
+    [InlineData(0, 7, true, null)]
+    [InlineData(2, 7, true, "#2 is out of the map and has no seat")]
+    public void Link_OfWhoIsOutOfTheMap_IsReportedAfterAWhile(int node, int seconds, bool isHeard, string? words)
+    {
+        EquatableArray<Voter> left = [new Voter(A, DiskOf(A)), new Voter(B, DiskOf(B))];
+        var removal = Entry(2, new EntryPayload.GroupChanged(left, new Voter(C, DiskOf(C)), GroupCause.Stopped, null));
+        var trace = Founded().Agree(removal).Commit(C, removal);
+        StaysLinked(trace, new NodeId(node), seconds, isHeard)
+            .Reports(new LeaversLetGo(Options, new Hearing(Options)), words ?? "")
+            .ShouldBe(words is not null);
+    }
+
+    [Fact]
+    public void Link_OfWhoHasASeatYet_IsNotReported() =>
+        StaysLinked(Founded(), A, 7, isHeard: false)
+            .Judge(new LeaversLetGo(Options, new Hearing(Options)))
+            .ShouldBeNull();
+
+    private static Trace StaysLinked(Trace trace, NodeId node, int seconds, bool isHeard)
+    {
+        var peer = node == C ? A : C;
+        var link = new LinkId(peer, new Die(0), TransportKind.Grpc);
+        trace.Decide(node, new Effect.MapTaken(Three.Topology, 1, [new FormerNode(C, "gone")], [link]));
+        for (var step = 0; step < seconds * 5; step++)
+        {
+            (isHeard ? trace.Hear(node, peer, new Message.Heartbeat(LifeOf(peer), [])) : trace).Runs(node);
+        }
+
+        return trace;
+    }
+
+    private static EntryPayload.MapChanged MapOf(MapAct act) =>
+        MapEdit.Wish(Three.Topology, MapEdit.Of(Three.Topology, C, act, new Prng(1)).ShouldNotBeNull(), 1) with
+        {
+            Version = 1,
+        };
+}
