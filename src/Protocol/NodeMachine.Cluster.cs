@@ -120,11 +120,20 @@ public sealed partial class NodeMachine
         }
     }
 
-    /// <summary>Tells the master our life and the handlers that are connected here.</summary>
-    private void SendPresence(Spread spread = Spread.One)
+    /// <summary>What is done in the rhythm of presence. One that is sent out of turn puts nothing off, or a node with much to tell would never come to it.</summary>
+    private void MakeRound()
     {
         var isJoined = book.Lives.GetValueOrDefault(self)?.Current == identity.Life;
         presenceDue = outlet.Now + (isJoined ? PresenceEvery : options.HeartbeatEvery);
+        SendPresence();
+        RepeatHellos();
+        LetGo();
+        TellHealth();
+    }
+
+    /// <summary>Tells the master our life and the handlers that are connected here.</summary>
+    private void SendPresence(Spread spread = Spread.One)
+    {
         var presence = new Message.Presence(identity.Life, disk, nonce, handlersHere);
         if (raft.IsLeader)
         {

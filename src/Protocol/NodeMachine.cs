@@ -311,10 +311,7 @@ public sealed partial class NodeMachine
         // It goes with the last heartbeat before it is due.
         if (outlet.Now + (isHeartbeat ? options.HeartbeatEvery : TimeSpan.Zero) >= presenceDue)
         {
-            SendPresence();
-            RepeatHellos();
-            LetGo();
-            TellHealth();
+            MakeRound();
         }
 
         RepeatWishes();
