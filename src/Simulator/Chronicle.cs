@@ -15,6 +15,7 @@ internal sealed record CaughtWord(TimeSpan At, TimeSpan SaidAt, NodeId Node, int
 internal sealed class Chronicle
 {
     private readonly int[] runs;
+    private readonly LogIndex[] commitIndexes;
     private readonly DiskImage?[] disks;
     private readonly Dictionary<Voter, DiskImage> lostDisks = [];
     private readonly HashSet<DiskId> wentBack = [];
@@ -29,6 +30,7 @@ internal sealed class Chronicle
     {
         Shape = shape;
         runs = new int[shape.NodeCount];
+        commitIndexes = new LogIndex[shape.NodeCount];
         disks = new DiskImage?[shape.NodeCount];
         running = new NodeIdentity?[shape.NodeCount];
         Groups = new GroupHistory(shape.NodeCount);
@@ -87,6 +89,9 @@ internal sealed class Chronicle
     /// <summary>Number of the agent's present or last run at a node, from 1.</summary>
     public int Run(NodeId node) => runs[node.Value];
 
+    /// <summary>Up to where the agent's present or last run at a node knows the log to be committed.</summary>
+    public LogIndex CommitIndex(NodeId node) => commitIndexes[node.Value];
+
     /// <summary>The word is about a node that some committed map has not, or none ever had.</summary>
     public bool WasNobodys(ReportId id) =>
         words.TryGetValue(id, out var word)
@@ -130,7 +135,11 @@ internal sealed class Chronicle
         switch (sighting)
         {
             case Sighting.Decided { Effect: Effect.Committed committed }:
+                commitIndexes[sighting.Node.Value] = committed.CommitIndex;
                 Log.Take(sighting.At, committed.Entries);
+                break;
+            case Sighting.Decided { Effect: Effect.Restored restored }:
+                commitIndexes[sighting.Node.Value] = restored.Snapshot.LastIndex;
                 break;
             case Sighting.Decided { Effect: Effect.Persist persist }:
                 Log.TakeAppended(persist.Write.Append);
@@ -194,6 +203,7 @@ internal sealed class Chronicle
         var node = started.Node.Value;
         runs[node]++;
         running[node] = started.Identity;
+        commitIndexes[node] = started.State.CommitIndex;
         Groups.Start(started.Node, started.State);
         if (disks[node]?.Disk != started.State.Disk)
         {

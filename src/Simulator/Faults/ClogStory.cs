@@ -7,8 +7,6 @@ namespace ClusterRas.Simulator.Faults;
 /// <param name="faults">Of the plan so far.</param>
 internal sealed class ClogStory(Dice dice, List<Fault> faults)
 {
-    private const int BothRails = 3;
-
     public void Draw(TimeSpan from, TimeSpan length)
     {
         if (!dice.Chance.Chance(1, 8))
@@ -18,7 +16,7 @@ internal sealed class ClogStory(Dice dice, List<Fault> faults)
 
         var at = from + dice.Chance.Below(length);
         var node = dice.SomeNode();
-        var rails = dice.Chance.Chance(3, 4) ? 1 << (int)dice.Chance.Below(dice.Shape.DieCount) : BothRails;
+        var rails = dice.Chance.Chance(3, 4) ? 1 << (int)dice.Chance.Below(dice.Shape.DieCount) : Fault.Cut.BothRails;
         var to = dice.Chance.Chance(1, 2) ? dice.All : NodeSet.One(dice.SomeOther(node));
         faults.Add(
             new Fault.Cut(at, dice.Between(3_000, 9_000), NodeSet.One(node), to, rails, dice.Chance.Chance(1, 3), true)

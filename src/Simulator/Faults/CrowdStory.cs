@@ -7,8 +7,6 @@ namespace ClusterRas.Simulator.Faults;
 /// <param name="faults">Of the plan so far.</param>
 internal sealed class CrowdStory(Dice dice, List<Fault> faults)
 {
-    private const int BothRails = 3;
-
     /// <returns>The limits of this life; null: as in the product.</returns>
     public TableLimits? Draw(TimeSpan from, TimeSpan length)
     {
@@ -23,7 +21,15 @@ internal sealed class CrowdStory(Dice dice, List<Fault> faults)
         {
             var alone = NodeSet.One(node);
             faults.Add(
-                new Fault.Cut(at, dice.Between(1_000, 6_000), alone, dice.All.Without(alone), BothRails, false, false)
+                new Fault.Cut(
+                    at,
+                    dice.Between(1_000, 6_000),
+                    alone,
+                    dice.All.Without(alone),
+                    Fault.Cut.BothRails,
+                    false,
+                    false
+                )
                 {
                     Name = "isolated node",
                 }

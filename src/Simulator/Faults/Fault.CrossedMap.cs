@@ -11,7 +11,6 @@ internal abstract partial record Fault
     internal sealed record CrossedMap(TimeSpan At, NodeId? Node, ulong Seed) : OfNode(At, Node)
     {
         private const int FirstRail = 1;
-        private const int BothRails = 3;
         private static readonly TimeSpan CopyLate = TimeSpan.FromSeconds(2);
         private static readonly TimeSpan WishRepeats = TimeSpan.FromMilliseconds(500);
 
@@ -51,7 +50,7 @@ internal abstract partial record Fault
                         WishRepeats + chance.Below(Ms(2)),
                         lateCopy.To,
                         lateCopy.From,
-                        BothRails,
+                        Cut.BothRails,
                         true,
                         true
                     ),

@@ -18,6 +18,9 @@ internal abstract partial record Fault
         bool Holds
     ) : Fault(At)
     {
+        /// <summary>A mask of all DIEs that a node can have.</summary>
+        public const int BothRails = 3;
+
         /// <summary>What shape of cut this is.</summary>
         public string Name { get; init; } = "split";
 
@@ -28,7 +31,7 @@ internal abstract partial record Fault
         {
             var alone = NodeSet.One(node);
             var others = NodeSet.All(cluster.Plan.Shape.NodeCount).Without(alone);
-            return new Cut(default, length, alone, others, DieMask: 3, OneWay: false, holds) { Name = "isolated node" };
+            return new Cut(default, length, alone, others, BothRails, OneWay: false, holds) { Name = "isolated node" };
         }
 
         internal override Unrest Unrest => Unrest.None;

@@ -19,7 +19,6 @@ internal abstract partial record Fault
         ulong Seed
     ) : OfNode(At, Node)
     {
-        private const int BothRails = 3;
         private const int HandoverCount = 3;
         private static readonly TimeSpan WishesWithin = TimeSpan.FromMilliseconds(500);
         private static readonly TimeSpan HandoverEvery = TimeSpan.FromMilliseconds(600);
@@ -44,10 +43,10 @@ internal abstract partial record Fault
             var others = NodeSet.All(cluster.Plan.Shape.NodeCount).Without(minority);
             if (DeafFor > TimeSpan.Zero)
             {
-                cluster.BeginAfter(default, new Cut(default, DeafFor, others, minority, BothRails, true, false));
+                cluster.BeginAfter(default, new Cut(default, DeafFor, others, minority, Cut.BothRails, true, false));
             }
 
-            cluster.BeginAfter(DeafFor, new Cut(default, For, others, minority, BothRails, false, false));
+            cluster.BeginAfter(DeafFor, new Cut(default, For, others, minority, Cut.BothRails, false, false));
             if (faithful.Count > 0 && chance.Chance(1, 2))
             {
                 cluster.BeginAfter(
@@ -57,7 +56,7 @@ internal abstract partial record Fault
                         Lasts - (HandoverEvery * 2),
                         faithful,
                         master,
-                        BothRails,
+                        Cut.BothRails,
                         OneWay: true,
                         Holds: true
                     )

@@ -29,17 +29,15 @@ internal abstract partial record Fault
         public int Copies { get; init; }
 
         /// <summary>Only on these rails, as in a cut.</summary>
-        public int DieMask { get; init; } = BothRails;
+        public int DieMask { get; init; } = Cut.BothRails;
 
         /// <summary>Only frames to this node; null: to all of them.</summary>
         public NodeId? Towards { get; init; }
 
-        private const int BothRails = 3;
-
         internal override string Kind => Name;
 
         // Beside a worn rail there is a sound one, and all is promised that ever is.
-        internal override Unrest Unrest => DieMask == BothRails ? Unrest.Everywhere(For) : Unrest.None;
+        internal override Unrest Unrest => DieMask == Cut.BothRails ? Unrest.Everywhere(For) : Unrest.None;
 
         /// <summary>Whoever has no other road than a worn rail is promised no more than one whose road is cut.</summary>
         public Cut AsCut => new(At, For, Among, Among, DieMask, OneWay: false, Holds: false);

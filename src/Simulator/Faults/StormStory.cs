@@ -8,8 +8,6 @@ namespace ClusterRas.Simulator.Faults;
 /// <param name="faults">Of the plan so far.</param>
 internal sealed class StormStory(Dice dice, List<Fault> faults)
 {
-    private const int BothRails = 3;
-
     public void Draw(TimeSpan from, TimeSpan length)
     {
         if (!dice.Chance.Chance(1, 100))
@@ -50,7 +48,15 @@ internal sealed class StormStory(Dice dice, List<Fault> faults)
         var alone = NodeSet.One(node);
         var isOneWay = dice.Chance.Chance(1, 2);
         faults.Add(
-            new Fault.Cut(at, dice.Between(2_000, 8_000), alone, dice.All.Without(alone), BothRails, isOneWay, false)
+            new Fault.Cut(
+                at,
+                dice.Between(2_000, 8_000),
+                alone,
+                dice.All.Without(alone),
+                Fault.Cut.BothRails,
+                isOneWay,
+                false
+            )
             {
                 Name = "isolated node",
             }

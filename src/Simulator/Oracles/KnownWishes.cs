@@ -1,3 +1,4 @@
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
@@ -6,10 +7,7 @@ namespace ClusterRas.Simulator.Oracles;
 /// <remarks>Else he waits in a quiet cluster until somebody wishes something else.</remarks>
 internal sealed class KnownWishes : IOracle
 {
-    private readonly ProcessTable<Book> books = new(static started => new Book
-    {
-        CommitIndex = started.State.CommitIndex,
-    });
+    private readonly ProcessTable<Book> books = new(static _ => new Book());
 
     public string Name => "L5";
 
@@ -29,16 +27,12 @@ internal sealed class KnownWishes : IOracle
                 }
 
                 book.Owed =
-                    took.Input is Input.Asked ask && IsKnown(ask.Wish, book, chronicle) ? (ask.Nonce, ask.Wish) : null;
+                    took.Input is Input.Asked ask && IsKnown(ask.Wish, took.Node, chronicle)
+                        ? (ask.Nonce, ask.Wish)
+                        : null;
                 return null;
             case Sighting.Decided { Effect: Effect.Granted granted }:
                 book.Owed = book.Owed?.Nonce == granted.Nonce ? null : book.Owed;
-                return null;
-            case Sighting.Decided { Effect: Effect.Committed committed }:
-                book.CommitIndex = committed.CommitIndex;
-                return null;
-            case Sighting.Decided { Effect: Effect.Restored restored }:
-                book.CommitIndex = restored.Snapshot.LastIndex;
                 return null;
             default:
                 return null;
@@ -46,14 +40,12 @@ internal sealed class KnownWishes : IOracle
     }
 
     // These two are never undone.
-    private static bool IsKnown(EntryPayload wish, Book book, Chronicle chronicle) =>
+    private static bool IsKnown(EntryPayload wish, NodeId node, Chronicle chronicle) =>
         wish is EntryPayload.Muted or EntryPayload.ChannelDeclared
-        && chronicle.Log.UpTo(book.CommitIndex).Any(entry => entry.Payload == wish);
+        && chronicle.Log.UpTo(chronicle.CommitIndex(node)).Any(entry => entry.Payload == wish);
 
     private sealed class Book
     {
-        public LogIndex CommitIndex { get; set; }
-
         /// <summary>To be granted in this step; null: nothing.</summary>
         public (ulong Nonce, EntryPayload Wish)? Owed { get; set; }
     }

@@ -9,10 +9,9 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
 {
     // Two seconds to read what became of it, and it is looked at every two.
     private readonly TimeSpan within = TimeSpan.FromSeconds(4.5) + options.SilentAfter;
-    private readonly ProcessTable<Knowledge> known = new(static started => new Knowledge
-    {
-        Committed = started.State.CommitIndex,
-    });
+
+    // Who is out and still linked, and since when without a seat, by the time in which the process ran.
+    private readonly ProcessTable<Dictionary<NodeId, TimeSpan>> leavers = new(static _ => []);
 
     public string Name => "S10";
 
@@ -22,7 +21,7 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
-        if (known.See(sighting) is not { } here)
+        if (leavers.See(sighting) is not { } since)
         {
             return null;
         }
@@ -30,16 +29,10 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
         switch (sighting)
         {
             case Sighting.Decided { Effect: Effect.MapTaken taken }:
-                Take(sighting.Node, taken, here.Since);
+                Take(sighting.Node, taken, since);
                 return null;
-            case Sighting.Decided { Effect: Effect.Committed committed }:
-                here.Committed = committed.CommitIndex;
-                return null;
-            case Sighting.Decided { Effect: Effect.Restored restored }:
-                here.Committed = restored.Snapshot.LastIndex;
-                return null;
-            case Sighting.Took { Input: Input.Woke } when here.Since.Count > 0:
-                return Overdue(sighting.Node, here, chronicle);
+            case Sighting.Took { Input: Input.Woke } when since.Count > 0:
+                return Overdue(sighting.Node, since, chronicle);
             default:
                 return null;
         }
@@ -57,14 +50,14 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
         }
     }
 
-    private string? Overdue(NodeId node, Knowledge here, Chronicle chronicle)
+    private string? Overdue(NodeId node, Dictionary<NodeId, TimeSpan> since, Chronicle chronicle)
     {
         var ears = hearing.Of(node)!;
-        foreach (var (leaver, from) in here.Since)
+        foreach (var (leaver, from) in since)
         {
-            if (HasSeat(leaver, chronicle.Groups.ViewOf(node), here.Committed))
+            if (HasSeat(leaver, chronicle.Groups.ViewOf(node), chronicle.CommitIndex(node)))
             {
-                here.Since[leaver] = ears.Ran;
+                since[leaver] = ears.Ran;
             }
             else if (ears.Ran - from > within && (leaver == node || !IsHeard(leaver, ears)))
             {
@@ -101,13 +94,5 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
         }
 
         return false;
-    }
-
-    private sealed class Knowledge
-    {
-        public LogIndex Committed { get; set; }
-
-        /// <summary>Who is out and still linked, and since when without a seat, by the time in which this process ran.</summary>
-        public Dictionary<NodeId, TimeSpan> Since { get; } = [];
     }
 }

@@ -9,7 +9,6 @@ internal sealed class OneViewAtTheEnd(ProtocolOptions options) : IOracle
     private readonly TimeSpan lately = TimeSpan.FromSeconds(Math.Max(1, options.BeatEvery.TotalSeconds * 4));
     private readonly TimeSpan spreadWithin = TimeSpan.FromSeconds(Math.Max(2, options.BeatEvery.TotalSeconds * 8));
     private readonly Dictionary<NodeId, (TimeSpan At, Term Term, TimeSpan Since)> led = [];
-    private readonly Dictionary<NodeId, (int Run, LogIndex Index)> committed = [];
     private readonly HashSet<NodeId> deposed = [];
 
     public string Name => "L3";
@@ -31,16 +30,6 @@ internal sealed class OneViewAtTheEnd(ProtocolOptions options) : IOracle
                 when !deposed.Contains(sighting.Node):
                 var since = led.TryGetValue(sighting.Node, out var before) && before.Term == append.Term;
                 led[sighting.Node] = (sighting.At, append.Term, since ? before.Since : sighting.At);
-                return null;
-            case Sighting.Decided { Effect: Effect.Committed effect }:
-                committed[sighting.Node] = (chronicle.Run(sighting.Node), effect.CommitIndex);
-                return null;
-            case Sighting.Decided { Effect: Effect.Restored effect }:
-                committed[sighting.Node] = (chronicle.Run(sighting.Node), effect.Snapshot.LastIndex);
-                return null;
-            case Sighting.Started started:
-                // What its disk knew to be committed is not told again.
-                committed[sighting.Node] = (chronicle.Run(sighting.Node), started.State.CommitIndex);
                 return null;
             case Sighting.Settled settled when chronicle.Groups.CanLead(settled.Running, chronicle):
                 return Judge(settled, chronicle);
@@ -65,8 +54,8 @@ internal sealed class OneViewAtTheEnd(ProtocolOptions options) : IOracle
         var all = chronicle.Log.LastAt(settled.At - spreadWithin);
         foreach (var node in settled.Running.Nodes())
         {
-            var (run, index) = committed.GetValueOrDefault(node);
-            if (run != chronicle.Run(node) || index.CompareTo(all) < 0)
+            var index = chronicle.CommitIndex(node);
+            if (index.CompareTo(all) < 0)
             {
                 return $"{node} has {index} at the end, where {all} has long been committed";
             }

@@ -9,7 +9,6 @@ internal sealed class PresentLives : IOracle
 {
     // Until a node has read in the log that a new life began, the one before is the present one for it.
     private readonly Dictionary<Life, LogIndex> joined = [];
-    private readonly NodeTable<LogIndex> read = new();
 
     // The first term in which a node has led since it was booted.
     private readonly NodeTable<Term> leadsSince = new();
@@ -31,15 +30,10 @@ internal sealed class PresentLives : IOracle
             case Sighting.Booted:
                 leadsSince.Remove(sighting.Node);
                 return null;
-            case Sighting.Started started:
+            case Sighting.Started:
                 hears.Remove(sighting.Node);
-                read[sighting.Node] = started.State.CommitIndex;
                 return null;
-            case Sighting.Decided { Effect: Effect.Restored restored }:
-                read[sighting.Node] = restored.Snapshot.LastIndex;
-                return null;
-            case Sighting.Decided { Effect: Effect.Committed committed }:
-                read[sighting.Node] = committed.CommitIndex;
+            case Sighting.Decided { Effect: Effect.Committed }:
                 foreach (var entry in chronicle.Log.Fresh)
                 {
                     if (entry.Payload is EntryPayload.Joined { Life: var life })
@@ -60,7 +54,7 @@ internal sealed class PresentLives : IOracle
                 hears.Remove(sighting.Node);
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged { Role: RaftRole.PreCandidate } } }:
-                stood[sighting.Node] = (sighting.At, read[sighting.Node]);
+                stood[sighting.Node] = (sighting.At, chronicle.CommitIndex(sighting.Node));
                 return null;
             case Sighting.Decided { Effect: Effect.Send { Frame.Message: Message.PreVote { Because: { } word } ask } }
                 // Else it is only said again by another road.

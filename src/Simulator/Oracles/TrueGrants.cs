@@ -7,7 +7,6 @@ namespace ClusterRas.Simulator.Oracles;
 internal sealed class TrueGrants : IOracle
 {
     private readonly Dictionary<(NodeId Node, ulong Nonce), EntryPayload> asked = [];
-    private readonly Dictionary<NodeId, LogIndex> committed = [];
     private readonly Dictionary<NodeId, Term> terms = [];
 
     public string Name => "S3";
@@ -34,13 +33,6 @@ internal sealed class TrueGrants : IOracle
                 return null;
             case Sighting.Started started:
                 terms[sighting.Node] = started.State.HardState.Term;
-                committed[sighting.Node] = started.State.CommitIndex;
-                return null;
-            case Sighting.Decided { Effect: Effect.Committed effect }:
-                committed[sighting.Node] = effect.CommitIndex;
-                return null;
-            case Sighting.Decided { Effect: Effect.Restored restored }:
-                committed[sighting.Node] = restored.Snapshot.LastIndex;
                 return null;
             default:
                 return null;
@@ -54,7 +46,7 @@ internal sealed class TrueGrants : IOracle
             EntryPayload.StopPlanned { IsOff: true } => true,
             // It may never have been declared, or be so again by now.
             EntryPayload.HandlerDropped dropped => Has<EntryPayload.HandlerDropped>(chronicle, said => said == dropped)
-                || !chronicle.Log.HandlersAt(committed.GetValueOrDefault(node)).ContainsKey(dropped.Name),
+                || !chronicle.Log.HandlersAt(chronicle.CommitIndex(node)).ContainsKey(dropped.Name),
             EntryPayload.StopPlanned stop => Has<EntryPayload.StopPlanned>(
                 chronicle,
                 said => !said.IsOff && said.Node == stop.Node
@@ -75,7 +67,7 @@ internal sealed class TrueGrants : IOracle
 
     private bool HasSeat(NodeId node, Sighting granted, Chronicle chronicle) =>
         chronicle
-            .Log.UpTo(committed.GetValueOrDefault(granted.Node))
+            .Log.UpTo(chronicle.CommitIndex(granted.Node))
             .Select(GroupHistory.VotersOf)
             .LastOrDefault(voters => voters is not null)
             ?.Any(voter => voter.Node == node) == true;

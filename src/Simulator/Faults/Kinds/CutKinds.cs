@@ -6,8 +6,6 @@ namespace ClusterRas.Simulator.Faults.Kinds;
 /// <summary>Cuts: frames vanish, connections stay.</summary>
 internal static class CutKinds
 {
-    private const int BothRails = 3;
-
     public static ImmutableArray<FaultKind> All { get; } =
     [
         new(
@@ -53,7 +51,7 @@ internal static class CutKinds
     ];
 
     private static Fault.Cut Draw(Dice dice, TimeSpan at, NodeSet from, NodeSet to) =>
-        new(at, dice.Between(100, 8_000), from, to, BothRails, false, dice.Chance.Chance(1, 4));
+        new(at, dice.Between(100, 8_000), from, to, Fault.Cut.BothRails, false, dice.Chance.Chance(1, 4));
 
     private static NodeSet Some(Dice dice) => NodeSet.One(dice.SomeNode());
 
@@ -100,7 +98,7 @@ internal static class CutKinds
     {
         var one = dice.SomeNode();
         var other = dice.Chance.Chance(1, 2) ? dice.All : NodeSet.One(dice.SomeOther(one));
-        var rails = dice.Chance.Chance(1, 2) ? BothRails : 1 << (int)dice.Chance.Below(dice.Shape.DieCount);
+        var rails = dice.Chance.Chance(1, 2) ? Fault.Cut.BothRails : 1 << (int)dice.Chance.Below(dice.Shape.DieCount);
         var parts = new List<Fault>();
         var begin = TimeSpan.Zero;
         for (var i = 3 + dice.Chance.Below(10); i > 0; i--)
@@ -127,7 +125,7 @@ internal static class CutKinds
                     dice.Between(200, 3_000),
                     NodeSet.One(center),
                     NodeSet.One(peer),
-                    BothRails,
+                    Fault.Cut.BothRails,
                     false,
                     true
                 )
