@@ -67,14 +67,17 @@ public sealed partial class NodeMachine
     private void LetGo()
     {
         var gone = false;
+        // Who has left needs nobody's vote, and waits for nothing but a newer map.
+        var hasLeft = !map.HasSelf && selfLeavesAt is null && !HasSeat(self);
         foreach (var (node, until) in leaving.ToArray())
         {
-            if (HasSeat(node))
+            var mayTell = hasLeft ? mapsHeard.GetValueOrDefault(node) > map.Version : KnowsOurMap(node);
+            if (HasSeat(node) && !hasLeft)
             {
                 // Until it has none its vote may be needed; and then it shall read that it has none.
                 leaving[node] = outlet.Now + LeaveWithin;
             }
-            else if (outlet.Now >= until && !(KnowsOurMap(node) && links.IsHeard(outlet.Now, node)))
+            else if (outlet.Now >= until && !(mayTell && links.IsHeard(outlet.Now, node)))
             {
                 gone |= leaving.Remove(node);
                 mapsHeard.Remove(node);

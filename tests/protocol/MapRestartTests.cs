@@ -286,6 +286,23 @@ public class MapRestartTests : MapChangeBed
         cluster.RunUntil(() => HasMaster(cluster) && Run(cluster, third, 2, 0, 1, 2), 8).ShouldBeTrue();
     }
 
+    [Fact]
+    public void NodeThatWasRemoved_DialledByAVoterThatHasNotReadThat_LetsItGoAgain()
+    {
+        var cluster = Joined(6);
+        var away = (cluster.Master + 1) % 5;
+        cluster.Stop(away);
+        Apply(cluster, cluster.Master, cluster.Topology, cluster.MapOf(Enumerable.Range(0, 5))).ShouldBeEmpty();
+        cluster.Run(5);
+        cluster.Status(5).Links.ShouldBeEmpty();
+
+        cluster.Boot[away]++;
+        cluster.Start(away);
+
+        cluster.RunUntil(() => cluster.Status(5).Links.Count > 0, 2).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(5).Links.Count == 0, 6).ShouldBeTrue();
+    }
+
     // It has the entry that removes it, and does not know that it is committed: nobody would tell it, had they let it in and no more.
     [Fact]
     public void NodeThatWasRemoved_BackWithoutKnowingThat_ReadsItFromTheMaster()

@@ -219,6 +219,7 @@ public class NodeTests
     {
         bed.Follows(1);
         bed.Reads(new EntryPayload.Joined(new NodeId(0), NodeBed.Life(0), new DiskId(100)));
+        bed.Runs(2);
         bed.Does(new Input.HandlersPresent(["mail"]));
         bed.Runs(100);
         bed.Said<Message.Presence>().ShouldBeEmpty();
