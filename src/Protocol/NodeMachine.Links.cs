@@ -320,7 +320,7 @@ public sealed partial class NodeMachine
             NoteCarries(link);
         }
 
-        link.NoteHeard(outlet.Now);
+        link.NoteHello(outlet.Now);
         link.IsRefused = false;
         if (hello.Cluster.IsNone && !raft.Cluster.IsNone && outlet.Now - link.FoundingToldAt >= options.HeartbeatEvery)
         {

@@ -74,7 +74,11 @@ public sealed partial class NodeMachine
     private Life? ToldLife(NodeId node) => node == self ? identity.Life : peers.GetValueOrDefault(node)?.Life;
 
     /// <summary>When a node last lived, by what it has sent in this life or answered through others; null: nothing.</summary>
-    private Instant? LivedAt(NodeId node, Life life)
+    private Instant? LivedAt(NodeId node, Life life) => LivedAt(node, life, links.LivedAt(node));
+
+    private Instant? SpokeAt(NodeId node, Life life) => LivedAt(node, life, links.SpokeAt(node));
+
+    private Instant? LivedAt(NodeId node, Life life, Instant? byLinks)
     {
         if (node == self)
         {
@@ -82,7 +86,7 @@ public sealed partial class NodeMachine
             return life == identity.Life ? outlet.Now : null;
         }
 
-        var heard = peers.GetValueOrDefault(node)?.Life == life ? links.LivedAt(node) : null;
+        var heard = peers.GetValueOrDefault(node)?.Life == life ? byLinks : null;
         return watch.AnswerOf(node, life) is { } answer && (heard is null || answer > heard) ? answer : heard;
     }
 

@@ -108,6 +108,7 @@ public sealed partial class NodeMachine
             IsHeard = node => node == self.Node || outlet.Now - watch.SignOf(node) <= options.SilentAfter,
             EvidenceOf = EvidenceOf,
             LivedAt = LivedAt,
+            SpokeAt = SpokeAt,
             ToldLife = ToldLife,
         };
         keeper = new GroupKeeper(self.Node, map, options, outlet, raft)

@@ -54,6 +54,7 @@ internal sealed class MasterBed
             IsHeard = node => !Silent.Contains(node.Value),
             EvidenceOf = static (incident, _) => new EntryPayload.SilenceSeen(incident, [], []),
             LivedAt = (_, _) => LivedAt,
+            SpokeAt = (_, _) => LivedAt,
             ToldLife = _ => Told,
         };
         Does(Options.ElectionTimeoutMax.TotalMilliseconds, () => Raft.Wake(isHeartbeat: false));

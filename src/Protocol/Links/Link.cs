@@ -55,10 +55,19 @@ internal sealed class Link(LinkId id)
     /// <summary>When what was heard last left the peer: a proof that it lived then, and so never moved by what this process slept.</summary>
     public Instant? LivedAt { get; private set; }
 
-    public void NoteHeard(Instant now)
+    /// <summary>The same without hellos: they may be all that has come of a peer, and all held alike, so that none shows it.</summary>
+    public Instant? SpokeAt { get; private set; }
+
+    public void NoteHello(Instant now)
     {
         HeardAt = now;
         LivedAt = Instant.Max(LivedAt ?? default, now - Transit.LastHeld);
+    }
+
+    public void NoteHeard(Instant now)
+    {
+        NoteHello(now);
+        SpokeAt = Instant.Max(SpokeAt ?? default, now - Transit.LastHeld);
     }
 
     /// <summary>The last attempt to connect was refused by a live host.</summary>

@@ -100,6 +100,9 @@ internal sealed partial class LinkTable
     /// <summary>When a node last lived, by what it has sent on any rail, direct only; null: nothing has come in this process.</summary>
     public Instant? LivedAt(NodeId node) => byPeer.GetValueOrDefault(node)?.Max(static link => link.LivedAt);
 
+    /// <summary>The same, by more than a hello.</summary>
+    public Instant? SpokeAt(NodeId node) => byPeer.GetValueOrDefault(node)?.Max(static link => link.SpokeAt);
+
     /// <summary>Heard on some rail within the silence time.</summary>
     public bool IsHeard(Instant now, NodeId node) =>
         node == self || (HeardAt(node) is { } at && now - at <= options.SilentAfter);

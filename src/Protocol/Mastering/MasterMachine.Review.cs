@@ -18,6 +18,9 @@ internal sealed partial class MasterMachine
     /// <summary>When a node last lived, by what has come of it in this life; null: nothing.</summary>
     public required Func<NodeId, Life, Instant?> LivedAt { get; init; }
 
+    /// <summary>The same, by more than a hello, whose age nobody may know: only this takes back what was said of a node.</summary>
+    public required Func<NodeId, Life, Instant?> SpokeAt { get; init; }
+
     /// <summary>The life that a node itself has told last; null: none.</summary>
     public required Func<NodeId, Life?> ToldLife { get; init; }
 
@@ -135,7 +138,7 @@ internal sealed partial class MasterMachine
         if (
             appended.Lives.GetValueOrDefault(incident.Victim) is { } lives
             && lives.CurrentIndex.CompareTo(incident.ClosedAt!.Value) < 0
-            && LivedAt(incident.Victim, lives.Current) is { } lived
+            && SpokeAt(incident.Victim, lives.Current) is { } lived
             && outlet.Now - lived <= options.SilentAfter
             && Folding.IsSurvived(incident, lived)
         )
@@ -162,7 +165,7 @@ internal sealed partial class MasterMachine
     {
         if (
             appended.Lives.GetValueOrDefault(incident.Victim)?.Current is not { } current
-            || LivedAt(incident.Victim, current) is not { } lived
+            || SpokeAt(incident.Victim, current) is not { } lived
             || outlet.Now - lived > options.SilentAfter
         )
         {
