@@ -33,6 +33,13 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
             here.LackedEpoch = Brings(persist.Write, epoch) ? null : epoch;
         }
 
+        here.UnwrittenCuts += sighting switch
+        {
+            Sighting.Decided { Effect: Effect.Persist { Write.TruncateFrom: not null } } => 1,
+            Sighting.Stored { Write.TruncateFrom: not null } => -1,
+            _ => 0,
+        };
+
         switch (sighting)
         {
             case Sighting.Took took:
@@ -138,7 +145,8 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
                 here.Told = refused.Term;
                 break;
             case Message.PreVote ask
-                when here is { HasMaster: false, StandsBy: null, LackedEpoch: null } && IsBehind(ask, took, chronicle):
+                when here is { HasMaster: false, StandsBy: null, LackedEpoch: null, UnwrittenCuts: 0 }
+                    && IsBehind(ask, took, chronicle):
                 here.HasNewerLog = true;
                 break;
             default:
@@ -200,6 +208,9 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
 
         /// <summary>Of a recovery that it has heard of, and that its log has not yet; null: none.</summary>
         public long? LackedEpoch { get; set; }
+
+        /// <summary>Cuts of its log that are on their way to the disk, which has more than the log until then.</summary>
+        public int UnwrittenCuts { get; set; }
 
         /// <summary>How often it has asked to stand since it knew a master.</summary>
         public int Tries { get; set; }

@@ -70,10 +70,14 @@ internal sealed class ElectionRules : IOracle
             || !voted.Add((voter, chronicle.Run(voter), state.Term))
             || chronicle.Disk(voter) is not { } disk
             || disk.HardState.Vote == vote && disk.HardState.Term == state.Term
-            || !asked.TryGetValue((vote.Node, state.Term), out var log)
         )
         {
             return null;
+        }
+
+        if (!asked.TryGetValue((vote.Node, state.Term), out var log))
+        {
+            return $"{voter} gives its vote of term {state.Term} to {vote.Node}, which has not asked for it";
         }
 
         var byTerm = log.LastTerm.CompareTo(disk.LastTerm);

@@ -1,3 +1,4 @@
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
@@ -31,7 +32,10 @@ internal sealed class LaterTerms : IOracle
                     return $"{took.Node} has read of term {TermOf(read)} ({read.GetType().Name}), and stays in term {here.Term}";
                 }
 
-                here.Read = (took.Input as Input.Arrived)?.HeardBy(took.Node).Message;
+                here.Read =
+                    took.Input is Input.Arrived arrived && here.IsNew(arrived)
+                        ? arrived.HeardBy(took.Node).Message
+                        : null;
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged changed } }:
                 here.Term = changed.Term;
@@ -60,9 +64,15 @@ internal sealed class LaterTerms : IOracle
 
     private sealed class Reader
     {
+        private readonly HashSet<(NodeId Origin, ulong Sequence)> relayed = [];
+
         public Term Term { get; set; }
 
         /// <summary>What it took last; null: no message, or one that was not let in.</summary>
         public Message? Read { get; set; }
+
+        /// <summary>Of the copies that peers pass on the first counts, also where that one is dropped.</summary>
+        public bool IsNew(Input.Arrived arrived) =>
+            arrived.Frame.Message is not Message.Relayed copy || relayed.Add((copy.Origin, copy.Sequence));
     }
 }

@@ -21,6 +21,9 @@ internal sealed class LogMatching : IOracle
                 when chronicle.Disk(sighting.Node)?.Find(snapshot.LastIndex.Next) is { } next
                     && next.Term.CompareTo(snapshot.LastTerm) < 0:
                 return $"{sighting.Node} keeps entry {next.Index} of term {next.Term} behind a snapshot that ends in term {snapshot.LastTerm}";
+            case Sighting.Decided { Effect: Effect.Restored restored }
+                when reached.TryGetValue(run, out var last) && restored.Snapshot.LastIndex.CompareTo(last) < 0:
+                return $"{sighting.Node} goes back to a snapshot up to {restored.Snapshot.LastIndex}, and has committed {last}";
             case Sighting.Decided { Effect: Effect.Restored restored }:
                 reached[run] = restored.Snapshot.LastIndex;
                 return AnyDiffers(sighting, restored.Snapshot.Entries, chronicle);

@@ -3,8 +3,8 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>S1: one master per term, one vote per term and disk, and terms that only grow, on disk before they are said; and B2: an empty
-/// disk votes for nobody.</summary>
+/// <summary>S1: one master per term and nobody else followed in it, one vote per term and disk, and terms that only grow, on disk before they
+/// are said; and B2: an empty disk votes for nobody.</summary>
 internal sealed class OneMasterPerTerm : IOracle
 {
     private readonly Dictionary<Term, NodeId> masters = [];
@@ -20,6 +20,9 @@ internal sealed class OneMasterPerTerm : IOracle
         {
             Sighting.Done { Effect: Effect.Send send } => Said(sighting.Node, send, chronicle),
             Sighting.Done { Effect: Effect.Alarm alarm } => Led(sighting.Node, alarm.Decision.Term),
+            Sighting.Decided { Effect: Effect.Note { Fact: Fact.MasterChanged { Master: { } master } changed } }
+                when master != sighting.Node && masters.GetValueOrDefault(changed.Term, sighting.Node) != master =>
+                $"{sighting.Node} follows {master} in term {changed.Term}, which has not led it",
             Sighting.Stored { Write.HardState: { } state } => Stored(sighting.Node, state, chronicle),
             _ => null,
         };

@@ -3,12 +3,12 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>S10 for people: who is told that his map is refused does not find it in the log, neither then nor later.</summary>
+/// <summary>S10 for people: who is told that his map, mute or notice is refused does not find it in the log, neither then nor later.</summary>
+/// <remarks>A node that is refused the start of a notice does not send it; and where the log says that it does, nobody else will for long.</remarks>
 internal sealed class TrueRefusals : IOracle
 {
-    private readonly Dictionary<(NodeId Node, ulong Nonce), Warrant> asked = [];
-    private readonly Dictionary<Warrant, string> refused = [];
-    private readonly Dictionary<Warrant, long> applied = [];
+    private readonly Dictionary<(NodeId Node, ulong Nonce), Fate> asked = [];
+    private readonly Dictionary<EntryPayload, Fate> fates = [];
 
     public string Name => "S10";
 
@@ -16,23 +16,25 @@ internal sealed class TrueRefusals : IOracle
     {
         switch (sighting)
         {
-            case Sighting.Took { Input: Input.Asked { Wish: EntryPayload.MapChanged wish } ask }:
-                asked[(sighting.Node, ask.Nonce)] = wish.Warrant;
+            case Sighting.Took { Input: Input.Asked ask } when WishOf(ask.Wish) is { } wish:
+                fates.TryAdd(wish, new Fate());
+                fates[wish].AskedTimes++;
+                asked[(sighting.Node, ask.Nonce)] = fates[wish];
                 return null;
             case Sighting.Decided { Effect: Effect.Granted { Refusal.Length: > 0 } granted }
-                when asked.Remove((sighting.Node, granted.Nonce), out var warrant):
-                refused[warrant] = granted.Refusal;
-                return Judge(warrant);
+                when asked.Remove((sighting.Node, granted.Nonce), out var fate) && !IsForgotten(granted):
+                fate.Refusal = granted.Refusal;
+                return Judge(fate);
             case Sighting.Decided { Effect: Effect.Committed }:
                 foreach (var entry in chronicle.Log.Fresh)
                 {
-                    if (
-                        entry.Payload is EntryPayload.MapChanged map
-                        && applied.TryAdd(map.Warrant, map.Version)
-                        && Judge(map.Warrant) is { } untrue
-                    )
+                    if (WishOf(entry.Payload) is { } done && fates.TryGetValue(done, out var wished))
                     {
-                        return untrue;
+                        wished.Entry = entry;
+                        if (Judge(wished) is { } untrue)
+                        {
+                            return untrue;
+                        }
                     }
                 }
 
@@ -42,8 +44,31 @@ internal sealed class TrueRefusals : IOracle
         }
     }
 
-    private string? Judge(Warrant wish) =>
-        refused.TryGetValue(wish, out var refusal) && applied.TryGetValue(wish, out var version)
-            ? $"map version {version} is committed, and its operator is told that it is refused: {refusal}"
+    // A map as it is wished: its master adds the rest.
+    private static EntryPayload? WishOf(EntryPayload payload) =>
+        payload switch
+        {
+            EntryPayload.MapChanged map => map with { Version = 0, Ancestors = [], Former = [] },
+            EntryPayload.Muted or EntryPayload.Notified => payload,
+            _ => null,
+        };
+
+    // Of an incident that it keeps no more, a node cannot say what became of a notice (S12).
+    private static bool IsForgotten(Effect.Granted granted) =>
+        granted.Refusal.StartsWith("no incident", StringComparison.Ordinal);
+
+    // Who asks for the same again may be refused once and served once.
+    private static string? Judge(Fate fate) =>
+        fate is { AskedTimes: 1, Refusal: { } refusal, Entry: { } entry }
+            ? $"{entry.Payload.GetType().Name} is committed at {entry.Index}, and who has asked for it is told that it is refused: {refusal}"
             : null;
+
+    private sealed class Fate
+    {
+        public int AskedTimes { get; set; }
+
+        public string? Refusal { get; set; }
+
+        public Entry? Entry { get; set; }
+    }
 }

@@ -1,0 +1,45 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Simulator.Oracles;
+
+/// <summary>S12: who has more committed entries than it may keep replaces them by a snapshot, in the step that commits them.</summary>
+internal sealed class ShortLog(ProtocolOptions options) : IOracle
+{
+    private readonly ProcessTable<Log> logs = new(static started => new Log
+    {
+        SnapshotIndex = started.State.Snapshot?.LastIndex ?? default,
+    });
+
+    public string Name => "S12";
+
+    public string? See(Sighting sighting, Chronicle chronicle)
+    {
+        if (logs.See(sighting) is not { } log)
+        {
+            return null;
+        }
+
+        switch (sighting)
+        {
+            case Sighting.Decided { Effect: Effect.Persist { Write.Snapshot: { } snapshot } }:
+                log.SnapshotIndex = snapshot.LastIndex;
+                return null;
+            case Sighting.Decided { Effect: Effect.Committed committed }:
+                log.CommitIndex = committed.CommitIndex;
+                return null;
+            case Sighting.Took
+                when log.CommitIndex.Value - log.SnapshotIndex.Value is var kept && kept > options.LogEntriesMax:
+                return $"{sighting.Node} keeps {kept} committed entries, and may keep {options.LogEntriesMax}";
+            default:
+                return null;
+        }
+    }
+
+    private sealed class Log
+    {
+        public LogIndex SnapshotIndex { get; set; }
+
+        /// <summary>By this process: the one before may have died before its snapshot was written.</summary>
+        public LogIndex CommitIndex { get; set; }
+    }
+}
