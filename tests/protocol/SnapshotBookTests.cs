@@ -123,7 +123,9 @@ public sealed class SnapshotBookTests
     {
         var map = Next(Map(1));
         var stop = Next(new EntryPayload.StopPlanned(Victim, LifeOf(1), false, Anna));
-        var book = Replayed([map, stop, .. Acts(AuditRecord.ActsMax)]);
+        var mute = Next(new EntryPayload.Muted(Victim, [], long.MaxValue, false, Anna));
+        var book = Replayed([map, stop, mute, .. Acts(AuditRecord.ActsMax)]);
+        book.NoticeRules.Mutes.ShouldContainKey(mute.Index);
         book.Map.Newest.ShouldBe(map);
         book.Group.IsStopping(Victim).ShouldBeTrue();
         book.Audit.Acts.ShouldNotContain(map);
