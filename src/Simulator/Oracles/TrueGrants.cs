@@ -65,7 +65,7 @@ internal sealed class TrueGrants : IOracle
             _ => Has<EntryPayload>(chronicle, said => said == wish),
         };
 
-    private bool HasSeat(NodeId node, Sighting granted, Chronicle chronicle) =>
+    private static bool HasSeat(NodeId node, Sighting granted, Chronicle chronicle) =>
         chronicle
             .Log.UpTo(chronicle.CommitIndex(granted.Node))
             .Select(GroupHistory.VotersOf)
