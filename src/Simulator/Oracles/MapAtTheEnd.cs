@@ -3,7 +3,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>G8 and M4: when all of an applied map have long been running and nothing is said of any, its control list has the seats, and who
+/// <summary>G8 and M6: when all of an applied map have long been running and nothing is said of any, its control list has the seats, and who
 /// was added again is watched again.</summary>
 /// <remarks>Else an operator's list is taken and does nothing, and a node that has come back can die without being missed.</remarks>
 internal sealed class MapAtTheEnd(ProtocolOptions options) : IOracle

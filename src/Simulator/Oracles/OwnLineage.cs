@@ -3,14 +3,15 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>R4: what is said of terms and logs counts only among those who know of the same recoveries.</summary>
-/// <remarks>Else a follower that has not heard of one takes the new master's entries behind those that the recovery gave up.</remarks>
+/// <remarks>Else a follower that has not heard of one takes the new master's entries behind those that the recovery gave up.
+/// It sees answers to candidates and refusals of entries; an answer that accepts entries is routine, and is not looked at.</remarks>
 internal sealed class OwnLineage : IOracle
 {
     private readonly ProcessTable<Reader> readers = new(static _ => new Reader());
 
     public string Name => "R";
 
-    public Routine Sees => Routine.Taken | Routine.BeatDecided;
+    public Routine Sees => Routine.Taken;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
