@@ -85,6 +85,20 @@ public class VoteTests
     }
 
     [Fact]
+    public void Vote_ThatWaitsForTheDisk_IsSaidThoughAnOlderRequestComesMeanwhile()
+    {
+        var bed = new VoterBed();
+        bed.Cluster.Stall(bed.Self);
+        bed.Comes(bed.Other, Stands(bed, bed.Other, bed.Later(2)));
+        bed.Comes(bed.Other, Stands(bed, bed.Other, bed.Later()));
+        bed.Cluster.Unstall(bed.Self);
+        bed.Cluster.Run(0.01);
+        bed.Said<Message.RequestVoteReply>()
+            .ShouldHaveSingleItem()
+            .ShouldBe(new Message.RequestVoteReply(bed.Later(2), bed.DiskOf(bed.Self), true));
+    }
+
+    [Fact]
     public void Vote_AskedForWhileTheLeaderIsHeard_IsNotEvenAnswered()
     {
         var bed = new VoterBed();

@@ -334,7 +334,13 @@ internal sealed partial class RaftMachine
     private void SayLater(NodeId to, Message message, Spread spread)
     {
         var place = (to, message.GetType(), termTicket);
-        var isFirst = !unsaid.ContainsKey(place);
+        var isFirst = !unsaid.TryGetValue(place, out var waiting);
+        if (waiting.In == term && waiting.Message is Message.RequestVoteReply { Granted: true })
+        {
+            // What has come last may be a request of an earlier term, over a slower rail. The vote is given, and is asked for once.
+            return;
+        }
+
         unsaid[place] = (term, message, spread);
         if (isFirst)
         {
