@@ -62,6 +62,8 @@ internal static class Routines
         : IsOverOnceDecided(message) ? Routine.BeatSent
         : Of(message, Routine.BeatSent, Routine.AppendSent);
 
+    public static bool IsRoutine(Message message) => Of(message, Routine.BeatSent, Routine.AppendSent) != Routine.None;
+
     private static bool IsOverOnceDecided(Message message) =>
         message switch
         {

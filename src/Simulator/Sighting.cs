@@ -34,7 +34,14 @@ internal abstract record Sighting(TimeSpan At, NodeId Node, Routine Routine = Ro
 
     /// <summary>A machine took an input.</summary>
     internal sealed record Took(TimeSpan At, NodeId Node, Instant Now, Input Input, Instant NextWake)
-        : Sighting(At, Node, Routines.Of(Input));
+        : Sighting(At, Node, Routines.Of(Input))
+    {
+        /// <summary>It is a hello, and the same step tells that it was dropped: its process has ended.</summary>
+        public bool IsVoidHello { get; init; }
+
+        /// <summary>Null: it is no hello, or one that says nothing of who is there now.</summary>
+        public Message.Hello? Hello => IsVoidHello ? null : (Input as Input.Arrived)?.Frame.Message as Message.Hello;
+    }
 
     /// <summary>A machine asked for an effect.</summary>
     internal sealed record Decided(TimeSpan At, NodeId Node, Instant Now, Effect Effect)

@@ -17,7 +17,7 @@ public sealed class AnsweredByAckByTests
             .Agree(Entry(3, Opened(OfB, C)))
             .After(9)
             .Runs(A)
-            .Judge(new AnsweredByAckBy())
+            .Judge(new AnsweredByAckBy(new RelayedCopies()))
             .ShouldBe($"#0 has not answered {OfB.Id} by {new Instant(28_500_000_000)}, and it is committed");
 
     // A master that stood still for a minute answers, may then forget, and finds copies in its sockets that tell the window of back then.
@@ -38,7 +38,7 @@ public sealed class AnsweredByAckByTests
             .Take(A, Said(windowEnds: 120))
             .After(5)
             .Runs(A)
-            .Judge(new AnsweredByAckBy())
+            .Judge(new AnsweredByAckBy(new RelayedCopies()))
             .ShouldBe(
                 isFine ? null : $"#0 has not answered {OfB.Id} by {new Instant(80_500_000_000)}, and it is committed"
             );
@@ -62,7 +62,7 @@ public sealed class AnsweredByAckByTests
             trace.Agree(Entry(3, Opened(OfB, C)));
         }
 
-        var late = trace.After(1).Runs(A).Judge(new AnsweredByAckBy());
+        var late = trace.After(1).Runs(A).Judge(new AnsweredByAckBy(new RelayedCopies()));
         (late is null).ShouldBe(hadIt);
     }
 

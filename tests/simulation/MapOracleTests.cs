@@ -60,6 +60,29 @@ public sealed class MapOracleTests
             .Judge(new LeaversLetGo(Options, new Hearing(Options)))
             .ShouldBeNull();
 
+    [Theory]
+    [InlineData(1, 30, true)]
+    [InlineData(1, 5, false)]
+    [InlineData(0, 30, false)]
+    public void ControlList_ThatWasAppliedAndHasNotItsSeats_IsReportedWhenAllHasLongBeenAtRest(
+        long version,
+        double restsFor,
+        bool isReported
+    )
+    {
+        var (four, outsider) = (new Simulator.Shape(4, 3, 1, false), new NodeId(3));
+        EquatableArray<Voter> seated = [.. new[] { A, B, outsider }.Select(node => new Voter(node, DiskOf(node)))];
+        var trace = Founded()
+            .Agree(Entry(2, new EntryPayload.GroupChanged(seated, seated[2], GroupCause.Seated, null)))
+            .After(restsFor);
+        var status = trace.StatusOf(A) with { IsReady = true, Map = new MapStatus(four.Topology, version, [], []) };
+        trace
+            .Add(new Simulator.Sighting.Told(trace.At, A, status))
+            .Settle(A, B, C, outsider)
+            .Judge(new MapAtTheEnd(Options), four)
+            .ShouldBe(isReported ? "G8: #2 is in the control list and has no seat at the end, and #3 has one" : null);
+    }
+
     private static Trace StaysLinked(Trace trace, NodeId node, int seconds, bool isHeard)
     {
         var peer = node == C ? A : C;

@@ -44,6 +44,10 @@ public sealed class OrderedRecoveryTests
         );
 
     [Fact]
+    public void Recovery_WhileASurvivorHearsAMaster_IsReported() =>
+        Reports(Sound with { Said = [Sound.Said[0] with { Master = B }] }, Gone, "#0 hears #1 as master");
+
+    [Fact]
     public void Recovery_ThatLeavesALostSeatItsVote_IsReported() =>
         Reports(Sound, [Gone[0]], "declares lost [#1], and gone are [#1 #2]");
 

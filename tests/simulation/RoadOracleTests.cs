@@ -73,7 +73,8 @@ public sealed class RoadOracleTests
     {
         var trace = Linked().Take(A, new Input.Arrived(First, new Frame(1, 0, 0, new Message.LifeProbe(5))));
         trace.Decide(A, new Effect.Send(First, new Frame(1, 0, 0, new Message.LifeReply(number, LifeOf(A)))));
-        IsReported(trace, new Messengers(new OpenRoads()), "does not answer there").ShouldBe(isReported);
+        IsReported(trace, new Messengers(new OpenRoads(), new RelayedCopies()), "does not answer there")
+            .ShouldBe(isReported);
     }
 
     [Theory]
@@ -88,7 +89,8 @@ public sealed class RoadOracleTests
             trace.Decide(A, new Effect.Send(First, new Frame(1, 0, 0, relayed with { HopsLeft = 0 })));
         }
 
-        IsReported(trace, new Messengers(new OpenRoads()), "does not pass on").ShouldBe(!isPassedOn);
+        IsReported(trace, new Messengers(new OpenRoads(), new RelayedCopies()), "does not pass on")
+            .ShouldBe(!isPassedOn);
     }
 
     [Theory]
@@ -97,7 +99,7 @@ public sealed class RoadOracleTests
     public void Message_ThatNobodyMayPassOn_IsReported(int hopsLeft, bool isReported) =>
         IsReported(
                 Founded().Send(A, B, new Message.Relayed(A, C, 7, hopsLeft, Said)),
-                new Messengers(new OpenRoads()),
+                new Messengers(new OpenRoads(), new RelayedCopies()),
                 "does not let it pass it on"
             )
             .ShouldBe(isReported);

@@ -38,7 +38,7 @@ public sealed class StandingOracleTests
             .Hear(A, B, new Message.AppendEntriesReply(new Term(3), DiskOf(B), false, new LogIndex(1), 0))
             .Decide(A, new Effect.Note(new Fact.RoleChanged(RaftRole.Follower, new Term(term))))
             .Raise(WordsOf(A, C));
-        Matches(trace.Judge(new LaterTerms()), says);
+        Matches(trace.Judge(new LaterTerms(new RelayedCopies())), says);
     }
 
     [Fact]
@@ -57,6 +57,23 @@ public sealed class StandingOracleTests
         (trace.Judge(new PreVotes(Options))?.Contains("after a beat", StringComparison.Ordinal) ?? false).ShouldBe(
             isReported
         );
+    }
+
+    [Theory]
+    [InlineData(false, "does not stand itself")]
+    [InlineData(true, null)]
+    public void Voter_WhoseDiskStillHasWhatWasCut_NeedNotStand(bool isCut, string? says)
+    {
+        var trace = Founded().Store(B, Entry(2, new EntryPayload.NoOp()));
+        if (isCut)
+        {
+            trace.Decide(B, new Effect.Persist(default, DiskWrite.Nothing with { TruncateFrom = new LogIndex(2) }));
+        }
+
+        Run(trace, B, Frame(C, new Message.PreVote(new Term(2), DiskOf(C), new LogIndex(1), new Term(1), null)))
+            .Send(B, C, new Message.PreVoteReply(new Term(1), DiskOf(B), false));
+        Run(trace.After(0.9), B, new Input.Woke());
+        Matches(trace.Judge(new DueCandidacies(Options)), says);
     }
 
     // The second of three seats has the second third of the time.

@@ -18,16 +18,8 @@ public sealed class ToldOracleTests
     [InlineData(2, true)]
     public void Node_ThatTellsAnotherStoryThanTheLog_IsReported(long saysUpTo, bool isReported)
     {
-        var stored = StoredState.Empty(DiskOf(A)) with { Entries = [Founding], CommitIndex = new LogIndex(1) };
         var trace = Founded().Agree(Entry(2, new EntryPayload.HandlerDeclared(Handler("drain"))));
-        var machine = new NodeMachine(
-            new NodeIdentity(A, LifeOf(A), 1),
-            Three.Topology,
-            new ProtocolOptions(),
-            stored,
-            trace.Now
-        );
-        var status = machine.Status(trace.Now) with { CommitIndex = new LogIndex(saysUpTo) };
+        var status = trace.StatusOf(A) with { CommitIndex = new LogIndex(saysUpTo) };
         trace.Add(new Sighting.Told(trace.At, A, status));
         IsReported(trace.Judge(new StatusAtTheEnd(new ProtocolOptions())), "tells another story").ShouldBe(isReported);
     }
@@ -41,15 +33,7 @@ public sealed class ToldOracleTests
         var trace = Founded().After(30).Agree(Entry(2, new EntryPayload.NoOp(), term: 2)).After(leadsFor);
         foreach (var node in new[] { A, B, C })
         {
-            var stored = StoredState.Empty(DiskOf(node)) with { Entries = [Founding], CommitIndex = new LogIndex(1) };
-            var machine = new NodeMachine(
-                new NodeIdentity(node, LifeOf(node), 1),
-                Three.Topology,
-                new ProtocolOptions(),
-                stored,
-                trace.Now
-            );
-            var status = machine.Status(trace.Now) with
+            var status = trace.StatusOf(node) with
             {
                 Role = node == B ? RaftRole.Leader : RaftRole.Follower,
                 IsReady = node == B,
@@ -192,9 +176,7 @@ public sealed class ToldOracleTests
         var trace = Founded().Agree(entries);
         var book = entries.Aggregate(IncidentBook.Empty, (known, entry) => known.Apply(entry, trace.Now));
         var told = book.Incidents[id] with { Kind = kind, Closed = isClosed ? CloseReason.Rebooted : null };
-        var stored = StoredState.Empty(DiskOf(A)) with { Entries = [Founding], CommitIndex = new LogIndex(1) };
-        var machine = new NodeMachine(new NodeIdentity(A, LifeOf(A), 1), Three.Topology, new(), stored, trace.Now);
-        var status = machine.Status(trace.Now) with
+        var status = trace.StatusOf(A) with
         {
             CommitIndex = new LogIndex(3),
             Book = book with { Incidents = book.Incidents.SetItem(id, told) },

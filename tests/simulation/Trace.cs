@@ -170,12 +170,18 @@ internal sealed class Trace
     public static DeviceRecord RecordOf(Words words) =>
         new(words.Kind, words.Id.High, words.Id.Low, words.WindowMs, words.VictimEid, null, null);
 
-    /// <summary>A node is asked, and tells the book of these entries as that of the log up to a place.</summary>
-    public Trace Tell(NodeId node, LogIndex upTo, IEnumerable<Entry> folded)
+    /// <summary>What a node tells that has just started, with the first entry.</summary>
+    public NodeStatus StatusOf(NodeId node)
     {
         var stored = StoredState.Empty(DiskOf(node)) with { Entries = [Founding], CommitIndex = Founding.Index };
         var machine = new NodeMachine(new NodeIdentity(node, LifeOf(node), 1), Three.Topology, new(), stored, Now);
-        var status = machine.Status(Now) with
+        return machine.Status(Now);
+    }
+
+    /// <summary>A node is asked, and tells the book of these entries as that of the log up to a place.</summary>
+    public Trace Tell(NodeId node, LogIndex upTo, IEnumerable<Entry> folded)
+    {
+        var status = StatusOf(node) with
         {
             CommitIndex = upTo,
             Book = folded.Aggregate(IncidentBook.Empty, (book, entry) => book.Apply(entry, Now)),

@@ -19,21 +19,7 @@ internal sealed class CrowdStory(Dice dice, List<Fault> faults)
         var node = dice.SomeNode();
         if (dice.Chance.Chance(1, 2))
         {
-            var alone = NodeSet.One(node);
-            faults.Add(
-                new Fault.Cut(
-                    at,
-                    dice.Between(1_000, 6_000),
-                    alone,
-                    dice.All.Without(alone),
-                    Fault.Cut.BothRails,
-                    false,
-                    false
-                )
-                {
-                    Name = "isolated node",
-                }
-            );
+            faults.Add(Fault.Cut.Isolate(dice.Shape, node, dice.Between(1_000, 6_000)) with { At = at });
         }
 
         // At once, or while those before are answered and let go.

@@ -27,10 +27,10 @@ internal abstract partial record Fault
         internal override string Kind => Name;
 
         /// <summary>On all rails, to and from everybody.</summary>
-        internal static Cut Isolate(Cluster cluster, NodeId node, TimeSpan length, bool holds = false)
+        internal static Cut Isolate(Shape shape, NodeId node, TimeSpan length, bool holds = false)
         {
             var alone = NodeSet.One(node);
-            var others = NodeSet.All(cluster.Plan.Shape.NodeCount).Without(alone);
+            var others = NodeSet.All(shape.NodeCount).Without(alone);
             return new Cut(default, length, alone, others, BothRails, OneWay: false, holds) { Name = "isolated node" };
         }
 

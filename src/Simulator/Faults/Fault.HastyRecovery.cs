@@ -66,7 +66,7 @@ internal abstract partial record Fault
         {
             foreach (var node in cluster.Topology.Nodes)
             {
-                cluster.BeginAfter(default, Cut.Isolate(cluster, node.Id, OffFor));
+                cluster.BeginAfter(default, Cut.Isolate(cluster.Plan.Shape, node.Id, OffFor));
             }
         }
     }

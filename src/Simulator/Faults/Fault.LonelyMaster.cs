@@ -26,7 +26,7 @@ internal abstract partial record Fault
         protected override bool Begin(Cluster cluster, Host host)
         {
             var chance = new Prng(Seed);
-            cluster.BeginAfter(default, Cut.Isolate(cluster, host.Node, For, holds: chance.Chance(1, 4)));
+            cluster.BeginAfter(default, Cut.Isolate(cluster.Plan.Shape, host.Node, For, holds: chance.Chance(1, 4)));
             for (var word = 0; word < WordCount; word++)
             {
                 cluster.BeginAfter(chance.Below(LeadsFor), new Local(default, host.Node, EventKind.MemoryFault, 0));

@@ -34,6 +34,9 @@ internal abstract partial record Fault
         /// <summary>Only frames to this node; null: to all of them.</summary>
         public NodeId? Towards { get; init; }
 
+        /// <summary>Only frames of this node, and their delay is not drawn: it grows evenly from nothing to the most. Null: of all.</summary>
+        public NodeId? QueueOf { get; init; }
+
         internal override string Kind => Name;
 
         // Beside a worn rail there is a sound one, and all is promised that ever is.
@@ -46,7 +49,8 @@ internal abstract partial record Fault
             (DieMask & (1 << die.Value)) != 0
             && Among.Contains(from)
             && Among.Contains(to)
-            && (Towards is null || Towards == to);
+            && (Towards is null || Towards == to)
+            && (QueueOf is null || QueueOf == from);
 
         internal override bool Begin(Cluster cluster)
         {

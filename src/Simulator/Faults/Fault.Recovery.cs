@@ -74,7 +74,7 @@ internal abstract partial record Fault
         // It has been told by now that it is out, and must know it without anybody's help.
         private static void StartAlone(Cluster cluster, Host host)
         {
-            cluster.BeginAfter(default, Cut.Isolate(cluster, host.Node, OldDiskFor / 2));
+            cluster.BeginAfter(default, Cut.Isolate(cluster.Plan.Shape, host.Node, OldDiskFor / 2));
             host.KillAgent("started alone", closes: true);
             host.StartAgentAfter(TimeSpan.FromMilliseconds(100));
         }

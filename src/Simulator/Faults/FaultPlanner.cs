@@ -24,6 +24,8 @@ internal sealed class FaultPlanner
     private const ulong WornRailSalt = 0x776f_726e_5a11_0001;
     private const ulong OutageSalt = 0x6f75_7461_6765_0001;
     private const ulong StormSalt = 0x7374_6f72_6d79_0001;
+    private const ulong LateCopySalt = 0x6c61_7465_c0b1_0001;
+    private const ulong SlowMasterSalt = 0x736c_6f77_3a57_0001;
     private static readonly TimeSpan DueEvery = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan AfterMax = TimeSpan.FromMilliseconds(5);
 
@@ -113,6 +115,8 @@ internal sealed class FaultPlanner
         var tables = new CrowdStory(new Dice(new Prng(seed ^ CrowdStorySalt), dice.Shape), faults).Draw(Calm, length);
         new WornRailStory(new Dice(new Prng(seed ^ WornRailSalt), dice.Shape), faults).Draw(Calm, length);
         new OutageStory(new Dice(new Prng(seed ^ OutageSalt), dice.Shape), faults).Draw(Calm, length);
+        new LateCopyStory(new Dice(new Prng(seed ^ LateCopySalt), dice.Shape), faults).Draw(Calm, length);
+        AddSlowMaster(new Prng(seed ^ SlowMasterSalt), length);
         if ((tables ?? batches) is null)
         {
             new StormStory(new Dice(new Prng(seed ^ StormSalt), dice.Shape), faults).Draw(Calm, length);
@@ -202,6 +206,15 @@ internal sealed class FaultPlanner
         {
             var node = group[(int)own.Chance.Below(group.Length)];
             faults.Add(new Fault.MissingAtFirst(TimeSpan.Zero, node, own.Between(3_000, 15_000)));
+        }
+    }
+
+    // Half of them before anything else has upset the cluster, since only there it is promised to be replaced.
+    private void AddSlowMaster(Prng own, TimeSpan length)
+    {
+        if (own.Chance(1, 10))
+        {
+            faults.Add(new Fault.SlowMaster(own.Chance(1, 2) ? Calm / 3 : Calm + own.Below(length), null));
         }
     }
 

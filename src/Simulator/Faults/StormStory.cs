@@ -45,22 +45,8 @@ internal sealed class StormStory(Dice dice, List<Fault> faults)
 
     private void Isolate(NodeId node, TimeSpan at)
     {
-        var alone = NodeSet.One(node);
         var isOneWay = dice.Chance.Chance(1, 2);
-        faults.Add(
-            new Fault.Cut(
-                at,
-                dice.Between(2_000, 8_000),
-                alone,
-                dice.All.Without(alone),
-                Fault.Cut.BothRails,
-                isOneWay,
-                false
-            )
-            {
-                Name = "isolated node",
-            }
-        );
+        faults.Add(Fault.Cut.Isolate(dice.Shape, node, dice.Between(2_000, 8_000)) with { At = at, OneWay = isOneWay });
     }
 
     /// <summary>

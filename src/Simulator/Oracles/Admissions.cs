@@ -49,7 +49,7 @@ internal sealed class Admissions : IOracle
             case Sighting.Decided { Effect: Effect.Send { Frame.Message: Message.Hello hello } }:
                 own[sighting.Node] = hello;
                 return null;
-            case Sighting.Took { Input: Input.Arrived { Frame.Message: Message.Hello hello } arrived }:
+            case Sighting.Took { Hello: { } hello, Input: Input.Arrived arrived }:
                 said[sighting.Node, arrived.Link] = hello;
                 Hear(sighting, hello, chronicle);
                 return null;

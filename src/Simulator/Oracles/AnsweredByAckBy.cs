@@ -4,7 +4,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>S7, at the master: what is committed is answered by AckBy of the shortest window that it was told, whatever handlers do.</summary>
-internal sealed class AnsweredByAckBy : IOracle
+internal sealed class AnsweredByAckBy(RelayedCopies copies) : IOracle
 {
     private static readonly TimeSpan TimersLate = TimeSpan.FromMilliseconds(50);
 
@@ -12,6 +12,8 @@ internal sealed class AnsweredByAckBy : IOracle
     private readonly ProcessTable<Desk> desks = new(static _ => new Desk());
 
     public string Name => "S7";
+
+    public IReadOnlyList<IRegister> Reads { get; } = [copies];
 
     public Routine Sees => Routine.Taken;
 
@@ -50,16 +52,9 @@ internal sealed class AnsweredByAckBy : IOracle
         }
     }
 
-    private static string? Took(Sighting.Took took, Desk desk, Chronicle chronicle)
+    private string? Took(Sighting.Took took, Desk desk, Chronicle chronicle)
     {
-        var message = (took.Input as Input.Arrived)?.Frame.Message;
-        if (message is Message.Relayed relayed)
-        {
-            // Of several copies that peers carry, the first counts.
-            var counts = relayed.Destination == took.Node && desk.Relayed.Add((relayed.Origin, relayed.Sequence));
-            message = counts ? relayed.Inner : null;
-        }
-
+        var message = copies.NewsIn(took);
         desk.Step(took);
         var reason = desk.Leads == chronicle.MasterTerm ? Late(took, desk, chronicle) : null;
         if (message is Message.Reporting { Report: { WindowEnds: { } ends, Words.Waiter: not Waiter.Nobody } report })
@@ -117,8 +112,6 @@ internal sealed class AnsweredByAckBy : IOracle
         public Dictionary<ReportId, Instant> AckBy { get; } = [];
 
         public HashSet<ReportId> Asked { get; } = [];
-
-        public HashSet<(NodeId Origin, ulong Sequence)> Relayed { get; } = [];
 
         /// <summary>It has not stood still since, and can have answered what was due meanwhile.</summary>
         public Instant RunsSince { get; private set; }

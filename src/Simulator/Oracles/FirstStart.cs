@@ -30,7 +30,7 @@ internal sealed class FirstStart(ProtocolOptions options, Hearing hearing) : IOr
 
         switch (sighting)
         {
-            case Sighting.Took { Input: Input.Arrived { Frame.Message: Message.Hello hello } arrived }:
+            case Sighting.Took { Hello: { } hello, Input: Input.Arrived arrived }:
                 namesCluster[sighting.Node, arrived.Link] = !hello.Cluster.IsNone;
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp up } }:

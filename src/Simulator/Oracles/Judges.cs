@@ -43,11 +43,20 @@ internal sealed class Judges
         var roads = new OpenRoads();
         var windows = new ToldWindows();
         var backlogs = new Backlogs();
+        var copies = new RelayedCopies();
 
         // L1 and L4 promise times under the default rhythms only.
         var isDefault = options.BeatEvery == new ProtocolOptions().BeatEvery;
         IOracle[] ofTime = isDefault
-            ? [new PromptCommit(), new PromptSuccession(), new SteadyMaster(), new PromptSilence(), new PromptRemoval()]
+            ?
+            [
+                new PromptCommit(),
+                new PromptSuccession(),
+                new SteadyMaster(),
+                new PromptSilence(),
+                new PromptRemoval(),
+                new TimelyMaster(options),
+            ]
             : [];
         return new Judges(
             shape,
@@ -55,9 +64,10 @@ internal sealed class Judges
                 new DriverRules(),
                 new OneMasterPerTerm(),
                 new ElectionRules(),
-                new LaterTerms(),
+                new LaterTerms(copies),
                 new PreVotes(options),
                 new DueCandidacies(options),
+                new GivenVotes(),
                 new NoMinorityActs(),
                 new FreshDecisions(options),
                 new CheckQuorum(options),
@@ -85,6 +95,7 @@ internal sealed class Judges
                 new HandlersHeardOut(),
                 new StartsSaidAgain(options, roads, hearing),
                 new StartsInTime(),
+                new MeantStarts(),
                 new StartsMadeAnew(options, hearing),
                 new StartsWhenDue(options, hearing),
                 new HealthyVictims(options, hearing),
@@ -112,7 +123,7 @@ internal sealed class Judges
                 new TrueGrants(),
                 new AckInTime(),
                 new HeldBack(),
-                new AnsweredByAckBy(),
+                new AnsweredByAckBy(copies),
                 new PatientAnswers(windows),
                 new TrueWindows(windows),
                 new DistinctNames(),
@@ -133,7 +144,7 @@ internal sealed class Judges
                 new SoundRecovery(),
                 new OrderedRecovery(),
                 new WrittenRecoveries(),
-                new OwnLineage(),
+                new OwnLineage(copies),
                 new LostDisks(options),
                 new EmptyDisks(),
                 new FirstStart(options, hearing),
@@ -144,7 +155,7 @@ internal sealed class Judges
                 new SoundestRail(options),
                 new TrueAcks(),
                 new LostFrames(roads),
-                new Messengers(roads),
+                new Messengers(roads, copies),
                 new ChosenMessengers(options, hearing),
                 new SuspectsDialled(options),
                 new PatientLinks(options),
@@ -154,6 +165,7 @@ internal sealed class Judges
                 new OneViewAtTheEnd(options),
                 new StatusAtTheEnd(options),
                 new ToldIncidents(),
+                new ToldDeadlines(),
                 new ToldActs(),
                 new ToldRules(),
                 new ActsOnce(),

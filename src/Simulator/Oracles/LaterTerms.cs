@@ -1,4 +1,3 @@
-using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
@@ -6,7 +5,7 @@ namespace ClusterRas.Simulator.Oracles;
 /// <summary>S1 and S2: who reads of a later term in a master's word or in an answer is in that term when the step is over.</summary>
 /// <remarks>Else a master goes on until it misses its majority, and a voter that is ahead of it is never followed again. Candidates alone may be
 /// passed over.</remarks>
-internal sealed class LaterTerms : IOracle
+internal sealed class LaterTerms(RelayedCopies copies) : IOracle
 {
     private readonly ProcessTable<Reader> readers = new(static started => new Reader
     {
@@ -14,6 +13,8 @@ internal sealed class LaterTerms : IOracle
     });
 
     public string Name => "S1";
+
+    public IReadOnlyList<IRegister> Reads { get; } = [copies];
 
     public Routine Sees => Routine.AppendTaken;
 
@@ -32,10 +33,7 @@ internal sealed class LaterTerms : IOracle
                     return $"{took.Node} has read of term {TermOf(read)} ({read.GetType().Name}), and stays in term {here.Term}";
                 }
 
-                here.Read =
-                    took.Input is Input.Arrived arrived && here.IsNew(arrived)
-                        ? arrived.HeardBy(took.Node).Message
-                        : null;
+                here.Read = copies.NewsIn(took);
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged changed } }:
                 here.Term = changed.Term;
@@ -64,15 +62,9 @@ internal sealed class LaterTerms : IOracle
 
     private sealed class Reader
     {
-        private readonly HashSet<(NodeId Origin, ulong Sequence)> relayed = [];
-
         public Term Term { get; set; }
 
         /// <summary>What it took last; null: no message, or one that was not let in.</summary>
         public Message? Read { get; set; }
-
-        /// <summary>Of the copies that peers pass on the first counts, also where that one is dropped.</summary>
-        public bool IsNew(Input.Arrived arrived) =>
-            arrived.Frame.Message is not Message.Relayed copy || relayed.Add((copy.Origin, copy.Sequence));
     }
 }

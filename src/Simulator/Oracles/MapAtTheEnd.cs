@@ -8,8 +8,7 @@ namespace ClusterRas.Simulator.Oracles;
 /// <remarks>Else an operator's list is taken and does nothing, and a node that has come back can die without being missed.</remarks>
 internal sealed class MapAtTheEnd(ProtocolOptions options) : IOracle
 {
-    // Presence comes each two seconds, and each change of the group has its time.
-    private readonly TimeSpan lately = TimeSpan.FromSeconds(10) + (options.ElectionTimeoutMax * 8);
+    private readonly TimeSpan lately = Settling.Lately(options);
     private readonly PlannedStops stops = new();
     private TimeSpan startedAt;
     private NodeStatus? master;

@@ -5,14 +5,13 @@ namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>L2, where roads are cut: who is given a message for another passes it on, and who is asked whether it lives says so at once, the way
 /// that the question came.</summary>
-internal sealed class Messengers(OpenRoads roads) : IOracle
+internal sealed class Messengers(OpenRoads roads, RelayedCopies copies) : IOracle
 {
-    private readonly HashSet<(NodeId At, int Run, NodeId Origin, ulong Sequence)> seen = [];
     private readonly NodeTable<(Func<string> What, Func<Effect.Send, bool> IsDone)> owed = new();
 
     public string Name => "L2";
 
-    public IReadOnlyList<IRegister> Reads { get; } = [roads];
+    public IReadOnlyList<IRegister> Reads { get; } = [roads, copies];
 
     public Routine Sees => Routine.Taken;
 
@@ -27,7 +26,7 @@ internal sealed class Messengers(OpenRoads roads) : IOracle
                 var left = owed.Remove(took.Node, out var missing) ? $"{took.Node} {missing.What()}" : null;
                 if (
                     took is { Routine: Routine.None, Input: Input.Arrived arrived }
-                    && WhatIsOwed(took, arrived, chronicle) is { } now
+                    && WhatIsOwed(took, arrived) is { } now
                 )
                 {
                     owed[took.Node] = now;
@@ -54,19 +53,13 @@ internal sealed class Messengers(OpenRoads roads) : IOracle
         }
     }
 
-    private (Func<string> What, Func<Effect.Send, bool> IsDone)? WhatIsOwed(
-        Sighting.Took took,
-        Input.Arrived arrived,
-        Chronicle chronicle
-    )
+    private (Func<string> What, Func<Effect.Send, bool> IsDone)? WhatIsOwed(Sighting.Took took, Input.Arrived arrived)
     {
         switch (arrived.Frame.Message)
         {
             case Message.LifeProbe probe:
                 return AnswerOver(arrived.Link, probe);
-            case Message.Relayed relayed
-                when relayed.Origin != took.Node
-                    && seen.Add((took.Node, chronicle.Run(took.Node), relayed.Origin, relayed.Sequence)):
+            case Message.Relayed relayed when relayed.Origin != took.Node && !copies.IsRepeated(took):
                 return relayed.Destination == took.Node ? AnswerThrough(arrived.Link.Peer, relayed)
                     : relayed.HopsLeft > 0 && roads.HasRoad(took.Node, relayed.Destination, took.At) ? PassOn(relayed)
                     : null;

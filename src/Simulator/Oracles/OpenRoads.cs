@@ -32,7 +32,7 @@ internal sealed class OpenRoads : IRegister
                 upSince.Clear(sighting.Node);
                 processes.Clear(sighting.Node);
                 break;
-            case Sighting.Took { Input: Input.Arrived { Frame.Message: Message.Hello hello } arrived }:
+            case Sighting.Took { Hello: { } hello, Input: Input.Arrived arrived }:
                 ref var known = ref processes[sighting.Node, arrived.Link];
                 if (known != hello.Nonce)
                 {

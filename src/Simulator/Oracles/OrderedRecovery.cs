@@ -75,6 +75,13 @@ internal sealed class OrderedRecovery : IOracle
             return $"the log of {newer.Node} is newer (R1)";
         }
 
+        // Others hear also one that stays alone of two, and leads nobody by its own word.
+        NodeId? harmless = own.Master is null ? node : null;
+        if (order.Said.FirstOrDefault(state => state.Master is not null && state.Master != harmless) is { } follower)
+        {
+            return $"{follower.Node} hears {follower.Master} as master (R1)";
+        }
+
         var unheld = own.Voters.Except(order.Said.Select(state => new Voter(state.Node, state.Disk)));
         if (!unheld.ToHashSet().SetEquals(recovery.Lost))
         {

@@ -53,7 +53,7 @@ internal sealed class Outsiders : IOracle
         }
 
         ref var accepted = ref letIn[took.Node, arrived.Link];
-        if (arrived.Frame.Message is Message.Hello hello)
+        if (took.Hello is { } hello)
         {
             // Another process of the peer is let in anew.
             said[took.Node, arrived.Link] = hello.Nonce;

@@ -3,15 +3,16 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>R4: what is said of terms and logs counts only among those who know of the same recoveries.</summary>
-/// <remarks>Else a follower that has not heard of one takes the new master's entries behind those that the recovery gave up.
-/// It sees answers to candidates and refusals of entries; an answer that accepts entries is routine, and is not looked at.</remarks>
-internal sealed class OwnLineage : IOracle
+/// <remarks>Else a follower that has not heard of one takes the new master's entries behind those that the recovery gave up.</remarks>
+internal sealed class OwnLineage(RelayedCopies copies) : IOracle
 {
     private readonly ProcessTable<Reader> readers = new(static _ => new Reader());
 
     public string Name => "R";
 
-    public Routine Sees => Routine.Taken;
+    public IReadOnlyList<IRegister> Reads { get; } = [copies];
+
+    public Routine Sees => Routine.Taken | Routine.AppendDecided;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -23,17 +24,23 @@ internal sealed class OwnLineage : IOracle
         switch (sighting)
         {
             case Sighting.Took took:
-                here.Read = (took.Input as Input.Arrived)?.Frame;
+                here.Read = copies.NewsIn(took) is { } news
+                    ? (news, LineageOf(((Input.Arrived)took.Input).Frame))
+                    : null;
                 return null;
-            case Sighting.Decided { Effect: Effect.Send { Frame: var said } }
-                when Answers(said.Message, here.Read?.Message) && said.Lineage != here.Read!.Lineage:
-                return $"{sighting.Node} answers {here.Read.Message.GetType().Name} of another lineage";
+            case Sighting.Decided { Effect: Effect.Send send }
+                when here.Read is var (read, lineage)
+                    && LineageOf(send.Frame) != lineage
+                    && Answers(send.SaidBy(sighting.Node).Message, read):
+                return $"{sighting.Node} answers {read.GetType().Name} of another lineage";
             default:
                 return null;
         }
     }
 
-    private static bool Answers(Message said, Message? read) =>
+    private static Lineage LineageOf(Frame frame) => (frame.Message as Message.Relayed)?.Lineage ?? frame.Lineage;
+
+    private static bool Answers(Message? said, Message read) =>
         (read, said)
             is
                 (Message.AppendEntries or Message.InstallSnapshot, Message.AppendEntriesReply)
@@ -44,7 +51,7 @@ internal sealed class OwnLineage : IOracle
 
     private sealed class Reader
     {
-        /// <summary>In this step; null: no frame.</summary>
-        public Frame? Read { get; set; }
+        /// <summary>In this step; null: no message.</summary>
+        public (Message Message, Lineage Lineage)? Read { get; set; }
     }
 }

@@ -8,8 +8,7 @@ internal sealed class SeatsAtTheEnd(ProtocolOptions options) : IOracle
 {
     private const int SeatsMax = 5;
 
-    // Presence comes each two seconds, each change has its time, and slow rhythms take more of it.
-    private readonly TimeSpan lately = TimeSpan.FromSeconds(10) + (options.ElectionTimeoutMax * 8);
+    private readonly TimeSpan lately = Settling.Lately(options);
     private readonly Dictionary<NodeId, TimeSpan> startedAt = [];
     private readonly PlannedStops stops = new();
     private int seatedInPlace;

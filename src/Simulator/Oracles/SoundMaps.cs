@@ -15,6 +15,7 @@ internal sealed class SoundMaps(ProtocolOptions options) : IOracle
     private readonly HashSet<(LogIndex Index, Term Term)> appended = [];
     private readonly Dictionary<NodeId, TimeSpan> stoppedAt = [];
     private readonly Dictionary<NodeId, NodeSet> linked = [];
+    private readonly Dictionary<NodeId, long> versions = [];
     private readonly Dictionary<(NodeId Node, NodeId Gone), Instant> goneSince = [];
 
     public string Name => "S10";
@@ -85,6 +86,7 @@ internal sealed class SoundMaps(ProtocolOptions options) : IOracle
             started.HasForeignMap || chronicle.Maps.Newest is not null || MapHistory.Has(started.State)
                 ? default
                 : NodeSet.All(chronicle.Shape.NodeCount).Without(NodeSet.One(started.Node));
+        versions.Remove(started.Node);
         foreach (var known in goneSince.Keys.Where(known => known.Node == started.Node).ToArray())
         {
             goneSince.Remove(known);
@@ -96,6 +98,8 @@ internal sealed class SoundMaps(ProtocolOptions options) : IOracle
         var node = decided.Node;
         var links = taken.Links.Aggregate(default(NodeSet), (some, link) => some.With(link.Peer));
         var isOut = taken.Former.Any(former => former.Node == node);
+        var isAnotherMap = versions.GetValueOrDefault(node) != taken.Version;
+        versions[node] = taken.Version;
         foreach (var peer in linked[node].Nodes())
         {
             if (!isOut && !taken.Former.Any(former => former.Node == peer))
@@ -127,7 +131,7 @@ internal sealed class SoundMaps(ProtocolOptions options) : IOracle
             if (isOut || taken.Former.Any(former => former.Node == peer))
             {
                 var wasOut = chronicle.Maps.Find(taken.Version - 1) is { } before && IsOut(before, peer);
-                goneSince.TryAdd((node, peer), isOut && !wasOut ? decided.Now : Instant.Zero);
+                goneSince.TryAdd((node, peer), isOut && !wasOut && isAnotherMap ? decided.Now : Instant.Zero);
             }
         }
 

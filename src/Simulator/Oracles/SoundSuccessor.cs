@@ -15,7 +15,7 @@ internal sealed class SoundSuccessor : IOracle
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
-        if (sighting is Sighting.Took { Input: Input.Arrived { Frame.Message: Message.Hello hello } })
+        if (sighting is Sighting.Took { Hello: { } hello })
         {
             greeted[(sighting.Node, hello.Node)] = hello.Disk;
         }

@@ -6,8 +6,7 @@ namespace ClusterRas.Simulator.Oracles;
 /// <summary>L3 for people: when the faults are long over, whichever node they ask tells the story of the committed log, and how things are.</summary>
 internal sealed class StatusAtTheEnd(ProtocolOptions options) : IOracle
 {
-    // Long enough to elect a master, to be linked and to be heard.
-    private readonly TimeSpan lately = TimeSpan.FromSeconds(10) + (options.ElectionTimeoutMax * 8);
+    private readonly TimeSpan lately = Settling.Lately(options);
     private readonly BookStory story = new(options);
     private readonly Dictionary<NodeId, TimeSpan> startedAt = [];
     private readonly Dictionary<NodeId, NodeStatus> told = [];

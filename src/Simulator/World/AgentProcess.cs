@@ -285,7 +285,10 @@ internal sealed class AgentProcess
         }
 
         recording?.Note(now, input, isFollowed, effects, machine.NextWake);
-        cluster.See(new Sighting.Took(cluster.Now, host.Node, now, input, machine.NextWake));
+        var isVoid =
+            input is Input.Arrived { Frame.Message: Message.Hello }
+            && effects.Exists(static effect => effect is Effect.Note { Fact: Fact.FrameDropped });
+        cluster.See(new Sighting.Took(cluster.Now, host.Node, now, input, machine.NextWake) { IsVoidHello = isVoid });
         SeeDecided(now, isCommit: true);
         SeeDecided(now, isCommit: false);
 

@@ -26,6 +26,9 @@ internal sealed class Network
 
     public int RoadCount => weather.RoadCount;
 
+    /// <summary>Null: no copies are kept now.</summary>
+    public Stragglers? Stragglers { get; set; }
+
     public int PlaceOf(NodeId from, NodeId to, Die die) => weather.PlaceOf(from, to, die);
 
     public bool IsCut(NodeId from, NodeId to, Die die) => weather.IsCut(from, to, die);
@@ -71,6 +74,14 @@ internal sealed class Network
         if (connection == 0)
         {
             return;
+        }
+
+        if (Stragglers is { } late && late.Wants(frame.Message))
+        {
+            late.Keep(
+                link.Peer,
+                new FrameArrives(this, from, link, connection, Pack(from, frame, mayBeDamaged: false))
+            );
         }
 
         var place = weather.PlaceOf(from, link.Peer, link.Die);
@@ -168,7 +179,8 @@ internal sealed class Network
     private TimeSpan DrawDelay(in Weather.Road road) =>
         cluster.Plan.DelayMin
         + chance.Below(cluster.Plan.DelayMax - cluster.Plan.DelayMin)
-        + (road.DelayMore > TimeSpan.Zero ? chance.Below(road.DelayMore) : TimeSpan.Zero);
+        + (road.DelayMore > TimeSpan.Zero ? chance.Below(road.DelayMore) : TimeSpan.Zero)
+        + (road.Queue is { } queue ? queue.DelayMax * ((cluster.Now - queue.At) / queue.For) : TimeSpan.Zero);
 
     private void End(Fault fault)
     {

@@ -42,12 +42,22 @@ internal sealed class NextSights(Chronicle chronicle)
                 : null
         );
 
+    /// <summary>Who enters a later term next.</summary>
+    public NextSight<NodeId> Term { get; } =
+        new(sighting =>
+            sighting is Sighting.Decided { Effect: Effect.Persist { Write.HardState: { } state } }
+            && state.Term != chronicle.Disk(sighting.Node)?.HardState.Term
+                ? sighting.Node
+                : null
+        );
+
     public void See(Sighting sighting)
     {
         Seat.See(sighting);
         Heir.See(sighting);
         Start.See(sighting);
         Release.See(sighting);
+        Term.See(sighting);
     }
 
     public void Forget()
@@ -56,5 +66,6 @@ internal sealed class NextSights(Chronicle chronicle)
         Heir.Forget();
         Start.Forget();
         Release.Forget();
+        Term.Forget();
     }
 }

@@ -71,7 +71,8 @@ internal sealed class Weather(Shape shape)
                 LossPermille = Math.Max(road.LossPermille, noise.LossPermille),
                 DoublePermille = Math.Max(road.DoublePermille, noise.DoublePermille),
                 OvertakePermille = Math.Max(road.OvertakePermille, noise.OvertakePermille),
-                DelayMore = noise.DelayMax > road.DelayMore ? noise.DelayMax : road.DelayMore,
+                DelayMore = noise.QueueOf is null && noise.DelayMax > road.DelayMore ? noise.DelayMax : road.DelayMore,
+                Queue = noise.QueueOf is null ? road.Queue : noise,
                 CorruptPermille = Math.Max(road.CorruptPermille, noise.CorruptPermille),
                 TruncatePermille = Math.Max(road.TruncatePermille, noise.TruncatePermille),
                 Copies = Math.Max(road.Copies, noise.Copies),
@@ -91,6 +92,7 @@ internal sealed class Weather(Shape shape)
         TimeSpan DelayMore,
         int CorruptPermille,
         int TruncatePermille,
-        int Copies
+        int Copies,
+        Fault.Noise? Queue
     );
 }

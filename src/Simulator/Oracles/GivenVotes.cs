@@ -1,0 +1,60 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Simulator.Oracles;
+
+/// <summary>L4: the answer that has waited for a vote to be written tells its candidate of that vote.</summary>
+/// <remarks>Nobody else can have it in that term, and a candidate asks once.</remarks>
+internal sealed class GivenVotes : IOracle
+{
+    private readonly ProcessTable<Ballot> ballots = new(static started => new Ballot
+    {
+        Last = started.State.HardState,
+    });
+
+    public string Name => "L4";
+
+    public Routine Sees => Routine.Taken;
+
+    public string? See(Sighting sighting, Chronicle chronicle)
+    {
+        if (ballots.See(sighting) is not { } here)
+        {
+            return null;
+        }
+
+        switch (sighting)
+        {
+            case Sighting.Decided { Effect: Effect.Persist { Write.HardState: { } state } persist }:
+                var isNews = (state.Term, state.Vote) != (here.Last.Term, here.Last.Vote);
+                (here.Last, here.Writes) = (state, isNews ? persist.Ticket : null);
+                return null;
+            case Sighting.Took took:
+                here.IsJustWritten = (took.Input as Input.Persisted)?.Ticket.CompareTo(here.Writes ?? Never) >= 0;
+                here.Writes = here.IsJustWritten ? null : here.Writes;
+                return null;
+            case Sighting.Decided { Effect: Effect.Send send }
+                when here.IsJustWritten
+                    && send.SaidBy(sighting.Node) is (Message.RequestVoteReply reply, var to)
+                    && (reply.Term, to) == (here.Last.Term, here.Last.Vote?.Node):
+                here.IsJustWritten = false;
+                return reply.Granted
+                    ? null
+                    : $"{sighting.Node} has given its vote of term {reply.Term} to {to}, and tells it no";
+            default:
+                return null;
+        }
+    }
+
+    private static Ticket Never => new(long.MaxValue);
+
+    private sealed class Ballot
+    {
+        public required HardState Last { get; set; }
+
+        /// <summary>The write of it; null: none is on its way.</summary>
+        public Ticket? Writes { get; set; }
+
+        /// <summary>This step has heard that it is done.</summary>
+        public bool IsJustWritten { get; set; }
+    }
+}

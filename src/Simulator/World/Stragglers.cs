@@ -1,0 +1,45 @@
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Simulator.World;
+
+/// <summary>Copies of frames that the network keeps back, each until it is let go; the frames themselves fare as they would have.</summary>
+internal sealed class Stragglers(Agenda agenda, Prng chance)
+{
+    private const int KeptMax = 256;
+    private const int RoutineOneIn = 40;
+
+    // Before the election is decided, or in the first moments of a reign.
+    private static readonly TimeSpan AtOnce = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(100);
+
+    private readonly List<(NodeId To, Occurrence Arrives)> kept = [];
+
+    /// <summary>Draws whether a copy of this is kept: of every other frame that has news, and of a few that have none.</summary>
+    public bool Wants(Message message) =>
+        kept.Count < KeptMax && chance.Chance(1, Routines.IsRoutine(message) ? RoutineOneIn : 2);
+
+    public void Keep(NodeId to, Occurrence arrives) => kept.Add((to, arrives));
+
+    /// <summary>Half of those for this node come now, in any order. The others grow older.</summary>
+    public void LetSomeGo(NodeId to) => LetGo(one => one == to && chance.Chance(1, 2));
+
+    public void LetAllGo() => LetGo(static _ => true);
+
+    private void LetGo(Predicate<NodeId> comes)
+    {
+        var all = kept.ToArray();
+        kept.Clear();
+        foreach (var copy in all)
+        {
+            if (comes(copy.To))
+            {
+                agenda.At(agenda.Now + chance.Below(chance.Chance(1, 2) ? AtOnce : Soon), copy.Arrives);
+            }
+            else
+            {
+                kept.Add(copy);
+            }
+        }
+    }
+}
