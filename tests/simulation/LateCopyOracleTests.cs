@@ -80,6 +80,7 @@ public sealed class LateCopyOracleTests
             .Decide(A, new Effect.Persist(new Ticket(1), DiskWrite.Nothing with { HardState = state }))
             .Take(A, new Input.Persisted(new Ticket(written)))
             .Send(A, B, new Message.RequestVoteReply(new Term(2), DiskOf(A), isGranted))
+            .Take(A, new Input.Woke())
             .Reports(new GivenVotes(), "and tells it no")
             .ShouldBe(isReported);
     }

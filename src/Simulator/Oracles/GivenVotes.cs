@@ -28,6 +28,8 @@ internal sealed class GivenVotes : IOracle
                 var isNews = (state.Term, state.Vote) != (here.Last.Term, here.Last.Vote);
                 (here.Last, here.Writes) = (state, isNews ? persist.Ticket : null);
                 return null;
+            case Sighting.Took when here.WasToldNo:
+                return $"{sighting.Node} has given its vote of term {here.Last.Term} to {here.Last.Vote?.Node}, and tells it no";
             case Sighting.Took took:
                 here.IsJustWritten = (took.Input as Input.Persisted)?.Ticket.CompareTo(here.Writes ?? Never) >= 0;
                 here.Writes = here.IsJustWritten ? null : here.Writes;
@@ -36,10 +38,9 @@ internal sealed class GivenVotes : IOracle
                 when here.IsJustWritten
                     && send.SaidBy(sighting.Node) is (Message.RequestVoteReply reply, var to)
                     && (reply.Term, to) == (here.Last.Term, here.Last.Vote?.Node):
-                here.IsJustWritten = false;
-                return reply.Granted
-                    ? null
-                    : $"{sighting.Node} has given its vote of term {reply.Term} to {to}, and tells it no";
+                // A no that has waited for an earlier write may leave before it.
+                (here.IsJustWritten, here.WasToldNo) = (!reply.Granted, !reply.Granted);
+                return null;
             default:
                 return null;
         }
@@ -56,5 +57,8 @@ internal sealed class GivenVotes : IOracle
 
         /// <summary>This step has heard that it is done.</summary>
         public bool IsJustWritten { get; set; }
+
+        /// <summary>In that step, and no yes after it.</summary>
+        public bool WasToldNo { get; set; }
     }
 }
