@@ -209,7 +209,7 @@ internal sealed class FaultPlanner
         }
     }
 
-    // Half of them before anything else has upset the cluster, since only there it is promised to be replaced.
+    // Half of them before anything else has upset the cluster, since it is promised to be replaced only where little else is wrong.
     private void AddSlowMaster(Prng own, TimeSpan length)
     {
         if (own.Chance(1, 10))

@@ -31,7 +31,8 @@ internal sealed class GivenVotes : IOracle
             case Sighting.Took when here.WasToldNo:
                 return $"{sighting.Node} has given its vote of term {here.Last.Term} to {here.Last.Vote?.Node}, and tells it no";
             case Sighting.Took took:
-                here.IsJustWritten = (took.Input as Input.Persisted)?.Ticket.CompareTo(here.Writes ?? Never) >= 0;
+                here.IsJustWritten =
+                    here.Writes is { } write && (took.Input as Input.Persisted)?.Ticket.CompareTo(write) >= 0;
                 here.Writes = here.IsJustWritten ? null : here.Writes;
                 return null;
             case Sighting.Decided { Effect: Effect.Send send }
@@ -45,8 +46,6 @@ internal sealed class GivenVotes : IOracle
                 return null;
         }
     }
-
-    private static Ticket Never => new(long.MaxValue);
 
     private sealed class Ballot
     {
