@@ -126,7 +126,11 @@ public abstract record Fact
     public sealed record DecisionStale(string What) : Fact;
 
     /// <summary>A frame made no sense here and was dropped.</summary>
-    public sealed record FrameDropped(LinkId Link, string Reason) : Fact;
+    public sealed record FrameDropped(LinkId Link, string Reason) : Fact
+    {
+        /// <summary>The reason where its sender is not the process that is taken to run at the peer.</summary>
+        public const string OfAnotherProcess = "of another process";
+    }
 }
 
 /// <summary>A node's part in the control group.</summary>

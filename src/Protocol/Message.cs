@@ -27,6 +27,9 @@ public abstract record Message
         bool WantsAnswer
     ) : Message
     {
+        /// <summary>The <see cref="Frame.SentAt"/> of the hello that it answers, so by the receiver's clock: the speaker has run since. Null: none, or not said.</summary>
+        public Instant? AnswersSentAt { get; init; }
+
         /// <summary>Every recovery that the speaker knows of, oldest first.</summary>
         public EquatableArray<RecoveryMark> Recoveries { get; init; }
 
@@ -198,6 +201,9 @@ public sealed record Frame(ulong Sequence, ulong AckHighest, ulong AckBits, Mess
 {
     /// <summary>When it was handed to the wire, by the sender's monotonic clock, in microseconds; null: not said. The wire sets it.</summary>
     public Instant? SentAt { get; init; }
+
+    /// <summary>The sender's process, whose numbers and clock these are.</summary>
+    public ProcessMark Process { get; init; }
 
     /// <summary>The recoveries that the sender knows of.</summary>
     public Lineage Lineage { get; init; }

@@ -148,9 +148,14 @@ public sealed partial class NodeMachine
     /// <summary>This process stood still, and has not taken all that came meanwhile: nobody can tell how old it is, on a connection that was opened in that time.</summary>
     private bool IsCatchingUp => echo.TakenUpTo < pausedUntil && outlet.Now < pausedUntil + PauseTold;
 
+    /// <summary>Nothing has come quickly by its road yet, and it may have been held for all of its time.</summary>
+    private bool MayBeLongOver(HandlerCall call, TimeSpan doubt) =>
+        doubt > options.LinkAckWithin && doubt > call.Deadline;
+
     /// <summary>One start per call, whatever rails and relays repeat, and none that was meant for an earlier process.</summary>
     /// <remarks>A master that waits for it says it again. And whoever leads now judges by himself what is left to start.</remarks>
-    private void OnHandlerStart(NodeId from, Message.HandlerStart start)
+    /// <param name="doubt">So much older it may be than it looks.</param>
+    private void OnHandlerStart(NodeId from, Message.HandlerStart start, TimeSpan doubt)
     {
         var call = start.Call;
         if (start.Process != nonce || (raft.IsLeader && call.Term != raft.Term))
@@ -163,7 +168,7 @@ public sealed partial class NodeMachine
             // To whoever asks: where a master's beats come late, its voters know of none.
             outlet.Send(from, answer, Spread.All);
         }
-        else if (!IsCatchingUp && calls.Begin(call))
+        else if (!IsCatchingUp && !MayBeLongOver(call, doubt) && calls.Begin(call))
         {
             if (call.Deadline > TimeSpan.Zero)
             {

@@ -17,7 +17,6 @@ public sealed partial class NodeMachine
             // Still "refused" until its hello is through: an agent that starts is neither heard nor silent (S9).
             link.State = LinkState.Opening;
             link.OpenedAt = outlet.Now;
-            link.Transit.Open(outlet.Now);
             SendHello(link);
         }
     }
@@ -50,11 +49,18 @@ public sealed partial class NodeMachine
         }
 
         var link = links.Find(arrived.Link);
+        if (IsOfAnotherProcess(link, arrived.Frame))
+        {
+            // Before anything is measured by it: its clock may be that of another boot.
+            DropOfAnotherProcess(arrived);
+            return;
+        }
+
         if (arrived.Frame.Message is Message.Hello greeting)
         {
             if (link is null)
             {
-                OnStranger(arrived.Link, greeting);
+                OnStranger(arrived.Link, greeting, arrived.Frame);
                 return;
             }
 
@@ -71,30 +77,16 @@ public sealed partial class NodeMachine
             return;
         }
 
-        if (arrived.Frame.Message is Message.Hello late && processes.IsFormer(outlet.Now, late, arrived.Frame.SentAt))
+        if (arrived.Frame.Message is Message.Refused refused)
         {
-            // Before anything is measured by it: its clock may be that of another boot.
-            outlet.Note(new Fact.FrameDropped(link.Id, "of a process that has ended"));
+            OnRefused(link.Id, refused.Reason);
             return;
         }
 
-        var held = arrived.Frame.SentAt is { } sentAt ? link.Transit.Note(outlet.Now, sentAt) : TimeSpan.Zero;
-        switch (arrived.Frame.Message)
+        if (arrived.Frame.Message is Message.Hello hello)
         {
-            case Message.Hello hello:
-                link.NoteProcess(outlet.Now, hello.Nonce, arrived.Frame.SentAt);
-                OnHello(link, hello, arrived.Frame.SentAt);
-                return;
-            case Message.Refused refused:
-                if (refusedBy.GetValueOrDefault(link.Id) != refused.Reason)
-                {
-                    refusedBy[link.Id] = refused.Reason;
-                    outlet.Note(new Fact.RefusedByPeer(link.Id, refused.Reason));
-                }
-
-                return;
-            default:
-                break;
+            OnHello(link, hello, arrived.Frame);
+            return;
         }
 
         if (!link.IsUsable)
@@ -104,6 +96,19 @@ public sealed partial class NodeMachine
             return;
         }
 
+        OnFrame(link, arrived);
+    }
+
+    /// <summary>A frame of a peer that is let in.</summary>
+    private void OnFrame(Link link, Input.Arrived arrived)
+    {
+        if (refusedBy.Count > 0)
+        {
+            // A refusal may have come late: who speaks to us has let us in.
+            refusedBy.Remove(link.Id);
+        }
+
+        var held = arrived.Frame.SentAt is { } sentAt ? link.Transit.Note(outlet.Now, sentAt) : TimeSpan.Zero;
         var wasSuspect = link.State == LinkState.Suspect;
         links.NoteFrame(outlet.Now, link, arrived.Frame, outlet);
         // A link that loses much is suspect and sound by turns, the faster the more is said again over it (S12). Nothing waits for
@@ -116,6 +121,39 @@ public sealed partial class NodeMachine
         // What it acknowledges may have shown that it was not held for so long.
         held = held < link.Transit.LastHeld ? held : link.Transit.LastHeld;
         Deliver(link.Id, link.Id.Peer, Aged(arrived.Frame.Message, held), arrived.Frame.Lineage);
+    }
+
+    private void OnRefused(LinkId link, string reason)
+    {
+        if (refusedBy.GetValueOrDefault(link) != reason)
+        {
+            refusedBy[link] = reason;
+            outlet.Note(new Fact.RefusedByPeer(link, reason));
+        }
+    }
+
+    /// <summary>What a peer's former process had written may still come, over an older connection (ADR 46).</summary>
+    private bool IsOfAnotherProcess(Link? link, Frame frame) =>
+        frame.Message switch
+        {
+            Message.Hello hello => processes.IsFormer(outlet.Now, hello, frame.SentAt),
+            // Who refuses need not have said hello.
+            Message.Refused => false,
+            _ => link is { State: not LinkState.Down } && frame.Process != link.Process,
+        };
+
+    private void DropOfAnotherProcess(Input.Arrived arrived)
+    {
+        outlet.Note(new Fact.FrameDropped(arrived.Link, Fact.FrameDropped.OfAnotherProcess));
+        if (
+            arrived.Frame.Message is not Message.Hello
+            && links.Find(arrived.Link) is { IsUsable: true } link
+            && outlet.Now - link.HelloSentAt >= options.HeartbeatEvery
+        )
+        {
+            // It may be the next one, whose hello was lost behind a late one of the former. Whoever runs there answers.
+            SendHello(link, wantsAnswer: true);
+        }
     }
 
     /// <summary>A link that did not carry does so again; the next cut may be near, where one flaps.</summary>
@@ -224,7 +262,7 @@ public sealed partial class NodeMachine
                 OnGranting(granting);
                 break;
             case Message.HandlerStart start:
-                OnHandlerStart(from, start);
+                OnHandlerStart(from, start, links.Find(link)!.Transit.Doubt);
                 break;
             case Message.HandlerAnswer answer:
                 master.OnHandlerAnswer(from, answer);
@@ -235,7 +273,9 @@ public sealed partial class NodeMachine
         }
     }
 
-    private void SendHello(Link link)
+    private void SendHello(Link link) => SendHello(link, wantsAnswer: !link.IsUsable);
+
+    private void SendHello(Link link, bool wantsAnswer)
     {
         link.HelloSentAt = outlet.Now;
         var hello = new Message.Hello(
@@ -246,9 +286,10 @@ public sealed partial class NodeMachine
             map.Digest,
             nonce,
             link.PeerNonceSeen,
-            !link.IsUsable
+            wantsAnswer
         )
         {
+            AnswersSentAt = link.PeerHelloSentAt,
             Recoveries = raft.Recoveries,
             MapKin = map.Kin,
             Version = identity.Version,
@@ -256,14 +297,14 @@ public sealed partial class NodeMachine
         LinkTable.Emit(outlet.Now, link, hello, outlet);
     }
 
-    private void OnHello(Link link, Message.Hello hello, Instant? sentAt)
+    private void OnHello(Link link, Message.Hello hello, Frame frame)
     {
         if (RefusalOf(link, hello) is { } reason)
         {
             if (hello.Cluster == raft.Cluster && raft.Recoveries.Count > hello.Recoveries.Count)
             {
                 // Whose disk is out shall know by whom, and believes only what answers its own nonce.
-                link.PeerNonceSeen = hello.Nonce;
+                (link.PeerNonceSeen, link.PeerHelloSentAt) = (hello.Nonce, frame.SentAt);
                 SendHello(link);
             }
 
@@ -271,16 +312,16 @@ public sealed partial class NodeMachine
             return;
         }
 
-        link.Transit.Meet(outlet.Now, hello.Life.Boot);
-        if (link.IsUsable && link.PeerNonce != hello.Nonce)
+        var isAnother = link.IsUsable && link.PeerNonce != hello.Nonce;
+        if (isAnother)
         {
             // Another process of the peer: it numbers from the start, and must answer our nonce like any other.
             link.State = LinkState.Opening;
             link.Reset();
         }
 
-        link.PeerNonceSeen = hello.Nonce;
-        if (hello.Answers == nonce)
+        (link.PeerNonceSeen, link.PeerHelloSentAt, link.Process) = (hello.Nonce, frame.SentAt, frame.Process);
+        if (hello.Answers == nonce && processes.IsLatest(hello))
         {
             // An empty disk belongs to no cluster yet, and believes no recovery before it does: another cluster's may be told, too.
             if (hello.Cluster == raft.Cluster && raft.Learn(hello.Recoveries) is { } whyRetired)
@@ -289,12 +330,12 @@ public sealed partial class NodeMachine
                 return;
             }
 
-            Accept(link, hello, sentAt);
+            Accept(link, hello, frame.SentAt);
         }
 
-        if (hello.WantsAnswer)
+        // A late one may have taken the link from the process that runs, which is asked at once.
+        if (hello.WantsAnswer || (isAnother && !link.IsUsable))
         {
-            link.NoteAnew();
             SendHello(link);
         }
     }
@@ -320,6 +361,7 @@ public sealed partial class NodeMachine
             NoteCarries(link);
         }
 
+        link.Measure(outlet.Now, hello, sentAt);
         link.NoteHello(outlet.Now);
         link.IsRefused = false;
         if (hello.Cluster.IsNone && !raft.Cluster.IsNone && outlet.Now - link.FoundingToldAt >= options.HeartbeatEvery)

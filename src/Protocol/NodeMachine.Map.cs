@@ -110,7 +110,7 @@ public sealed partial class NodeMachine
 
     /// <summary>A hello of somebody to whom there is no link. Whose log knows our map is let in: it may have a newer one, and be the
     /// only one that can tell us. And who has still a seat, though the map has it no more: its vote may be needed, and we may have been started since.</summary>
-    private void OnStranger(LinkId id, Message.Hello hello)
+    private void OnStranger(LinkId id, Message.Hello hello, Frame frame)
     {
         if (WhyStranger(id, hello) is { } reason)
         {
@@ -121,9 +121,8 @@ public sealed partial class NodeMachine
         leaving.TryAdd(id.Peer, outlet.Now + LeaveWithin);
         var link = links.Welcome(id, outlet.Now);
         link.State = LinkState.Opening;
-        link.Transit.Open(outlet.Now);
         raft.Follow([.. links.Peers]);
-        OnHello(link, hello, sentAt: null);
+        OnHello(link, hello, frame);
     }
 
     private string? WhyStranger(LinkId id, Message.Hello hello)

@@ -69,7 +69,7 @@ public sealed partial class NodeMachine
             Heartbeat = (vector, takesTurns) =>
                 new Message.Heartbeat(identity.Life, vector) { MapVersion = map.Version, TakesTurns = takesTurns },
         };
-        outlet = new Outlet(links);
+        outlet = new Outlet(links) { Process = ProcessMark.Of(nonce) };
         outlet.Begin(now, []);
         raft = new RaftMachine(self.Node, stored, options, prng.Fork(), outlet, now)
         {

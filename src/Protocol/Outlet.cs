@@ -40,6 +40,9 @@ internal sealed class Outlet(LinkTable links)
     /// <summary>This node's lineage, which every frame carries; set by the node machine.</summary>
     public Func<Lineage> Lineage { get; set; } = static () => default;
 
+    /// <summary>This process, which every frame names.</summary>
+    public ProcessMark Process { get; init; }
+
     /// <summary>Everything up to here is on disk.</summary>
     public Ticket Persisted { get; private set; }
 

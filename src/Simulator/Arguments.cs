@@ -1,4 +1,5 @@
 using System.Globalization;
+using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator;
 
@@ -11,7 +12,7 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
 {
     public const string Usage =
         "usage: ClusterRas.Simulator [seed] [--count N] [--for 30s|5m|8h] [--nodes 3|5|16] [--dies 1|2] [--from S] "
-        + "[--first] [--cores N] [--coverage] [--report]\n"
+        + "[--with FAULT]... [--first] [--cores N] [--coverage] [--report]\n"
         + "       ClusterRas.Simulator SEED --minimise [--nodes 3|5|16] [--dies 1|2]\n"
         + "       ClusterRas.Simulator --detection [--count N] [--nodes 3|5|16] [--from S]\n"
         + "       ClusterRas.Simulator --scenario FILE";
@@ -20,6 +21,9 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
 
     /// <summary>DIEs of each node; null: drawn by seed.</summary>
     public int? DieCount { get; init; }
+
+    /// <summary>A sweep passes over seeds whose plan lacks one of these kinds of fault.</summary>
+    public EquatableArray<string> With { get; init; }
 
     /// <summary>A sweep plays so many lives at once; null: one on each processor.</summary>
     public int? CoreCount { get; init; }
@@ -69,6 +73,9 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
                     break;
                 case "--scenario" when value.Length > 0:
                     (next, i) = (parsed with { Scenario = value }, i + 1);
+                    break;
+                case "--with" when value.Length > 0:
+                    (next, i) = (parsed with { With = [.. parsed.With, value] }, i + 1);
                     break;
                 case "--for" when TryDuration(value, out var duration):
                     (next, i) = (parsed with { For = duration }, i + 1);

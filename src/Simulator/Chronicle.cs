@@ -157,6 +157,9 @@ internal sealed class Chronicle
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.OutboxShed gone } }:
                 shed.Add(gone.Report);
                 break;
+            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.AnswerSent { Incident: { } incident } answer } }:
+                Log.TakeAnswer(answer.Report, incident);
+                break;
             case Sighting.Done { Effect: Effect.Send { Frame.Message: Message.AppendEntries beat } }:
                 TakeBeat(sighting, beat);
                 return;

@@ -44,6 +44,7 @@ internal sealed class CommittedLog
     private readonly HashSet<Voter> lost = [];
     private readonly HashSet<IncidentId> forgotten = [];
     private readonly Dictionary<ReportId, HashSet<IncidentId>> earlier = [];
+    private readonly HashSet<(ReportId Word, IncidentId Incident)> stoodFor = [];
 
     /// <summary>An entry of this term is committed.</summary>
     public bool HasTerm(Term term) => terms.Contains(term);
@@ -100,9 +101,22 @@ internal sealed class CommittedLog
     public bool IsForgotten(ReportId word) =>
         earlier.ContainsKey(word) || (Find(word) is { } place && IsForgotten(place.Incident));
 
-    /// <summary>The word stood in this incident before that was forgotten, and has been told anew since.</summary>
+    /// <summary>This incident had the word before it was forgotten, or stood for it when it was full, and another one has it by now.</summary>
     public bool WasRetold(ReportId word, IncidentId? from) =>
-        from is { } incident && earlier.TryGetValue(word, out var before) && before.Contains(incident);
+        from is { } incident
+        && (
+            (earlier.TryGetValue(word, out var before) && before.Contains(incident))
+            || (stoodFor.Contains((word, incident)) && Find(word) is { } place && place.Incident != incident)
+        );
+
+    /// <summary>A master answers a word. What it has not stored, the next one folds by what he knows of the victim's lives (F3).</summary>
+    public void TakeAnswer(ReportId word, IncidentId incident)
+    {
+        if (Find(word) is null && Covers(word, incident))
+        {
+            stoodFor.Add((word, incident));
+        }
+    }
 
     /// <summary>A node keeps no more than this of the log so far.</summary>
     public void TakeSnapshot(Snapshot snapshot)

@@ -90,7 +90,6 @@ static int SweepAll(Arguments arguments)
 {
     var report = new SweepReport(Console.Out, arguments);
     var first = arguments.From ?? (ulong)(DateTime.UtcNow.Ticks % 1_000_000_000_000);
-    report.Begin(first);
     using var stop = new CancellationTokenSource();
     using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
     var order = SweepOrder.Of(first, arguments.Count, arguments.NodeCount, arguments.DieCount) with
@@ -99,7 +98,15 @@ static int SweepAll(Arguments arguments)
         BrokenMax = arguments.StopsAtFirst ? 1 : int.MaxValue,
         For = arguments.For,
         Stop = stop.Token,
+        With = arguments.With,
     };
+    if (order.WhyEmpty() is { } why)
+    {
+        Console.Error.WriteLine($"--with: {why}");
+        return Misused;
+    }
+
+    report.Begin(first);
     return !report.End(Sweep.Play(order, report.OnBroken)) ? Broken
         : stop.IsCancellationRequested ? Interrupted
         : Kept;

@@ -36,11 +36,11 @@ internal abstract record Sighting(TimeSpan At, NodeId Node, Routine Routine = Ro
     internal sealed record Took(TimeSpan At, NodeId Node, Instant Now, Input Input, Instant NextWake)
         : Sighting(At, Node, Routines.Of(Input))
     {
-        /// <summary>It is a hello, and the same step tells that it was dropped: its process has ended.</summary>
-        public bool IsVoidHello { get; init; }
+        /// <summary>It is a frame, and the same step tells that it was dropped as another process's. <see cref="Oracles.EndedProcesses"/> judges that.</summary>
+        public bool IsVoid { get; init; }
 
         /// <summary>Null: it is no hello, or one that says nothing of who is there now.</summary>
-        public Message.Hello? Hello => IsVoidHello ? null : (Input as Input.Arrived)?.Frame.Message as Message.Hello;
+        public Message.Hello? Hello => IsVoid ? null : (Input as Input.Arrived)?.Frame.Message as Message.Hello;
     }
 
     /// <summary>A machine asked for an effect.</summary>

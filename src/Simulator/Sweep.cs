@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime;
 using ClusterRas.Fabric;
+using ClusterRas.Protocol;
 using ClusterRas.Simulator.Coverage;
 using ClusterRas.Simulator.Faults;
 
@@ -12,6 +13,11 @@ namespace ClusterRas.Simulator;
 /// <param name="Plan">What a seed stands for.</param>
 internal sealed record SweepOrder(ulong First, int Count, Func<ulong, FaultPlan> Plan)
 {
+    private const int PlansTried = 20_000;
+
+    /// <summary>Kinds of fault: seeds whose plan lacks one are passed over, and not counted.</summary>
+    public EquatableArray<string> With { get; init; }
+
     /// <summary>Ends early once so many lives are broken.</summary>
     public int BrokenMax { get; init; } = int.MaxValue;
 
@@ -27,6 +33,22 @@ internal sealed record SweepOrder(ulong First, int Count, Func<ulong, FaultPlan>
     /// <summary>The planner's own lives.</summary>
     public static SweepOrder Of(ulong first, int count, int? nodeCount, int? dieCount = null) =>
         new(first, count, seed => FaultPlanner.Draw(seed, nodeCount, dieCount));
+
+    public bool Wants(FaultPlan plan) => With.All(kind => plan.Faults.Any(fault => fault.Kind == kind));
+
+    /// <summary>Why it would seek for ever, for people; null: it finds lives.</summary>
+    public string? WhyEmpty()
+    {
+        var plans = Enumerable.Range(0, PlansTried).Select(at => Plan(First + (ulong)at));
+        if (plans.Any(Wants))
+        {
+            return null;
+        }
+
+        var kinds = plans.SelectMany(plan => plan.Faults).Select(fault => fault.Kind).Distinct();
+        return $"none of {PlansTried} plans has \"{string.Join("\" and \"", With)}\"; name fewer, of these: "
+            + string.Join(", ", kinds.Order(StringComparer.Ordinal));
+    }
 }
 
 /// <summary>Many lives, one after the other on each processor.</summary>
@@ -48,7 +70,7 @@ internal sealed record Sweep(int LifeCount, TimeSpan Simulated, IReadOnlyList<Cl
         var gate = new Lock();
         var broken = new SortedDictionary<ulong, ClusterLife>();
         var (simulated, took) = (TimeSpan.Zero, TimeSpan.Zero);
-        var (begun, played) = (0, 0);
+        var (begun, played, seed) = (0, 0, order.First);
         var tally = new Tally();
         var nodeHours = new Dictionary<TimingProfile, double>();
         var watch = Stopwatch.StartNew();
@@ -61,10 +83,10 @@ internal sealed record Sweep(int LifeCount, TimeSpan Simulated, IReadOnlyList<Cl
             new ParallelOptions { MaxDegreeOfParallelism = order.CoreCount },
             _ =>
             {
-                while (Next() is { } seed)
+                while (Next() is { } plan)
                 {
                     var (begins, compiled) = (Stopwatch.GetTimestamp(), CompiledHere());
-                    var life = ClusterLife.Play(order.Plan(seed), transcript: null);
+                    var life = ClusterLife.Play(plan, transcript: null);
                     Note(life, Stopwatch.GetElapsedTime(begins) - (CompiledHere() - compiled));
                 }
             }
@@ -73,7 +95,7 @@ internal sealed record Sweep(int LifeCount, TimeSpan Simulated, IReadOnlyList<Cl
 
         static TimeSpan CompiledHere() => JitInfo.GetCompilationTime(currentThread: true);
 
-        ulong? Next()
+        FaultPlan? Next()
         {
             lock (gate)
             {
@@ -83,7 +105,16 @@ internal sealed record Sweep(int LifeCount, TimeSpan Simulated, IReadOnlyList<Cl
                     && !(watch.Elapsed >= order.For)
                     && !order.Stop.IsCancellationRequested
                     && (order.BrokenMax == int.MaxValue || tally.WhyTooSlow is null);
-                return goesOn ? order.First + (ulong)begun++ : null;
+                while (goesOn)
+                {
+                    if (order.Plan(seed++) is var plan && order.Wants(plan))
+                    {
+                        begun++;
+                        return plan;
+                    }
+                }
+
+                return null;
             }
         }
 

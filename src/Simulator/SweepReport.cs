@@ -17,7 +17,8 @@ internal sealed class SweepReport(TextWriter output, Arguments arguments)
     public void Begin(ulong first)
     {
         var what = arguments.For is { } time ? Say($"for {time}") : Say($"{arguments.Count} lives");
-        output.WriteLine(Say($"sweeping {what} from seed {first}"));
+        var only = string.Concat(arguments.With.Select(kind => $", only with {kind}"));
+        output.WriteLine(Say($"sweeping {what} from seed {first}{only}"));
         processorBefore = Environment.CpuUsage.TotalTime;
         watch.Start();
     }

@@ -37,6 +37,15 @@ public class LinkTableTests
     private void Says(NodeId from, double atMs, int peerAgoMs = 0) =>
         links.NoteVector(At(atMs), from, [new Heard(Peer, new Die(0), peerAgoMs, false)]);
 
+    // The peer has kept its end, and would take a low number for a late copy.
+    [Fact]
+    public void Link_ThatAMapHasDroppedAndAnotherBringsBack_CountsOn()
+    {
+        Rail(Peer).Frame(At(0), new Message.LifeProbe(1), default).Sequence.ShouldBe(1ul);
+        links.Follow(At(1), map: null, []);
+        links.Welcome(NodeBed.Link(1), At(2)).Frame(At(3), new Message.LifeProbe(2), default).Sequence.ShouldBe(2ul);
+    }
+
     [Fact]
     public void Node_IsHeardForTheSilenceTime_OnWhateverRail()
     {
@@ -57,7 +66,6 @@ public class LinkTableTests
     public void Node_WhoseFramesAreHeldForAsLongAsAMasterIsWaitedFor_IsNotHeardInTime(double heldMs, bool isInTime)
     {
         var rail = Rail(Peer);
-        rail.Transit.Open(At(0));
         rail.Transit.Note(At(0), At(0));
         rail.Transit.Note(At(1_000), At(1_000 - heldMs));
         rail.HeardAt = At(1_000);

@@ -193,65 +193,12 @@ public class LinkTests
         Sends(4, reply with { Probe = 5 }).ShouldBe(4ul, "the new process has not heard the last one");
     }
 
-    // A machine that has just booted says small times, and one that had run for days may have left a frame on its way.
-    [Theory]
-    [InlineData(60_200, 500)]
-    [InlineData(60_201, 1)]
-    public void Frame_OfTheBootBefore_DoesNotCount(double sentAtMs, ulong highest)
+    [Fact]
+    public void Peer_OfWhomNothingHasComeQuickly_MayHaveSpokenARoundTripAgo()
     {
-        link.NoteProcess(At(1_000), 7, At(90_000_000));
-        link.NoteProcess(At(2_000), 8, At(100));
-        link.NoteReceived(At(2_050), 1, At(150));
-        link.NoteReceived(At(2_100), 500, At(sentAtMs));
-        link.Frame(At(2_200), new Message.LinkAck(), default).AckHighest.ShouldBe(highest);
-    }
-
-    [Theory]
-    [InlineData(499, 200)]
-    [InlineData(500, 3)]
-    public void Frame_WithALowNumber_BeginsANewCountOnlyIfNotOlderThanTheNewestHello(double sentAtMs, ulong highest)
-    {
-        link.NoteProcess(At(1_000), 7, At(100));
-        link.NoteReceived(At(1_300), 200, At(400));
-        link.NoteProcess(At(1_400), 7, At(500));
-        link.NoteProcess(At(1_410), 7, At(150));
-        link.NoteAnew();
-        link.NoteReceived(At(1_420), 3, At(sentAtMs));
-        link.Frame(At(1_430), new Message.LinkAck(), default).AckHighest.ShouldBe(highest);
-    }
-
-    // A hello that was overtaken says that the peer may count anew, and the count that has come since is that very one.
-    [Theory]
-    [InlineData(600, 200)]
-    [InlineData(601, 3)]
-    public void Frame_WithALowNumber_BeginsANewCountOnlyIfSentAfterTheHighest(double sentAtMs, ulong highest)
-    {
-        link.NoteProcess(At(1_000), 7, At(100));
-        link.NoteReceived(At(1_300), 200, At(600));
-        link.NoteProcess(At(1_400), 7, At(500));
-        link.NoteAnew();
-        link.NoteReceived(At(1_420), 3, At(sentAtMs));
-        link.Frame(At(1_430), new Message.LinkAck(), default).AckHighest.ShouldBe(highest);
-    }
-
-    // The peer had dropped its end and counts from the start; an older connection still holds the last frame of the count before.
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void LateFrame_OfTheCountBefore_DoesNotHideTheNewOne(bool hasBegun)
-    {
-        link.NoteProcess(At(1_000), 7, At(100));
-        link.NoteReceived(At(1_300), 200, At(400));
-        link.NoteProcess(At(1_400), 7, At(500));
-        link.NoteAnew();
-        if (hasBegun)
-        {
-            link.NoteReceived(At(1_410), 1, At(510));
-        }
-
-        link.NoteReceived(At(1_415), 201, At(410));
-        link.NoteReceived(At(1_420), 2, At(520));
-        link.Frame(At(1_430), new Message.LinkAck(), default).AckHighest.ShouldBe(2ul);
+        link.Transit.Bound(TimeSpan.FromSeconds(4));
+        link.NoteHeard(At(5_000));
+        link.SpokeAt.ShouldBe(At(1_000));
     }
 
     [Fact]

@@ -14,6 +14,7 @@ internal sealed class MiniCluster
     private readonly List<int> stopped = [];
     private readonly Dictionary<int, List<Effect.Persist>> stalled = [];
     private readonly Dictionary<int, List<Input>> frozen = [];
+    private readonly Dictionary<int, ProcessMark> processes = [];
 
     // Another process of the same boot draws other numbers.
     private readonly List<int> starts = [];
@@ -198,7 +199,16 @@ internal sealed class MiniCluster
     /// <summary>Another, empty disk for a stopped node.</summary>
     public void Wipe(int node) => Disks[node] = new MiniDisk(new DiskId((UInt128)(2000 + (100 * Boot[node]) + node)));
 
-    public void Give(int node, Input input) => GiveAfter(TimeSpan.Zero, node, input);
+    public void Give(int node, Input input) => GiveAfter(TimeSpan.Zero, node, Marked(input));
+
+    // A frame that a test has made up is of the process that runs at its sender.
+    private Input Marked(Input input) =>
+        input is Input.Arrived { Frame.Process.Value: 0 } made
+            ? made with
+            {
+                Frame = made.Frame with { Process = processes.GetValueOrDefault(made.Link.Peer.Value) },
+            }
+            : input;
 
     private void GiveAfter(TimeSpan wait, int node, Input input) =>
         queue.Enqueue((node, input), ((Now + Delay + wait).Nanoseconds, order++));
@@ -284,6 +294,11 @@ internal sealed class MiniCluster
         foreach (var effect in effects)
         {
             Effects.Add((Now, node, effect));
+            if (effect is Effect.Send { Frame: { Message: Message.Hello, Process: var process } })
+            {
+                processes[node] = process;
+            }
+
             switch (effect)
             {
                 case Effect.Send send

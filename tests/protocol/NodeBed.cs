@@ -55,23 +55,20 @@ internal sealed class NodeBed
 
     /// <summary>The peer's hello, in answer to the last one of this node.</summary>
     /// <param name="cluster">Another than this node's.</param>
-    /// <param name="isAnew">The peer has no link at its end.</param>
-    public void Greets(int from, ulong cluster = 7, bool isAnew = false, params RecoveryMark[] recoveries) =>
-        Comes(
-            from,
-            new Message.Hello(
-                new NodeId(from),
-                Life(from),
-                Disk(from),
-                new ClusterId(cluster),
-                topology.Digest.ToString(),
-                (ulong)(500 + from),
-                greeted.GetValueOrDefault(from),
-                WantsAnswer: isAnew
-            )
-            {
-                Recoveries = [.. recoveries],
-            }
+    public void Greets(int from, ulong cluster = 7, params RecoveryMark[] recoveries) =>
+        Comes(from, HelloOf(from) with { Cluster = new ClusterId(cluster), Recoveries = [.. recoveries] });
+
+    /// <summary>It answers the last one of this node.</summary>
+    public Message.Hello HelloOf(int peer) =>
+        new(
+            new NodeId(peer),
+            Life(peer),
+            Disk(peer),
+            new ClusterId(7),
+            topology.Digest.ToString(),
+            (ulong)(500 + peer),
+            greeted.GetValueOrDefault(peer),
+            WantsAnswer: false
         );
 
     /// <summary>This peer is master from now on, and beats while time goes by.</summary>

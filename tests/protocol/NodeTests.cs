@@ -9,26 +9,6 @@ public class NodeTests
 
     private readonly NodeBed bed = new();
 
-    // It had a map without us, and dropped the link; its process is the same.
-    [Fact]
-    public void Peer_ThatBeginsItsLinkAnew_IsAcknowledgedFromItsFirstFrame()
-    {
-        var bed = new NodeBed();
-        bed.Does(new Input.LinkOpened(NodeBed.Link(1)));
-        bed.Greets(1);
-        Acknowledged(100_000).ShouldBe(100_000ul);
-        bed.Greets(1, isAnew: true);
-        Acknowledged(1).ShouldBe(1ul);
-
-        ulong Acknowledged(ulong sequence)
-        {
-            var beat = new Message.Heartbeat(NodeBed.Life(1), []);
-            bed.Does(new Input.Arrived(NodeBed.Link(1), new Frame(sequence, 0, 0, beat)));
-            bed.Runs(1_000);
-            return bed.Done<Effect.Send>().Last(send => send.Link == NodeBed.Link(1)).Frame.AckHighest;
-        }
-    }
-
     [Fact]
     public void Link_CarriesNothing_BeforeThePeerHasAnsweredItsHello()
     {

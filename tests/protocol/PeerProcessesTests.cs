@@ -17,7 +17,18 @@ public class PeerProcessesTests
         processes.IsFormer(At(300), Hello(process: 1), At(sentAt)).ShouldBe(isFormer);
     }
 
-    // Nothing else tells lives of a machine apart whose disk was emptied; and if it was the other way round, that heals.
+    [Theory]
+    [InlineData(99.9, false)]
+    [InlineData(100.0, true)]
+    [InlineData(null, true)] // An older version shows nothing, and is believed.
+    public void OfTwoBoots_TheOneThatAnswersAHelloSinceTheOtherIsKnown_IsTheLater(double? askedAt, bool isLatest)
+    {
+        processes.Note(At(100), Hello(process: 1), At(9_000));
+        processes.Note(At(101), Hello(process: 1), At(9_001));
+        var other = Hello(process: 2, boot: 2) with { AnswersSentAt = askedAt is { } at ? At(at) : null };
+        processes.IsLatest(other).ShouldBe(isLatest);
+    }
+
     [Theory]
     [InlineData(60, true)]
     [InlineData(60.1, false)]

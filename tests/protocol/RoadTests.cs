@@ -147,7 +147,12 @@ public class RoadTests
         cluster.SaysWhenSent = true;
         var (master, other) = (cluster.Master, (cluster.Master + 1) % 3);
         cluster.Run(1);
-        var written = new Frame(number, 0, 0, new Message.LinkAck()) { SentAt = cluster.Now };
+        var written = cluster.Of<Effect.Send>(other).Last(send => send.Link == LinkTo(master)).Frame with
+        {
+            Sequence = number,
+            Message = new Message.LinkAck(),
+            SentAt = cluster.Now,
+        };
         cluster.Run(1);
         cluster.Stop(other);
         cluster.Start(other);

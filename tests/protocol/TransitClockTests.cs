@@ -7,8 +7,6 @@ public class TransitClockTests
 
     private readonly TransitClock clock = new();
 
-    public TransitClockTests() => clock.Open(At(0));
-
     private static Instant At(int ms) => new(ms * 1_000_000L);
 
     /// <summary>A frame that was on its way for so long comes.</summary>
@@ -29,19 +27,13 @@ public class TransitClockTests
     }
 
     [Fact]
-    public void Frame_IsHeldForNoLongerThanItsConnectionIsOpen()
+    public void Doubt_IsTheShortestRoundTripOfThatBoot()
     {
-        Held(50, 0);
-        Held(100, 5_000).ShouldBe(100);
-    }
-
-    [Fact]
-    public void NewConnection_GoesByWhatTheLastOneHasMeasured()
-    {
-        Held(1_000, 10);
-        clock.Open(At(2_000));
-        clock.LastHeld.ShouldBe(TimeSpan.Zero);
-        Held(2_700, 510).ShouldBe(500);
+        Held(1_000, 0);
+        Array.ForEach([900, 20, 300], ms => clock.Bound(TimeSpan.FromMilliseconds(ms)));
+        clock.Doubt.TotalMilliseconds.ShouldBe(20);
+        clock.Meet(new BootId(2));
+        clock.Doubt.ShouldBe(TimeSpan.Zero);
     }
 
     // The measure of hours ago would be wrong by seconds.
@@ -51,7 +43,6 @@ public class TransitClockTests
     public void Quickest_IsForgottenWhereThePeerWasAwayForLong(int backMs, int held)
     {
         Held(0, 0);
-        clock.Open(At(backMs - 200));
         Held(backMs, 100).ShouldBe(held);
     }
 
@@ -69,11 +60,11 @@ public class TransitClockTests
     [Fact]
     public void AnotherBootOfThePeer_HasAnotherClock()
     {
-        clock.Meet(At(0), new BootId(1));
+        clock.Meet(new BootId(1));
         Held(1_000, 0);
-        clock.Meet(At(1_000), new BootId(1));
+        clock.Meet(new BootId(1));
         Held(2_000, 500).ShouldBe(500);
-        clock.Meet(At(2_000), new BootId(2));
+        clock.Meet(new BootId(2));
         Held(3_000, 500).ShouldBe(0);
     }
 

@@ -30,7 +30,7 @@ public sealed class AnswerOracleTests
             .Decide(B, new Effect.Note(new Fact.FrameDropped(default, droppedAs)))
             .Hear(B, C, new Message.Relayed(A, B, sequence, 0, answer))
             .Take(B, new Input.Woke())
-            .Judge(new HeldBack());
+            .Judge(new HeldBack(new RelayedCopies()));
 
         (reason?.EndsWith("does not let go", StringComparison.Ordinal)).ShouldBe(isReported ? true : null);
     }

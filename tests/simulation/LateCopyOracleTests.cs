@@ -62,7 +62,7 @@ public sealed class LateCopyOracleTests
         var trace = Founded().Hear(A, B, HelloOf(B, nonce: 2)).Decide(A, new Effect.Note(new Fact.LinkUp(ToB)));
         var former = new Input.Arrived(ToB, new Frame(0, 0, 0, HelloOf(B, nonce: 1)));
         trace
-            .Add(new Sighting.Took(trace.At, A, trace.Now, former, trace.Now) { IsVoidHello = isDropped })
+            .Add(new Sighting.Took(trace.At, A, trace.Now, former, trace.Now) { IsVoid = isDropped })
             .Hear(A, B, OfTermThree)
             .Send(A, B, OfTermThree)
             .Reports(new Outsiders(), "whom it has not let in")

@@ -35,18 +35,6 @@ public sealed class LinkAckOracleTests
         Acked(trace, 3, 0b11, "acknowledges frame 2");
     }
 
-    // Number 4 is the former process's, which a node may tell by its clock: then it has not come.
-    [Theory]
-    [InlineData(true, null)]
-    [InlineData(false, "does not acknowledge frame 4")]
-    public void Ack_WithoutWhatAFormerProcessHasSent_IsFine(bool isRestarted, string? says)
-    {
-        var trace = isRestarted ? Founded().StartAgain(B) : Founded();
-        Arrive(trace, 4, new Message.LinkAck());
-        Arrive(trace, 5, new Message.LinkAck());
-        Acked(trace, 5, 0, says);
-    }
-
     [Fact]
     public void Ack_BeyondWhatHasCome_IsReported() => Acked(Come(1, 2), 9, 0b1, "2 is the highest that has come");
 

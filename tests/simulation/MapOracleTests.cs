@@ -44,14 +44,18 @@ public sealed class MapOracleTests
     [InlineData(0, 7, false, "#0 keeps its links to #2")]
     [InlineData(0, 7, true, null)]
     [InlineData(2, 7, true, "#2 is out of the map and has no seat")]
-    public void Link_OfWhoIsOutOfTheMap_IsReportedAfterAWhile(int node, int seconds, bool isHeard, string? words)
-    {
-        EquatableArray<Voter> left = [new Voter(A, DiskOf(A)), new Voter(B, DiskOf(B))];
-        var removal = Entry(2, new EntryPayload.GroupChanged(left, new Voter(C, DiskOf(C)), GroupCause.Stopped, null));
-        var trace = Founded().Agree(removal).Commit(C, removal);
-        StaysLinked(trace, new NodeId(node), seconds, isHeard)
+    public void Link_OfWhoIsOutOfTheMap_IsReportedAfterAWhile(int node, int seconds, bool isHeard, string? words) =>
+        StaysLinked(WithoutSeatOfC(), new NodeId(node), seconds, isHeard)
             .Reports(new LeaversLetGo(Options, new Hearing(Options)), words ?? "")
             .ShouldBe(words is not null);
+
+    [Fact]
+    public void Link_OfWhoHasYetToReadANewerMap_IsNotReported()
+    {
+        var newer = Entry(3, MapOf(MapAct.Move) with { Version = 2 });
+        StaysLinked(WithoutSeatOfC().Agree(newer), C, 7, isHeard: true)
+            .Judge(new LeaversLetGo(Options, new Hearing(Options)))
+            .ShouldBeNull();
     }
 
     [Fact]
@@ -81,6 +85,13 @@ public sealed class MapOracleTests
             .Settle(A, B, C, outsider)
             .Judge(new MapAtTheEnd(Options), four)
             .ShouldBe(isReported ? "G8: #2 is in the control list and has no seat at the end, and #3 has one" : null);
+    }
+
+    private static Trace WithoutSeatOfC()
+    {
+        EquatableArray<Voter> left = [new Voter(A, DiskOf(A)), new Voter(B, DiskOf(B))];
+        var removal = Entry(2, new EntryPayload.GroupChanged(left, new Voter(C, DiskOf(C)), GroupCause.Stopped, null));
+        return Founded().Agree(removal).Commit(C, removal);
     }
 
     private static Trace StaysLinked(Trace trace, NodeId node, int seconds, bool isHeard)

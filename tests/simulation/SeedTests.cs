@@ -38,6 +38,26 @@ public sealed class SeedTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void Sweep_WithKindsOfFault_PlaysAndCountsOnlyLivesThatHaveThemAll()
+    {
+        var order = SweepOrder.Of(first: 1, count: 3, nodeCount: 3) with
+        {
+            With = ["late copies of a process", "mixed noise"],
+        };
+        order.WhyEmpty().ShouldBeNull();
+        var sweep = Sweep.Play(order, static _ => { });
+        sweep.LifeCount.ShouldBe(3);
+        order.With.ShouldAllBe(kind => sweep.Tally.Kinds[kind] >= 3);
+    }
+
+    [Fact]
+    public void Sweep_WithAKindThatNoPlanHas_SaysWhichThereAre() =>
+        (SweepOrder.Of(first: 1, count: 3, nodeCount: 3) with { With = ["meteor"] })
+            .WhyEmpty()
+            .ShouldNotBeNull()
+            .ShouldMatch("has \"meteor\".*late copies, ");
+
+    [Fact]
     public void Sweep_ThatIsStopped_TellsOfTheLivesThatItBegan()
     {
         using var stop = new CancellationTokenSource();

@@ -19,7 +19,8 @@ public enum LinkState
 }
 
 /// <summary>One road to one peer: its state, its numbering, and what it has not acknowledged.</summary>
-internal sealed class Link(LinkId id)
+/// <param name="lastSequence">Where a link to that end has been before: a process gives no number twice.</param>
+internal sealed class Link(LinkId id, ulong lastSequence = 0)
 {
     /// <summary>Frames that wait for their acknowledgement; more are not watched (the oldest tell enough).</summary>
     private const int PendingMax = 64;
@@ -29,21 +30,13 @@ internal sealed class Link(LinkId id)
 
     private const int BeatsPerProbe = 50;
 
-    /// <summary>No two clocks of one boot go apart by this within a connection.</summary>
-    private static readonly TimeSpan ClocksApartMax = TimeSpan.FromMinutes(1);
-
     private readonly List<Pending> pending = [];
     private int beats;
     private Instant waitsSince = Instant.Never;
-    private ulong nextSequence;
+    private ulong nextSequence = lastSequence;
     private ulong ackHighest;
-    private Instant? highestSentAt;
     private ulong ackBits;
-    private bool mayCountAnew;
     private Message.AppendEntriesReply? lastReply;
-    private ulong process;
-    private Instant? processSince;
-    private (Instant SentAt, Instant CameAt)? lastHello;
 
     public LinkId Id => id;
 
@@ -55,8 +48,24 @@ internal sealed class Link(LinkId id)
     /// <summary>When what was heard last left the peer: a proof that it lived then, and so never moved by what this process slept.</summary>
     public Instant? LivedAt { get; private set; }
 
-    /// <summary>The same without hellos: they may be all that has come of a peer, and all held alike, so that none shows it.</summary>
+    /// <summary>The same at the earliest, and without hellos: all that has come of a peer may have been held alike.</summary>
     public Instant? SpokeAt { get; private set; }
+
+    /// <summary>Times a hello that is let in. Any other may be of another boot, and must not take the measure of this one's clock away.</summary>
+    /// <param name="sentAt">By the peer's clock.</param>
+    public void Measure(Instant now, Message.Hello hello, Instant? sentAt)
+    {
+        Transit.Meet(hello.Life.Boot);
+        if (sentAt is { } said)
+        {
+            Transit.Note(now, said);
+        }
+
+        if (hello.AnswersSentAt is { } at && at <= now)
+        {
+            Transit.Bound(now - at);
+        }
+    }
 
     public void NoteHello(Instant now)
     {
@@ -67,7 +76,7 @@ internal sealed class Link(LinkId id)
     public void NoteHeard(Instant now)
     {
         NoteHello(now);
-        SpokeAt = Instant.Max(SpokeAt ?? default, now - Transit.LastHeld);
+        SpokeAt = Instant.Max(SpokeAt ?? default, now - Transit.LastHeld - Transit.Doubt);
     }
 
     /// <summary>The last attempt to connect was refused by a live host.</summary>
@@ -78,6 +87,15 @@ internal sealed class Link(LinkId id)
 
     /// <summary>Nonce of the peer's last hello, accepted or not; our hellos answer it. 0: none.</summary>
     public ulong PeerNonceSeen { get; set; }
+
+    /// <summary>When that hello left, by the peer's clock; null: not said.</summary>
+    public Instant? PeerHelloSentAt { get; set; }
+
+    /// <summary>The process that said hello last here: its frames alone count.</summary>
+    public ProcessMark Process { get; set; }
+
+    /// <summary>The number that was given last.</summary>
+    public ulong LastSequence => nextSequence;
 
     /// <summary>How good it has been lately.</summary>
     public LinkScore Score { get; } = new();
@@ -117,33 +135,12 @@ internal sealed class Link(LinkId id)
         NoteOldest();
         ackHighest = 0;
         ackBits = 0;
-        mayCountAnew = false;
         OwesAck = false;
         lastReply = null;
         Score.Reset();
     }
 
-    /// <summary>The peer has no link at its end, and may have forgotten how far it had counted.</summary>
-    public void NoteAnew() => mayCountAnew = true;
-
-    /// <summary>A process of the peer has said hello.</summary>
-    /// <param name="sentAt">By the peer's clock.</param>
-    public void NoteProcess(Instant now, ulong nonce, Instant? sentAt)
-    {
-        if (process == nonce && IsBeforeHello(sentAt))
-        {
-            return;
-        }
-
-        lastHello = sentAt is { } said ? (said, now) : null;
-        if (process != nonce)
-        {
-            // Of the first one we were told nothing before: whatever comes is its own.
-            (process, processSince) = (nonce, process == 0 ? null : sentAt);
-        }
-    }
-
-    public Frame Frame(Instant now, Message message, Lineage lineage, bool rerouted = false)
+    public Frame Frame(Instant now, Message message, Lineage lineage, bool rerouted = false, ProcessMark own = default)
     {
         var wantsAck = message switch
         {
@@ -168,7 +165,11 @@ internal sealed class Link(LinkId id)
         }
 
         OwesAck = false;
-        return new Frame(wantsAck ? nextSequence : 0, ackHighest, ackBits, message) { Lineage = lineage };
+        return new Frame(wantsAck ? nextSequence : 0, ackHighest, ackBits, message)
+        {
+            Lineage = lineage,
+            Process = own,
+        };
     }
 
     /// <summary>Silence is told by missing beats; one in fifty also measures the round trip (each frame with more to say does), and each one of a link that is suspect or missed.</summary>
@@ -183,23 +184,11 @@ internal sealed class Link(LinkId id)
         return isNews;
     }
 
-    /// <summary>The clock of its machine had gone on for longer than the present one can have.</summary>
-    private bool IsOfFormerBoot(Instant now, Instant? sentAt) =>
-        lastHello is { } hello && sentAt > hello.SentAt + (now - hello.CameAt) + ClocksApartMax;
-
-    /// <summary>It was held on an older connection: a later hello has come before it.</summary>
-    private bool IsBeforeHello(Instant? sentAt) => sentAt < lastHello?.SentAt;
-
-    /// <summary>It left no later than the frame with the highest number: a count that began anew would have begun after that one.</summary>
-    private bool IsOvertaken(Instant? sentAt) => sentAt <= highestSentAt;
-
     /// <summary>Notes that a numbered frame came.</summary>
-    /// <param name="sentAt">By the peer's clock.</param>
-    public void NoteReceived(Instant now, ulong sequence, Instant? sentAt = null)
+    public void NoteReceived(Instant now, ulong sequence)
     {
-        if (sequence == 0 || sentAt < processSince || IsOfFormerBoot(now, sentAt))
+        if (sequence == 0)
         {
-            // What the peer's process before had written may still come, over an older connection, and has that one's number.
             return;
         }
 
@@ -216,18 +205,11 @@ internal sealed class Link(LinkId id)
                 shift > 64
                     ? 0
                     : (shift == 64 ? 0 : ackBits << (int)shift) | (ackHighest == 0 ? 0 : 1UL << (int)(shift - 1));
-            (ackHighest, highestSentAt) = (sequence, sentAt);
-
-            // What is older than the hello may be of the count before, and must not hide a new one.
-            mayCountAnew = IsBeforeHello(sentAt);
+            ackHighest = sequence;
         }
         else if (ackHighest - sequence is > 0 and <= 64)
         {
             ackBits |= 1UL << (int)(ackHighest - sequence - 1);
-        }
-        else if (mayCountAnew && sequence != ackHighest && !IsBeforeHello(sentAt) && !IsOvertaken(sentAt))
-        {
-            (ackHighest, highestSentAt, ackBits, mayCountAnew) = (sequence, sentAt, 0, false);
         }
     }
 

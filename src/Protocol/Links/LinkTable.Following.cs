@@ -5,6 +5,9 @@ namespace ClusterRas.Protocol;
 /// <summary>The links that there are, by the map in force and by who is on his way out of it (protocol.md 15).</summary>
 internal sealed partial class LinkTable
 {
+    /// <summary>Of links that were dropped. The peer may have kept its end, and frames of before may still come there.</summary>
+    private readonly Dictionary<LinkId, ulong> lastSequences = [];
+
     /// <summary>Whom there is a link to, in order of the ids.</summary>
     public IReadOnlyList<NodeId> Peers { get; private set; } = [];
 
@@ -57,7 +60,7 @@ internal sealed partial class LinkTable
 
     private void Add(LinkId id, Instant now)
     {
-        var link = new Link(id) { BeatNumber = clock.Number };
+        var link = new Link(id, lastSequences.GetValueOrDefault(id)) { BeatNumber = clock.Number };
         links.Add(id, link);
         if (!byPeer.TryGetValue(id.Peer, out var list))
         {
@@ -72,6 +75,7 @@ internal sealed partial class LinkTable
     {
         var peer = link.Id.Peer;
         links.Remove(link.Id);
+        lastSequences[link.Id] = link.LastSequence;
         owing.Remove(link);
         byPeer[peer].Remove(link);
         if (byPeer[peer].Count == 0)

@@ -12,7 +12,7 @@ internal sealed partial class LinkTable
 
     /// <summary>Puts one frame on one link.</summary>
     public static void Emit(Instant now, Link link, Message message, Outlet outlet, bool rerouted = false) =>
-        outlet.Emit(new Effect.Send(link.Id, link.Frame(now, message, outlet.Lineage(), rerouted)));
+        outlet.Emit(new Effect.Send(link.Id, link.Frame(now, message, outlet.Lineage(), rerouted, outlet.Process)));
 
     /// <summary>The connection has ended: what it took and nobody acknowledged may never have come, and takes another road.</summary>
     public void TakeElsewhere(Instant now, Link link, Outlet outlet) =>

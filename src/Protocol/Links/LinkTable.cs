@@ -223,7 +223,7 @@ internal sealed partial class LinkTable
     {
         link.NoteHeard(now);
         var owed = link.OwesAck;
-        link.NoteReceived(now, frame.Sequence, frame.SentAt);
+        link.NoteReceived(now, frame.Sequence);
         if (link.OwesAck && !owed)
         {
             owing.Add(link);

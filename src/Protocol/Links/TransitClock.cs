@@ -16,33 +16,33 @@ internal sealed class TransitClock
     private TimeSpan? least;
     private TimeSpan? leastBefore;
     private Instant periodEnds;
-    private Instant openedAt;
     private BootId peerBoot;
     private TimeSpan last;
+    private TimeSpan? leastRoundTrip;
 
     /// <summary>How long the last frame was held; zero: none has come.</summary>
     public TimeSpan LastHeld { get; private set; }
 
-    /// <summary>A new connection; the peer's clock is the same, until its hello names another boot.</summary>
-    public void Open(Instant now) => (openedAt, LastHeld) = (now, default);
+    /// <summary>By so much longer it may have been: the quickest frame may itself have taken a whole round trip. Zero: none is known.</summary>
+    public TimeSpan Doubt => leastRoundTrip ?? TimeSpan.Zero;
 
     /// <summary>
     /// The peer has said in which boot it is. A machine that loses its power closes nothing: its next boot may come on what
     /// still looks like the same connection, and against the clock of the one before all its frames would look held.
     /// </summary>
-    public void Meet(Instant now, BootId boot)
+    public void Meet(BootId boot)
     {
         if (peerBoot != boot)
         {
             peerBoot = boot;
             (least, leastBefore, periodEnds) = (null, null, default);
-            Open(now);
+            (LastHeld, leastRoundTrip) = (default, null);
         }
     }
 
     /// <summary>Takes one frame.</summary>
     /// <param name="sentAt">By the clock of the sender.</param>
-    /// <returns>How much longer than the quickest one it has been on its way; never longer than the connection is open.</returns>
+    /// <returns>How much longer than the quickest one it has been on its way.</returns>
     public TimeSpan Note(Instant now, Instant sentAt)
     {
         var difference = now - sentAt;
@@ -50,13 +50,13 @@ internal sealed class TransitClock
         {
             // A peer may have been away for hours.
             (leastBefore, least) = (now < periodEnds + Period ? least : null, null);
+            leastRoundTrip = leastBefore is null ? null : leastRoundTrip;
             periodEnds = now + Period;
         }
 
         last = difference;
         least = Min(least, difference);
-        var held = difference - Min(leastBefore, least.Value);
-        LastHeld = Min(now - openedAt, held);
+        LastHeld = difference - Min(leastBefore, least.Value);
         return LastHeld;
     }
 
@@ -66,6 +66,7 @@ internal sealed class TransitClock
     /// </summary>
     public void Bound(TimeSpan roundTrip)
     {
+        leastRoundTrip = Min(leastRoundTrip, roundTrip);
         if (LastHeld > roundTrip)
         {
             (least, leastBefore, LastHeld) = (last - roundTrip, null, roundTrip);

@@ -1,3 +1,4 @@
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Simulator.World;
 
@@ -10,16 +11,19 @@ internal abstract partial record Fault
     /// <remarks>Whatever must be told from news by its term, its number or its age comes when it is most easily mistaken.</remarks>
     internal sealed record LateCopies(TimeSpan At, TimeSpan For, ulong Seed) : Fault(At)
     {
-        internal override string Kind => "late copies";
+        /// <summary>Only this node's are kept, until their addressee lets a peer in: its next process, mostly. Null: as above.</summary>
+        public NodeId? Of { get; init; }
+
+        internal override string Kind => Of is null ? "late copies" : "late copies of a process";
 
         // Nothing is taken from anybody: all is promised that ever is.
         internal override Unrest Unrest => Unrest.None;
 
         internal override bool Begin(Cluster cluster)
         {
-            var stragglers = new Stragglers(cluster.Agenda, new Prng(Seed));
+            var stragglers = new Stragglers(cluster.Agenda, new Prng(Seed), Of);
             cluster.Network.Stragglers = stragglers;
-            AwaitTerm(cluster, stragglers);
+            LetGoAtEach(Of is null ? cluster.Next.Term : cluster.Next.Admission, stragglers);
             cluster.Agenda.At(
                 cluster.EndOf(At + For),
                 () =>
@@ -31,11 +35,11 @@ internal abstract partial record Fault
             return true;
         }
 
-        private static void AwaitTerm(Cluster cluster, Stragglers stragglers) =>
-            cluster.Next.Term.Await(node =>
+        private static void LetGoAtEach(NextSight<NodeId> sight, Stragglers stragglers) =>
+            sight.Await(node =>
             {
                 stragglers.LetSomeGo(node);
-                AwaitTerm(cluster, stragglers);
+                LetGoAtEach(sight, stragglers);
             });
     }
 }

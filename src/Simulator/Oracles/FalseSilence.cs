@@ -72,8 +72,10 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
                 links.Remove(sighting.Node);
                 startedAt[sighting.Node] = sighting.At;
                 break;
-            case Sighting.Took { Input: Input.Arrived { Frame.Message: Message.Hello } arrived }:
+            case Sighting.Took { Input: Input.Arrived arrived, Hello: not null }:
                 greetedAt[(sighting.Node, arrived.Link.Peer)] = sighting.At;
+                // It opens a link, too: the refusal is not the last that is known of it.
+                lost[sighting.Node, arrived.Link] = null;
                 break;
             case Sighting.Took { Input: Input.LinkClosed closed }:
                 lost[sighting.Node, closed.Link] = closed.Loss;

@@ -5,10 +5,9 @@ namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>S7: an answer that comes while its waiter still waits lets it go at once; none is held back that could leave.</summary>
 /// <remarks>To the very end of the window: together with <see cref="AckInTime"/> it says where exactly that is.</remarks>
-internal sealed class HeldBack : IOracle
+internal sealed class HeldBack(RelayedCopies copies) : IOracle
 {
-    private readonly NodeTable<(ReportId Report, TimeSpan Left, Relaying? By)> due = new();
-    private readonly HashSet<Relaying?> turnedAway = [];
+    private readonly NodeTable<(ReportId Report, TimeSpan Left)> due = new();
     private readonly HashSet<(NodeId Node, int Run, ReportId Report)> answered = [];
     private readonly Instant?[] startedAt = new Instant?[Limits.NodeCountMax];
     private readonly NodeTable<int> openings = new();
@@ -17,6 +16,8 @@ internal sealed class HeldBack : IOracle
     private readonly Dictionary<(NodeId Node, ulong Msgid), ReportId> lastRead = [];
 
     public string Name => "S7";
+
+    public IReadOnlyList<IRegister> Reads { get; } = [copies];
 
     public Routine Sees => Routine.Taken;
 
@@ -45,16 +46,10 @@ internal sealed class HeldBack : IOracle
                 // It has no place for it, and so nobody to let go.
                 answered.Add((sighting.Node, chronicle.Run(sighting.Node), shed.Report));
                 break;
-            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.FrameDropped frame } }
+            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.FrameDropped } }
                 when due.Remove(sighting.Node, out var dropped):
                 // Its hello was lost on this road, so nothing that comes on it counts yet.
                 answered.Remove((sighting.Node, chronicle.Run(sighting.Node), dropped.Report));
-                if (dropped.By is not null && frame.Reason == "of another lineage")
-                {
-                    // It was unwrapped, so what a second messenger brings is a copy. The witness asks again.
-                    turnedAway.Add(dropped.By);
-                }
-
                 break;
             default:
                 break;
@@ -86,17 +81,15 @@ internal sealed class HeldBack : IOracle
         }
 
         if (
-            (took.Input as Input.Arrived)?.HeardBy(took.Node).Message
-                is Message.Answering { Report: { Kind: not EventKind.OutOfMemory } id } answer
+            copies.NewsIn(took) is Message.Answering { Report: { Kind: not EventKind.OutOfMemory } id } answer
             && chronicle.Words.TryGetValue(id, out var word)
             && !IsByAnotherMap(took.Node, answer, word, chronicle)
             && IsFirstTakenHere(word, took, chronicle)
             && LeftOf(word, took) is { } left
-            && !turnedAway.Contains(RelayingOf(took))
             && answered.Add((took.Node, chronicle.Run(took.Node), id))
         )
         {
-            due[took.Node] = (id, left, RelayingOf(took));
+            due[took.Node] = (id, left);
         }
         else if (
             took.Input is Input.Returned { Effect: Effect.Release { Report: var returned } }
@@ -105,16 +98,11 @@ internal sealed class HeldBack : IOracle
         )
         {
             // It was decided too long ago to leave the process, be it the first release of its word or another.
-            due[took.Node] = (returned, leftAgain, null);
+            due[took.Node] = (returned, leftAgain);
         }
 
         return null;
     }
-
-    private static Relaying? RelayingOf(Sighting.Took took) =>
-        took.Input is Input.Arrived { Frame.Message: Message.Relayed relayed }
-            ? new Relaying(relayed.Origin, relayed.Sequence)
-            : null;
 
     // The node knows the victim, and so does not believe that it is nobody's (M5).
     private static bool IsByAnotherMap(NodeId node, Message.Answering answer, CaughtWord word, Chronicle chronicle) =>
@@ -141,7 +129,4 @@ internal sealed class HeldBack : IOracle
         )
             ? ends - took.Now
             : null;
-
-    /// <summary>One message that was given to peers, whichever of them brings it.</summary>
-    private readonly record struct Relaying(NodeId Origin, ulong Sequence);
 }

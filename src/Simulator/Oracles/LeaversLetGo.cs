@@ -55,7 +55,10 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
         var ears = hearing.Of(node)!;
         foreach (var (leaver, from) in since)
         {
-            if (HasSeat(leaver, chronicle.Groups.ViewOf(node), chronicle.CommitIndex(node)))
+            if (
+                HasSeat(leaver, chronicle.Groups.ViewOf(node), chronicle.CommitIndex(node))
+                || (leaver == node && WaitsForMap(node, chronicle))
+            )
             {
                 since[leaver] = ears.Ran;
             }
@@ -69,6 +72,10 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
 
         return null;
     }
+
+    // M8: only its peers can tell it the newer one, and without a master that takes long.
+    private static bool WaitsForMap(NodeId node, Chronicle chronicle) =>
+        chronicle.Maps.Newest?.Version > chronicle.Maps.VersionAt(node);
 
     private bool IsHeard(NodeId leaver, Hearing.Ears ears) =>
         ears.HeardAgo(leaver) < within || ears.SpokeAgo(leaver) < within;

@@ -80,7 +80,7 @@ internal sealed class LostFrames(OpenRoads roads) : IOracle
             case Input.LinkClosed closed:
                 Lose(closed.Link, took, sender);
                 return null;
-            case Input.Arrived arrived when arrived.Link.Peer != took.Node && !took.IsVoidHello:
+            case Input.Arrived arrived when arrived.Link.Peer != took.Node && !took.IsVoid:
                 sender.Hear(arrived.Link, arrived.Frame);
                 return null;
             case Input.Woke when sender.Unheard.Count > 0:

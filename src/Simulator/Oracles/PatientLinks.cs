@@ -59,7 +59,7 @@ internal sealed class PatientLinks(ProtocolOptions options) : IOracle
 
             wake = took.NextWake;
             if (
-                took.Input is Input.Arrived arrived
+                took is { Input: Input.Arrived arrived, IsVoid: false }
                 && unacknowledged.TryGetValue(arrived.Link, out var sent)
                 && arrived.Frame.Message is not Message.Hello
             )
@@ -73,12 +73,6 @@ internal sealed class PatientLinks(ProtocolOptions options) : IOracle
             if (!unacknowledged.TryGetValue(link, out var sent))
             {
                 unacknowledged.Add(link, sent = []);
-            }
-
-            if (sent.Count > 0 && sent[^1].Sequence >= sequence)
-            {
-                // It counts from the start again, for another process of the peer.
-                sent.Clear();
             }
 
             sent.Add((sequence, now - stood));

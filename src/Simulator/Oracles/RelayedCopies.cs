@@ -3,28 +3,51 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>Of the copies of a message that peers pass on, the first that a process takes counts, also where that one is dropped. Judges nothing.</summary>
+/// <summary>Of the copies of a message that peers pass on, the first that passes the door of a process counts, also where that one is of another lineage. Judges nothing.</summary>
 internal sealed class RelayedCopies : IRegister
 {
     private readonly ProcessTable<HashSet<(NodeId Origin, ulong Sequence)>> taken = new(static _ => []);
     private Sighting? repeated;
+
+    // What the last input has added; null: nothing.
+    private Message.Relayed? newest;
+
+    public Routine Sees => Routine.BeatTaken | Routine.AppendTaken;
 
     /// <summary>This input, the last that was seen, is one that does not count.</summary>
     public bool IsRepeated(Sighting.Took took) => ReferenceEquals(took, repeated);
 
     /// <summary>What this input says to the node that takes it; null: no message, one for another node, or a copy that does not count.</summary>
     public Message? NewsIn(Sighting.Took took) =>
-        took.Input is Input.Arrived arrived && !IsRepeated(took) ? arrived.HeardBy(took.Node).Message : null;
+        took.Input is Input.Arrived arrived && !took.IsVoid && !IsRepeated(took)
+            ? arrived.HeardBy(took.Node).Message
+            : null;
 
     public void See(Sighting sighting)
     {
-        if (
-            taken.See(sighting) is { } here
-            && sighting is Sighting.Took { Input: Input.Arrived { Frame.Message: Message.Relayed copy } }
-            && !here.Add((copy.Origin, copy.Sequence))
-        )
+        if (taken.See(sighting) is not { } here)
         {
-            repeated = sighting;
+            return;
+        }
+
+        switch (sighting)
+        {
+            case Sighting.Took { Input: Input.Arrived { Frame.Message: Message.Relayed copy } }:
+                var isFirst = here.Add((copy.Origin, copy.Sequence));
+                newest = isFirst ? copy : null;
+                repeated = isFirst ? null : sighting;
+                break;
+            case Sighting.Took:
+                newest = null;
+                break;
+            case Sighting.Decided
+            {
+                Effect: Effect.Note { Fact: Fact.FrameDropped { Reason: not "of another lineage" } }
+            } when newest is not null:
+                here.Remove((newest.Origin, newest.Sequence));
+                break;
+            default:
+                break;
         }
     }
 }

@@ -35,7 +35,7 @@ internal sealed class StartsSaidAgain(ProtocolOptions options, OpenRoads roads, 
         {
             case Sighting.Took { Input: Input.Woke } took:
                 return Late(took, master, chronicle);
-            case Sighting.Took { Input: Input.Arrived arrived, IsVoidHello: false }:
+            case Sighting.Took { Input: Input.Arrived arrived, IsVoid: false }:
                 Hear(arrived.HeardBy(sighting.Node), sighting.At, master);
                 return null;
             case Sighting.Took { Input: Input.HandlerAnswered { Result.Outcome: HandlerOutcome.Done } done }:

@@ -12,7 +12,6 @@ internal sealed class TrueAcks : IOracle
 
     // The highest number that the present process has given.
     private readonly RoadTable<ulong> numbered = new();
-    private NodeSet restarted;
     private readonly (LinkId Link, Came Before)?[] newest = new (LinkId, Came)?[Limits.NodeCountMax];
 
     public string Name => "L2";
@@ -24,9 +23,7 @@ internal sealed class TrueAcks : IOracle
         switch (sighting)
         {
             case Sighting.Decided { Effect: Effect.Send send }:
-                ref var highest = ref numbered[sighting.Node, send.Link];
-                highest = Math.Max(highest, send.Frame.Sequence);
-                return Judge(sighting.Node, send);
+                return Count(sighting.Node, send) ?? Judge(sighting.Node, send);
             case Sighting.Took { Input: Input.Arrived arrived }:
                 Take(sighting.Node, arrived);
                 return null;
@@ -49,7 +46,6 @@ internal sealed class TrueAcks : IOracle
             case Sighting.Started:
                 came.Clear(sighting.Node);
                 numbered.Clear(sighting.Node);
-                restarted = chronicle.Run(sighting.Node) > 1 ? restarted.With(sighting.Node) : restarted;
                 return null;
             default:
                 return null;
@@ -76,18 +72,22 @@ internal sealed class TrueAcks : IOracle
         newest[node.Value] = (arrived.Link, road);
         if (arrived.Frame.Message is Message.Hello hello)
         {
-            // With another process both count anew. What the one before had written may still come.
-            road =
-                road.Process == hello.Nonce
-                    ? road
-                    : new Came(hello.Nonce, 0, 0, 0) { Since = road.Process == 0 ? null : arrived.Frame.SentAt };
+            // With another process both count anew.
+            road = road.Process == hello.Nonce ? road : new Came(hello.Nonce, 0, 0, 0);
         }
-        else if (arrived.Frame.Sequence > 0 && !(arrived.Frame.SentAt < road.Since))
+        else if (arrived.Frame.Sequence > 0)
         {
-            var (link, number) = (arrived.Link, arrived.Frame.Sequence);
-            var isOfFormer = restarted.Contains(link.Peer) && number > numbered[link.Peer, node, link.Die];
-            road = road.With(number) with { Stray = isOfFormer ? Math.Max(road.Stray, number) : road.Stray };
+            road = road.With(arrived.Frame.Sequence);
         }
+    }
+
+    // Else an acknowledgement could be for either of two frames.
+    private string? Count(NodeId node, Effect.Send send)
+    {
+        ref var highest = ref numbered[node, send.Link];
+        var isGiven = send.Frame.Sequence > 0 && send.Frame.Sequence <= highest;
+        highest = Math.Max(highest, send.Frame.Sequence);
+        return isGiven ? $"{node} gives number {send.Frame.Sequence} of {send.Link} a second time" : null;
     }
 
     private string? Judge(NodeId node, Effect.Send send)
@@ -99,7 +99,7 @@ internal sealed class TrueAcks : IOracle
             return $"{node} acknowledges frame {frame.AckHighest} of {send.Link}, and {road.Highest} is the highest that has come";
         }
 
-        if (road.Highest == 0 || road.Highest != frame.AckHighest || road.IsInDoubt)
+        if (road.Highest == 0 || road.Highest != frame.AckHighest)
         {
             return null;
         }
@@ -122,16 +122,8 @@ internal sealed class TrueAcks : IOracle
     /// <param name="Below">Bit k: so many below the highest has come.</param>
     private readonly record struct Came(ulong Process, ulong First, ulong Highest, ulong Below)
     {
-        /// <summary>When this process said hello first; null: there was none before it.</summary>
-        public Instant? Since { get; init; }
-
-        /// <summary>The highest number of a former process that came after the hello of this one. A node may tell it by its clock, or not; 0: none.</summary>
-        public ulong Stray { get; init; }
-
-        public bool IsInDoubt => Stray > 0 && Highest <= Stray + Bits;
-
         public Came With(ulong number) =>
-            Highest == 0 ? new Came(Process, number, number, 1) { Since = Since }
+            Highest == 0 ? new Came(Process, number, number, 1)
             : number > Highest
                 ? this with
                 {

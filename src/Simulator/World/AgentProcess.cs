@@ -285,10 +285,10 @@ internal sealed class AgentProcess
         }
 
         recording?.Note(now, input, isFollowed, effects, machine.NextWake);
-        var isVoid =
-            input is Input.Arrived { Frame.Message: Message.Hello }
-            && effects.Exists(static effect => effect is Effect.Note { Fact: Fact.FrameDropped });
-        cluster.See(new Sighting.Took(cluster.Now, host.Node, now, input, machine.NextWake) { IsVoidHello = isVoid });
+        var isVoid = effects.Exists(static effect =>
+            effect is Effect.Note { Fact: Fact.FrameDropped { Reason: Fact.FrameDropped.OfAnotherProcess } }
+        );
+        cluster.See(new Sighting.Took(cluster.Now, host.Node, now, input, machine.NextWake) { IsVoid = isVoid });
         SeeDecided(now, isCommit: true);
         SeeDecided(now, isCommit: false);
 

@@ -76,12 +76,10 @@ internal sealed class Network
             return;
         }
 
-        if (Stragglers is { } late && late.Wants(frame.Message))
+        if (Stragglers is { } late && late.Wants(from, frame.Message))
         {
-            late.Keep(
-                link.Peer,
-                new FrameArrives(this, from, link, connection, Pack(from, frame, mayBeDamaged: false))
-            );
+            var copy = new FrameArrives(this, from, link, connection, Pack(from, frame, mayBeDamaged: false));
+            late.Keep(link.Peer, late.OutliveConnections ? InItsProcess(copy) : copy.Happen);
         }
 
         var place = weather.PlaceOf(from, link.Peer, link.Die);
@@ -195,6 +193,12 @@ internal sealed class Network
         }
 
         heldBack.RemoveAll(held => !weather.On(held.Place).IsCut);
+    }
+
+    private Action InItsProcess(FrameArrives frame)
+    {
+        var process = cluster.Host(frame.Link.Peer).Process;
+        return () => process?.Give(frame.Link with { Peer = frame.From }, frame.Packed);
     }
 
     private void Arrive(FrameArrives frame)

@@ -51,6 +51,12 @@ internal sealed class NextSights(Chronicle chronicle)
                 : null
         );
 
+    /// <summary>Who lets a peer in next.</summary>
+    public NextSight<NodeId> Admission { get; } =
+        new(static sighting =>
+            sighting is Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp } } ? sighting.Node : null
+        );
+
     public void See(Sighting sighting)
     {
         Seat.See(sighting);
@@ -58,6 +64,7 @@ internal sealed class NextSights(Chronicle chronicle)
         Start.See(sighting);
         Release.See(sighting);
         Term.See(sighting);
+        Admission.See(sighting);
     }
 
     public void Forget()
@@ -67,5 +74,6 @@ internal sealed class NextSights(Chronicle chronicle)
         Start.Forget();
         Release.Forget();
         Term.Forget();
+        Admission.Forget();
     }
 }

@@ -116,12 +116,13 @@ public static class FrameCodec
             {
                 SentAt = SentAt(wire.SentAtUs),
                 Lineage = new Lineage(wire.Lineage),
+                Process = new ProcessMark(wire.Process),
             }
             : null;
         return frame is not null && reason is null;
     }
 
     // What is beyond a clock of nanoseconds is no time.
-    private static Instant? SentAt(ulong microseconds) =>
+    internal static Instant? SentAt(ulong microseconds) =>
         microseconds is > 0 and <= long.MaxValue / 1000 ? new Instant((long)microseconds * 1000) : null;
 }

@@ -245,6 +245,7 @@ internal static class MessageReader
         )
         {
             Recoveries = RecoveryMarks.Read(wire.Recoveries, ref check),
+            AnswersSentAt = FrameCodec.SentAt(wire.AnswersSentAtUs),
             MapKin = MapChanges.Digests(wire.MapKin, ref check),
             Version = check.Text(wire.Version, "version"),
         };

@@ -17,6 +17,7 @@ internal static class MessageWriter
             AckBits = frame.AckBits,
             SentAtUs = (ulong)(now.Nanoseconds / 1000),
             Lineage = frame.Lineage.Value,
+            Process = frame.Process.Value,
         };
         Put(wire, frame.Message, now);
         return wire;
@@ -282,6 +283,7 @@ internal static class MessageWriter
             Nonce = hello.Nonce,
             Answers = hello.Answers,
             WantsAnswer = hello.WantsAnswer,
+            AnswersSentAtUs = (ulong)((hello.AnswersSentAt?.Nanoseconds ?? 0) / 1000),
             Version = hello.Version,
         };
         wire.Recoveries.AddRange(hello.Recoveries.Select(RecoveryMarks.Write));

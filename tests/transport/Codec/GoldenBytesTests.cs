@@ -368,6 +368,11 @@ public sealed class GoldenBytesTests
         Hex(new Frame(0, 0, 0, new Message.LinkAck()) { Lineage = new Lineage(3) })
             .ShouldBe("3a00" + "710300000000000000" + SentAt);
 
+    [Fact]
+    public void Frame_NamesItsProcess_InFiveBytes() =>
+        Hex(new Frame(0, 0, 0, new Message.LinkAck()) { Process = ProcessMark.Of(0xffff_ffff_0102_0305) })
+            .ShouldBe("3a00" + "6d05030201" + SentAt);
+
     private static string Hex(Frame frame) => Convert.ToHexStringLower(FrameCodec.Encode(frame, Now));
 
     private static string Hex(EntryPayload payload) => Convert.ToHexStringLower(EntryCodec.EncodePayload(payload));

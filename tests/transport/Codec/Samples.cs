@@ -226,6 +226,7 @@ internal static class Samples
         },
         new Message.Hello(new NodeId(4), Life, Disk, Cluster, new string('c', 64), 7, 8, false)
         {
+            AnswersSentAt = new Instant(86_400_000_001_000),
             MapKin = [new string('b', 64), new string('d', 64)],
             Version = "0.2.0-rc.1",
         },
@@ -291,6 +292,7 @@ internal static class Samples
                 new Frame((ulong)i, ulong.MaxValue - (ulong)i, 0xffff_ffff_0000_0000, message)
                 {
                     Lineage = new Lineage((ulong)i % 3),
+                    Process = new ProcessMark(i % 2 == 0 ? 0 : uint.MaxValue),
                 }
         );
 }
