@@ -11,7 +11,6 @@ public sealed class LateCopyOracleTests
 {
     private const ulong OwnNonce = 5;
     private static readonly LinkId ToB = new(B, new Die(0), TransportKind.Grpc);
-    private static readonly Effect.Note Dropped = new(new Fact.FrameDropped(ToB, "too late"));
     private static readonly Message.AppendEntriesReply OfTermThree = new(new Term(3), DiskOf(C), false, default, 0);
 
     [Theory]
@@ -86,12 +85,17 @@ public sealed class LateCopyOracleTests
     }
 
     [Theory]
-    [InlineData(7, false)]
-    [InlineData(8, true)]
-    public void LaterTerm_InACopyOfWhatWasDropped_NeedNotBeTaken(ulong second, bool isReported) =>
+    [InlineData("of another lineage", 7, false)]
+    [InlineData("of another lineage", 8, true)]
+    [InlineData("before its hello", 7, true)]
+    public void LaterTerm_InACopyOfWhatWasUnwrappedAndDropped_NeedNotBeTaken(
+        string droppedAs,
+        ulong second,
+        bool isReported
+    ) =>
         Founded()
             .Hear(A, B, new Message.Relayed(C, A, 7, 0, OfTermThree))
-            .Decide(A, Dropped)
+            .Decide(A, new Effect.Note(new Fact.FrameDropped(ToB, droppedAs)))
             .Hear(A, B, new Message.Relayed(C, A, second, 0, OfTermThree))
             .Raise(WordsOf(A, C))
             .Reports(new LaterTerms(new RelayedCopies()), "has read of term 3")
