@@ -391,7 +391,7 @@ internal sealed class Daemon : IAsyncDisposable
         });
         builder.Services.AddGrpc(grpc => grpc.MaxReceiveMessageSize = GrpcTransport.MessageBytesMax);
         var view = new StatusView(map, Version, wires.TellWire);
-        var subscribed = new SubscribedHandlers();
+        var subscribed = new SubscribedHandlers(TimeProvider.System);
         var recovery = new RecoveryDoor(Feed, view, map, wishes, Post);
         builder.Services.AddSingleton(
             new ClusterService(

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Grpc.Core;
 
 namespace ClusterRas.Daemon.Tests;
@@ -64,6 +65,7 @@ public sealed class HandlerTests : IDisposable
         using var subscriber = await Subscriber.ConnectAsync(Node, Fence(LongMs));
         using var report = Node.Programs.ReportAsync(Panic(windowMs: 3000));
         var call = await subscriber.NextAsync();
+        var sinceCalled = Stopwatch.StartNew();
         var reply = await report.ResponseAsync;
 
         reply.Ending.ShouldBe(ReportEnding.Acked);
@@ -72,6 +74,12 @@ public sealed class HandlerTests : IDisposable
         await cluster.SameOnAllAsync(
             "its handler timed out",
             list => list is [{ HandlerResults: [{ Outcome: HandlerOutcome.TimedOut }] }]
+        );
+
+        // The master counts from its decision, which was before the call.
+        await cluster.UntilAsync(
+            "the time that the call has named is over",
+            () => Task.FromResult((ulong)sinceCalled.ElapsedMilliseconds > call.DeadlineMs)
         );
         await ShouldBeUnknownAsync(() => subscriber.CompleteAsync(call, HandlerOutcome.Done));
     }

@@ -8,7 +8,22 @@ namespace ClusterRas.Node.Tests;
 public sealed class SubscribedHandlerTests
 {
     private static readonly IncidentId Incident = new(new LogIndex(9));
-    private readonly SubscribedHandlers subscribed = new();
+    private readonly Uptime time = new();
+    private readonly SubscribedHandlers subscribed;
+
+    public SubscribedHandlerTests() => subscribed = new(time);
+
+    [Theory]
+    [InlineData(4999, true)]
+    [InlineData(5000, false)]
+    public void Answer_IsTakenUntilTheDeadline_HoweverLateTheCallIsStopped(long afterMs, bool isTaken)
+    {
+        time.Ms = 70_000;
+        _ = subscribed.WaitAsync(Call(5), CancellationToken.None);
+        time.Ms += afterMs;
+
+        Complete(5).ShouldBe(isTaken);
+    }
 
     [Theory]
     [InlineData(5, true, false)]
@@ -39,4 +54,13 @@ public sealed class SubscribedHandlerTests
 
     private static HandlerCall Call(int term) =>
         new(Incident, "fence", new NodeId(2), EventKind.Panic, null, TimeSpan.FromSeconds(5), new Term(term));
+
+    private sealed class Uptime : TimeProvider
+    {
+        public long Ms { get; set; }
+
+        public override long TimestampFrequency => 1000;
+
+        public override long GetTimestamp() => Ms;
+    }
 }

@@ -6,26 +6,24 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Node.Services;
 
 /// <summary>Calls to subscribers that wait for their <c>Complete</c>.</summary>
-internal sealed class SubscribedHandlers
+/// <param name="time">Measures their deadlines.</param>
+internal sealed class SubscribedHandlers(TimeProvider time)
 {
-    private readonly ConcurrentDictionary<
-        (IncidentId Incident, string Handler, Term Term),
-        TaskCompletionSource<HandlerResult>
-    > open = new();
+    private readonly ConcurrentDictionary<(IncidentId Incident, string Handler, Term Term), OpenCall> open = new();
 
     /// <summary>Waits for the answer to one call.</summary>
     public async Task<HandlerResult> WaitAsync(HandlerCall call, CancellationToken stop)
     {
         var name = (call.Incident, call.Handler, call.Term);
-        var answer = new TaskCompletionSource<HandlerResult>(TaskCreationOptions.RunContinuationsAsynchronously);
-        open[name] = answer;
+        var waiting = new OpenCall(time.GetTimestamp(), call.Deadline);
+        open[name] = waiting;
         try
         {
-            return await answer.Task.WaitAsync(stop).ConfigureAwait(false);
+            return await waiting.Answer.Task.WaitAsync(stop).ConfigureAwait(false);
         }
         finally
         {
-            open.TryRemove(new(name, answer));
+            open.TryRemove(new(name, waiting));
         }
     }
 
@@ -43,11 +41,18 @@ internal sealed class SubscribedHandlers
                 && open.TryRemove(call, out var waiting)
             )
             {
-                isNew |= waiting.TrySetResult(result);
+                // By the clock: the timer that ends a call is late on a busy machine.
+                isNew |= time.GetElapsedTime(waiting.Began) < waiting.Deadline && waiting.Answer.TrySetResult(result);
             }
         }
 
         return isNew;
+    }
+
+    private sealed record OpenCall(long Began, TimeSpan Deadline)
+    {
+        public TaskCompletionSource<HandlerResult> Answer { get; } =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }
 
