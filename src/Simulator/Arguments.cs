@@ -17,7 +17,8 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
         + "       ClusterRas.Simulator --detection [--count N] [--nodes 3|5|16] [--from S]\n"
         + "       ClusterRas.Simulator --scenario FILE";
 
-    private const int CountDefault = 1000;
+    private const int CountDefault = 3000;
+    private const int DeathsDefault = 1000;
 
     /// <summary>DIEs of each node; null: drawn by seed.</summary>
     public int? DieCount { get; init; }
@@ -121,8 +122,9 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
         {
             Count =
                 parsed.Count > 0 ? parsed.Count
-                : parsed.For is null ? CountDefault
-                : int.MaxValue,
+                : parsed.For is not null ? int.MaxValue
+                : parsed.Detection ? DeathsDefault
+                : CountDefault,
         };
     }
 

@@ -91,6 +91,15 @@ internal abstract record Sighting(TimeSpan At, NodeId Node, Routine Routine = Ro
     /// <summary>Near the end somebody asks a node what it knows, as people do.</summary>
     internal sealed record Told(TimeSpan At, NodeId Node, NodeStatus Status) : Sighting(At, Node);
 
+    /// <summary>An operator who has asked the survivors is shown no plan.</summary>
+    /// <param name="Why">The first thing that is against one.</param>
+    internal sealed record NoRecovery(
+        TimeSpan At,
+        EquatableArray<SurvivorState> Said,
+        EquatableArray<NodeId> Lost,
+        string Why
+    ) : Sighting(At, default(NodeId));
+
     /// <summary>The end: faults are long over.</summary>
     /// <param name="Running">Nodes whose agent runs.</param>
     internal sealed record Settled(TimeSpan At, NodeSet Running) : Sighting(At, default(NodeId));

@@ -34,7 +34,10 @@ internal sealed record SweepOrder(ulong First, int Count, Func<ulong, FaultPlan>
     public static SweepOrder Of(ulong first, int count, int? nodeCount, int? dieCount = null) =>
         new(first, count, seed => FaultPlanner.Draw(seed, nodeCount, dieCount));
 
-    public bool Wants(FaultPlan plan) => With.All(kind => plan.Faults.Any(fault => fault.Kind == kind));
+    public bool Wants(FaultPlan plan) =>
+        With.All(kind =>
+            plan.Faults.Any(fault => fault.Kind == kind || fault.Kind.StartsWith(kind + ':', StringComparison.Ordinal))
+        );
 
     /// <summary>Why it would seek for ever, for people; null: it finds lives.</summary>
     public string? WhyEmpty()

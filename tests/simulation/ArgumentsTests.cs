@@ -5,7 +5,7 @@ namespace ClusterRas.Simulation.Tests;
 public sealed class ArgumentsTests
 {
     [Fact]
-    public void Arguments_Nothing_Sweeps() => Parse("").ShouldBe(new Arguments(null, null, 1000, null, false));
+    public void Arguments_Nothing_Sweeps() => Parse("").ShouldBe(new Arguments(null, null, 3000, null, false));
 
     [Fact]
     public void Arguments_Everything_IsTaken() =>
@@ -14,7 +14,7 @@ public sealed class ArgumentsTests
     [Fact]
     public void Arguments_DiesAndCores_AreTaken() =>
         Parse("--dies 1 --cores 3")
-            .ShouldBe(new Arguments(null, null, 1000, null, false) { DieCount = 1, CoreCount = 3 });
+            .ShouldBe(new Arguments(null, null, 3000, null, false) { DieCount = 1, CoreCount = 3 });
 
     [Fact]
     public void Arguments_Duration_LiftsTheCount() =>

@@ -78,19 +78,20 @@ public sealed class RoadOracleTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Message_ForAnother_IsPassedOn(bool isPassedOn)
+    [InlineData(2)]
+    [InlineData(1)]
+    [InlineData(0)]
+    public void Message_ForAnother_IsPassedOnOverEveryRail(int railCount)
     {
         var relayed = new Message.Relayed(C, B, 7, 1, Said);
         var trace = Linked().Take(A, new Input.Arrived(ToC, new Frame(1, 0, 0, relayed)));
-        if (isPassedOn)
+        foreach (var rail in new[] { First, Second }.Take(railCount))
         {
-            trace.Decide(A, new Effect.Send(First, new Frame(1, 0, 0, relayed with { HopsLeft = 0 })));
+            trace.Decide(A, new Effect.Send(rail, new Frame(1, 0, 0, relayed with { HopsLeft = 0 })));
         }
 
         IsReported(trace, new Messengers(new OpenRoads(), new RelayedCopies()), "does not pass on")
-            .ShouldBe(!isPassedOn);
+            .ShouldBe(railCount < 2);
     }
 
     [Theory]

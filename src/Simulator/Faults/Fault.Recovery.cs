@@ -28,6 +28,9 @@ internal abstract partial record Fault
         private static readonly TimeSpan OldDiskFor = TimeSpan.FromSeconds(4);
         private static readonly TimeSpan GivesUpAfter = TimeSpan.FromSeconds(12);
 
+        /// <summary>Only their disks are gone: they are back at once, and are named as survivors.</summary>
+        public bool AreWiped { get; init; }
+
         internal override string Kind => "lost majority";
 
         internal override TimeSpan Lasts => GivesUpAfter + (OldDiskFor * 3);
@@ -35,9 +38,23 @@ internal abstract partial record Fault
         internal override bool Begin(Cluster cluster)
         {
             var chance = new Prng(Seed);
-            if (cluster.DrawLostMajority(chance) is not { Count: > 0 } lost)
+            if (cluster.DrawLostMajority(chance, halfIsEnough: AreWiped) is not { Count: > 0 } lost)
             {
                 return false;
+            }
+
+            if (AreWiped)
+            {
+                foreach (var node in lost)
+                {
+                    Empty(cluster.Host(node));
+                }
+
+                var off = cluster
+                    .Topology.Nodes.Select(node => node.Id)
+                    .Where(node => cluster.Host(node).Kernel is null);
+                cluster.Operator.Recover([.. off], cluster.Now + GivesUpAfter, static () => { });
+                return true;
             }
 
             foreach (var node in lost)

@@ -6,6 +6,8 @@ namespace ClusterRas.Simulator.Faults;
 
 internal abstract partial record Fault
 {
+    private static readonly Eid ForeignEid = new(0xfd00_0000_0000_0000, 0xffff);
+
     /// <summary>A caller says a word at a node: about itself, or by mistake about another.</summary>
     internal sealed record Said(TimeSpan At, NodeId Node, NodeId Victim, EventKind Word, int WindowMs) : Fault(At)
     {
@@ -38,6 +40,9 @@ internal abstract partial record Fault
         bool IsTagged
     ) : Fault(At)
     {
+        /// <summary>Only its CNA is in the map.</summary>
+        public bool HasForeignEid { get; init; }
+
         internal override string Kind => "forged record";
 
         internal override NodeId Place => Node;
@@ -53,7 +58,13 @@ internal abstract partial record Fault
                 return false;
             }
 
-            kernel.Forge(Victim, Word, WindowMs + (IsTagged ? cluster.Host(Victim).Life.Tag : 0));
+            var victim = cluster.Topology[Victim];
+            kernel.Forge(
+                HasForeignEid ? ForeignEid : victim.Dies[0].Eid,
+                victim.Cna,
+                Word,
+                WindowMs + (IsTagged ? cluster.Host(Victim).Life.Tag : 0)
+            );
             return true;
         }
     }
@@ -61,8 +72,6 @@ internal abstract partial record Fault
     /// <summary>A node's kernel is told of the death of a machine that is in no map of this cluster (F5).</summary>
     internal sealed record StrangersDeath(TimeSpan At, NodeId Node, EventKind Word, int WindowMs) : Fault(At)
     {
-        private static readonly Eid Nobody = new(0xfd00_0000_0000_0000, 0xffff);
-
         internal override string Kind => "stranger's death";
 
         internal override NodeId Place => Node;
@@ -78,7 +87,7 @@ internal abstract partial record Fault
                 return false;
             }
 
-            kernel.Forge(Nobody, new Cna(0xffff), Word, WindowMs);
+            kernel.Forge(ForeignEid, new Cna(0xffff), Word, WindowMs);
             return true;
         }
     }

@@ -1,5 +1,6 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Simulator.Faults.Episodes;
 using ClusterRas.Simulator.Moments;
 
 namespace ClusterRas.Simulator.Faults;
@@ -71,8 +72,26 @@ internal sealed class FaultPlanner
         // A third of the lives are nearly quiet: there the promises of time apply, not only those of safety.
         var roughness = chance.Below(3);
         var length = TimeSpan.FromSeconds(8 + chance.Below(18));
-        var faultsEnd = Calm + length;
         var due = roughness > 0 ? 3 * roughness : Math.Min(1, chance.Below(4));
+        return due == 0 ? DrawEpisode(seed) : DrawMixed(seed, roughness, length, due);
+    }
+
+    // One life in twelve.
+    private FaultPlan DrawEpisode(ulong seed)
+    {
+        var cast = new Cast(dice);
+        var episode = Episode.Draw(cast);
+        faults.Add(new Fault.Handover(Calm - TimeSpan.FromSeconds(1), cast.Master));
+        faults.Add(
+            new Fault.Series(Calm + dice.Between(1_000, 2_000), $"episode: {episode.Name}", new(episode.Faults))
+        );
+        var plan = Finish(seed, Calm + Episode.Length, episode.Tables, null);
+        return plan with { Handlers = episode.Handlers ?? plan.Handlers };
+    }
+
+    private FaultPlan DrawMixed(ulong seed, long roughness, TimeSpan length, long due)
+    {
+        var faultsEnd = Calm + length;
         for (var i = 0L; i < due; i++)
         {
             // The first comes before anything else has upset the cluster.
@@ -122,6 +141,12 @@ internal sealed class FaultPlanner
             new StormStory(new Dice(new Prng(seed ^ StormSalt), dice.Shape), faults).Draw(Calm, length);
         }
 
+        return Finish(seed, faultsEnd, tables, batches);
+    }
+
+    // The world in which those faults strike.
+    private FaultPlan Finish(ulong seed, TimeSpan faultsEnd, TableLimits? tables, TableLimits? batches)
+    {
         var profile = ProfileOf(seed);
         faults.Sort(static (left, right) => left.At.CompareTo(right.At));
         var lastEnds = faults.Max(fault => EndsBy(fault, faultsEnd)) + TimeSpan.FromSeconds(12);

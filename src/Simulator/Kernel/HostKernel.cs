@@ -105,14 +105,7 @@ internal sealed class HostKernel
         }
     }
 
-    /// <summary>The device shows a record about a node that is well, again each second, as if its kernel had said so.</summary>
-    public void Forge(NodeId victim, EventKind kind, int windowMs)
-    {
-        var self = cluster.Topology[victim];
-        Forge(self.Dies[0].Eid, self.Cna, kind, windowMs);
-    }
-
-    /// <summary>The same about a machine that need not be in any map.</summary>
+    /// <summary>The device shows a record about any machine, again each second, as if its kernel had said so.</summary>
     public void Forge(Eid eid, Cna? cna, EventKind kind, int windowMs)
     {
         var record = new DeviceRecord(kind, Driver.NewMsgid(), (ulong)host.Clock.Nanoseconds, windowMs, eid, cna, null);

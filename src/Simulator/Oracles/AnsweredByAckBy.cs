@@ -75,7 +75,8 @@ internal sealed class AnsweredByAckBy(RelayedCopies copies) : IOracle
 
         foreach (var word in desk.Asked)
         {
-            var due = Instant.Max(desk.AckBy[word], Instant.Max(ready, desk.RunsSince)) + TimersLate;
+            var isAtOnce = NeedsNobody(word, chronicle.Log);
+            var due = Instant.Max(isAtOnce ? ready : desk.AckBy[word], Instant.Max(ready, desk.RunsSince)) + TimersLate;
             if (
                 due < desk.SteppedAt
                 && chronicle.Log.Find(word) is { } place
@@ -83,12 +84,19 @@ internal sealed class AnsweredByAckBy(RelayedCopies copies) : IOracle
                 && !chronicle.Log.IsForgotten(place.Incident)
             )
             {
-                return $"{took.Node} has not answered {word} by {desk.AckBy[word]}, and it is committed";
+                return $"{took.Node} has not answered {word} {(isAtOnce ? "at once" : $"by {desk.AckBy[word]}")}, and it is committed";
             }
         }
 
         return null;
     }
+
+    // H4: it has handlers, and none that is required.
+    private static bool NeedsNobody(ReportId word, CommittedLog log) =>
+        log.Find(word) is { } place
+        && !log.IsForgotten(word)
+        && log.Find(place.Incident) is { Opened.Handlers: { Count: > 0 } handlers }
+        && !handlers.Any(static handler => handler.Required);
 
     /// <summary>What one process has been asked.</summary>
     private sealed class Desk

@@ -17,6 +17,8 @@ internal sealed class CausedHandovers(ProtocolOptions options) : IOracle
 
     public string Name => "L4";
 
+    public Routine Sees => Routine.AppendTaken;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (sighting is Sighting.Decided { Effect: Effect.Committed })
@@ -37,6 +39,11 @@ internal sealed class CausedHandovers(ProtocolOptions options) : IOracle
             case Sighting.Decided { Effect: Effect.Persist { Write.Append.Count: > 0 } persist }:
                 master.WroteAt = master.Outstanding.Count == 0 ? sighting.At : master.WroteAt;
                 master.Outstanding.Add(persist.Ticket);
+                master.Appended = persist.Write.Append[^1].Index;
+                return null;
+            case Sighting.Took { Input: Input.Arrived arrived }
+                when arrived.HeardBy(sighting.Node) is (Message.AppendEntriesReply { Accepted: true } reply, var from):
+                master.Matched[from] = LogIndex.Max(master.Matched.GetValueOrDefault(from), reply.Matched);
                 return null;
             case Sighting.Decided { Effect: Effect.Committed committed }:
                 foreach (var entry in committed.Entries)
@@ -79,7 +86,11 @@ internal sealed class CausedHandovers(ProtocolOptions options) : IOracle
             return true;
         }
 
-        if (master.Outstanding.Count > 0 && at - master.WroteAt >= options.ElectionTimeoutMin - Blur)
+        if (
+            master.Outstanding.Count > 0
+            && at - master.WroteAt >= options.ElectionTimeoutMin - Blur
+            && OthersWrite(node, master, chronicle)
+        )
         {
             return true;
         }
@@ -108,6 +119,13 @@ internal sealed class CausedHandovers(ProtocolOptions options) : IOracle
         return master.SteppedAside++ < told;
     }
 
+    // Else no successor could commit either. A change that waits for its own disk has left for nobody, nor has what stands behind it.
+    private static bool OthersWrite(NodeId node, Master master, Chronicle chronicle) =>
+        chronicle.Groups.ViewOf(node) is not [.., var (newest, voters)]
+        || newest.Index.CompareTo(chronicle.CommitIndex(node)) > 0
+        || voters.Count(voter => master.Matched.GetValueOrDefault(voter.Node).CompareTo(master.Appended) >= 0)
+            > voters.Count / 2;
+
     private static bool IsLost(NodeId node, Chronicle chronicle) =>
         chronicle.Disk(node) is { } disk && chronicle.Log.IsLost(new Voter(node, disk.Disk));
 
@@ -115,6 +133,11 @@ internal sealed class CausedHandovers(ProtocolOptions options) : IOracle
     private sealed class Master
     {
         public List<Ticket> Outstanding { get; } = [];
+
+        public LogIndex Appended { get; set; }
+
+        /// <summary>The most that each other node has acknowledged.</summary>
+        public NodeTable<LogIndex> Matched { get; } = new();
 
         /// <summary>Since then its disk has finished nothing of the log.</summary>
         public TimeSpan WroteAt { get; set; }

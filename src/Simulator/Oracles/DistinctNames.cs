@@ -9,6 +9,7 @@ internal sealed class DistinctNames : IOracle
     private readonly Dictionary<ReportId, Words> words = [];
     private readonly HashSet<Life> lives = [];
     private readonly Dictionary<(NodeId Origin, ulong Number), int> relayed = [];
+    private readonly Dictionary<IncidentId, ReportId> calls = [];
 
     // A copy may have come on the other rail, and then names its victim by that rail's eid.
     private static Words Event(Words said) => said with { VictimEid = null };
@@ -40,6 +41,14 @@ internal sealed class DistinctNames : IOracle
                     || relayed[(frame.Origin, frame.Sequence)] == run
                     ? null
                     : $"{sighting.Node} relays under the number {frame.Sequence}, as a process before it did";
+            case Sighting.Decided
+            {
+                Effect: Effect.StartHandler { Call: { Incident: { Index.Value: < 0 } call, Words.Id: var task } }
+            }:
+                // A handler takes a number that it has seen for work that it has done.
+                return calls.TryAdd(call, task) || calls[call] == task
+                    ? null
+                    : $"handlers are called under one number for {calls[call]} and for {task}";
             case Sighting.Booted booted:
                 return lives.Add(booted.Life)
                     ? null

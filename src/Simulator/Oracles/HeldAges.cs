@@ -38,6 +38,14 @@ internal sealed class HeldAges : IOracle
                 }
 
                 return null;
+            case Sighting.Decided
+            {
+                Effect: Effect.Send
+                {
+                    Frame.Message: Message.Relayed { Inner: Message.Reporting { Report: var word } } passed
+                }
+            } sent when passed.Origin != sent.Node && sent.Now - word.RaisedAt < here.HeldFor - Blur:
+                return $"{sent.Node} passes {word.Id} on as younger than it was held on its way";
             case Sighting.Decided { Effect: Effect.Persist persist }:
                 foreach (var entry in persist.Write.Append)
                 {
@@ -55,7 +63,7 @@ internal sealed class HeldAges : IOracle
 
     private void Take(Sighting.Took took, Memory here, Chronicle chronicle)
     {
-        here.Last = null;
+        (here.Last, here.HeldFor) = (null, default);
         if (took.Input is Input.LinkOpened opened)
         {
             here.QuickAt.Remove(opened.Link);
@@ -73,12 +81,15 @@ internal sealed class HeldAges : IOracle
         }
 
         var sentAt = zeroAt.GetValueOrDefault(link.Peer) + (stamp - Instant.Zero);
-        if (
-            frame.Message is Message.Reporting { Report.Id: var word }
-            && word.Kind.IsFatal()
-            && here.QuickAt.TryGetValue(link, out var quickAt)
+        var isTimed =
+            here.QuickAt.TryGetValue(link, out var quickAt)
             && chronicle.LastBoot(link.Peer)?.At <= quickAt
-            && quickAt <= sentAt
+            && quickAt <= sentAt;
+        here.HeldFor = isTimed ? took.At - sentAt : default;
+        if (
+            isTimed
+            && frame.Message is Message.Reporting { Report.Id: var word }
+            && word.Kind.IsFatal()
             && here.Timed.Add(word)
         )
         {
@@ -113,5 +124,8 @@ internal sealed class HeldAges : IOracle
 
         /// <summary>The one that the last input has added to them; null: none.</summary>
         public ReportId? Last { get; set; }
+
+        /// <summary>The frame that the last input is, where that can be told.</summary>
+        public TimeSpan HeldFor { get; set; }
     }
 }

@@ -185,6 +185,16 @@ internal sealed class Judges
                 new SaidAgain(options, roads, backlogs),
                 new RepeatsInTurns(options, backlogs),
                 new TrueTimes(),
+                new OwedReleases(),
+                new OwedRecovery(),
+                new BoundedBackoff(options),
+                new AnsweringMajority(options),
+                new AskedThroughPeers(options, roads),
+                new GraverWords(),
+                new StartsTakenAgain(),
+                new ListeningVoters(options),
+                new HeardThroughPeers(options, copies),
+                new PromptAbsence(options),
             ]
         );
     }

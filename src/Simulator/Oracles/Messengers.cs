@@ -3,7 +3,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>L2, where roads are cut: who is given a message for another passes it on, and who is asked whether it lives says so at once, the way
+/// <summary>L2, where roads are cut: who is given a message for another passes it on over every rail, and who is asked whether it lives says so at once, the way
 /// that the question came.</summary>
 internal sealed class Messengers(OpenRoads roads, RelayedCopies copies) : IOracle
 {
@@ -61,7 +61,8 @@ internal sealed class Messengers(OpenRoads roads, RelayedCopies copies) : IOracl
                 return AnswerOver(arrived.Link, probe);
             case Message.Relayed relayed when relayed.Origin != took.Node && !copies.IsRepeated(took):
                 return relayed.Destination == took.Node ? AnswerThrough(arrived.Link.Peer, relayed)
-                    : relayed.HopsLeft > 0 && roads.HasRoad(took.Node, relayed.Destination, took.At) ? PassOn(relayed)
+                    : relayed.HopsLeft > 0 && roads.HasRoad(took.Node, relayed.Destination, took.At)
+                        ? PassOn(relayed, [.. roads.RailsTo(took.Node, relayed.Destination)])
                     : null;
             default:
                 return null;
@@ -92,12 +93,18 @@ internal sealed class Messengers(OpenRoads roads, RelayedCopies copies) : IOracl
             )
             : null;
 
-    private static (Func<string> What, Func<Effect.Send, bool> IsDone) PassOn(Message.Relayed relayed) =>
+    private static (Func<string> What, Func<Effect.Send, bool> IsDone) PassOn(
+        Message.Relayed relayed,
+        HashSet<Die> rails
+    ) =>
         (
-            () => $"does not pass on to {relayed.Destination} what {relayed.Origin} has given it: {relayed.Inner}",
+            () =>
+                $"does not pass on to {relayed.Destination} what {relayed.Origin} has given it, over {rails.First()}: {relayed.Inner}",
             send =>
                 send.Link.Peer == relayed.Destination
                 && send.Frame.Message is Message.Relayed passed
                 && (passed.Origin, passed.Sequence) == (relayed.Origin, relayed.Sequence)
+                && rails.Remove(send.Link.Die)
+                && rails.Count == 0
         );
 }

@@ -104,7 +104,9 @@ internal sealed class OneAnswer : IOracle
     {
         if (verdict == Verdict.UnknownVictim)
         {
-            return incident is null ? null : "an unknown victim has no incident";
+            return incident is not null ? "an unknown victim has no incident"
+                : chronicle.Words.ContainsKey(report) && !chronicle.WasNobodys(report) ? "its victim is in every map"
+                : null;
         }
 
         if (incident is not { } id || chronicle.Log.Find(id) is not { } story)
@@ -130,7 +132,8 @@ internal sealed class OneAnswer : IOracle
         return verdict switch
         {
             Verdict.Closed => wasClosed ? null : "it was not closed before the word",
-            Verdict.Recorded => wasClosed ? "it was closed before the word" : null,
+            _ when wasClosed => "it was closed before the word",
+            Verdict.Recorded => null,
             Verdict.Handled or Verdict.Failed => story.Answered?.Verdict == verdict
                 ? null
                 : $"the committed verdict is {story.Answered?.Verdict.ToString() ?? "none"}",

@@ -64,6 +64,7 @@ internal sealed class OneIncident : IOracle
             EntryPayload.Reported reported => Placed(reported.Words.Id, reported.Incident, entry.Index, chronicle.Log)
                 ?? Misplaced(reported.Words, chronicle.Log.Find(reported.Incident)?.Opened, entry.Index)
                 ?? Outlived(reported, entry, chronicle)
+                ?? Contradicted(reported, entry, chronicle)
                 ?? Mixed(reported, entry, chronicle.Log)
                 ?? Refuted(reported, entry, chronicle),
             _ => null,
@@ -115,6 +116,17 @@ internal sealed class OneIncident : IOracle
         && startedAt.GetValueOrDefault(master) <= earlier.SaidAt
         && later.SaidAt > earlier.SaidAt + TimeSpan.FromMilliseconds(windowMs) + RepeatsFor
             ? $"{reported.Words.Id} is put to incident {reported.Incident} by entry {entry.Index}, which its victim has outlived"
+            : null;
+
+    // The master that has called a lone word false has itself counted its window out, and without UVB nothing repeats it later.
+    private static string? Contradicted(EntryPayload.Reported reported, Entry entry, Chronicle chronicle) =>
+        !chronicle.Shape.Uvb
+        && chronicle.Log.Find(reported.Incident) is { Closed: (CloseReason.Contradicted, var closed) }
+        && chronicle.Log.Find(closed)?.Term == entry.Term
+        && chronicle.Log.WordsOf(reported.Incident).Count(said => said.Index.CompareTo(closed) < 0) == 1
+        && chronicle.Words.TryGetValue(reported.Words.Id, out var later)
+        && chronicle.Log.LastAt(later.SaidAt).CompareTo(closed) >= 0
+            ? $"{reported.Words.Id} is put to incident {reported.Incident} by entry {entry.Index}, which was contradicted before it was said"
             : null;
 
     // What is put to a drill is told to nobody.

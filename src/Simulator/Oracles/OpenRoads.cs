@@ -24,6 +24,13 @@ internal sealed class OpenRoads : IRegister
         return false;
     }
 
+    /// <summary>The rails to that peer that are up.</summary>
+    public IEnumerable<Die> RailsTo(NodeId node, NodeId peer) =>
+        Enumerable
+            .Range(0, Limits.DieCountMax)
+            .Select(die => new Die(die))
+            .Where(die => upSince[node, peer, die] is not null);
+
     public void See(Sighting sighting)
     {
         switch (sighting)

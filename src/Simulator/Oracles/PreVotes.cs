@@ -1,5 +1,6 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Simulator.Faults;
 
 namespace ClusterRas.Simulator.Oracles;
 
@@ -165,6 +166,7 @@ internal sealed class PreVotes(ProtocolOptions options) : IOracle
                             $"{node} asks whether it could win term {ask.Term}, {ago.TotalMilliseconds:0} ms after a beat of its master {master}"
                         )
                     : isFirst && ask.Because is null ? OutOfTurn(node, ago, chronicle)
+                    : isFirst ? BeforeItsRank(node, master, ago, here, chronicle)
                     : null;
             case Message.RequestVote { Transfer: false } request when requests.Add(request):
                 return Stand(node, request.Term, here, chronicle.Log);
@@ -193,6 +195,24 @@ internal sealed class PreVotes(ProtocolOptions options) : IOracle
         return ago < from - Blur || ago > from + part + PauseNoticed
             ? FormattableString.Invariant(
                 $"{node}, in seat {seat} of {group.Count}, stands {ago.TotalMilliseconds:0} ms after the last beat, and not from {from.TotalMilliseconds:0} to {(from + part).TotalMilliseconds:0}"
+            )
+            : null;
+    }
+
+    // Where nothing but the master's panic has happened all others hear each other, and stand in the order of their seats.
+    private string? BeforeItsRank(NodeId node, NodeId master, TimeSpan ago, Follower here, Chronicle chronicle)
+    {
+        var rank = chronicle
+            .Groups.Of(node)
+            .TakeWhile(voter => voter.Node != node)
+            .Count(voter => voter.Node != master);
+        // A beat that comes behind the word does not put off who has counted its rank by then.
+        return
+            chronicle.Faults is [Fault.Handover, Fault.Series, Fault.Panic panic]
+            && here.Beat?.At < panic.At
+            && ago < missedBeats + (options.SeatDelay * rank) - Blur
+            ? FormattableString.Invariant(
+                $"{node} stands {ago.TotalMilliseconds:0} ms after the last beat of its dying master, and {rank} others come before it"
             )
             : null;
     }

@@ -7,12 +7,15 @@ namespace ClusterRas.Simulator.Oracles;
 /// left, and with all the pages that they have freed.</summary>
 internal sealed class ReclaimsHeardOut : IOracle
 {
+    private static readonly TimeSpan TimerMin = TimeSpan.FromMilliseconds(1);
+
     private readonly Dictionary<(NodeId Node, int Run, IncidentId Call), Reclaim> calls = [];
     private readonly Dictionary<(NodeId Node, int Run, ReportId Word), Reclaim> words = [];
 
     // By the clock of each node: whose time is over by then is let go in the step in which it looks.
     private readonly NodeTable<Dictionary<ReportId, Instant>> due = new();
     private readonly NodeTable<Instant> lookedAt = new();
+    private readonly NodeTable<(Instant Now, Instant Wake)> lastStep = new();
 
     public string Name => "H";
 
@@ -23,6 +26,11 @@ internal sealed class ReclaimsHeardOut : IOracle
         if (due.Count > 0 && Overdue(sighting) is { } late)
         {
             return late;
+        }
+
+        if (sighting is Sighting.Took step)
+        {
+            lastStep[step.Node] = (step.Now, step.NextWake);
         }
 
         switch (sighting)
@@ -101,6 +109,11 @@ internal sealed class ReclaimsHeardOut : IOracle
             if (by <= looked)
             {
                 return $"{took.Node} has not let go {word} in time before its window ends";
+            }
+
+            if (lastStep[took.Node] is var (then, wake) && then < by && by + TimerMin < wake)
+            {
+                return $"{took.Node} does not ask to be woken when {word} is to be let go";
             }
         }
 

@@ -38,6 +38,15 @@ internal sealed class SuspectsDialled(ProtocolOptions options) : IOracle
 
                 return null;
             case Sighting.Decided { Effect: Effect.Relink relink } decided:
+                if (
+                    here.Dialled.TryGetValue(relink.Link, out var last)
+                    && last > here.MapTakenAt
+                    && decided.Now - last < AtMostEach
+                )
+                {
+                    return $"{decided.Node} dials {relink.Link} twice within a second";
+                }
+
                 here.Dialled[relink.Link] = decided.Now;
                 here.Owed.Remove(relink.Link);
                 if (here.Since.ContainsKey(relink.Link))
@@ -52,7 +61,8 @@ internal sealed class SuspectsDialled(ProtocolOptions options) : IOracle
             case Sighting.Decided { Effect: Effect.CloseLink close }:
                 here.Since.Remove(close.Link);
                 return null;
-            case Sighting.Decided { Effect: Effect.MapTaken taken }:
+            case Sighting.Decided { Effect: Effect.MapTaken taken } decided:
+                here.MapTakenAt = decided.Now;
                 here.Keep(taken.Links);
                 return null;
             case Sighting.Took took:
@@ -113,6 +123,9 @@ internal sealed class SuspectsDialled(ProtocolOptions options) : IOracle
         public Dictionary<LinkId, Instant> Since { get; } = [];
 
         public Instant Wake { get; set; }
+
+        /// <summary>Its links may be new since then.</summary>
+        public Instant MapTakenAt { get; set; }
 
         public void BeginAnew(Instant now)
         {

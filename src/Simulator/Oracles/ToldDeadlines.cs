@@ -51,6 +51,16 @@ internal sealed class ToldDeadlines : IOracle
             {
                 return $"{status.Node} says that the window of incident {incident.Id} ends at {incident.WindowEnds}, and the first of its words' ends at {first}";
             }
+
+            Instant? told = incident.Reports is [var word, ..]
+                ? readAt[word.Index] - TimeSpan.FromMilliseconds(word.AgeMs)
+                : null;
+            var began =
+                incident.Reports.FirstOrDefault()?.Index == incident.Id.Index ? told : readAt[incident.Id.Index];
+            if (incident.ClaimedAt != began || incident.ToldAt != told)
+            {
+                return $"{status.Node} dates incident {incident.Id} and its first word at {incident.ClaimedAt} and {incident.ToldAt}, and the log at {began} and {told}";
+            }
         }
 
         return null;

@@ -19,6 +19,14 @@ internal sealed class ToldIncidents : IOracle
 
     private static string? WhatIsWrong(NodeStatus status, Incident incident, CommittedLog log)
     {
+        if (
+            incident is { Kind: EventKind.PowerOff, IsTold: true }
+            && incident.Releases.TrueForAll(static release => release.Outcome != ReleaseOutcome.Acked)
+        )
+        {
+            return $"{status.Node} takes the power-off of incident {incident.Id} for announced, and nobody has let it go";
+        }
+
         if (!incident.Kind.IsFatal() || log.Find(incident.Id) is not { } story)
         {
             return null;

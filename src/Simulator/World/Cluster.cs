@@ -295,7 +295,8 @@ internal sealed class Cluster : IDisposable
     }
 
     /// <summary>A majority of the voters that can be destroyed while a disk that is left has all that is committed; null: there is none now.</summary>
-    public IReadOnlyList<NodeId>? DrawLostMajority(Prng chance)
+    /// <param name="halfIsEnough">Of an even group: the other half is no majority either.</param>
+    public IReadOnlyList<NodeId>? DrawLostMajority(Prng chance, bool halfIsEnough = false)
     {
         var log = judges.Chronicle.Log;
         if (log.Voters.Count < 3 || log.Find(log.Last) is not { } last)
@@ -312,7 +313,7 @@ internal sealed class Cluster : IDisposable
             )
             .ThenBy(_ => chance.NextBits())
             .ToArray();
-        var lost = voters.Take((voters.Length / 2) + 1).Select(voter => voter.Node).ToArray();
+        var lost = voters.Take((voters.Length + (halfIsEnough ? 1 : 2)) / 2).Select(voter => voter.Node).ToArray();
         var isKept = voters
             .Skip(lost.Length)
             .Any(voter => Host(voter.Node).Disk.Image is var image && image.Disk == voter.Disk && image.Holds(last));

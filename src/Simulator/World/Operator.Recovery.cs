@@ -27,9 +27,14 @@ internal sealed partial class Operator
         }
 
         // A plan wants every node of the map named, so who is off for a while is waited for.
-        if (RecoveryPlan.Draw(cluster.Topology, said, lost).Plan is { } plan)
+        var (plan, problems) = RecoveryPlan.Draw(cluster.Topology, said, lost);
+        if (plan is not null)
         {
             OrderCarelessly(plan, said, lost);
+        }
+        else
+        {
+            cluster.See(new Sighting.NoRecovery(cluster.Now, said, lost, problems[0]));
         }
 
         cluster.Agenda.After(AskEvery, () => Recover(lost, until, done));

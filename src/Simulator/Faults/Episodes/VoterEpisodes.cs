@@ -1,0 +1,166 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Simulator.Faults.Episodes;
+
+/// <summary>Episodes of elections, seats and logs.</summary>
+internal static class VoterEpisodes
+{
+    public static readonly Func<Cast, Episode>[] All =
+    [
+        MastersPanic,
+        LongApart,
+        VotersLostBeforeARemoval,
+        CutWhileWritten,
+        WipedMajority,
+        NewControlList,
+        StalledMajority,
+        FalseWordBehindABridge,
+        RestartsBeforeARemoval,
+        StalledMaster,
+        AnswersOfAFormerReign,
+    ];
+
+    private static Episode MastersPanic(Cast cast) =>
+        new(
+            "master's panic alone",
+            [new Fault.Panic(default, cast.Master, cast.Dice.WindowMs(), cast.Between(1_000, 8_000))]
+        );
+
+    // Each has stood in vain for as often as it takes to wait longest.
+    private static Episode LongApart(Cast cast)
+    {
+        var length = cast.Between(19_000, 24_000);
+        return new("voters long apart", [.. cast.Followers.Select(voter => cast.Isolate(voter, default, length))]);
+    }
+
+    // When the victim is known to be silent, those who would be its majority have answered lately, and do so no more.
+    private static Episode VotersLostBeforeARemoval(Cast cast)
+    {
+        var lost = cast.Between(300, 1_000);
+        return new(
+            "voters lost before a removal",
+            [
+                new Fault.Panic(default, cast.Victim, cast.Dice.WindowMs(), cast.Between(4_000, 10_000)),
+                .. cast
+                    .Followers.Skip(1)
+                    .Take(cast.Dice.Shape.VoterCount / 2)
+                    .Select(voter => cast.Isolate(voter, lost, cast.Between(1_000, 4_000))),
+            ]
+        );
+    }
+
+    // When the master knows the victim to be silent, nobody else has listened for long enough.
+    private static Episode RestartsBeforeARemoval(Cast cast) =>
+        new(
+            "restarts before a removal",
+            [
+                new Fault.Panic(default, cast.Victim, cast.Dice.WindowMs(), cast.Between(4_000, 10_000)),
+                .. cast
+                    .Followers.Skip(1)
+                    .Select(voter => new Fault.ProcessCrash(cast.Between(300, 600), voter, cast.Between(20, 150), 0)),
+            ]
+        );
+
+    // Nobody hears the master. What it has appended last is on its way to its disk, with the next term, when it must give way.
+    private static Episode CutWhileWritten(Cast cast)
+    {
+        var length = cast.Between(3_000, 4_000);
+        return new(
+            "log cut while it is written",
+            [
+                new Fault.SlowDisk(default, cast.Master, length, cast.Between(500, 700)),
+                .. cast.Followers.Select(voter => new Fault.SlowDisk(default, voter, length, cast.Between(250, 400))),
+                cast.Isolate(cast.Master, default, length) with
+                {
+                    OneWay = true,
+                },
+                new Fault.Storm(default, cast.Between(800, 1_000), cast.Master, EventKind.MemoryFault, 12),
+            ]
+        );
+    }
+
+    // Of five nodes four have a seat after a death, and half of those are too many to lose.
+    private static Episode WipedMajority(Cast cast)
+    {
+        var wiped = new Fault.LostMajority(cast.Between(3_000, 6_000), cast.Dice.Chance.NextBits()) { AreWiped = true };
+        return new(
+            "wiped majority",
+            cast.Dice.Shape.NodeCount == 5 ? [new Fault.Panic(default, cast.Victim, 2_000, null), wiped] : [wiped]
+        );
+    }
+
+    // Its disk tells of no error: it hangs. The word is its own, since nothing must be said of who is to take over.
+    private static Episode StalledMaster(Cast cast) =>
+        new(
+            "stalled master",
+            [
+                new Fault.SlowDisk(default, cast.Master, cast.Between(4_000, 8_000), cast.Between(3_000, 6_000)),
+                new Fault.Local(cast.Between(10, 300), cast.Master, EventKind.LinkChange, 0),
+            ]
+        );
+
+    // Several times, for what is held must come after the lead is back and before its connection is given up.
+    private static Episode AnswersOfAFormerReign(Cast cast) =>
+        new(
+            "answers of a former reign",
+            [
+                .. Enumerable
+                    .Range(0, 4)
+                    .Select(turn => new Fault.ElectedAgain(
+                        TimeSpan.FromSeconds(5 * turn),
+                        null,
+                        default,
+                        cast.Between(900, 1_300),
+                        14,
+                        cast.Dice.Chance.NextBits()
+                    )),
+            ]
+        );
+
+    // Without the master's disk exactly one too few are left that write.
+    private static Episode StalledMajority(Cast cast) =>
+        new(
+            "stalled majority",
+            [
+                .. cast
+                    .Followers.Take(cast.Dice.Shape.VoterCount / 2)
+                    .Append(cast.Master)
+                    .Select(voter => new Fault.StalledDisk(default, voter, cast.Between(1_500, 6_000))),
+                new Fault.Local(cast.Between(10, 300), cast.Dice.SomeNode(), EventKind.LinkChange, 0),
+            ]
+        );
+
+    // Neither the master nor a second voter has a road to one that is told to be dead, and is well.
+    private static Episode FalseWordBehindABridge(Cast cast) =>
+        new(
+            "false word behind a bridge",
+            [
+                new Fault.Cut(
+                    default,
+                    cast.Between(5_000, 8_000),
+                    NodeSet.One(cast.Master).With(cast.Witness),
+                    NodeSet.One(cast.Victim),
+                    Fault.Cut.BothRails,
+                    false,
+                    false
+                ),
+                new Fault.Said(cast.Between(0, 2_000), cast.Witness, cast.Victim, EventKind.Panic, 8_000),
+            ]
+        );
+
+    // Each names one more node and leaves out another, who may be the master.
+    private static Episode NewControlList(Cast cast) =>
+        new(
+            "new control lists",
+            [
+                .. cast
+                    .Dice.All.Nodes()
+                    .Where(node => !cast.Dice.Shape.Topology.IsControl(node))
+                    .Concat(cast.Followers)
+                    .Take(6)
+                    .Select(
+                        (node, turn) => new Fault.Apply(TimeSpan.FromSeconds(2 * turn), node, MapAct.Seat, default)
+                    ),
+            ]
+        );
+}

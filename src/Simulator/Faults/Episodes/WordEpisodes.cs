@@ -1,0 +1,137 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Simulator.Faults.Episodes;
+
+/// <summary>Episodes of words: how they are kept, said again and folded.</summary>
+internal static class WordEpisodes
+{
+    public static readonly Func<Cast, Episode>[] All =
+    [
+        TwoWindows,
+        KeptThroughAReboot,
+        PanicBehindAStorm,
+        PanicIntoAFullIncident,
+        OffAgain,
+        ForgottenWhileAway,
+        DeathAfterAFalseWord,
+    ];
+
+    // The second word comes inside the window of the first, and later than its own is long. Only its CNA names the victim.
+    private static Episode TwoWindows(Cast cast) =>
+        new(
+            "two windows of one death",
+            [
+                new Fault.PowerCut(default, cast.Victim, cast.Between(16_000, 20_000)),
+                new Fault.ForgedRecord(default, cast.Witness, cast.Victim, EventKind.KernelReboot, 20_000, false),
+                new Fault.ForgedRecord(
+                    cast.Between(5_000, 15_000),
+                    cast.Master,
+                    cast.Victim,
+                    EventKind.Panic,
+                    2_000,
+                    false
+                )
+                {
+                    HasForeignEid = true,
+                },
+            ]
+        );
+
+    // Nobody hears one of two witnesses before it boots again, long after the window.
+    private static Episode KeptThroughAReboot(Cast cast)
+    {
+        var victim = cast.Dice.Shape.Topology.Nodes.Last(node => node.Id != cast.Master && node.Id != cast.Witness).Id;
+        var told = cast.Between(300, 400);
+        return new(
+            "word kept through a reboot",
+            [
+                new Fault.PowerCut(default, victim, cast.Between(18_000, 22_000)),
+                new Fault.ForgedRecord(default, cast.Master, victim, EventKind.Panic, 2_000, false),
+                cast.Isolate(cast.Witness, told / 2, cast.Between(1_000, 2_000)),
+                new Fault.ForgedRecord(told, cast.Witness, victim, EventKind.Panic, 2_000, false),
+                new Fault.PowerCut(told * 2, cast.Witness, cast.Between(6_000, 12_000)),
+            ]
+        );
+    }
+
+    // All links stay up and nothing is committed, so every word is said again.
+    private static Episode PanicBehindAStorm(Cast cast) =>
+        new(
+            "panic behind a storm",
+            [
+                .. cast.Followers.Select(voter => new Fault.StalledDisk(default, voter, cast.Between(3_000, 4_000))),
+                new Fault.Storm(
+                    default,
+                    cast.Between(100, 500),
+                    cast.Witness,
+                    EventKind.MemoryFault,
+                    200 + (int)cast.Dice.Chance.Below(100)
+                ),
+                new Fault.ForgedRecord(
+                    cast.Between(500, 1_000),
+                    cast.Witness,
+                    cast.Victim,
+                    EventKind.Panic,
+                    6_000,
+                    true
+                ),
+            ]
+        );
+
+    private static Episode PanicIntoAFullIncident(Cast cast) =>
+        new(
+            "panic into a full incident",
+            [
+                .. Enumerable
+                    .Range(0, Incident.EvidenceMax - 1 + (int)cast.Dice.Chance.Below(6))
+                    .Select(_ => new Fault.Said(
+                        cast.Between(0, 1_500),
+                        cast.Dice.SomeOther(cast.Victim),
+                        cast.Victim,
+                        EventKind.KernelReboot,
+                        8_000
+                    )),
+                new Fault.Panic(cast.Between(1_400, 3_000), cast.Victim, 4_000, cast.Between(1_000, 4_000)),
+            ]
+        );
+
+    // The first word is contradicted by then, or is just about to be.
+    private static Episode DeathAfterAFalseWord(Cast cast) =>
+        new(
+            "death after a false word",
+            [
+                new Fault.ForgedRecord(default, cast.Witness, cast.Victim, EventKind.Panic, 2_000, true),
+                new Fault.Panic(cast.Between(12_000, 20_000), cast.Victim, 4_000, cast.Between(1_000, 4_000)),
+            ]
+        );
+
+    // An operator closes what is said of a machine that is off and mends it, and it fails again.
+    private static Episode OffAgain(Cast cast) =>
+        new(
+            "off again after maintenance",
+            [
+                new Fault.PowerCut(default, cast.Victim, cast.Between(3_000, 4_000)),
+                new Fault.Maintenance(default, cast.Victim, cast.Between(1_700, 2_700)),
+                new Fault.PowerCut(cast.Between(8_000, 10_000), cast.Victim, cast.Between(6_000, 10_000)),
+            ]
+        );
+
+    // A voter holds words, is away while their incidents are forgotten, takes a snapshot and leads.
+    private static Episode ForgottenWhileAway(Cast cast)
+    {
+        var (leaves, away) = (cast.Between(500, 1_000), cast.Between(2_500, 3_500));
+        return new(
+            "forgotten while a voter is away",
+            [
+                .. Enumerable
+                    .Range(0, 24)
+                    .Select(turn => new Fault.Local(leaves * turn / 8, cast.Witness, EventKind.LinkChange, 0)),
+                cast.Isolate(cast.Victim, leaves, away),
+                new Fault.Handover(leaves + away + cast.Between(1_500, 3_000), cast.Victim),
+            ]
+        )
+        {
+            Tables = new TableLimits(16, 2 + (int)cast.Dice.Chance.Below(4), 8, 64),
+        };
+    }
+}

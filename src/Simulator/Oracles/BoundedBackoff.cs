@@ -1,0 +1,49 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Simulator.Oracles;
+
+/// <summary>L3: however often a voter has stood in vain, it stands again within eight election timeouts.</summary>
+/// <remarks>Else a cluster that was long apart has no master for long after it is whole.</remarks>
+internal sealed class BoundedBackoff(ProtocolOptions options) : IOracle
+{
+    private static readonly TimeSpan StoodStill = TimeSpan.FromMilliseconds(40);
+
+    // Those who have heard nobody since they stood, and have not stood still.
+    private readonly NodeTable<(Instant StoodAt, Instant Wake)> alone = new();
+
+    // Of the step whose effects are seen.
+    private Instant wake;
+
+    public string Name => "L3";
+
+    public Routine Sees => Routine.Taken;
+
+    public string? See(Sighting sighting, Chronicle chronicle)
+    {
+        wake = (sighting as Sighting.Took)?.NextWake ?? wake;
+        switch (sighting)
+        {
+            case Sighting.Took took
+                when alone.Remove(took.Node, out var last) && took.Now - StoodStill <= last.Wake && IsNoNews(took):
+                alone[took.Node] = (last.StoodAt, took.NextWake);
+                return took.Now - last.StoodAt > (options.ElectionTimeoutMax * 8) + StoodStill
+                    ? $"{took.Node} has stood in vain, and not again within eight election timeouts"
+                    : null;
+            case Sighting.Decided
+            {
+                Effect: Effect.Note { Fact: Fact.RoleChanged { Role: RaftRole.PreCandidate } }
+            } stands:
+                alone[stands.Node] = (stands.Now, wake);
+                return null;
+            case Sighting.Stopped or Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged } }:
+                alone.Remove(sighting.Node);
+                return null;
+            default:
+                return null;
+        }
+    }
+
+    private static bool IsNoNews(Sighting.Took took) =>
+        took.Input is Input.Woke or Input.LinkClosed or Input.LinkOpened
+        || (took.Input as Input.Arrived)?.Link.Peer == took.Node;
+}

@@ -1,0 +1,23 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Simulator.Oracles;
+
+/// <summary>S3 for a full incident: a word that makes it graver is stored before it is answered, for handlers may be called by it.</summary>
+internal sealed class GraverWords : IOracle
+{
+    public string Name => "S3";
+
+    public string? See(Sighting sighting, Chronicle chronicle) =>
+        sighting
+            is Sighting.Decided
+            {
+                Effect: Effect.Note
+                {
+                    Fact: Fact.AnswerSent { Report: { Kind: EventKind.Panic } word, Incident: { } incident }
+                }
+            }
+        && chronicle.Log.Find(incident) is { Closed: null, Kinds: [.., (EventKind.KernelReboot, _)] }
+        && chronicle.Log.Find(word) is null
+            ? $"{sighting.Node} answers {word} by incident {incident}, which knows of no panic"
+            : null;
+}
