@@ -53,6 +53,25 @@ internal abstract partial record Fault
         }
     }
 
+    /// <summary>Whoever next commits that a disk is lost is cut off and stands still: when it comes to take that seat, nobody has answered it lately.</summary>
+    internal sealed record AloneAfterALoss(TimeSpan At, TimeSpan For) : Fault(At)
+    {
+        internal override string Kind => "alone after a loss";
+
+        // As with an unlucky seat.
+        internal override Unrest Unrest => Unrest.None;
+
+        internal override bool Begin(Cluster cluster)
+        {
+            cluster.Next.Loss.Await(master =>
+            {
+                cluster.BeginNow(Cut.Isolate(cluster.Plan.Shape, master, For * 2));
+                cluster.BeginAfter(cluster.Plan.DelayMax, new Pause(default, master, For, BeforeEffects: false));
+            });
+            return true;
+        }
+    }
+
     /// <summary>Whom the master hands over to next loses its power before it hears of it: the master has to go on.</summary>
     internal sealed record UnluckyHeir(TimeSpan At, TimeSpan For) : Fault(At)
     {

@@ -31,6 +31,9 @@ internal abstract partial record Fault
         /// <summary>Only their disks are gone: they are back at once, and are named as survivors.</summary>
         public bool AreWiped { get; init; }
 
+        /// <summary>These voters are left, and a node without a seat may be the one that has it all; empty: they are drawn.</summary>
+        public NodeSet Spared { get; init; }
+
         internal override string Kind => "lost majority";
 
         internal override TimeSpan Lasts => GivesUpAfter + (OldDiskFor * 3);
@@ -38,7 +41,7 @@ internal abstract partial record Fault
         internal override bool Begin(Cluster cluster)
         {
             var chance = new Prng(Seed);
-            if (cluster.DrawLostMajority(chance, halfIsEnough: AreWiped) is not { Count: > 0 } lost)
+            if (cluster.DrawLostMajority(chance, halfIsEnough: AreWiped, Spared) is not { Count: > 0 } lost)
             {
                 return false;
             }

@@ -43,6 +43,9 @@ internal abstract partial record Fault
         /// <summary>Only its CNA is in the map.</summary>
         public bool HasForeignEid { get; init; }
 
+        /// <summary>All copies but the first say panic, under the same msgid.</summary>
+        public bool TurnsToPanic { get; init; }
+
         internal override string Kind => "forged record";
 
         internal override NodeId Place => Node;
@@ -63,7 +66,8 @@ internal abstract partial record Fault
                 HasForeignEid ? ForeignEid : victim.Dies[0].Eid,
                 victim.Cna,
                 Word,
-                WindowMs + (IsTagged ? cluster.Host(Victim).Life.Tag : 0)
+                WindowMs + (IsTagged ? cluster.Host(Victim).Life.Tag : 0),
+                TurnsToPanic
             );
             return true;
         }

@@ -26,6 +26,7 @@ internal sealed class FaultPlanner
     private const ulong OutageSalt = 0x6f75_7461_6765_0001;
     private const ulong StormSalt = 0x7374_6f72_6d79_0001;
     private const ulong LateCopySalt = 0x6c61_7465_c0b1_0001;
+    private const ulong EpisodeSalt = 0x6570_6973_0de5_0001;
     private const ulong SlowMasterSalt = 0x736c_6f77_3a57_0001;
     private static readonly TimeSpan DueEvery = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan AfterMax = TimeSpan.FromMilliseconds(5);
@@ -63,30 +64,33 @@ internal sealed class FaultPlanner
     public static FaultPlan Draw(ulong seed, int? nodeCount, int? dieCount = null)
     {
         var chance = new Prng(seed);
-        var shape = Shape.Draw(chance, nodeCount, dieCount);
-        return new FaultPlanner(new Dice(chance, shape)).Draw(seed);
-    }
+        var dice = DrawShape();
 
-    private FaultPlan Draw(ulong seed)
-    {
         // A third of the lives are nearly quiet: there the promises of time apply, not only those of safety.
         var roughness = chance.Below(3);
         var length = TimeSpan.FromSeconds(8 + chance.Below(18));
         var due = roughness > 0 ? 3 * roughness : Math.Min(1, chance.Below(4));
-        return due == 0 ? DrawEpisode(seed) : DrawMixed(seed, roughness, length, due);
+
+        // A twelfth, and an eleventh of the rest: one life in six.
+        if (due == 0 || new Prng(seed ^ EpisodeSalt).Chance(1, 11))
+        {
+            var (cast, episode) = Episode.Draw(dice, DrawShape);
+            return new FaultPlanner(cast.Dice).Stage(seed, cast, episode);
+        }
+
+        return new FaultPlanner(dice).DrawMixed(seed, roughness, length, due);
+
+        Dice DrawShape() => new(chance, Shape.Draw(chance, nodeCount, dieCount));
     }
 
-    // One life in twelve.
-    private FaultPlan DrawEpisode(ulong seed)
+    private FaultPlan Stage(ulong seed, Cast cast, Episode episode)
     {
-        var cast = new Cast(dice);
-        var episode = Episode.Draw(cast);
         faults.Add(new Fault.Handover(Calm - TimeSpan.FromSeconds(1), cast.Master));
         faults.Add(
             new Fault.Series(Calm + dice.Between(1_000, 2_000), $"episode: {episode.Name}", new(episode.Faults))
         );
-        var plan = Finish(seed, Calm + Episode.Length, episode.Tables, null);
-        return plan with { Handlers = episode.Handlers ?? plan.Handlers };
+        var plan = Finish(seed, Calm + episode.Length, episode.Tables, null);
+        return plan with { Handlers = episode.Handlers ?? plan.Handlers, Untagged = episode.Untagged ?? plan.Untagged };
     }
 
     private FaultPlan DrawMixed(ulong seed, long roughness, TimeSpan length, long due)

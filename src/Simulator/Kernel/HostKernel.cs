@@ -106,10 +106,10 @@ internal sealed class HostKernel
     }
 
     /// <summary>The device shows a record about any machine, again each second, as if its kernel had said so.</summary>
-    public void Forge(Eid eid, Cna? cna, EventKind kind, int windowMs)
+    public void Forge(Eid eid, Cna? cna, EventKind kind, int windowMs, bool turnsToPanic = false)
     {
         var record = new DeviceRecord(kind, Driver.NewMsgid(), (ulong)host.Clock.Nanoseconds, windowMs, eid, cna, null);
-        Show(record, windowMs / 1000);
+        Show(record, turnsToPanic ? record with { Kind = EventKind.Panic } : record, windowMs / 1000);
     }
 
     /// <summary>A dying kernel's message has come.</summary>
@@ -130,7 +130,7 @@ internal sealed class HostKernel
         }
     }
 
-    private void Show(DeviceRecord record, int left)
+    private void Show(DeviceRecord record, DeviceRecord later, int left)
     {
         if (HasEnded || !Runs || left <= 0)
         {
@@ -147,7 +147,7 @@ internal sealed class HostKernel
                 {
                     if (Driver == shownBy)
                     {
-                        Show(record, left - 1);
+                        Show(later, later, left - 1);
                     }
                 }
             );

@@ -183,6 +183,11 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
                 {
                     return Say($"{other} heard it {said.AgoMs} ms before it last said so");
                 }
+
+                if (said.Node == victim && said.Refused && !chronicle.Maps.WasOut(other))
+                {
+                    return $"its machine refuses the connections of {other}, so its agent alone is down";
+                }
             }
         }
 

@@ -4,7 +4,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>B3: a cluster is founded only where more than half of the map is heard, and all of its control nodes unless somebody orders it;
-/// and not beside a peer that has named one.</summary>
+/// and not beside a peer that has named one. Nobody is told of it before it is on disk.</summary>
 /// <remarks>The others may have the log of a cluster that these have lost: then there would be two.</remarks>
 internal sealed class FirstStart(ProtocolOptions options, Hearing hearing) : IOracle
 {
@@ -42,6 +42,9 @@ internal sealed class FirstStart(ProtocolOptions options, Hearing hearing) : IOr
                 return null;
             case Sighting.Decided { Effect: Effect.Persist }:
                 return Judge(sighting.Node, now, known, chronicle);
+            case Sighting.Done { Effect: Effect.Send { Frame.Message: Message.Adopt } }
+                when chronicle.Disk(sighting.Node) is { HardState.Cluster.IsNone: true }:
+                return $"{sighting.Node} tells of a founding that is not on its disk";
             default:
                 return null;
         }

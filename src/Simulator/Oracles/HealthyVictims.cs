@@ -3,7 +3,8 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>S6 for the victim: no handler is started for the end of an earlier life while the master hears its victim in the present one.</summary>
+/// <summary>S6 for the victim: no handler is started for the end of an earlier life while the master hears its victim in the present one,
+/// and none that needs silence while it hears it at all.</summary>
 /// <remarks>The log alone does not show it: there the incident is open until the new life is registered, some milliseconds later.</remarks>
 internal sealed class HealthyVictims(ProtocolOptions options, Hearing hearing) : IOracle
 {
@@ -54,7 +55,7 @@ internal sealed class HealthyVictims(ProtocolOptions options, Hearing hearing) :
         && opened.Kind.IsFatal()
         && chronicle.Running(victim) is { Life: var life }
         && told.GetValueOrDefault(victim).Told == life
-        && ended != life
+        && (ended != life || opened.Handlers.Any(handler => handler.NeedsSilence && handler.Name == call.Handler))
         && boots.Contains((victim, ended))
         && hearing.Of(master)?.HeardAgo(victim) <= heardWithin
             ? $"{master} starts {call.Handler} for the end of {victim} in {ended}, and hears it in {life}"

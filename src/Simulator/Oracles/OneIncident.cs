@@ -226,7 +226,9 @@ internal sealed class OneIncident : IOracle
         // A word without a tag tells lives apart by time only: one claim is what was said inside its first window, and over UVB for as
         // long after it as a kernel with many dead peers needs (F3).
         return second.Life == first.Opened.Life
-            && first.Opened.Words is { WindowMs: { } windowMs } firstWords
+            // Also where they have come to a silence.
+            && chronicle.Log.WordsOf(first.Id).FirstOrDefault(said => said.Index.CompareTo(secondIndex) < 0).Words
+                is { WindowMs: { } windowMs } firstWords
             && second.Words is { } secondWords
             && chronicle.Words.TryGetValue(firstWords.Id, out var earlier)
             && chronicle.Words.TryGetValue(secondWords.Id, out var later)

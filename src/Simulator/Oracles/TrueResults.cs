@@ -1,3 +1,4 @@
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
@@ -25,8 +26,17 @@ internal sealed class TrueResults : IOracle
                 delivered.Result,
                 chronicle.Log
             ),
+            Sighting.Decided
+            {
+                Effect: Effect.Note { Fact: Fact.AnswerSent { Verdict: Verdict.Recorded, Incident: { } incident } sent }
+            } when HasReadVerdict(sighting.Node, incident, chronicle) =>
+                $"{sent.Report} is answered without the verdict on incident {incident}, which {sighting.Node} has read",
             _ => null,
         };
+
+    private static bool HasReadVerdict(NodeId master, IncidentId incident, Chronicle chronicle) =>
+        chronicle.Log.Find(incident)?.Answered is { Verdict: not Verdict.Recorded } answered
+        && chronicle.Log.UpTo(chronicle.CommitIndex(master)).Any(entry => entry.Payload == answered);
 
     private static string? Judge(ReportId word, IncidentId incident, Verdict verdict, ulong result, CommittedLog log) =>
         log.Find(incident) is { } story && !IsDue(story, verdict, result)

@@ -296,7 +296,8 @@ internal sealed class Cluster : IDisposable
 
     /// <summary>A majority of the voters that can be destroyed while a disk that is left has all that is committed; null: there is none now.</summary>
     /// <param name="halfIsEnough">Of an even group: the other half is no majority either.</param>
-    public IReadOnlyList<NodeId>? DrawLostMajority(Prng chance, bool halfIsEnough = false)
+    /// <param name="spared">As in <see cref="Fault.LostMajority.Spared"/>.</param>
+    public IReadOnlyList<NodeId>? DrawLostMajority(Prng chance, bool halfIsEnough = false, NodeSet spared = default)
     {
         var log = judges.Chronicle.Log;
         if (log.Voters.Count < 3 || log.Find(log.Last) is not { } last)
@@ -306,7 +307,8 @@ internal sealed class Cluster : IDisposable
 
         // Who has a log that is longer and not newer is spared: it must not be the one that goes on.
         var voters = log
-            .Voters.OrderBy(voter =>
+            .Voters.OrderBy(voter => spared.Contains(voter.Node))
+            .ThenBy(voter =>
                 Host(voter.Node).Disk.Image is var image
                 && image.LastIndex.CompareTo(last.Index) > 0
                 && image.LastTerm.CompareTo(last.Term) < 0
@@ -317,6 +319,7 @@ internal sealed class Cluster : IDisposable
         var isKept = voters
             .Skip(lost.Length)
             .Any(voter => Host(voter.Node).Disk.Image is var image && image.Disk == voter.Disk && image.Holds(last));
+        isKept |= spared.Count > 0 && hosts.Any(host => !lost.Contains(host.Node) && host.Disk.Image.Holds(last));
         return isKept && !lost.Any(node => MayFoundAnew(node, lost)) ? lost : null;
     }
 

@@ -57,6 +57,12 @@ internal sealed class NextSights(Chronicle chronicle)
             sighting is Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp } } ? sighting.Node : null
         );
 
+    /// <summary>Who commits next that a disk is lost.</summary>
+    public NextSight<NodeId> Loss { get; } =
+        new(sighting =>
+            chronicle.Log.Fresh.Any(static entry => entry.Payload is EntryPayload.DiskLost) ? sighting.Node : null
+        );
+
     public void See(Sighting sighting)
     {
         Seat.See(sighting);
@@ -65,6 +71,7 @@ internal sealed class NextSights(Chronicle chronicle)
         Release.See(sighting);
         Term.See(sighting);
         Admission.See(sighting);
+        Loss.See(sighting);
     }
 
     public void Forget()
@@ -75,5 +82,6 @@ internal sealed class NextSights(Chronicle chronicle)
         Release.Forget();
         Term.Forget();
         Admission.Forget();
+        Loss.Forget();
     }
 }

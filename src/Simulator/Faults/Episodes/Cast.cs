@@ -19,6 +19,29 @@ internal sealed class Cast(Dice dice)
     /// <summary>All voters but the master; the victim is the first.</summary>
     public IEnumerable<NodeId> Followers => voters.Skip(1);
 
+    /// <summary>Some node has no seat.</summary>
+    public bool HasSpare => dice.Shape.NodeCount > dice.Shape.VoterCount;
+
+    /// <summary>Others still hear both.</summary>
+    public static Fault.Cut Part(NodeId from, NodeId to, TimeSpan at, TimeSpan length) =>
+        new(at, length, NodeSet.One(from), NodeSet.One(to), Fault.Cut.BothRails, OneWay: false, Holds: false);
+
+    /// <summary>From the beginning it is heard, and hears nobody.</summary>
+    public Fault.Cut Deafen(NodeId node, TimeSpan length) =>
+        new(
+            default,
+            length,
+            dice.All.Without(NodeSet.One(node)),
+            NodeSet.One(node),
+            Fault.Cut.BothRails,
+            OneWay: true,
+            Holds: false
+        );
+
+    /// <summary>Nothing is committed meanwhile, and all links stay up.</summary>
+    public IEnumerable<Fault> StallFollowers(TimeSpan at, int minMs, int maxMs) =>
+        Followers.Select(voter => new Fault.StalledDisk(at, voter, Between(minMs, maxMs)));
+
     public TimeSpan Between(int minMs, int maxMs) => dice.Between(minMs, maxMs);
 
     public Fault.Cut Isolate(NodeId node, TimeSpan at, TimeSpan length) =>

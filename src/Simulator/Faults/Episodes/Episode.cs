@@ -8,14 +8,17 @@ namespace ClusterRas.Simulator.Faults.Episodes;
 /// <param name="Faults">Timed from its beginning.</param>
 internal sealed record Episode(string Name, ImmutableArray<Fault> Faults)
 {
-    /// <summary>All of them are over by then, or are ended.</summary>
-    public static readonly TimeSpan Length = TimeSpan.FromSeconds(25);
+    private const int ShapesTried = 30;
 
     private static readonly Func<Cast, Episode>[] All =
     [
         .. WordEpisodes.All,
         .. HandlerEpisodes.All,
         .. VoterEpisodes.All,
+        .. LifeEpisodes.All,
+        .. ReleaseEpisodes.All,
+        .. DiskEpisodes.All,
+        .. LinkEpisodes.All,
     ];
 
     /// <summary>Null: any.</summary>
@@ -24,5 +27,27 @@ internal sealed record Episode(string Name, ImmutableArray<Fault> Faults)
     /// <summary>Null: as in the product.</summary>
     public TableLimits? Tables { get; init; }
 
-    public static Episode Draw(Cast cast) => All[cast.Dice.Chance.Below(All.Length)](cast);
+    /// <summary>Null: any.</summary>
+    public NodeSet? Untagged { get; init; }
+
+    /// <summary>Its faults are over by then, or are ended.</summary>
+    public TimeSpan Length { get; init; } = TimeSpan.FromSeconds(25);
+
+    /// <summary>False: in a cluster of this shape it can be played, and tries nothing.</summary>
+    public bool Fits { get; init; } = true;
+
+    /// <summary>Each as often as any other, in a shape that it fits, unless a sweep allows no such shape.</summary>
+    public static (Cast Cast, Episode Episode) Draw(Dice dice, Func<Dice> ofAnotherShape)
+    {
+        var write = All[dice.Chance.Below(All.Length)];
+        for (var tried = 1; ; tried++, dice = ofAnotherShape())
+        {
+            var cast = new Cast(dice);
+            var episode = write(cast);
+            if (episode.Fits || tried == ShapesTried)
+            {
+                return (cast, episode);
+            }
+        }
+    }
 }

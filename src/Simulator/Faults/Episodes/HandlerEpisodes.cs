@@ -13,6 +13,11 @@ internal static class HandlerEpisodes
         TasksOfTwoProcesses,
         HandlerAway,
         PauseUnderAStart,
+        WordAfterTheVerdict,
+        StartReadLate,
+        FenceWithoutAWord,
+        StartBehindAHandover,
+        SilenceOverBeforeItsCommit,
     ];
 
     // The reboot's handler is done at about the time when the panic, which calls another, is appended and not yet committed.
@@ -53,15 +58,7 @@ internal static class HandlerEpisodes
         return new(
             "restart under a start",
             [
-                new Fault.Cut(
-                    default,
-                    cast.Between(5_000, 7_000),
-                    NodeSet.One(cast.Master),
-                    NodeSet.One(cast.Witness),
-                    Fault.Cut.BothRails,
-                    false,
-                    false
-                ),
+                Cast.Part(cast.Master, cast.Witness, default, cast.Between(5_000, 7_000)),
                 new Fault.Handlers(default, ends, HandlerTrouble.Hung),
                 new Fault.Said(cast.Between(100, 300), cast.Master, cast.Victim, EventKind.Panic, 8_000),
                 new Fault.ProcessCrash(ends, cast.Witness, cast.Between(20, 300), 0),
@@ -108,6 +105,120 @@ internal static class HandlerEpisodes
         {
             Handlers = [Handler(cast, "fence", cast.Witness, EventKind.Panic)],
         };
+
+    // The next master finds the handlers' verdict in the log, and a victim that is long dead.
+    private static Episode WordAfterTheVerdict(Cast cast)
+    {
+        var fence = Handler(cast, "fence", cast.Witness, EventKind.Panic);
+        return new(
+            "word after the verdict",
+            [
+                new Fault.Panic(default, cast.Victim, 4_000, cast.Between(20_000, 22_000)),
+                new Fault.Handover(cast.Between(3_000, 14_000), cast.Witness),
+                new Fault.ForgedRecord(
+                    cast.Between(14_500, 16_000),
+                    cast.Master,
+                    cast.Victim,
+                    EventKind.Panic,
+                    6_000,
+                    true
+                ),
+            ]
+        )
+        {
+            Handlers =
+            [
+                Handler(cast, "drain", cast.Master, EventKind.Panic),
+                fence with
+                {
+                    Declaration = fence.Declaration with { Required = false, Idempotent = true },
+                    SilentPermille = 1_000,
+                },
+            ],
+            Untagged = default(NodeSet),
+        };
+    }
+
+    // The network holds a start until its master has given it up.
+    private static Episode StartReadLate(Cast cast)
+    {
+        var fence = Handler(cast, "fence", cast.Witness, EventKind.Panic);
+        return new(
+            "start read late",
+            [
+                cast.Deafen(cast.Witness, cast.Between(2_000, 3_500)) with
+                {
+                    Holds = true,
+                },
+                new Fault.Said(cast.Between(0, 30), cast.Master, cast.Victim, EventKind.Panic, 8_000),
+            ]
+        )
+        {
+            Handlers =
+            [
+                fence with
+                {
+                    Declaration = fence.Declaration with { Deadline = TimeSpan.FromMilliseconds(600) },
+                },
+            ],
+        };
+    }
+
+    private static Episode FenceWithoutAWord(Cast cast)
+    {
+        var fence = Handler(cast, "fence", cast.Master, EventKind.Silent);
+        return new("fence without a word", [new Fault.PowerCut(default, cast.Victim, cast.Between(12_000, 20_000))])
+        {
+            Handlers = [fence with { Declaration = fence.Declaration with { NeedsSilence = true } }],
+        };
+    }
+
+    // Starts that a master has sent to a handler's node are overtaken by two handovers, the second to that node.
+    private static Episode StartBehindAHandover(Cast cast)
+    {
+        var offline = Handler(cast, "offline", cast.Witness, EventKind.MemoryFault);
+        var length = cast.Between(80, 180);
+        return new(
+            "start behind a handover",
+            [
+                new Fault.Noise(
+                    default,
+                    length,
+                    cast.Dice.All,
+                    0,
+                    0,
+                    OvertakePermille: 1_000,
+                    cast.Between(1_000, 2_000)
+                )
+                {
+                    Towards = cast.Witness,
+                },
+                new Fault.Storm(default, length, cast.Master, EventKind.MemoryFault, 16),
+                new Fault.Handover(length / 2, cast.Victim),
+                new Fault.Handover(length + cast.Between(200, 500), cast.Witness),
+            ]
+        )
+        {
+            Handlers = [offline with { Declaration = offline.Declaration with { Idempotent = false } }],
+        };
+    }
+
+    // Disks are so slow that the victim is heard again before its silence is committed.
+    private static Episode SilenceOverBeforeItsCommit(Cast cast)
+    {
+        var fence = Handler(cast, "fence", cast.Master, EventKind.Panic);
+        return new(
+            "silence over before its commit",
+            [
+                new Fault.Said(default, cast.Master, cast.Victim, EventKind.Panic, 8_000),
+                cast.Isolate(cast.Victim, default, cast.Between(1_300, 1_700)),
+                .. cast.StallFollowers(cast.Between(200, 300), 2_200, 2_600),
+            ]
+        )
+        {
+            Handlers = [fence with { Declaration = fence.Declaration with { NeedsSilence = true } }],
+        };
+    }
 
     private static HandlerPlan Handler(Cast cast, string name, NodeId node, EventKind kind) =>
         new(

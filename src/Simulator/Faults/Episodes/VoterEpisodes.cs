@@ -18,6 +18,11 @@ internal static class VoterEpisodes
         RestartsBeforeARemoval,
         StalledMaster,
         AnswersOfAFormerReign,
+        HandoversUnderLoad,
+        AllButOneInTurn,
+        MasterAfterAFalseWord,
+        CrossedMaps,
+        RemovedVoterIsNeeded,
     ];
 
     private static Episode MastersPanic(Cast cast) =>
@@ -115,7 +120,10 @@ internal static class VoterEpisodes
                         cast.Dice.Chance.NextBits()
                     )),
             ]
-        );
+        )
+        {
+            Fits = cast.Dice.Shape.VoterCount == 5,
+        };
 
     // Without the master's disk exactly one too few are left that write.
     private static Episode StalledMajority(Cast cast) =>
@@ -161,6 +169,97 @@ internal static class VoterEpisodes
                     .Select(
                         (node, turn) => new Fault.Apply(TimeSpan.FromSeconds(2 * turn), node, MapAct.Seat, default)
                     ),
+            ]
+        )
+        {
+            Fits = cast.HasSpare,
+        };
+
+    private static Episode HandoversUnderLoad(Cast cast) =>
+        new(
+            "handovers under load",
+            [
+                .. Enumerable
+                    .Range(1, 3)
+                    .SelectMany(turn =>
+                        (Fault[])
+                            [
+                                new Fault.Handover(TimeSpan.FromSeconds(3 * turn), null),
+                                new Fault.Storm(
+                                    TimeSpan.FromSeconds(3 * turn),
+                                    cast.Between(10 * turn, 40 * turn * turn),
+                                    cast.Dice.SomeNode(),
+                                    EventKind.LinkChange,
+                                    16
+                                ),
+                            ]
+                    ),
+            ]
+        );
+
+    // Each has lost its seat before the next dies, down to the last of two.
+    private static Episode AllButOneInTurn(Cast cast) =>
+        new(
+            "all but one in turn",
+            [
+                .. cast.Followers.Select(
+                    (voter, turn) =>
+                        new Fault.Panic(TimeSpan.FromSeconds(3 * turn), voter, 2_000, cast.Between(20_000, 22_000))
+                ),
+            ]
+        )
+        {
+            Fits = !cast.HasSpare,
+        };
+
+    // Voters still hold the word that time has contradicted, when its victim alone can win an election and then misses a beat.
+    private static Episode MasterAfterAFalseWord(Cast cast) =>
+        new(
+            "master after a false word",
+            [
+                new Fault.ForgedRecord(default, cast.Witness, cast.Victim, EventKind.Panic, 2_000, true),
+                cast.Isolate(cast.Witness, cast.Between(15_000, 15_100), cast.Between(500, 600)),
+                new Fault.Local(cast.Between(15_100, 15_200), cast.Master, EventKind.LinkChange, 0),
+                new Fault.ProcessCrash(cast.Between(15_300, 15_400), cast.Master, cast.Between(4_000, 5_000), 0),
+                new Fault.Pause(
+                    cast.Between(19_000, 21_000),
+                    cast.Victim,
+                    cast.Between(250, 450),
+                    BeforeEffects: false
+                ),
+            ]
+        )
+        {
+            Fits = cast.Dice.Shape.VoterCount == 3,
+        };
+
+    private static Episode CrossedMaps(Cast cast) =>
+        new(
+            "crossed maps",
+            [
+                .. Enumerable
+                    .Range(0, 5)
+                    .Select(turn => new Fault.CrossedMap(
+                        TimeSpan.FromSeconds(4.5 * turn),
+                        null,
+                        cast.Dice.Chance.NextBits()
+                    )),
+            ]
+        )
+        {
+            Fits = cast.Dice.Shape.DieCount == 2,
+        };
+
+    // Its seat cannot be taken for long, as too few of the others write.
+    private static Episode RemovedVoterIsNeeded(Cast cast) =>
+        new(
+            "removed voter is needed",
+            [
+                .. cast
+                    .Followers.Skip(1)
+                    .Take(cast.Dice.Shape.VoterCount / 2)
+                    .Select(voter => new Fault.StalledDisk(default, voter, cast.Between(12_000, 16_000))),
+                new Fault.Apply(cast.Between(100, 1_000), cast.Victim, MapAct.Remove, cast.Between(18_000, 20_000)),
             ]
         );
 }

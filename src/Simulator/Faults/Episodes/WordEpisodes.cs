@@ -51,7 +51,10 @@ internal static class WordEpisodes
                 new Fault.ForgedRecord(told, cast.Witness, victim, EventKind.Panic, 2_000, false),
                 new Fault.PowerCut(told * 2, cast.Witness, cast.Between(6_000, 12_000)),
             ]
-        );
+        )
+        {
+            Fits = !cast.Dice.Shape.Uvb && cast.Dice.Shape.NodeCount > 3,
+        };
     }
 
     // All links stay up and nothing is committed, so every word is said again.
@@ -59,7 +62,7 @@ internal static class WordEpisodes
         new(
             "panic behind a storm",
             [
-                .. cast.Followers.Select(voter => new Fault.StalledDisk(default, voter, cast.Between(3_000, 4_000))),
+                .. cast.StallFollowers(default, 3_000, 4_000),
                 new Fault.Storm(
                     default,
                     cast.Between(100, 500),

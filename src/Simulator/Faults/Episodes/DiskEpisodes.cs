@@ -1,0 +1,96 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Simulator.Faults.Episodes;
+
+/// <summary>Episodes of disks that are busy, go back or are gone.</summary>
+internal static class DiskEpisodes
+{
+    public static readonly Func<Cast, Episode>[] All =
+    [
+        DiskGoesBack,
+        BusyDisk,
+        NewestLogWithoutASeat,
+        TwoStuckDisks,
+        AloneWithALostSeat,
+    ];
+
+    // The master that knew what it had leads on, and then has no majority without it (B5).
+    private static Episode DiskGoesBack(Cast cast) =>
+        new(
+            "disk goes back",
+            [
+                new Fault.Storm(default, cast.Between(100, 300), cast.Master, EventKind.LinkChange, 6),
+                new Fault.ForgetfulDisk(
+                    cast.Between(1_000, 1_200),
+                    cast.Victim,
+                    cast.Between(200, 1_500),
+                    1 + (int)cast.Dice.Chance.Below(4)
+                ),
+                .. cast
+                    .Followers.Skip(1)
+                    .Take(cast.Dice.Shape.VoterCount / 2)
+                    .Select(voter => new Fault.SlowDisk(
+                        cast.Between(1_000, 1_200),
+                        voter,
+                        cast.Between(4_000, 6_000),
+                        cast.Between(200, 400)
+                    )),
+            ]
+        );
+
+    // It always has something to write, and writes.
+    private static Episode BusyDisk(Cast cast)
+    {
+        var length = cast.Between(5_000, 7_000);
+        return new(
+            "busy disk",
+            [
+                new Fault.SlowDisk(default, cast.Master, length, cast.Between(120, 180)),
+                new Fault.Storm(default, length, cast.Witness, EventKind.LinkChange, 80),
+            ]
+        );
+    }
+
+    // The voters that survive were cut off, so what was committed last is left only where there is no seat.
+    private static Episode NewestLogWithoutASeat(Cast cast)
+    {
+        var lost = cast.Between(1_500, 3_000);
+        var left = cast
+            .Followers.Take(cast.Dice.Shape.VoterCount / 2)
+            .Aggregate(default(NodeSet), static (some, voter) => some.With(voter));
+        return new(
+            "newest log without a seat",
+            [
+                .. left.Nodes().Select(voter => cast.Isolate(voter, default, lost + cast.Between(50, 500))),
+                new Fault.Local(cast.Between(10, 300), cast.Master, EventKind.MemoryFault, 0),
+                new Fault.LostMajority(lost, cast.Dice.Chance.NextBits()) { Spared = left },
+            ]
+        )
+        {
+            Fits = cast.HasSpare,
+        };
+    }
+
+    // A majority of the others has all, and not all of them.
+    private static Episode TwoStuckDisks(Cast cast) =>
+        new(
+            "two stuck disks",
+            [
+                new Fault.SlowDisk(default, cast.Master, cast.Between(4_000, 8_000), cast.Between(3_000, 6_000)),
+                new Fault.StalledDisk(default, cast.Victim, cast.Between(6_000, 8_000)),
+                new Fault.Local(cast.Between(10, 300), cast.Master, EventKind.LinkChange, 0),
+            ]
+        )
+        {
+            Fits = cast.Dice.Shape.VoterCount == 5,
+        };
+
+    private static Episode AloneWithALostSeat(Cast cast) =>
+        new(
+            "alone with a lost seat",
+            [
+                new Fault.AloneAfterALoss(default, cast.Between(310, 450)),
+                new Fault.BitFlip(default, cast.Victim, cast.Between(200, 1_000)),
+            ]
+        );
+}

@@ -1,0 +1,105 @@
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Simulator.Faults.Episodes;
+
+/// <summary>Episodes of words without a tag, which time alone puts to a life (F3).</summary>
+internal static class LifeEpisodes
+{
+    public static readonly Func<Cast, Episode>[] All =
+    [
+        PanicAfterAHang,
+        DeathBeforeItsRegistration,
+        DeathWhileAgentsRestart,
+        OldDeathOfAKeptWord,
+        LateWordOverUvb,
+    ];
+
+    // A machine hangs for longer than a window before its watchdog has it panic.
+    private static Episode PanicAfterAHang(Cast cast)
+    {
+        var told = cast.Between(7_000, 12_000);
+        return new(
+            "panic after a hang",
+            [
+                new Fault.PowerCut(default, cast.Victim, cast.Between(16_000, 20_000)),
+                Untagged(cast, told, cast.Witness),
+                Untagged(cast, told + cast.Between(0, 1_500), cast.Master),
+            ]
+        )
+        {
+            Fits = !cast.Dice.Shape.Uvb,
+        };
+    }
+
+    // Nobody can be elected for as long as the victim's next life lasts.
+    private static Episode DeathBeforeItsRegistration(Cast cast) =>
+        new(
+            "death before its registration",
+            [
+                .. cast
+                    .Dice.Shape.Topology.ControlGroup.Where(voter => voter != cast.Victim)
+                    .Select(voter => new Fault.StalledDisk(default, voter, cast.Between(8_000, 9_000))),
+                new Fault.ProcessCrash(cast.Between(1, 100), cast.Master, cast.Between(20, 100), 0),
+                new Fault.PowerCut(default, cast.Victim, cast.Between(200, 1_000)),
+                new Fault.Panic(cast.Between(6_000, 7_500), cast.Victim, 10_000, cast.Between(4_000, 6_000)),
+            ]
+        )
+        {
+            Untagged = NodeSet.One(cast.Victim),
+        };
+
+    // Whoever leads next reads the victim's registration from its disk, after the words were said.
+    private static Episode DeathWhileAgentsRestart(Cast cast) =>
+        new(
+            "death while agents restart",
+            [
+                new Fault.PowerCut(default, cast.Victim, cast.Between(200, 1_000)),
+                .. cast
+                    .Dice.Shape.Topology.ControlGroup.Where(voter => voter != cast.Victim)
+                    .Select(voter => new Fault.ProcessCrash(
+                        cast.Between(7_000, 7_500),
+                        voter,
+                        cast.Between(1_500, 3_000),
+                        0
+                    )),
+                new Fault.Panic(cast.Between(7_600, 8_000), cast.Victim, 10_000, cast.Between(2_000, 4_000)),
+            ]
+        )
+        {
+            Untagged = NodeSet.One(cast.Victim),
+        };
+
+    // The only witness boots before the victim does, and is heard when that has long been back.
+    private static Episode OldDeathOfAKeptWord(Cast cast) =>
+        new(
+            "old death of a kept word",
+            [
+                new Fault.PowerCut(default, cast.Victim, cast.Between(4_000, 6_000)),
+                cast.Isolate(cast.Witness, default, cast.Between(11_000, 14_000)),
+                Untagged(cast, cast.Between(10, 200), cast.Witness),
+                new Fault.PowerCut(cast.Between(600, 800), cast.Witness, cast.Between(200, 500)),
+            ]
+        );
+
+    // A kernel with many dead peers repeats itself for up to 40 s beyond its window.
+    private static Episode LateWordOverUvb(Cast cast) =>
+        new(
+            "late word over UVB",
+            [
+                new Fault.PowerCut(default, cast.Victim, cast.Between(52_000, 54_000)),
+                Untagged(cast, default, cast.Witness) with
+                {
+                    WindowMs = 10_000,
+                },
+                Untagged(cast, cast.Between(41_000, 50_000), cast.Master),
+            ]
+        )
+        {
+            Fits = cast.Dice.Shape.Uvb,
+            Length = TimeSpan.FromSeconds(55),
+        };
+
+    private static Fault.ForgedRecord Untagged(Cast cast, TimeSpan at, NodeId witness) =>
+        new(at, witness, cast.Victim, EventKind.Panic, 2_000, IsTagged: false);
+}

@@ -1,0 +1,67 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Simulator.Faults.Episodes;
+
+/// <summary>Episodes of answers on their way back to a kernel.</summary>
+internal static class ReleaseEpisodes
+{
+    public static readonly Func<Cast, Episode>[] All =
+    [
+        PauseBeforeTheLastCopy,
+        TwoWordsUnderOneMsgid,
+        ForgottenBeforeItsAnswer,
+    ];
+
+    // The word has left the outbox, and the copy that its ack leaves behind is read seconds later (D3).
+    private static Episode PauseBeforeTheLastCopy(Cast cast) =>
+        new(
+            "pause before the last copy",
+            [
+                new Fault.ForgedRecord(default, cast.Witness, cast.Victim, EventKind.Panic, 10_000, true),
+                new Fault.Pause(cast.Between(200, 950), cast.Witness, cast.Between(1_500, 5_000), BeforeEffects: false),
+            ]
+        )
+        {
+            Handlers = [],
+        };
+
+    // The reboot is answered when its msgid is the panic's (D2).
+    private static Episode TwoWordsUnderOneMsgid(Cast cast) =>
+        new(
+            "two words under one msgid",
+            [
+                .. cast.StallFollowers(default, 1_500, 3_000),
+                new Fault.ForgedRecord(
+                    cast.Between(1, 200),
+                    cast.Witness,
+                    cast.Victim,
+                    EventKind.KernelReboot,
+                    10_000,
+                    true
+                )
+                {
+                    TurnsToPanic = true,
+                },
+            ]
+        );
+
+    // A witness hears nothing while its word is committed and its incident dropped from the books.
+    private static Episode ForgottenBeforeItsAnswer(Cast cast) =>
+        new(
+            "forgotten before its answer",
+            [
+                cast.Deafen(cast.Witness, cast.Between(2_500, 4_000)),
+                new Fault.Local(cast.Between(1, 50), cast.Witness, EventKind.LinkChange, 0),
+                new Fault.Storm(
+                    cast.Between(100, 300),
+                    cast.Between(1_000, 2_000),
+                    cast.Victim,
+                    EventKind.LinkChange,
+                    24
+                ),
+            ]
+        )
+        {
+            Tables = new TableLimits(16, 2 + (int)cast.Dice.Chance.Below(4), 8, 64),
+        };
+}
