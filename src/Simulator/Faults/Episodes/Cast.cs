@@ -19,12 +19,18 @@ internal sealed class Cast(Dice dice)
     /// <summary>All voters but the master; the victim is the first.</summary>
     public IEnumerable<NodeId> Followers => voters.Skip(1);
 
+    /// <summary>All voters but the victim, in the order of their seats.</summary>
+    public IEnumerable<NodeId> Survivors => dice.Shape.Topology.ControlGroup.Where(voter => voter != Victim);
+
+    /// <summary>Without these followers there is a majority only with the victim.</summary>
+    public IEnumerable<NodeId> OtherMinority => Followers.Skip(1).Take(dice.Shape.VoterCount / 2);
+
     /// <summary>Some node has no seat.</summary>
     public bool HasSpare => dice.Shape.NodeCount > dice.Shape.VoterCount;
 
-    /// <summary>Others still hear both.</summary>
-    public static Fault.Cut Part(NodeId from, NodeId to, TimeSpan at, TimeSpan length) =>
-        new(at, length, NodeSet.One(from), NodeSet.One(to), Fault.Cut.BothRails, OneWay: false, Holds: false);
+    /// <summary>From the beginning; others still hear both.</summary>
+    public static Fault.Cut Part(NodeId from, NodeId to, TimeSpan length) =>
+        new(default, length, NodeSet.One(from), NodeSet.One(to), Fault.Cut.BothRails, OneWay: false, Holds: false);
 
     /// <summary>From the beginning it is heard, and hears nobody.</summary>
     public Fault.Cut Deafen(NodeId node, TimeSpan length) =>

@@ -26,15 +26,12 @@ internal static class DiskEpisodes
                     cast.Between(200, 1_500),
                     1 + (int)cast.Dice.Chance.Below(4)
                 ),
-                .. cast
-                    .Followers.Skip(1)
-                    .Take(cast.Dice.Shape.VoterCount / 2)
-                    .Select(voter => new Fault.SlowDisk(
-                        cast.Between(1_000, 1_200),
-                        voter,
-                        cast.Between(4_000, 6_000),
-                        cast.Between(200, 400)
-                    )),
+                .. cast.OtherMinority.Select(voter => new Fault.SlowDisk(
+                    cast.Between(1_000, 1_200),
+                    voter,
+                    cast.Between(4_000, 6_000),
+                    cast.Between(200, 400)
+                )),
             ]
         );
 

@@ -33,7 +33,7 @@ internal sealed record Episode(string Name, ImmutableArray<Fault> Faults)
     /// <summary>Its faults are over by then, or are ended.</summary>
     public TimeSpan Length { get; init; } = TimeSpan.FromSeconds(25);
 
-    /// <summary>False: in a cluster of this shape it can be played, and tries nothing.</summary>
+    /// <summary>False: in a cluster of this shape it can be played, and mostly misses what it was written for.</summary>
     public bool Fits { get; init; } = true;
 
     /// <summary>Each as often as any other, in a shape that it fits, unless a sweep allows no such shape.</summary>

@@ -58,7 +58,7 @@ internal static class HandlerEpisodes
         return new(
             "restart under a start",
             [
-                Cast.Part(cast.Master, cast.Witness, default, cast.Between(5_000, 7_000)),
+                Cast.Part(cast.Master, cast.Witness, cast.Between(5_000, 7_000)),
                 new Fault.Handlers(default, ends, HandlerTrouble.Hung),
                 new Fault.Said(cast.Between(100, 300), cast.Master, cast.Victim, EventKind.Panic, 8_000),
                 new Fault.ProcessCrash(ends, cast.Witness, cast.Between(20, 300), 0),

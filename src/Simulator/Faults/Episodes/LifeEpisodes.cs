@@ -37,9 +37,7 @@ internal static class LifeEpisodes
         new(
             "death before its registration",
             [
-                .. cast
-                    .Dice.Shape.Topology.ControlGroup.Where(voter => voter != cast.Victim)
-                    .Select(voter => new Fault.StalledDisk(default, voter, cast.Between(8_000, 9_000))),
+                .. cast.Survivors.Select(voter => new Fault.StalledDisk(default, voter, cast.Between(8_000, 9_000))),
                 new Fault.ProcessCrash(cast.Between(1, 100), cast.Master, cast.Between(20, 100), 0),
                 new Fault.PowerCut(default, cast.Victim, cast.Between(200, 1_000)),
                 new Fault.Panic(cast.Between(6_000, 7_500), cast.Victim, 10_000, cast.Between(4_000, 6_000)),
@@ -55,14 +53,12 @@ internal static class LifeEpisodes
             "death while agents restart",
             [
                 new Fault.PowerCut(default, cast.Victim, cast.Between(200, 1_000)),
-                .. cast
-                    .Dice.Shape.Topology.ControlGroup.Where(voter => voter != cast.Victim)
-                    .Select(voter => new Fault.ProcessCrash(
-                        cast.Between(7_000, 7_500),
-                        voter,
-                        cast.Between(1_500, 3_000),
-                        0
-                    )),
+                .. cast.Survivors.Select(voter => new Fault.ProcessCrash(
+                    cast.Between(7_000, 7_500),
+                    voter,
+                    cast.Between(1_500, 3_000),
+                    0
+                )),
                 new Fault.Panic(cast.Between(7_600, 8_000), cast.Victim, 10_000, cast.Between(2_000, 4_000)),
             ]
         )

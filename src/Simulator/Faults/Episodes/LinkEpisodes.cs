@@ -12,12 +12,12 @@ internal static class LinkEpisodes
         new(
             "agent down behind a bridge",
             [
-                Cast.Part(cast.Master, cast.Victim, default, cast.Between(10_000, 12_000)),
+                Cast.Part(cast.Master, cast.Victim, cast.Between(10_000, 12_000)),
                 new Fault.ProcessCrash(cast.Between(100, 3_000), cast.Victim, cast.Between(4_000, 8_000), 0),
             ]
         );
 
-    // Only beats to the master are lost, so that it has a choice for long.
+    // Only frames to the master are lost, so that it has a choice for long.
     private static Episode WornRailAlone(Cast cast) =>
         new(
             "worn rail alone",

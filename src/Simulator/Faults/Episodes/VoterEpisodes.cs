@@ -46,10 +46,7 @@ internal static class VoterEpisodes
             "voters lost before a removal",
             [
                 new Fault.Panic(default, cast.Victim, cast.Dice.WindowMs(), cast.Between(4_000, 10_000)),
-                .. cast
-                    .Followers.Skip(1)
-                    .Take(cast.Dice.Shape.VoterCount / 2)
-                    .Select(voter => cast.Isolate(voter, lost, cast.Between(1_000, 4_000))),
+                .. cast.OtherMinority.Select(voter => cast.Isolate(voter, lost, cast.Between(1_000, 4_000))),
             ]
         );
     }
@@ -255,10 +252,11 @@ internal static class VoterEpisodes
         new(
             "removed voter is needed",
             [
-                .. cast
-                    .Followers.Skip(1)
-                    .Take(cast.Dice.Shape.VoterCount / 2)
-                    .Select(voter => new Fault.StalledDisk(default, voter, cast.Between(12_000, 16_000))),
+                .. cast.OtherMinority.Select(voter => new Fault.StalledDisk(
+                    default,
+                    voter,
+                    cast.Between(12_000, 16_000)
+                )),
                 new Fault.Apply(cast.Between(100, 1_000), cast.Victim, MapAct.Remove, cast.Between(18_000, 20_000)),
             ]
         );
