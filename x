@@ -149,6 +149,9 @@ fetch_page_packages() {
     [ -z "$why" ] || say "rasd is built without the console's page: $why"
 }
 
+# The compiler is over before .NET has gained anything by watching what it does most, which makes a build half as long again.
+unprofiled=(env DOTNET_TieredPGO=0)
+
 build_errors=artifacts/build-errors.log
 # The compiler server is this build's own (it halves the time) and ends with its group; no node is kept either.
 build() {
@@ -156,7 +159,7 @@ build() {
     find_dotnet
     lock
     fetch_page_packages
-    run 1200 "$DOTNET" build ClusterRas.sln -c Release -nologo -v q -clp:NoSummary -tl:off -nodeReuse:false \
+    run 1200 "${unprofiled[@]}" "$DOTNET" build ClusterRas.sln -c Release -nologo -v q -clp:NoSummary -tl:off -nodeReuse:false \
         -p:UseSharedCompilation=true "-p:SharedCompilationId=clusterras-$$" \
         "-flp:ErrorsOnly;NoSummary;LogFile=$build_errors"
     status=$?
@@ -188,7 +191,7 @@ compile_ahead() {
     for how in PublishAot=true "PublishReadyToRun=true -p:SelfContained=false"; do
         rm -rf "artifacts/$program"
         # shellcheck disable=SC2086 # two arguments
-        if run 600 "$DOTNET" publish "src/$room" -c Release -r "linux-$machine" -p:$how \
+        if run 600 "${unprofiled[@]}" "$DOTNET" publish "src/$room" -c Release -r "linux-$machine" -p:$how \
             "-p:ArtifactsPath=$root/artifacts/ahead" -o "artifacts/$program" -nologo -v q -tl:off -nodeReuse:false >"artifacts/ahead-$program.log" 2>&1; then
             export "$variable=$root/artifacts/$program/$program"
             break
@@ -347,7 +350,7 @@ build_and_test() {
 }
 
 # --- check ----------------------------------------------------------------------------------------------------------
-formatted() { run 120 "$DOTNET" tool restore && run 300 "$DOTNET" csharpier "$1" .; }
+formatted() { run 120 "$DOTNET" tool restore && run 300 "${unprofiled[@]}" "$DOTNET" csharpier "$1" .; }
 
 # Nothing of one machine in the repository: no path of somebody's home or workplace, no host that packages come from.
 # It says what it found.
