@@ -1,12 +1,21 @@
 using System.Globalization;
 using ClusterRas.Mutants;
+using ClusterRas.Mutants.Planted;
 
 const int AimPercent = 95;
 
-if (args is [TestHost.Verb, var program, var changed])
+switch (args)
 {
-    TestHost.Serve(program, changed);
-    return 0;
+    case [TestHost.Verb, var program, var changed]:
+        TestHost.Serve(program, changed);
+        return 0;
+    case [LifeHost.Verb, var root, var simulator, .. var folders]:
+        LifeHost.Serve(Room.Read(root, "Protocol"), simulator, [.. folders.Select(folder => new PlantedBug(folder))]);
+        return 0;
+    case [PlantedBug.AloneVerb, var root, .. var folders]:
+        var sound = Room.Read(root, "Protocol");
+        Array.ForEach(folders, folder => new PlantedBug(folder).CompileAlone(sound));
+        return 0;
 }
 
 if (Arguments.Parse(args) is not { } arguments)

@@ -90,9 +90,43 @@ internal sealed class Room
     /// <returns>False: that does not compile, so nobody could have made this slip.</returns>
     public bool TryEmit(Mutation mutation, string path)
     {
-        var tree = trees[mutation.File];
-        var text = tree.GetText().WithChanges(new TextChange(mutation.Place, mutation.Becomes));
-        return !Emit(sound.ReplaceSyntaxTree(tree, tree.WithChangedText(text)), path).Any();
+        var text = trees[mutation.File].GetText().WithChanges(new TextChange(mutation.Place, mutation.Becomes));
+        return !EmitWith(new() { [mutation.File] = text.ToString() }, path).Any();
+    }
+
+    /// <summary>Writes the room's assembly with these texts in place of their files, or as new ones.</summary>
+    /// <returns>Why that does not compile.</returns>
+    public IEnumerable<Diagnostic> EmitWith(Dictionary<string, string> files, string path)
+    {
+        var compilation = sound;
+        foreach (var (file, text) in files)
+        {
+            var tree = CSharpSyntaxTree.ParseText(text, Language, file);
+            compilation = trees.TryGetValue(file, out var was)
+                ? compilation.ReplaceSyntaxTree(was, tree)
+                : compilation.AddSyntaxTrees(tree);
+        }
+
+        return Emit(compilation, path);
+    }
+
+    /// <summary>The change that makes this text of a file; null: it cannot be in one assembly with others.</summary>
+    public Mutation? MutationTo(string file, string text)
+    {
+        if (!trees.TryGetValue(file, out var tree))
+        {
+            return null;
+        }
+
+        var (was, becomes) = (tree.GetRoot(), CSharpSyntaxTree.ParseText(text, Language).GetRoot());
+        return
+            !becomes.ContainsDiagnostics
+            && Schemata.Bodies(was).Zip(Schemata.Bodies(becomes)).Where(Differ).ToArray() is [var (body, changed)]
+            && was.ReplaceNode(body, changed).IsEquivalentTo(becomes, topLevel: false)
+            ? Mutation.Of(body, file, changed.ToString())
+            : null;
+
+        static bool Differ((SyntaxNode Was, SyntaxNode Becomes) pair) => pair.Was.ToString() != pair.Becomes.ToString();
     }
 
     private static IEnumerable<Diagnostic> Emit(CSharpCompilation compilation, string path)

@@ -78,27 +78,29 @@ internal sealed class Schemata
 
     /// <summary>The body or the first value that would be copied; null: a constant or what is made once, and takes no choice.</summary>
     public static SyntaxNode? HomeOf(SyntaxTree tree, Mutation mutation) =>
-        tree.GetRoot()
-            .FindNode(mutation.Place)
-            .Ancestors()
-            .FirstOrDefault(node =>
-                node switch
-                {
-                    BlockSyntax or ArrowExpressionClauseSyntax => node.Parent
-                        is BaseMethodDeclarationSyntax
-                            or AccessorDeclarationSyntax
-                            or BasePropertyDeclarationSyntax,
-                    EqualsValueClauseSyntax => node.Parent is PropertyDeclarationSyntax { Modifiers: var words }
-                        && !words.Any(SyntaxKind.StaticKeyword)
-                        || (
-                            node.Parent?.Parent?.Parent is FieldDeclarationSyntax field
-                            && !field.Modifiers.Any(word =>
-                                word.Kind() is SyntaxKind.ConstKeyword or SyntaxKind.StaticKeyword
-                            )
-                        ),
-                    _ => false,
-                }
-            );
+        tree.GetRoot().FindNode(mutation.Place).AncestorsAndSelf().FirstOrDefault(IsHome);
+
+    /// <summary>All in a file of which there can be a copy for each change.</summary>
+    public static IEnumerable<SyntaxNode> Bodies(SyntaxNode root) =>
+        root.DescendantNodes(node => !IsHome(node))
+            .Where(IsHome)
+            .Select(home => home is BlockSyntax ? home : home.ChildNodes().Single());
+
+    private static bool IsHome(SyntaxNode node) =>
+        node switch
+        {
+            BlockSyntax or ArrowExpressionClauseSyntax => node.Parent
+                is BaseMethodDeclarationSyntax
+                    or AccessorDeclarationSyntax
+                    or BasePropertyDeclarationSyntax,
+            EqualsValueClauseSyntax => node.Parent is PropertyDeclarationSyntax { Modifiers: var words }
+                && !words.Any(SyntaxKind.StaticKeyword)
+                || (
+                    node.Parent?.Parent?.Parent is FieldDeclarationSyntax field
+                    && !field.Modifiers.Any(word => word.Kind() is SyntaxKind.ConstKeyword or SyntaxKind.StaticKeyword)
+                ),
+            _ => false,
+        };
 
     private void Write(SyntaxNode home, IReadOnlyList<KeyValuePair<int, Mutation>> mutations)
     {
