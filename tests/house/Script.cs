@@ -28,6 +28,7 @@ internal sealed class Script : IDisposable
         "readlink",
         "rm",
         "sed",
+        "setsid",
         "sh",
         "sleep",
         "tail",
@@ -85,6 +86,13 @@ internal sealed class Script : IDisposable
             In("tree", "artifacts", "bin", name, "release", name),
             $"while [ $# -gt 0 ]; do [ \"$1\" = --results-directory ] && report=$2/{name}.xml; shift; done\n{body}"
         );
+    }
+
+    /// <summary>A script of the repository that does this.</summary>
+    public void AddScript(string path, string body)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(In("tree", path))!);
+        AddProgram(In("tree", path), body);
     }
 
     public void AllowSkip(string pattern, string reason) =>

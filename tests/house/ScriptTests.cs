@@ -110,10 +110,6 @@ public sealed class ScriptTests : IDisposable
     [Fact]
     public void Tests_WithoutAClock_RunBesideThoseOfDaemonsAndGiveWayToThem()
     {
-        // Each ends only when the other has begun.
-        static string Meet(string mine, string other) =>
-            $": >{mine}; until [ -e {other} ]; do [ $SECONDS -lt 60 ] || exit 1; sleep 0.01; done; echo {mine} $(nice)\n";
-
         script.AddDotnet("10.0.100");
         script.AddTests("Any.Simulation.Tests", Meet("lives", "daemons") + Report(passed: 2));
         script.AddTests("Any.Daemon.Tests", Meet("daemons", "lives") + Report(passed: 1));
@@ -128,6 +124,22 @@ public sealed class ScriptTests : IDisposable
                 CultureInfo.InvariantCulture
             );
         Niceness("lives ").ShouldBe(Math.Min(19, Niceness("daemons ") + 10));
+    }
+
+    [Fact]
+    public void Ci_ASuiteThatOnlyComputes_GivesWayToRealNodesAndIsCounted()
+    {
+        script.AddScript(
+            "tests/simulation/bugs/run",
+            Meet("bugs", "chaos") + "echo FAILED one; echo 700 passed, 1 failed, 0 skipped; exit 1"
+        );
+        script.AddScript("tests/chaos/run", Meet("chaos", "bugs") + "echo 20 passed, 0 failed, 0 skipped");
+
+        var (_, output, _) = script.RunCi();
+
+        output.ShouldContain("\n--- planted bugs\nbugs 19\n");
+        output.ShouldContain("\nFAILED planted bugs: one\n");
+        output.ShouldMatch(@"\n720 passed, \d+ failed, 0 skipped\n$");
     }
 
     [Fact]
@@ -203,6 +215,10 @@ public sealed class ScriptTests : IDisposable
         XML
 
         """;
+
+    // Each ends only when the other has begun.
+    private static string Meet(string mine, string other) =>
+        $": >{mine}; until [ -e {other} ]; do [ $SECONDS -lt 60 ] || exit 1; sleep 0.01; done; echo {mine} $(nice)\n";
 
     private static string Report(int passed, int failed = 0, string? skipped = null)
     {
