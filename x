@@ -294,7 +294,7 @@ beside() {
     [ -n "$counted" ] || fault "$work: ended before it had counted"
 }
 
-# They take 6 to 7 minutes; the limits are there for what hangs, not for a machine that is slow for a while.
+# They take 6 to 11 minutes; the limits are there for what hangs, not for a machine that is slow for a while.
 run_tests() {
     local name ends=$((SECONDS + 900)) clockless=() of_daemons=() others=()
     reports=$(mktemp -d "$root/artifacts/test.XXXXXX")
