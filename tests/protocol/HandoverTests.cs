@@ -382,6 +382,50 @@ public class HandoverTests
             .ShouldMatch($"^n{other:00} cannot take over: it is not caught up: .*; n{master:00} is still master$");
     }
 
+    // Found by a simulated life (seed 962000000000610): no voter ever had the whole log.
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Handover_WhileWordsComeFasterThanDisksWrite_IsMadeAndLosesNone(bool isPlannedStop)
+    {
+        const int wordCount = 100;
+        var cluster = Joined(6);
+        var old = cluster.Master;
+        cluster.SlowFsync = TimeSpan.FromMilliseconds(30);
+        var stop = new EntryPayload.StopPlanned(new NodeId(old), cluster.LifeOf(old), false, To(null).Warrant);
+        Ask(cluster, old, isPlannedStop ? stop : To(null));
+        for (var number = 1UL; number <= wordCount; number++)
+        {
+            cluster.Give(1, new Input.Raised(ReplicationTests.LinkChange(cluster, number), null));
+            cluster.Run(0.01);
+        }
+
+        cluster.Master.ShouldNotBe(old);
+        cluster.RunUntil(() => cluster.Status(old).Book.Incidents.Count == wordCount).ShouldBeTrue();
+    }
+
+    [Fact]
+    public void Handover_WhoseSuccessorNeverCatchesUp_HoldsUpNoDeathAndOtherWordsOnlyMeanwhile()
+    {
+        var cluster = Joined(6);
+        var (master, other) = (cluster.Master, Other(cluster, cluster.Master));
+        cluster.Stall(other);
+        Ask(cluster, master, To(other));
+        cluster.Run(0.1);
+        cluster.Give(1, new Input.Raised(ReplicationTests.LinkChange(cluster, 1), null));
+        cluster.Give(1, new Input.Raised(cluster.Panic(5, 1), new DeviceRef(0, 2)));
+        cluster.Run(0.1);
+        Kinds().ShouldBe([EventKind.Panic]);
+
+        // Nobody says it again.
+        cluster.Stop(1, LinkLoss.Refused);
+        cluster.Run((cluster.Options.ElectionTimeoutMin + cluster.Options.HeartbeatEvery).TotalSeconds);
+        Kinds().ShouldBe([EventKind.Panic, EventKind.LinkChange]);
+
+        IEnumerable<EventKind> Kinds() =>
+            cluster.Status(master).Book.Incidents.Values.Select(incident => incident.Kind);
+    }
+
     [Fact]
     public void Handover_WishedWhileAnotherGoesOn_IsToWait()
     {

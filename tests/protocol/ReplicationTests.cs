@@ -232,7 +232,7 @@ public class ReplicationTests
         return new Report(words, cluster.Now, cluster.Now + TimeSpan.FromSeconds(30));
     }
 
-    private static Report LinkChange(MiniCluster cluster, ulong number)
+    internal static Report LinkChange(MiniCluster cluster, ulong number)
     {
         var words = new Words(
             ReportId.ForDevice(new NodeId(1), cluster.LifeOf(1).Boot, EventKind.LinkChange, number, number),

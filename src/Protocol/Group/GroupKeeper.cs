@@ -23,6 +23,7 @@ internal sealed partial class GroupKeeper(
     private Instant? readySince;
     private Instant nextReview;
     private Instant nextHandOver;
+    private Instant nextAwait;
 
     /// <summary>The committed book.</summary>
     public required Func<IncidentBook> Book { get; init; }
@@ -135,6 +136,12 @@ internal sealed partial class GroupKeeper(
         if (raft.IsTransferring || !raft.IsDiskPrompt)
         {
             return;
+        }
+
+        if (IsToHandOver && outlet.Now >= Instant.Max(nextAwait, nextHandOver))
+        {
+            nextAwait = outlet.Now + HandOverEvery;
+            raft.AwaitSuccessor();
         }
 
         // A live voter: transfer, add, remove (G5). Another master will do the rest, and takes the seat of a lost disk (B4). Not again at once:

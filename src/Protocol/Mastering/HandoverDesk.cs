@@ -62,6 +62,7 @@ internal sealed class HandoverDesk(
     {
         (appended, running, hasLeft, failed) = (null, wish, false, null);
         giveUpAt = outlet.Now + options.ElectionTimeoutMin;
+        raft.AwaitSuccessor();
         Wake();
     }
 

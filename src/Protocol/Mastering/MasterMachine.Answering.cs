@@ -9,9 +9,12 @@ internal sealed partial class MasterMachine
     /// <summary>The log took no entry for some word: its witness may be dead by the time that it does.</summary>
     private bool isFoldRefused;
 
+    /// <summary>Some word for which nobody waits was kept out of the log, so that a successor could catch up.</summary>
+    private bool isFoldPutOff;
+
     private void FoldHeld()
     {
-        isFoldRefused = false;
+        (isFoldRefused, isFoldPutOff) = (false, false);
         foreach (var held in poolOrder.Where(held => !held.IsForgotten).ToArray())
         {
             Fold(held);
@@ -25,7 +28,7 @@ internal sealed partial class MasterMachine
     /// <summary>The log may have room again, or the handover be over: a dying kernel must not wait for its witness to say the word again.</summary>
     private void FoldRefused()
     {
-        if (isFoldRefused)
+        if (isFoldRefused || (isFoldPutOff && !raft.AwaitsSuccessor))
         {
             FoldHeld();
         }
@@ -34,6 +37,19 @@ internal sealed partial class MasterMachine
     /// <summary>Appends what a word means, if the log does not have it yet.</summary>
     private void Fold(PooledReport held)
     {
+        if (
+            raft.AwaitsSuccessor
+            && held.Report
+                is {
+                    WindowEnds: null,
+                    Words.Kind: EventKind.OutOfMemory or EventKind.MemoryFault or EventKind.LinkChange
+                }
+        )
+        {
+            isFoldPutOff = true;
+            return;
+        }
+
         var report = held.Report;
         var ageMs = Math.Max(0, (long)(outlet.Now - report.RaisedAt).TotalMilliseconds);
         long? leftMs = report.WindowEnds is { } ends ? Math.Max(0, (long)(ends - outlet.Now).TotalMilliseconds) : null;

@@ -18,6 +18,7 @@ internal sealed partial class RaftMachine
     private Report? because;
     private bool byTransfer;
     private (NodeId From, Term Term) lastPreVote;
+    private (Term In, Instant Until) awaited;
 
     private TimeSpan MissedBeats => options.BeatEvery * 1.5;
 
@@ -77,6 +78,12 @@ internal sealed partial class RaftMachine
 
         return false;
     }
+
+    /// <summary>This leader is about to hand over: what can wait is to stay out of the log, or nobody might ever have all of it (ADR 48).</summary>
+    public bool AwaitsSuccessor => awaited.In == term && outlet.Now < awaited.Until;
+
+    /// <summary>Gives the voters the least election timeout to catch up in.</summary>
+    public void AwaitSuccessor() => awaited = (term, outlet.Now + options.ElectionTimeoutMin);
 
     /// <summary>Why another voter cannot take over from this leader now; null: it can.</summary>
     /// <param name="isCaughtUp">Its log is not looked at.</param>

@@ -89,7 +89,11 @@ internal sealed class PromptHandover(ProtocolOptions options) : IOracle
             .Any(voter =>
                 voter.Node != master
                 && (to is null || voter.Node == to)
-                && !chronicle.Log.Incidents.Any(story => story.Closed is null && story.Opened.Victim == voter.Node)
+                && !chronicle.Log.Incidents.Any(story =>
+                    story.Closed is null
+                    && story.Opened.Victim == voter.Node
+                    && (story.Opened.Kind.IsFatal() || story.Opened.Kind == EventKind.PowerOff)
+                )
                 && IsWell(voter.Node, from - ReachedFor, until, chronicle)
             ) && IsWell(master, from - ReachedFor, until, chronicle);
 

@@ -172,25 +172,30 @@ internal static class VoterEpisodes
             Fits = cast.HasSpare,
         };
 
+    // Four meet a few words that cannot be put off; the last meets words from all sides, for longer than a master tries.
     private static Episode HandoversUnderLoad(Cast cast) =>
         new(
             "handovers under load",
             [
+                .. Enumerable.Range(1, 5).Select(turn => new Fault.Handover(TimeSpan.FromSeconds(3 * turn), null)),
                 .. Enumerable
-                    .Range(1, 3)
-                    .SelectMany(turn =>
-                        (Fault[])
-                            [
-                                new Fault.Handover(TimeSpan.FromSeconds(3 * turn), null),
-                                new Fault.Storm(
-                                    TimeSpan.FromSeconds(3 * turn),
-                                    cast.Between(10 * turn, 40 * turn * turn),
-                                    cast.Dice.SomeNode(),
-                                    EventKind.LinkChange,
-                                    16
-                                ),
-                            ]
-                    ),
+                    .Range(1, 4)
+                    .SelectMany(turn => Enumerable.Repeat(TimeSpan.FromSeconds(3 * turn), 8))
+                    .Select(at => new Fault.Local(
+                        at + cast.Between(0, 20),
+                        cast.Dice.SomeNode(),
+                        EventKind.OutOfMemory,
+                        2_000
+                    )),
+                .. cast
+                    .Followers.Append(cast.Master)
+                    .Select(voter => new Fault.Storm(
+                        TimeSpan.FromSeconds(15),
+                        cast.Between(600, 800),
+                        voter,
+                        EventKind.LinkChange,
+                        30
+                    )),
             ]
         );
 
