@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 
 namespace ClusterRas.Protocol;
 
@@ -16,11 +17,16 @@ public readonly struct EquatableArray<T>(ImmutableArray<T> items) : IEquatable<E
     /// <inheritdoc />
     public int Count => items.IsDefault ? 0 : items.Length;
 
+    internal T[] Items => ImmutableCollectionsMarshal.AsArray(items) ?? [];
+
     /// <inheritdoc />
     public T this[int index] => items[index];
 
+    /// <summary>One of the items is equal to this one.</summary>
+    public bool Contains(T item) => Array.IndexOf(Items, item) >= 0;
+
     /// <summary>The items, without a copy.</summary>
-    public ReadOnlySpan<T> AsSpan() => items.IsDefault ? [] : items.AsSpan();
+    public ReadOnlySpan<T> AsSpan() => ImmutableCollectionsMarshal.AsArray(items);
 
     /// <inheritdoc />
     public bool Equals(EquatableArray<T> other) => AsSpan().SequenceEqual(other.AsSpan(), EqualityComparer<T>.Default);
@@ -32,9 +38,9 @@ public readonly struct EquatableArray<T>(ImmutableArray<T> items) : IEquatable<E
     public override int GetHashCode() => Count == 0 ? 0 : HashCode.Combine(Count, items[0], items[^1]);
 
     /// <summary>Walks the items and allocates nothing.</summary>
-    public ImmutableArray<T>.Enumerator GetEnumerator() => (items.IsDefault ? [] : items).GetEnumerator();
+    public Enumerator GetEnumerator() => new(ImmutableCollectionsMarshal.AsArray(items));
 
-    IEnumerator<T> IEnumerable<T>.GetEnumerator() => ((IEnumerable<T>)(items.IsDefault ? [] : items)).GetEnumerator();
+    IEnumerator<T> IEnumerable<T>.GetEnumerator() => ((IEnumerable<T>)Items).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => ((IEnumerable<T>)this).GetEnumerator();
 
@@ -46,11 +52,48 @@ public readonly struct EquatableArray<T>(ImmutableArray<T> items) : IEquatable<E
 
     /// <inheritdoc />
     public override string ToString() => "[" + string.Join(",", this) + "]";
+
+    /// <summary>What <c>foreach</c> walks with.</summary>
+    public struct Enumerator
+    {
+        private readonly T[]? items;
+        private int at;
+
+        internal Enumerator(T[]? items) => (this.items, at) = (items, -1);
+
+        /// <summary>The item that <see cref="MoveNext"/> has come to.</summary>
+        public readonly T Current => items![at];
+
+        /// <returns>False: there is none left.</returns>
+        public bool MoveNext() => items is not null && ++at < items.Length;
+    }
 }
 
-/// <summary>Makes <see cref="EquatableArray{T}"/> out of what is at hand.</summary>
+/// <summary>Makes <see cref="EquatableArray{T}"/> out of what is at hand, and asks it what is asked at nearly every step.</summary>
+/// <remarks>These are LINQ's, with LINQ's meaning. Its own would put the list and its enumerator on the heap, also an empty one.</remarks>
 public static class EquatableArray
 {
     /// <summary>Copies the items.</summary>
     public static EquatableArray<T> Create<T>(ReadOnlySpan<T> items) => new([.. items]);
+
+    /// <summary>Some item is such.</summary>
+    public static bool Any<T>(this EquatableArray<T> list, Func<T, bool> isSuch) => list.Items.Any(isSuch);
+
+    /// <summary>No item is otherwise.</summary>
+    public static bool All<T>(this EquatableArray<T> list, Func<T, bool> isSuch) => list.Items.All(isSuch);
+
+    /// <summary>How many items are such.</summary>
+    public static int Count<T>(this EquatableArray<T> list, Func<T, bool> isSuch) => list.Items.Count(isSuch);
+
+    /// <summary>The first item that is such; the default: none is.</summary>
+    public static T? FirstOrDefault<T>(this EquatableArray<T> list, Func<T, bool> isSuch) =>
+        list.Items.FirstOrDefault(isSuch);
+
+    /// <summary>The items that are such.</summary>
+    public static IEnumerable<T> Where<T>(this EquatableArray<T> list, Func<T, bool> isSuch) =>
+        list.Items.Where(isSuch);
+
+    /// <summary>What is made of each item.</summary>
+    public static IEnumerable<TMade> Select<T, TMade>(this EquatableArray<T> list, Func<T, TMade> make) =>
+        list.Items.Select(make);
 }

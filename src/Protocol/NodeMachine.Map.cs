@@ -9,7 +9,7 @@ public sealed partial class NodeMachine
     private static readonly TimeSpan LeaveWithin = TimeSpan.FromSeconds(2);
 
     private readonly SortedDictionary<NodeId, Instant> leaving = [];
-    private readonly SortedDictionary<NodeId, long> mapsHeard = [];
+    private readonly Dictionary<NodeId, long> mapsHeard = [];
     private Instant? selfLeavesAt;
 
     /// <summary>What the file that this process was started with is to the ledger's maps.</summary>

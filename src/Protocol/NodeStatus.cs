@@ -131,7 +131,7 @@ public sealed partial class NodeMachine
                 map.Topology,
                 map.Version,
                 map.Former,
-                new([.. mapsHeard.Select(heard => new MapOfPeer(heard.Key, heard.Value))])
+                new([.. mapsHeard.OrderBy(heard => heard.Key).Select(heard => new MapOfPeer(heard.Key, heard.Value))])
             ),
             FileStanding
         )

@@ -120,7 +120,7 @@ internal sealed partial class GroupKeeper
     }
 
     private static bool HasOpenIncident(IncidentBook book, NodeId node) =>
-        book.Incidents.Values.Any(incident => incident.IsOpen && incident.Victim == node && !incident.IsDrill);
+        book.Open.TryGetValue(node, out var open) && open.Any(id => !book.Incidents[id].IsDrill);
 
     private bool IsLiveNode(NodeId node) =>
         SeatOf(node) is { } seat

@@ -18,8 +18,8 @@ internal sealed partial class GroupKeeper(
 
     private static readonly TimeSpan HandOverEvery = TimeSpan.FromSeconds(5);
 
-    private readonly SortedDictionary<NodeId, (DiskId Disk, Instant At)> present = [];
-    private readonly SortedDictionary<NodeId, (string Reason, Instant Since, bool IsTold)> waits = [];
+    private readonly Dictionary<NodeId, (DiskId Disk, Instant At)> present = [];
+    private readonly Dictionary<NodeId, (string Reason, Instant Since, bool IsTold)> waits = [];
     private Instant? readySince;
     private Instant nextReview;
     private Instant nextHandOver;

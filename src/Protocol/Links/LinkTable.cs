@@ -149,7 +149,12 @@ internal sealed partial class LinkTable
             return NodeHealth.AgentDown;
         }
 
-        var heard = list.Count(link => IsHeardOn(now, link));
+        var heard = 0;
+        foreach (var link in list)
+        {
+            heard += IsHeardOn(now, link) ? 1 : 0;
+        }
+
         if (heard == list.Count)
         {
             return NodeHealth.Up;

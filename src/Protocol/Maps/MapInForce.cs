@@ -18,7 +18,10 @@ internal sealed class MapInForce(NodeId self, Topology file)
     public EquatableArray<string> Ancestors { get; private set; }
 
     /// <summary>Digests of other maps of this cluster that the log knows: those before this one, and those that may have come after it.</summary>
-    public EquatableArray<string> Kin => new([.. Ancestors.Concat(proposed).TakeLast(MapRecord.AncestorsMax)]);
+    public EquatableArray<string> Kin =>
+        proposed.Count == 0 && Ancestors.Count <= MapRecord.AncestorsMax
+            ? Ancestors
+            : new([.. Ancestors.Concat(proposed).TakeLast(MapRecord.AncestorsMax)]);
 
     /// <summary>Nodes that earlier maps had.</summary>
     public EquatableArray<FormerNode> Former { get; private set; }

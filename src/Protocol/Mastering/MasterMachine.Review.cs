@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
@@ -8,6 +9,9 @@ internal sealed partial class MasterMachine
     private static readonly TimeSpan ContradictedAfterReboot = TimeSpan.FromSeconds(60);
 
     private Instant nextReview;
+
+    // A book has thousands of incidents, and is mostly the same as at the last review.
+    private (ImmutableSortedDictionary<IncidentId, Incident>? Among, Incident[] All) dismissed = (null, []);
 
     /// <summary>Whether nobody on our side hears a node; set by the node machine.</summary>
     public required Func<NodeId, SilenceVerdict> Silence { get; init; }
@@ -62,12 +66,14 @@ internal sealed partial class MasterMachine
             }
         }
 
-        foreach (var incident in appended.Incidents.Values)
+        if (dismissed.Among != appended.Incidents)
         {
-            if (incident.DismissedAt is not null)
-            {
-                ReviewDismissed(incident);
-            }
+            dismissed = (appended.Incidents, [.. appended.Incidents.Values.Where(one => one.DismissedAt is not null)]);
+        }
+
+        foreach (var incident in dismissed.All)
+        {
+            ReviewDismissed(incident);
         }
     }
 

@@ -11,22 +11,25 @@ internal sealed class ReportFrames
 
     private readonly Queue<ReportId> oldestFirst = new();
 
+    // Changed with each frame, and read far more seldom.
+    private readonly ImmutableDictionary<ReportId, ImmutableSortedDictionary<LinkId, int>>.Builder counts =
+        ImmutableDictionary.CreateBuilder<ReportId, ImmutableSortedDictionary<LinkId, int>>();
+
     /// <summary>Frames by word and link, copies and resends counted; a link to another node than the witness carried relayed ones.</summary>
-    public ImmutableDictionary<ReportId, ImmutableSortedDictionary<LinkId, int>> ByReport { get; private set; } =
-        ImmutableDictionary<ReportId, ImmutableSortedDictionary<LinkId, int>>.Empty;
+    public ImmutableDictionary<ReportId, ImmutableSortedDictionary<LinkId, int>> ByReport => counts.ToImmutable();
 
     public void Note(ReportId report, LinkId link)
     {
-        if (!ByReport.TryGetValue(report, out var known))
+        if (!counts.TryGetValue(report, out var known))
         {
             known = ImmutableSortedDictionary<LinkId, int>.Empty;
             oldestFirst.Enqueue(report);
             if (oldestFirst.Count > ReportsMax)
             {
-                ByReport = ByReport.Remove(oldestFirst.Dequeue());
+                counts.Remove(oldestFirst.Dequeue());
             }
         }
 
-        ByReport = ByReport.SetItem(report, known.SetItem(link, known.GetValueOrDefault(link) + 1));
+        counts[report] = known.SetItem(link, known.GetValueOrDefault(link) + 1);
     }
 }
