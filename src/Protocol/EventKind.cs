@@ -43,6 +43,10 @@ public static class EventKindRules
     public static bool IsLocal(this EventKind kind) =>
         kind is EventKind.PowerOff or EventKind.OutOfMemory or EventKind.MemoryFault or EventKind.LinkChange;
 
+    /// <summary>Nobody decides anything about it: its incident is over as soon as it is told.</summary>
+    public static bool IsOnlyNoted(this EventKind kind) =>
+        kind is EventKind.OutOfMemory or EventKind.MemoryFault or EventKind.LinkChange;
+
     /// <summary>A kind that a source may raise.</summary>
     public static bool IsReportable(this EventKind kind) => kind is >= EventKind.PowerOff and <= EventKind.LinkChange;
 }

@@ -404,15 +404,18 @@ public class HandoverTests
         cluster.RunUntil(() => cluster.Status(old).Book.Incidents.Count == wordCount).ShouldBeTrue();
     }
 
-    [Fact]
-    public void Handover_WhoseSuccessorNeverCatchesUp_HoldsUpNoDeathAndOtherWordsOnlyMeanwhile()
+    [Theory]
+    [InlineData(EventKind.LinkChange)]
+    [InlineData(EventKind.MemoryFault)]
+    [InlineData(EventKind.OutOfMemory)]
+    public void Handover_WhoseSuccessorNeverCatchesUp_HoldsUpNoDeathAndOtherWordsOnlyMeanwhile(EventKind kind)
     {
         var cluster = Joined(6);
         var (master, other) = (cluster.Master, Other(cluster, cluster.Master));
         cluster.Stall(other);
         Ask(cluster, master, To(other));
         cluster.Run(0.1);
-        cluster.Give(1, new Input.Raised(ReplicationTests.LinkChange(cluster, 1), null));
+        cluster.Give(1, new Input.Raised(ReplicationTests.Noted(cluster, kind, 1), null));
         cluster.Give(1, new Input.Raised(cluster.Panic(5, 1), new DeviceRef(0, 2)));
         cluster.Run(0.1);
         Kinds().ShouldBe([EventKind.Panic]);
@@ -420,7 +423,7 @@ public class HandoverTests
         // Nobody says it again.
         cluster.Stop(1, LinkLoss.Refused);
         cluster.Run((cluster.Options.ElectionTimeoutMin + cluster.Options.HeartbeatEvery).TotalSeconds);
-        Kinds().ShouldBe([EventKind.Panic, EventKind.LinkChange]);
+        Kinds().ShouldBe([EventKind.Panic, kind]);
 
         IEnumerable<EventKind> Kinds() =>
             cluster.Status(master).Book.Incidents.Values.Select(incident => incident.Kind);

@@ -232,10 +232,13 @@ public class ReplicationTests
         return new Report(words, cluster.Now, cluster.Now + TimeSpan.FromSeconds(30));
     }
 
-    internal static Report LinkChange(MiniCluster cluster, ulong number)
+    internal static Report LinkChange(MiniCluster cluster, ulong number) =>
+        Noted(cluster, EventKind.LinkChange, number);
+
+    internal static Report Noted(MiniCluster cluster, EventKind kind, ulong number)
     {
         var words = new Words(
-            ReportId.ForDevice(new NodeId(1), cluster.LifeOf(1).Boot, EventKind.LinkChange, number, number),
+            ReportId.ForDevice(new NodeId(1), cluster.LifeOf(1).Boot, kind, number, number),
             cluster.Topology[new NodeId(1)].Dies[0].Eid,
             null,
             null,

@@ -142,7 +142,7 @@ internal sealed class IncidentTables(SqliteConnection connection, int incidentsM
             .Bind(12, LedgerSchema.Spell(clock.GetUtcNow()))
             .Run();
         incidents++;
-        if (opened.Kind is EventKind.OutOfMemory or EventKind.MemoryFault or EventKind.LinkChange)
+        if (opened.Kind.IsOnlyNoted())
         {
             // Nobody decides anything about these: told, and over.
             Close(entry.Index, new EntryPayload.Closed(new IncidentId(entry.Index), CloseReason.Noted, ""));

@@ -357,8 +357,7 @@ public sealed record IncidentBook
             };
         }
 
-        // Nobody decides anything about these: told, and over.
-        if (opened.Kind is EventKind.OutOfMemory or EventKind.MemoryFault or EventKind.LinkChange)
+        if (opened.Kind.IsOnlyNoted())
         {
             incident = Close(incident, CloseReason.Noted, "", entry.Index);
         }

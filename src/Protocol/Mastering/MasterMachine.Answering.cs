@@ -37,14 +37,7 @@ internal sealed partial class MasterMachine
     /// <summary>Appends what a word means, if the log does not have it yet.</summary>
     private void Fold(PooledReport held)
     {
-        if (
-            raft.AwaitsSuccessor
-            && held.Report
-                is {
-                    WindowEnds: null,
-                    Words.Kind: EventKind.OutOfMemory or EventKind.MemoryFault or EventKind.LinkChange
-                }
-        )
+        if (raft.AwaitsSuccessor && held.Report.WindowEnds is null && held.Report.Words.Kind.IsOnlyNoted())
         {
             isFoldPutOff = true;
             return;

@@ -47,9 +47,7 @@ internal sealed partial class ReporterMachine
     private void Shed()
     {
         var victim =
-            open.Values.FirstOrDefault(known =>
-                known.Report.Words.Kind is EventKind.OutOfMemory or EventKind.LinkChange or EventKind.MemoryFault
-            )
+            open.Values.FirstOrDefault(known => known.Report.Words.Kind.IsOnlyNoted())
             ?? open.Values.FirstOrDefault(known => known.Outcome is not null)
             ?? open.Values.First();
         open.Remove(victim.Order);
