@@ -1,4 +1,5 @@
 using ClusterRas.Fabric;
+using ClusterRas.Protocol;
 using ClusterRas.Simulator.World;
 
 namespace ClusterRas.Simulator.Faults;
@@ -85,6 +86,47 @@ internal abstract partial record Fault
         internal override bool Begin(Cluster cluster)
         {
             cluster.Next.Heir.Await(heir => cluster.BeginAfter(TimeSpan.Zero, new PowerCut(default, heir, For)));
+            return true;
+        }
+    }
+
+    /// <summary>The master that hands over next is told of a drill right then: a word that cannot be put off, and that its successor lacks.</summary>
+    internal sealed record WordAtAHandover(TimeSpan At, int WindowMs) : Fault(At)
+    {
+        internal override string Kind => "word at a handover";
+
+        internal override TimeSpan Lasts => Ms(WindowMs);
+
+        internal override Unrest Unrest => Unrest.None;
+
+        internal override bool Begin(Cluster cluster)
+        {
+            cluster.Next.Heir.Await(_ =>
+            {
+                var master = cluster.ActingMaster();
+                cluster.BeginAfter(
+                    TimeSpan.Zero,
+                    new Said(default, master, master, EventKind.Panic, WindowMs) { IsDrill = true }
+                );
+            });
+            return true;
+        }
+    }
+
+    /// <summary>An operator has the master give up its seat, and takes his word back. Unlike a <see cref="PlannedStop"/> it excuses nobody.</summary>
+    internal sealed record DrainedMaster(TimeSpan At, TimeSpan For) : Fault(At)
+    {
+        internal override string Kind => "drained master";
+
+        internal override TimeSpan Lasts => For;
+
+        internal override Unrest Unrest => Unrest.None;
+
+        internal override bool Begin(Cluster cluster)
+        {
+            var master = cluster.ActingMaster();
+            cluster.Operator.Stop(master, isOff: false);
+            cluster.Agenda.After(For, () => cluster.Operator.Stop(master, isOff: true));
             return true;
         }
     }

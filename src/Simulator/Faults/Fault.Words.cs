@@ -119,6 +119,9 @@ internal abstract partial record Fault
     /// <summary>Local events for which nobody waits, evenly over a time: a memory module that goes bad, a port that flaps.</summary>
     internal sealed record Storm(TimeSpan At, TimeSpan For, NodeId Node, EventKind Word, int Count) : Fault(At)
     {
+        /// <summary>Its reader loses no wake-up. Else it sleeps through half of a storm, and reads the rest in bursts.</summary>
+        public bool IsSteady { get; init; }
+
         internal override string Kind => "storm of local events";
 
         internal override NodeId Place => Node;
@@ -132,10 +135,19 @@ internal abstract partial record Fault
             var host = cluster.Host(Node);
             for (var told = 0; told < Count; told++)
             {
-                cluster.Agenda.After(For * told / Count, () => host.Kernel?.Tell(Word, 0));
+                cluster.Agenda.After(For * told / Count, () => Tell(host));
             }
 
             return host.Kernel is { Runs: true };
+        }
+
+        private void Tell(Host host)
+        {
+            host.Kernel?.Tell(Word, 0);
+            if (IsSteady)
+            {
+                host.Kernel?.Driver.WakeReader();
+            }
         }
     }
 }

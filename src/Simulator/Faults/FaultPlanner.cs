@@ -89,7 +89,7 @@ internal sealed class FaultPlanner
         faults.Add(
             new Fault.Series(Calm + dice.Between(1_000, 2_000), $"episode: {episode.Name}", new(episode.Faults))
         );
-        var plan = Finish(seed, Calm + episode.Length, episode.Tables, null);
+        var plan = Finish(seed, Calm + episode.Length, episode.Tables, null, episode.IsSlow);
         return plan with { Handlers = episode.Handlers ?? plan.Handlers, Untagged = episode.Untagged ?? plan.Untagged };
     }
 
@@ -145,11 +145,11 @@ internal sealed class FaultPlanner
             new StormStory(new Dice(new Prng(seed ^ StormSalt), dice.Shape), faults).Draw(Calm, length);
         }
 
-        return Finish(seed, faultsEnd, tables, batches);
+        return Finish(seed, faultsEnd, tables, batches, isSlow: false);
     }
 
     // The world in which those faults strike.
-    private FaultPlan Finish(ulong seed, TimeSpan faultsEnd, TableLimits? tables, TableLimits? batches)
+    private FaultPlan Finish(ulong seed, TimeSpan faultsEnd, TableLimits? tables, TableLimits? batches, bool isSlow)
     {
         var profile = ProfileOf(seed);
         faults.Sort(static (left, right) => left.At.CompareTo(right.At));
@@ -157,7 +157,7 @@ internal sealed class FaultPlanner
         // Slow rhythms take their time to agree again: elections of seconds, doubled with each that fails.
         var quietEnd = faultsEnd + TimeSpan.FromSeconds(profile == TimingProfile.Calm ? 120 : 20);
         var end = lastEnds > quietEnd ? lastEnds : quietEnd;
-        var fast = chance.Chance(3, 4);
+        var fast = chance.Chance(3, 4) && !isSlow;
         var waitsForHandler = faults.Exists(fault => fault.When?.Name == MomentName.HandlersRun);
         return new FaultPlan(
             seed,
@@ -166,7 +166,7 @@ internal sealed class FaultPlanner
             chance.Chance(1, 5) ? dice.AnyNodes() : default,
             TimeSpan.FromMicroseconds(fast ? 30 : 500),
             TimeSpan.FromMicroseconds(fast ? 1500 : 20_000),
-            TimeSpan.FromMilliseconds(chance.Chance(3, 4) ? 3 : 20),
+            TimeSpan.FromMilliseconds(chance.Chance(3, 4) && !isSlow ? 3 : 20),
             HandlerDraw.Draw(dice, waitsForHandler ? 2 : 0),
             [.. faults],
             faultsEnd,

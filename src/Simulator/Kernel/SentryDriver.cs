@@ -23,6 +23,8 @@ internal sealed class SentryDriver(Host host)
 
     public void Detach() => reader = null;
 
+    public void WakeReader() => reader?.Read();
+
     /// <summary>The module is gone: whoever reads it has to open the device again.</summary>
     public void Unload()
     {

@@ -30,6 +30,9 @@ internal sealed record Episode(string Name, ImmutableArray<Fault> Faults)
     /// <summary>Null: any.</summary>
     public NodeSet? Untagged { get; init; }
 
+    /// <summary>Network and disks are the slowest that any life has. False: any.</summary>
+    public bool IsSlow { get; init; }
+
     /// <summary>Its faults are over by then, or are ended.</summary>
     public TimeSpan Length { get; init; } = TimeSpan.FromSeconds(25);
 

@@ -172,32 +172,32 @@ internal static class VoterEpisodes
             Fits = cast.HasSpare,
         };
 
-    // Four meet a few words that cannot be put off; the last meets words from all sides, for longer than a master tries.
-    private static Episode HandoversUnderLoad(Cast cast) =>
-        new(
+    // The first, and a planned stop, meet words for longer than a master tries. Three more meet one at their very instant.
+    private static Episode HandoversUnderLoad(Cast cast)
+    {
+        TimeSpan[] later = [TimeSpan.FromSeconds(14), TimeSpan.FromSeconds(17), TimeSpan.FromSeconds(20)];
+        var drained = TimeSpan.FromSeconds(4);
+        return new(
             "handovers under load",
             [
-                .. Enumerable.Range(1, 5).Select(turn => new Fault.Handover(TimeSpan.FromSeconds(3 * turn), null)),
-                .. Enumerable
-                    .Range(1, 4)
-                    .SelectMany(turn => Enumerable.Repeat(TimeSpan.FromSeconds(3 * turn), 8))
-                    .Select(at => new Fault.Local(
-                        at + cast.Between(0, 20),
-                        cast.Dice.SomeNode(),
-                        EventKind.OutOfMemory,
-                        2_000
-                    )),
-                .. cast
-                    .Followers.Append(cast.Master)
-                    .Select(voter => new Fault.Storm(
-                        TimeSpan.FromSeconds(15),
-                        cast.Between(600, 800),
-                        voter,
-                        EventKind.LinkChange,
-                        30
-                    )),
+                new Fault.Handover(default, null),
+                new Fault.Storm(default, cast.Between(900, 1_100), cast.Witness, EventKind.LinkChange, 150)
+                {
+                    IsSteady = true,
+                },
+                new Fault.DrainedMaster(drained, cast.Between(4_000, 6_000)),
+                new Fault.Storm(drained, cast.Between(1_700, 1_900), cast.Victim, EventKind.MemoryFault, 250)
+                {
+                    IsSteady = true,
+                },
+                .. later.Select(at => new Fault.Handover(at, null)),
+                .. later.Select(at => new Fault.WordAtAHandover(at, 2_000)),
             ]
-        );
+        )
+        {
+            IsSlow = true,
+        };
+    }
 
     // Each has lost its seat before the next dies, down to the last of two.
     private static Episode AllButOneInTurn(Cast cast) =>
