@@ -102,11 +102,17 @@ internal sealed class Chronicle
 
     public void Take(Sighting sighting)
     {
-        if (sighting.Routine == Routine.None)
+        if (!sighting.IsRoutine)
         {
             TakeNews(sighting);
         }
-        else if (sighting is Sighting.Done { Effect: Effect.Send { Frame.Message: Message.AppendEntries beat } })
+        else if (
+            sighting is Sighting.Done
+            {
+                Topic: Topic.AppendSent,
+                Effect: Effect.Send { Frame.Message: Message.AppendEntries beat }
+            }
+        )
         {
             TakeBeat(sighting, beat);
         }

@@ -28,6 +28,9 @@ internal sealed class IncidentStory(Entry entry, EntryPayload.Opened opened)
 
     /// <summary>Why and where it ended; null: open.</summary>
     public (CloseReason Reason, LogIndex Index)? Closed { get; set; }
+
+    /// <summary>It says that its victim's life ends, or may. What was only noted is never closed here, since its handlers are owed all the same.</summary>
+    public bool IsOpenClaim => Closed is null && (opened.Kind.IsFatal() || opened.Kind == EventKind.PowerOff);
 }
 
 /// <summary>The committed entries of the cluster, each as it was first said to be committed.</summary>

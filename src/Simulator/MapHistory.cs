@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
@@ -6,6 +7,8 @@ namespace ClusterRas.Simulator;
 /// <summary>The maps that were committed, as the nodes say, and with which each node runs. Judges nothing.</summary>
 internal sealed class MapHistory
 {
+    private static readonly ConditionalWeakTable<string, TopologyReading> Readings = [];
+
     private readonly SortedDictionary<long, EntryPayload.MapChanged> committed = [];
     private readonly Dictionary<NodeId, long> runs = [];
     private readonly HashSet<NodeId> goByFile = [];
@@ -28,7 +31,10 @@ internal sealed class MapHistory
     /// <summary>The map of an entry, whose ids may be all that any cluster can have; null: there is none, or it is no map.</summary>
     public static Topology? Read(string? text) =>
         text is not null
-        && TopologyFile.Read(text, "map", new() { NodeCountMax = Limits.NodeCountMax })
+        && Readings.GetValue(
+            text,
+            static text => TopologyFile.Read(text, "map", new() { NodeCountMax = Limits.NodeCountMax })
+        )
             is TopologyReading.Accepted accepted
             ? accepted.Topology
             : null;

@@ -11,6 +11,9 @@ internal sealed class NodeTable<T>
 
     public int Count => known.Count;
 
+    /// <summary>In the order of the nodes; it may be changed meanwhile.</summary>
+    public IEnumerable<(NodeId Node, T Value)> All => known.Nodes().Select(node => (node, this[node]));
+
     public T this[NodeId node]
     {
         get => TryGetValue(node, out var value) ? value : throw new KeyNotFoundException($"{node} is not known");

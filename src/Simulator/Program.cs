@@ -92,6 +92,9 @@ static int SweepAll(Arguments arguments)
     var first = arguments.From ?? (ulong)(DateTime.UtcNow.Ticks % 1_000_000_000_000);
     using var stop = new CancellationTokenSource();
     using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+
+    // What a script has put in the background does not get that one.
+    using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
     var order = SweepOrder.Of(first, arguments.Count, arguments.NodeCount, arguments.DieCount) with
     {
         CoreCount = arguments.CoreCount ?? Environment.ProcessorCount,

@@ -7,9 +7,11 @@ namespace ClusterRas.Simulator;
 
 /// <summary>What can be seen of a cluster from outside: inputs, effects, disks and kernels. Never a machine's inside.</summary>
 /// <param name="At">Since the world began; every node's clock differs from it.</param>
-/// <param name="Routine">Which of the things that are seen all the time.</param>
-internal abstract record Sighting(TimeSpan At, NodeId Node, Routine Routine = Routine.None)
+internal abstract record Sighting(TimeSpan At, NodeId Node, Topic Topic = Topic.None)
 {
+    /// <summary>It is seen over and over while nothing happens.</summary>
+    public bool IsRoutine => Topic.IsRoutine();
+
     /// <summary>A fault begins; the node is known by now.</summary>
     internal sealed record FaultBegan(TimeSpan At, NodeId Node, Fault Fault) : Sighting(At, Node);
 
@@ -33,9 +35,13 @@ internal abstract record Sighting(TimeSpan At, NodeId Node, Routine Routine = Ro
     internal sealed record Stopped(TimeSpan At, NodeId Node, string Why) : Sighting(At, Node);
 
     /// <summary>A machine took an input.</summary>
-    internal sealed record Took(TimeSpan At, NodeId Node, Instant Now, Input Input, Instant NextWake)
-        : Sighting(At, Node, Routines.Of(Input))
+    internal sealed record Took(TimeSpan At, NodeId Node, Instant Now, Input Input, Instant NextWake, Topic Topic)
+        : Sighting(At, Node, Topic)
     {
+        /// <summary>One that is not known to be amid routine.</summary>
+        public Took(TimeSpan At, NodeId Node, Instant Now, Input Input, Instant NextWake)
+            : this(At, Node, Now, Input, NextWake, Topics.Of(Input) | Topic.Step) { }
+
         /// <summary>It is a frame, and the same step tells that it was dropped as another process's. <see cref="Oracles.EndedProcesses"/> judges that.</summary>
         public bool IsVoid { get; init; }
 
@@ -45,21 +51,22 @@ internal abstract record Sighting(TimeSpan At, NodeId Node, Routine Routine = Ro
 
     /// <summary>A machine asked for an effect.</summary>
     internal sealed record Decided(TimeSpan At, NodeId Node, Instant Now, Effect Effect)
-        : Sighting(At, Node, Routines.OfDecided(Effect));
+        : Sighting(At, Node, Topics.OfDecided(Effect));
 
     /// <summary>An effect was carried out.</summary>
     internal sealed record Done(TimeSpan At, NodeId Node, Instant Now, Effect Effect)
-        : Sighting(At, Node, Routines.OfDone(Effect));
+        : Sighting(At, Node, Topics.OfDone(Effect));
 
     /// <summary>A write is on disk.</summary>
-    internal sealed record Stored(TimeSpan At, NodeId Node, DiskWrite Write) : Sighting(At, Node);
+    internal sealed record Stored(TimeSpan At, NodeId Node, DiskWrite Write) : Sighting(At, Node, Topic.Stored);
 
     /// <summary>A node's kernel begins to claim that something happens to it.</summary>
     internal sealed record Claimed(TimeSpan At, NodeId Node, Life Life, EventKind Kind, int WindowMs)
         : Sighting(At, Node);
 
     /// <summary>A copy of a device record was read at a witness.</summary>
-    internal sealed record Shown(TimeSpan At, NodeId Node, Instant Now, DeviceRecord Record) : Sighting(At, Node)
+    internal sealed record Shown(TimeSpan At, NodeId Node, Instant Now, DeviceRecord Record)
+        : Sighting(At, Node, Topic.Shown)
     {
         /// <summary>When its kernel put it there.</summary>
         public Instant QueuedAt { get; init; } = Now;

@@ -15,6 +15,7 @@ public sealed class HandlerPlaceOracleTests
 
     [Theory]
     [InlineData("has it", true)]
+    [InlineData("has told of a link change", true)]
     [InlineData("has it no more", false)]
     [InlineData("is dying, too", false)]
     [InlineData("has no road", false)]
@@ -33,6 +34,7 @@ public sealed class HandlerPlaceOracleTests
         _ = other switch
         {
             "has it no more" => trace.Take(B, new Input.HandlersPresent([])),
+            "has told of a link change" => trace.Agree(Entry(3, Opened(WordsOf(B, B, EventKind.LinkChange), B))),
             "is dying, too" => trace.Agree(Entry(3, Opened(WordsOf(A, B), B))),
             "has no road" => trace.Decide(A, new Effect.Note(new Fact.LinkSuspect(toB, default))),
             _ => trace,

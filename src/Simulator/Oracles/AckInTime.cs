@@ -11,6 +11,8 @@ internal sealed class AckInTime : IOracle
 
     public string Name => "S7";
 
+    public Topic Sees => Topic.Act | Topic.Shown;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

@@ -8,6 +8,8 @@ internal sealed class ActsOnce : IOracle
 {
     public string Name => "S6";
 
+    public Topic Sees => Topic.Commit;
+
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting is Sighting.Decided { Effect: Effect.Committed } ? Again(chronicle) : null;
 

@@ -20,7 +20,7 @@ internal sealed class Admissions : IOracle
 
     public string Name => "R5";
 
-    public Routine Sees => Routine.BeatDecided;
+    public Topic Sees => Topic.HelloTaken | Topic.HelloDecided | Topic.Persist | Topic.Commit | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -15,7 +15,7 @@ internal sealed class AnsweredByAckBy(RelayedCopies copies) : IOracle
 
     public IReadOnlyList<IRegister> Reads { get; } = [copies];
 
-    public Routine Sees => Routine.Taken;
+    public Topic Sees => Topic.Taken | Topic.Commit | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -9,7 +9,7 @@ internal sealed class AnsweringMajority(ProtocolOptions options) : IOracle
 
     public string Name => "G";
 
-    public Routine Sees => Routine.AppendTaken;
+    public Topic Sees => Topic.ReplyTaken | Topic.FrameTaken | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -11,6 +11,8 @@ internal sealed class AnswersSaidAgain : IOracle
 
     public string Name => "H";
 
+    public Topic Sees => Topic.NewsTaken | Topic.FrameDecided | Topic.Note | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (desks.See(sighting) is not { } desk)

@@ -15,7 +15,7 @@ internal sealed class AskedThroughPeers(ProtocolOptions options, OpenRoads roads
 
     public IReadOnlyList<IRegister> Reads { get; } = [roads];
 
-    public Routine Sees => Routine.BeatDecided;
+    public Topic Sees => Topic.BeatDecided | Topic.HelloDecided | Topic.FrameDecided;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -19,6 +19,8 @@ internal sealed class Backlogs : IRegister
     /// <summary>Null: it does not run.</summary>
     public Backlog? Of(NodeId node) => backlogs.Of(node);
 
+    public Topic Sees => Topic.Persist;
+
     public void See(Sighting sighting)
     {
         if (backlogs.See(sighting) is { } backlog && sighting is Sighting.Decided { Effect: Effect.Persist persist })

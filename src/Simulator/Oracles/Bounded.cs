@@ -45,7 +45,7 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
 
     public string Name => "S12";
 
-    public Routine Sees => Routine.BeatTaken | Routine.BeatDecided | Routine.AppendTaken | Routine.AppendDecided;
+    public Topic Sees => Topic.Arrived | Topic.Said | Topic.Persist | Topic.Note | Topic.Stored;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -16,7 +16,7 @@ internal sealed class BoundedBackoff(ProtocolOptions options) : IOracle
 
     public string Name => "L3";
 
-    public Routine Sees => Routine.Taken;
+    public Topic Sees => Topic.Taken | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

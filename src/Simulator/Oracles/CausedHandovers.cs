@@ -17,7 +17,14 @@ internal sealed class CausedHandovers(ProtocolOptions options) : IOracle
 
     public string Name => "L4";
 
-    public Routine Sees => Routine.AppendTaken;
+    public Topic Sees =>
+        Topic.ReplyTaken
+        | Topic.FrameTaken
+        | Topic.InputTaken
+        | Topic.FrameDecided
+        | Topic.Persist
+        | Topic.Commit
+        | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

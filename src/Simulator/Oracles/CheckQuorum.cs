@@ -13,7 +13,7 @@ internal sealed class CheckQuorum(ProtocolOptions options) : IOracle
 
     public string Name => "S2";
 
-    public Routine Sees => Routine.AppendSent | Routine.AppendTaken;
+    public Topic Sees => Topic.ReplyTaken | Topic.FrameTaken | Topic.Note | Topic.LeadSent;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -11,6 +11,8 @@ internal sealed class ChosenMessengers(ProtocolOptions options, Hearing hearing)
 
     public IReadOnlyList<IRegister> Reads { get; } = [hearing];
 
+    public Topic Sees => Topic.FrameDecided;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         return

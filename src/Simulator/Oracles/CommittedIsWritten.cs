@@ -11,6 +11,8 @@ internal sealed class CommittedIsWritten : IOracle
 
     public string Name => "S3";
 
+    public Topic Sees => Topic.Done;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

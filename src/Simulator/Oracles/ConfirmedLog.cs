@@ -18,7 +18,15 @@ internal sealed class ConfirmedLog : IOracle
 
     public string Name => "S3";
 
-    public Routine Sees => Routine.AppendTaken | Routine.AppendDecided;
+    public Topic Sees =>
+        Topic.NewsTaken
+        | Topic.AppendTaken
+        | Topic.ReplyTaken
+        | Topic.ReplyDecided
+        | Topic.FrameDecided
+        | Topic.Persist
+        | Topic.Commit
+        | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -16,6 +16,8 @@ internal sealed class DeadLeftAlone(ProtocolOptions options) : IOracle
 
     public string Name => "H";
 
+    public Topic Sees => Topic.FrameDecided | Topic.Commit | Topic.Note | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

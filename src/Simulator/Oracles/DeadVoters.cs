@@ -12,6 +12,8 @@ internal sealed class DeadVoters(ProtocolOptions options, Hearing hearing) : IOr
 
     public IReadOnlyList<IRegister> Reads { get; } = [hearing];
 
+    public Topic Sees => Topic.Persist;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (

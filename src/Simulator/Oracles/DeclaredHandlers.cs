@@ -7,6 +7,8 @@ internal sealed class DeclaredHandlers : IOracle
 {
     public string Name => "H";
 
+    public Topic Sees => Topic.Commit;
+
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting is Sighting.Decided { Effect: Effect.Committed } ? Judge(chronicle.Log) : null;
 

@@ -13,6 +13,8 @@ internal sealed class DismissedSilence : IOracle
 
     public string Name => "S6";
 
+    public Topic Sees => Topic.Commit;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

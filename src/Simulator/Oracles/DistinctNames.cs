@@ -16,6 +16,8 @@ internal sealed class DistinctNames : IOracle
 
     public string Name => "S8";
 
+    public Topic Sees => Topic.InputTaken | Topic.FrameDecided | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

@@ -5,7 +5,7 @@ internal sealed class DriverRules : IOracle
 {
     public string Name => "driver";
 
-    public Routine Sees => Routine.Taken;
+    public Topic Sees => Topic.Taken;
 
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting switch

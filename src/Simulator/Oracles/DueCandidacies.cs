@@ -19,7 +19,7 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
 
     public string Name => "L4";
 
-    public Routine Sees => Routine.Taken;
+    public Topic Sees => Topic.Taken | Topic.FrameDecided | Topic.Persist | Topic.Note | Topic.Stored;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -8,7 +8,7 @@ internal sealed class DurableAnswers : IOracle
 {
     public string Name => "S3";
 
-    public Routine Sees => Routine.AppendSent;
+    public Topic Sees => Topic.Commit | Topic.ReplySent | Topic.FrameSent | Topic.Done | Topic.Stored;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -44,10 +44,9 @@ internal sealed class DurableAnswers : IOracle
         // A disk that was lost since counts with what it had: it votes no more, so whoever is elected needs the voice of another one that
         // has the entry. A master that stood still meanwhile may well learn only now that a majority had it (life 444416810639 of 16).
         var holders = voters.Where(v => chronicle.Disk(v)?.Holds(entry) == true);
-        var names = string.Join(' ', holders.Select(v => v.Node));
         return holders.Count() > voters.Count / 2
             ? null
-            : $"{node} says that {entry} is committed, but only the disks of [{names}] hold it";
+            : $"{node} says that {entry} is committed, but only the disks of [{string.Join(' ', holders.Select(v => v.Node))}] hold it";
     }
 
     private static string? Matched(NodeId node, Message message, Chronicle chronicle)

@@ -19,7 +19,8 @@ internal sealed class ElectionRules : IOracle
 
     public string Name => "S1";
 
-    public Routine Sees => Routine.AppendTaken | Routine.AppendDecided;
+    public Topic Sees =>
+        Topic.AppendTaken | Topic.FrameTaken | Topic.AppendDecided | Topic.FrameDecided | Topic.Persist | Topic.Commit;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -109,6 +110,11 @@ internal sealed class ElectionRules : IOracle
     private string? Leads(NodeId node, Term term, Chronicle chronicle)
     {
         var run = chronicle.Run(node);
+        if (leads.TryGetValue(node, out var known) && known == (run, term))
+        {
+            return null;
+        }
+
         if (terms.TryGetValue((node, run), out var current) && term.CompareTo(current) < 0)
         {
             // Said when it was master, and said again by its links: what it commits now is of another term.

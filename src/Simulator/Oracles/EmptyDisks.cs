@@ -6,6 +6,8 @@ internal sealed class EmptyDisks : IOracle
 {
     public string Name => "B2";
 
+    public Topic Sees => Topic.Stored;
+
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting is Sighting.Stored { Write: { Append.Count: > 0 } or { Snapshot: not null } }
         && chronicle.Disk(sighting.Node) is { HardState.Cluster.IsNone: true }

@@ -16,7 +16,7 @@ internal sealed class EndedProcesses : IOracle
 
     public string Name => "L2";
 
-    public Routine Sees => Routine.BeatTaken | Routine.AppendTaken | Routine.BeatDecided;
+    public Topic Sees => Topic.Arrived | Topic.InputTaken | Topic.HelloDecided | Topic.Note | Topic.Act;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

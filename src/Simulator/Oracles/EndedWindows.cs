@@ -10,6 +10,8 @@ internal sealed class EndedWindows : IOracle
 
     public string Name => "L5";
 
+    public Topic Sees => Topic.NewsTaken | Topic.Note | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (witnesses.See(sighting) is not { } witness)

@@ -12,6 +12,8 @@ internal sealed class EveryAlarm : IOracle
 
     public string Name => "S6";
 
+    public Topic Sees => Topic.NewsTaken | Topic.Persist | Topic.Commit | Topic.Note | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (heralds.See(sighting) is not { } herald)

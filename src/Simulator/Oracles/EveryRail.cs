@@ -12,7 +12,7 @@ internal sealed class EveryRail : IOracle
 
     public string Name => "L2";
 
-    public Routine Sees => Routine.Taken;
+    public Topic Sees => Topic.Step | Topic.FrameDecided | Topic.Note | Topic.Act;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -14,7 +14,7 @@ internal sealed class EveryRoadInUse(ProtocolOptions options) : IOracle
 
     public string Name => "L2";
 
-    public Routine Sees => Routine.BeatTaken;
+    public Topic Sees => Topic.BeatTaken | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -13,6 +13,8 @@ internal sealed class EveryWishAnswered(ProtocolOptions options) : IOracle
 
     public string Name => "L5";
 
+    public Topic Sees => Topic.InputTaken | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (sighting is Sighting.Settled settled)

@@ -29,6 +29,8 @@ internal sealed class EveryWordEnds : IOracle
 
     public string Name => "L5";
 
+    public Topic Sees => Topic.InputTaken | Topic.Commit | Topic.Note | Topic.Act | Topic.Done | Topic.Stored;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

@@ -17,6 +17,8 @@ internal sealed class ExactRelease : IOracle
 
     public string Name => "S4";
 
+    public Topic Sees => Topic.InputTaken | Topic.Act | Topic.Done | Topic.Shown;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

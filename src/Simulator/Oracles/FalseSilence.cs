@@ -21,6 +21,8 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
 
     public IReadOnlyList<IRegister> Reads { get; } = [hearing];
 
+    public Topic Sees => Topic.HelloTaken | Topic.InputTaken | Topic.Persist | Topic.Note | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         NoteRoads(sighting);
@@ -111,7 +113,7 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
     // What it does not hear yet is no silence, if it is of the map. Its former process may have said something that is on its way.
     private string? WhoHasJustStarted(NodeId hearer, Hearing.Ears here, NodeId victim, TimeSpan at, Chronicle chronicle)
     {
-        foreach (var (other, said) in here.Told)
+        foreach (var (other, said) in here.Told.All)
         {
             if (
                 other != victim
@@ -160,15 +162,12 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
     private string? WhoHears(Hearing.Ears here, NodeId victim, Chronicle chronicle)
     {
         var silentAfter = options.SilentAfter - Hearing.Blur;
-        foreach (var (rail, heard) in here.Heard)
+        if (here.HeardAgo(victim) is { } ago && ago < silentAfter)
         {
-            if (rail.Node == victim && here.Ran - heard < silentAfter)
-            {
-                return Say($"heard it {(here.Ran - heard).TotalMilliseconds:0} ms ago itself");
-            }
+            return Say($"heard it {ago.TotalMilliseconds:0} ms ago itself");
         }
 
-        foreach (var (other, (at, vector)) in here.Told)
+        foreach (var (other, (at, vector)) in here.Told.All)
         {
             // Older ones stand for a peer that is not heard either. Nobody waits for the next word of who is out of the map.
             var isNewest = options.HeartbeatEvery + (chronicle.Maps.IsOut(other) ? TimeSpan.Zero : Hearing.Blur);
@@ -197,7 +196,7 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
     // Whoever is heard may hear it, and a majority has to say that it does not.
     private string? WhoIsUnasked(Hearing.Ears here, NodeId victim, NodeId master, Chronicle chronicle)
     {
-        foreach (var (other, (at, _)) in here.Told)
+        foreach (var (other, (at, _)) in here.Told.All)
         {
             var ago = here.Ran - at;
             if (

@@ -21,6 +21,8 @@ internal sealed class FirstStart(ProtocolOptions options, Hearing hearing) : IOr
 
     public IReadOnlyList<IRegister> Reads { get; } = [hearing];
 
+    public Topic Sees => Topic.HelloTaken | Topic.Persist | Topic.Note | Topic.FrameSent;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (links.See(sighting) is not { } known || hearing.Of(sighting.Node) is not { Ran: var now })

@@ -18,6 +18,8 @@ internal sealed class FreshDeaths : IOracle
 
     public string Name => "S6";
 
+    public Topic Sees => Topic.Persist | Topic.Commit;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (sighting is Sighting.Decided { Effect: Effect.Committed })

@@ -8,6 +8,8 @@ internal sealed class FreshDecisions(ProtocolOptions options) : IOracle
 {
     public string Name => "S2";
 
+    public Topic Sees => Topic.FrameSent;
+
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting is Sighting.Done { Effect: Effect.Send send } done
         && DecidedAt(send.SaidBy(done.Node).Message) is { } decided

@@ -13,7 +13,7 @@ internal sealed class GivenVotes : IOracle
 
     public string Name => "L4";
 
-    public Routine Sees => Routine.Taken;
+    public Topic Sees => Topic.Step | Topic.FrameDecided | Topic.Persist;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

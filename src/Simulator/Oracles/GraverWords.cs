@@ -7,6 +7,8 @@ internal sealed class GraverWords : IOracle
 {
     public string Name => "S3";
 
+    public Topic Sees => Topic.Note;
+
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting
             is Sighting.Decided

@@ -15,6 +15,8 @@ internal sealed class GroupRules(ProtocolOptions options) : IOracle
 
     public string Name => "G";
 
+    public Topic Sees => Topic.Persist | Topic.FrameSent;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

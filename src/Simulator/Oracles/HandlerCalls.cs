@@ -23,6 +23,8 @@ internal sealed class HandlerCalls : IOracle
 
     public string Name => "H";
 
+    public Topic Sees => Topic.FrameTaken | Topic.FrameDecided | Topic.Commit | Topic.Note | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

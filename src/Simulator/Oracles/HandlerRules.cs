@@ -10,6 +10,8 @@ internal sealed class HandlerRules : IOracle
 
     public string Name => "H";
 
+    public Topic Sees => Topic.InputTaken | Topic.Commit | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting switch
         {

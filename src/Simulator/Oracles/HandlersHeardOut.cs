@@ -21,6 +21,8 @@ internal sealed class HandlersHeardOut : IOracle
 
     public string Name => "H";
 
+    public Topic Sees => Topic.InputTaken | Topic.FrameDecided | Topic.Commit | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting switch
         {

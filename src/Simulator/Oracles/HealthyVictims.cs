@@ -18,6 +18,8 @@ internal sealed class HealthyVictims(ProtocolOptions options, Hearing hearing) :
 
     public IReadOnlyList<IRegister> Reads { get; } = [hearing];
 
+    public Topic Sees => Topic.HelloTaken | Topic.FrameDecided | Topic.Note | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         var here = lives.See(sighting);

@@ -12,6 +12,8 @@ internal sealed class HeardThroughPeers(ProtocolOptions options, RelayedCopies c
 
     public IReadOnlyList<IRegister> Reads { get; } = [copies];
 
+    public Topic Sees => Topic.FrameTaken | Topic.Note | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (heard.See(sighting) is not { } here)

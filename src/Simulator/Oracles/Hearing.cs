@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
@@ -16,7 +15,7 @@ internal sealed class Hearing(ProtocolOptions options) : IRegister
     /// <summary>How far the measures of the two sides of a link may differ by what they count from, and how late waking is without being a pause.</summary>
     public static TimeSpan Blur { get; } = TimeSpan.FromMilliseconds(100);
 
-    public Routine Sees => Routine.Taken;
+    public Topic Sees => Topic.Taken | Topic.Note | Topic.Act;
 
     /// <summary>Null: it does not run.</summary>
     public Ears? Of(NodeId node) => ears.Of(node);
@@ -57,26 +56,26 @@ internal sealed class Hearing(ProtocolOptions options) : IRegister
     /// <summary>Times are those in which the process ran, as far as can be seen.</summary>
     public sealed class Ears(TimeSpan startedAt, TimeSpan runsAtLeastEvery)
     {
-        private readonly HashSet<LinkId> accepted = [];
-        private readonly Dictionary<NodeId, TimeSpan> spokeAt = [];
+        private readonly RailTable<bool> accepted = new();
+        private readonly NodeTable<TimeSpan?> spokeAt = new();
         private TimeSpan lastAt = startedAt;
-        private ((NodeId Node, Die Die) Link, TimeSpan? Heard, Said? Told)? last;
+        private (LinkId Link, TimeSpan? Heard, Said? Told)? last;
 
         public TimeSpan Ran { get; private set; }
 
         /// <summary>When each rail of a peer was last heard.</summary>
-        public Dictionary<(NodeId Node, Die Die), TimeSpan> Heard { get; } = [];
+        public RailTable<TimeSpan?> Heard { get; } = new();
 
         /// <summary>What each peer last said of whom it hears, and when; be it late.</summary>
-        public Dictionary<NodeId, Said> Told { get; } = [];
+        public NodeTable<Said> Told { get; } = new();
 
         /// <summary>For how long nothing of a peer was heard on any rail; null: nothing ever was.</summary>
         public TimeSpan? HeardAgo(NodeId peer)
         {
             TimeSpan? least = null;
-            foreach (var (rail, heard) in Heard)
+            foreach (var heard in Heard.Of(peer))
             {
-                if (rail.Node == peer && (least is null || Ran - heard < least))
+                if (least is null || Ran - heard < least)
                 {
                     least = Ran - heard;
                 }
@@ -86,7 +85,7 @@ internal sealed class Hearing(ProtocolOptions options) : IRegister
         }
 
         /// <summary>For how long a peer has sent no frame but heartbeats and hellos; null: it never has.</summary>
-        public TimeSpan? SpokeAgo(NodeId peer) => Ran - Before(spokeAt, peer);
+        public TimeSpan? SpokeAgo(NodeId peer) => Ran - spokeAt.GetValueOrDefault(peer);
 
         public void Take(Sighting.Took took)
         {
@@ -97,10 +96,10 @@ internal sealed class Hearing(ProtocolOptions options) : IRegister
             switch (took.Input)
             {
                 case Input.LinkOpened opened:
-                    accepted.Remove(opened.Link);
+                    accepted[opened.Link] = false;
                     break;
                 case Input.LinkClosed closed:
-                    accepted.Remove(closed.Link);
+                    accepted[closed.Link] = false;
                     break;
                 case Input.Arrived { Frame.Message: Message.Heartbeat beat } arrived:
                     Hear(arrived.Link, beat);
@@ -121,58 +120,34 @@ internal sealed class Hearing(ProtocolOptions options) : IRegister
             }
 
             last = null;
-            Put(Heard, link, heard);
-            Put(Told, link.Node, told);
+            Heard[link] = heard;
+            if (told is { } before)
+            {
+                Told[link.Peer] = before;
+            }
+            else
+            {
+                Told.Remove(link.Peer);
+            }
         }
 
         public void Keep(HashSet<NodeId> peers)
         {
-            foreach (var gone in Heard.Keys.Where(link => !peers.Contains(link.Node)).ToArray())
+            foreach (var gone in NodeSet.All(Limits.NodeCountMax).Nodes().Except(peers))
             {
-                Heard.Remove(gone);
-            }
-
-            foreach (var gone in Told.Keys.Where(peer => !peers.Contains(peer)).ToArray())
-            {
+                Heard.Of(gone).Clear();
                 Told.Remove(gone);
             }
         }
 
         private void Hear(LinkId link, Message.Heartbeat beat)
         {
-            var rail = (link.Peer, link.Die);
-            ref var told = ref CollectionsMarshal.GetValueRefOrAddDefault(Told, link.Peer, out var wasTold);
-            var toldBefore = wasTold ? told : (Said?)null;
-            told = new Said(Ran, beat.Vector) { TakenAt = lastAt };
+            last = (link, Heard[link], Told.TryGetValue(link.Peer, out var before) ? before : null);
+            Told[link.Peer] = new Said(Ran, beat.Vector) { TakenAt = lastAt };
 
             // The first may come before its hello is accepted.
-            if (accepted.Add(link))
-            {
-                last = (rail, Before(Heard, rail), toldBefore);
-                return;
-            }
-
-            ref var heard = ref CollectionsMarshal.GetValueRefOrAddDefault(Heard, rail, out var wasHeard);
-            last = (rail, wasHeard ? heard : null, toldBefore);
-            heard = Ran;
-        }
-
-        private static TValue? Before<TKey, TValue>(Dictionary<TKey, TValue> table, TKey key)
-            where TKey : notnull
-            where TValue : struct => table.TryGetValue(key, out var known) ? known : null;
-
-        private static void Put<TKey, TValue>(Dictionary<TKey, TValue> table, TKey key, TValue? value)
-            where TKey : notnull
-            where TValue : struct
-        {
-            if (value is { } known)
-            {
-                table[key] = known;
-            }
-            else
-            {
-                table.Remove(key);
-            }
+            Heard[link] = accepted[link] ? Ran : Heard[link];
+            accepted[link] = true;
         }
     }
 }

@@ -17,6 +17,8 @@ internal sealed class HeldAges : IOracle
 
     public string Name => "S6";
 
+    public Topic Sees => Topic.NewsTaken | Topic.FrameDecided | Topic.Persist | Topic.Note;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (memories.See(sighting) is not { } here)

@@ -19,7 +19,7 @@ internal sealed class HeldBack(RelayedCopies copies) : IOracle
 
     public IReadOnlyList<IRegister> Reads { get; } = [copies];
 
-    public Routine Sees => Routine.Taken;
+    public Topic Sees => Topic.Step | Topic.Note | Topic.Act;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -66,7 +66,7 @@ internal sealed class HeldBack(RelayedCopies copies) : IOracle
             return $"{took.Node} has the answer to {expected.Report} {expected.Left.TotalMilliseconds} ms before its window ends, and does not let go";
         }
 
-        if (took.Routine != Routine.None)
+        if (took.IsRoutine)
         {
             return null;
         }

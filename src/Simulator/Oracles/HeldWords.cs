@@ -14,6 +14,8 @@ internal sealed class HeldWords(ProtocolOptions options) : IOracle
 
     public string Name => "L4";
 
+    public Topic Sees => Topic.NewsTaken | Topic.Persist | Topic.Note | Topic.Stored;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (voters.See(sighting) is not { } voter)

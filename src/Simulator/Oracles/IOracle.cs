@@ -6,8 +6,8 @@ internal interface IOracle
     /// <summary>The promise, as the design names it.</summary>
     string Name { get; }
 
-    /// <summary>What it sees of the routine, beside all else; whatever it does not need costs a sweep nothing.</summary>
-    Routine Sees => Routine.None;
+    /// <summary>What it is shown, beside all that has no topic; whatever it does not need costs a sweep nothing.</summary>
+    Topic Sees { get; }
 
     /// <summary>What it looks things up in, beside the chronicle.</summary>
     IReadOnlyList<IRegister> Reads => [];

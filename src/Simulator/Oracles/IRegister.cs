@@ -4,7 +4,7 @@ namespace ClusterRas.Simulator.Oracles;
 internal interface IRegister
 {
     /// <summary>What it takes of the routine, beside all else.</summary>
-    Routine Sees => Routine.None;
+    Topic Sees { get; }
 
     void See(Sighting sighting);
 }

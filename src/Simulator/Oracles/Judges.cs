@@ -1,3 +1,4 @@
+using System.Numerics;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
@@ -10,24 +11,17 @@ internal sealed record Violation(string Oracle, Type SeenBy, TimeSpan At, string
 /// <summary>All oracles over one chronicle; the first violation stands.</summary>
 internal sealed class Judges
 {
-    // By the routine that is seen; place 0 is for all else.
-    private readonly Panel[] asked = new Panel[(int)Routine.CommitNoted + 1];
-    private readonly Action<Sighting>[][] told = new Action<Sighting>[(int)Routine.CommitNoted + 1][];
+    private readonly (IRegister Register, Topic Sees)[] registers;
+    private readonly (IOracle Oracle, Topic Sees)[] oracles;
+
+    // Two places for each topic: without Topic.Step, and with it.
+    private readonly Panel?[] panels = new Panel?[2 * 32];
 
     public Judges(Shape shape, params IOracle[] oracles)
     {
         Chronicle = new Chronicle(shape);
-        IRegister[] registers = [.. oracles.SelectMany(oracle => oracle.Reads).Distinct()];
-        asked[0] = new Panel(oracles);
-        told[0] = Array.ConvertAll(registers, TakenBy);
-        foreach (var routine in Enum.GetValues<Routine>())
-        {
-            if (routine is not (Routine.None or Routine.Taken))
-            {
-                asked[(int)routine] = new Panel(Array.FindAll(oracles, oracle => (oracle.Sees & routine) != 0));
-                told[(int)routine] = [.. registers.Where(register => (register.Sees & routine) != 0).Select(TakenBy)];
-            }
-        }
+        registers = [.. oracles.SelectMany(oracle => oracle.Reads).Distinct().Select(one => (one, one.Sees))];
+        this.oracles = Array.ConvertAll(oracles, one => (one, one.Sees));
     }
 
     public Chronicle Chronicle { get; }
@@ -37,7 +31,10 @@ internal sealed class Judges
 
     /// <summary>One of each.</summary>
     /// <param name="options">What the nodes go by.</param>
-    public static Judges Sworn(Shape shape, ProtocolOptions options)
+    public static Judges Sworn(Shape shape, ProtocolOptions options) => new(shape, All(options));
+
+    /// <summary>Each oracle that applies under these options, new.</summary>
+    public static IOracle[] All(ProtocolOptions options)
     {
         var hearing = new Hearing(options);
         var roads = new OpenRoads();
@@ -58,145 +55,143 @@ internal sealed class Judges
                 new TimelyMaster(options),
             ]
             : [];
-        return new Judges(
-            shape,
-            [
-                new DriverRules(),
-                new OneMasterPerTerm(),
-                new ElectionRules(),
-                new LaterTerms(copies),
-                new PreVotes(options),
-                new DueCandidacies(options),
-                new GivenVotes(),
-                new NoMinorityActs(),
-                new FreshDecisions(options),
-                new CheckQuorum(options),
-                new DurableAnswers(),
-                new CommittedIsWritten(),
-                new ConfirmedLog(),
-                new LogMatching(),
-                new GroupRules(options),
-                new SeatsWanted(options),
-                new OverdueChange(options),
-                new DeadVoters(options, hearing),
-                new StoppedVoters(),
-                new LastOfTwo(),
-                new SoundSuccessor(),
-                new CausedHandovers(options),
-                new PromptHandover(options),
-                new OneHandover(),
-                new TakenHandovers(options),
-                new StuckMaster(options),
-                new PresentLives(),
-                new HeldWords(options),
-                new HandlerRules(),
-                new DeclaredHandlers(),
-                new HandlerCalls(),
-                new HandlersHeardOut(),
-                new StartsSaidAgain(options, roads, hearing),
-                new StartsInTime(),
-                new MeantStarts(),
-                new StartsMadeAnew(options, hearing),
-                new StartsWhenDue(options, hearing),
-                new HealthyVictims(options, hearing),
-                new SoundPlaces(options, roads, hearing),
-                new DeadLeftAlone(options),
-                new AnswersSaidAgain(),
-                new PromptPresence(roads),
-                new PatientVerdicts(options),
-                new ReclaimCalls(),
-                new ReclaimsHeardOut(),
-                new ExactRelease(),
-                new SwallowedCopies(),
-                new OneAnswer(),
-                new TrueResults(),
-                new SnapshotBook(options),
-                new OneIncident(),
-                new OldWords(),
-                new TrueLives(),
-                new OldDeaths(),
-                new FreshDeaths(),
-                new HeldAges(),
-                new OneSender(),
-                new DismissedSilence(),
-                new EveryAlarm(),
-                new TrueGrants(),
-                new AckInTime(),
-                new HeldBack(copies),
-                new AnsweredByAckBy(copies),
-                new PatientAnswers(windows),
-                new TrueWindows(windows),
-                new DistinctNames(),
-                new FalseSilence(options, hearing),
-                new TakenBeforeSilence(options, hearing),
-                new TrueSights(hearing),
-                new RefutedQuestions(options),
-                new OwnPauses(hearing),
-                new RailsInTurn(options),
-                new Bounded(options),
-                new ShortLog(options),
-                new LeastMissed(),
-                new RefusedMap(),
-                new OneMap(),
-                new SoundMaps(options),
-                new LeaversLetGo(options, hearing),
-                new TrueRefusals(),
-                new SoundRecovery(),
-                new OrderedRecovery(),
-                new WrittenRecoveries(),
-                new OwnLineage(copies),
-                new LostDisks(options),
-                new EmptyDisks(),
-                new FirstStart(options, hearing),
-                new Admissions(),
-                new Outsiders(),
-                .. ofTime,
-                new EveryRail(),
-                new SoundestRail(options),
-                new EndedProcesses(),
-                new TrueAcks(),
-                new LostFrames(roads),
-                new Messengers(roads, copies),
-                new PassedOnOnce(),
-                new ChosenMessengers(options, hearing),
-                new SuspectsDialled(options),
-                new PatientLinks(options),
-                new WordsThroughPeers(options, roads, hearing),
-                new OneSnapshotAtATime(),
-                new EveryRoadInUse(options),
-                new OneViewAtTheEnd(options),
-                new StatusAtTheEnd(options),
-                new ToldIncidents(),
-                new ToldDeadlines(),
-                new ToldActs(),
-                new ToldRules(),
-                new ActsOnce(),
-                new KnownHealth(options, roads, hearing),
-                new SeatsAtTheEnd(options),
-                new MapAtTheEnd(options),
-                new OutlivedAtTheEnd(options),
-                new WordsAreWritten(),
-                new EveryWordEnds(),
-                new EndedWindows(),
-                new TrueEndings(),
-                new TrueRefutations(options),
-                new EveryWishAnswered(options),
-                new KnownWishes(),
-                new SaidAgain(options, roads, backlogs),
-                new RepeatsInTurns(options, backlogs),
-                new TrueTimes(),
-                new OwedReleases(),
-                new OwedRecovery(),
-                new BoundedBackoff(options),
-                new AnsweringMajority(options),
-                new AskedThroughPeers(options, roads),
-                new GraverWords(),
-                new StartsTakenAgain(),
-                new ListeningVoters(options),
-                new HeardThroughPeers(options, copies),
-                new PromptAbsence(options),
-            ]
-        );
+        return
+        [
+            new DriverRules(),
+            new OneMasterPerTerm(),
+            new ElectionRules(),
+            new LaterTerms(copies),
+            new PreVotes(options),
+            new DueCandidacies(options),
+            new GivenVotes(),
+            new NoMinorityActs(),
+            new FreshDecisions(options),
+            new CheckQuorum(options),
+            new DurableAnswers(),
+            new CommittedIsWritten(),
+            new ConfirmedLog(),
+            new LogMatching(),
+            new GroupRules(options),
+            new SeatsWanted(options),
+            new OverdueChange(options),
+            new DeadVoters(options, hearing),
+            new StoppedVoters(),
+            new LastOfTwo(),
+            new SoundSuccessor(),
+            new CausedHandovers(options),
+            new PromptHandover(options),
+            new OneHandover(),
+            new TakenHandovers(options),
+            new StuckMaster(options),
+            new PresentLives(),
+            new HeldWords(options),
+            new HandlerRules(),
+            new DeclaredHandlers(),
+            new HandlerCalls(),
+            new HandlersHeardOut(),
+            new StartsSaidAgain(options, roads, hearing),
+            new StartsInTime(),
+            new MeantStarts(),
+            new StartsMadeAnew(options, hearing),
+            new StartsWhenDue(options, hearing),
+            new HealthyVictims(options, hearing),
+            new SoundPlaces(options, roads, hearing),
+            new DeadLeftAlone(options),
+            new AnswersSaidAgain(),
+            new PromptPresence(roads),
+            new PatientVerdicts(options),
+            new ReclaimCalls(),
+            new ReclaimsHeardOut(),
+            new ExactRelease(),
+            new SwallowedCopies(),
+            new OneAnswer(),
+            new TrueResults(),
+            new SnapshotBook(options),
+            new OneIncident(),
+            new OldWords(),
+            new TrueLives(),
+            new OldDeaths(),
+            new FreshDeaths(),
+            new HeldAges(),
+            new OneSender(),
+            new DismissedSilence(),
+            new EveryAlarm(),
+            new TrueGrants(),
+            new AckInTime(),
+            new HeldBack(copies),
+            new AnsweredByAckBy(copies),
+            new PatientAnswers(windows),
+            new TrueWindows(windows),
+            new DistinctNames(),
+            new FalseSilence(options, hearing),
+            new TakenBeforeSilence(options, hearing),
+            new TrueSights(hearing),
+            new RefutedQuestions(options),
+            new OwnPauses(hearing),
+            new RailsInTurn(options),
+            new Bounded(options),
+            new ShortLog(options),
+            new LeastMissed(),
+            new RefusedMap(),
+            new OneMap(),
+            new SoundMaps(options),
+            new LeaversLetGo(options, hearing),
+            new TrueRefusals(),
+            new SoundRecovery(),
+            new OrderedRecovery(),
+            new WrittenRecoveries(),
+            new OwnLineage(copies),
+            new LostDisks(options),
+            new EmptyDisks(),
+            new FirstStart(options, hearing),
+            new Admissions(),
+            new Outsiders(),
+            .. ofTime,
+            new EveryRail(),
+            new SoundestRail(options),
+            new EndedProcesses(),
+            new TrueAcks(),
+            new LostFrames(roads),
+            new Messengers(roads, copies),
+            new PassedOnOnce(),
+            new ChosenMessengers(options, hearing),
+            new SuspectsDialled(options),
+            new PatientLinks(options),
+            new WordsThroughPeers(options, roads, hearing),
+            new OneSnapshotAtATime(),
+            new EveryRoadInUse(options),
+            new OneViewAtTheEnd(options),
+            new StatusAtTheEnd(options),
+            new ToldIncidents(),
+            new ToldDeadlines(),
+            new ToldActs(),
+            new ToldRules(),
+            new ActsOnce(),
+            new KnownHealth(options, roads, hearing),
+            new SeatsAtTheEnd(options),
+            new MapAtTheEnd(options),
+            new OutlivedAtTheEnd(options),
+            new WordsAreWritten(),
+            new EveryWordEnds(),
+            new EndedWindows(),
+            new TrueEndings(),
+            new TrueRefutations(options),
+            new EveryWishAnswered(options),
+            new KnownWishes(),
+            new SaidAgain(options, roads, backlogs),
+            new RepeatsInTurns(options, backlogs),
+            new TrueTimes(),
+            new OwedReleases(),
+            new OwedRecovery(),
+            new BoundedBackoff(options),
+            new AnsweringMajority(options),
+            new AskedThroughPeers(options, roads),
+            new GraverWords(),
+            new StartsTakenAgain(),
+            new ListeningVoters(options),
+            new HeardThroughPeers(options, copies),
+            new PromptAbsence(options),
+        ];
     }
 
     public void See(Sighting sighting)
@@ -207,16 +202,16 @@ internal sealed class Judges
             return;
         }
 
-        foreach (var take in told[(int)sighting.Routine])
-        {
-            take(sighting);
-        }
-
-        if (asked[(int)sighting.Routine].Ask(sighting, Chronicle) is { } broken)
+        var topic = sighting.Topic;
+        var panel = panels[(2 * BitOperations.Log2((uint)topic)) + (int)(topic & Topic.Step)] ??= PanelOf(topic);
+        if (panel.Ask(sighting, Chronicle) is { } broken)
         {
             Violation = broken;
         }
     }
 
-    private static Action<Sighting> TakenBy(IRegister register) => register.See;
+    private Panel PanelOf(Topic topic) => new(Shown(registers, topic), Shown(oracles, topic));
+
+    private static T[] Shown<T>((T Reader, Topic Sees)[] all, Topic topic) =>
+        [.. all.Where(one => topic == Topic.None || (one.Sees & topic) != 0).Select(one => one.Reader)];
 }

@@ -17,6 +17,8 @@ internal sealed class KnownHealth(ProtocolOptions options, OpenRoads roads, Hear
 
     public IReadOnlyList<IRegister> Reads { get; } = [roads, hearing];
 
+    public Topic Sees => Topic.Note;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

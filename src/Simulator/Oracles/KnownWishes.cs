@@ -11,6 +11,8 @@ internal sealed class KnownWishes : IOracle
 
     public string Name => "L5";
 
+    public Topic Sees => Topic.NewsTaken | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (books.See(sighting) is not { } book)

@@ -15,6 +15,8 @@ internal sealed class LastOfTwo : IOracle
 
     public string Name => "G";
 
+    public Topic Sees => Topic.Persist | Topic.Commit | Topic.Note;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (sighting is Sighting.Booted boot)

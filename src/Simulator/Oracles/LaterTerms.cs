@@ -16,7 +16,7 @@ internal sealed class LaterTerms(RelayedCopies copies) : IOracle
 
     public IReadOnlyList<IRegister> Reads { get; } = [copies];
 
-    public Routine Sees => Routine.AppendTaken;
+    public Topic Sees => Topic.NewsTaken | Topic.AppendTaken | Topic.ReplyTaken | Topic.Persist | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -13,6 +13,8 @@ internal sealed class LeastMissed : IOracle
 
     public string Name => "S12";
 
+    public Topic Sees => Topic.Persist | Topic.Note;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (outboxes.See(sighting) is not { } outbox)

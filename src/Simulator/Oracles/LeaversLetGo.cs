@@ -15,7 +15,7 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
 
     public string Name => "S10";
 
-    public Routine Sees => Routine.Woke;
+    public Topic Sees => Topic.Woke | Topic.Act;
 
     public IReadOnlyList<IRegister> Reads => [hearing];
 

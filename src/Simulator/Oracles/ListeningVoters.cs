@@ -10,6 +10,8 @@ internal sealed class ListeningVoters(ProtocolOptions options) : IOracle
 
     public string Name => "G";
 
+    public Topic Sees => Topic.Note;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

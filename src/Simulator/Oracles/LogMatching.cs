@@ -10,6 +10,8 @@ internal sealed class LogMatching : IOracle
 
     public string Name => "log";
 
+    public Topic Sees => Topic.Commit | Topic.Stored;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         var run = (sighting.Node.Value, chronicle.Run(sighting.Node));

@@ -30,7 +30,8 @@ internal sealed class LostDisks(ProtocolOptions options) : IOracle
 
     public string Name => "B5";
 
-    public Routine Sees => Routine.AppendTaken | Routine.AppendSent;
+    public Topic Sees =>
+        Topic.ReplyTaken | Topic.FrameTaken | Topic.FrameDecided | Topic.Persist | Topic.Commit | Topic.LeadSent;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -26,7 +26,7 @@ internal sealed class LostFrames(OpenRoads roads) : IOracle
 
     public IReadOnlyList<IRegister> Reads { get; } = [roads];
 
-    public Routine Sees => Routine.Taken;
+    public Topic Sees => Topic.Taken | Topic.FrameDecided | Topic.Note | Topic.Act;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -43,7 +43,7 @@ internal sealed class LostFrames(OpenRoads roads) : IOracle
                 sender.Send(sighting.At, send);
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkSuspect suspect } }:
-                sender.AcksWhenSuspect[suspect.Link] = sender.Acks.GetValueOrDefault(suspect.Link);
+                sender.AcksWhenSuspect[suspect.Link] = sender.Acks[suspect.Link];
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkSound sound } }:
                 return sender.IsSoundForNothing(sound.Link)
@@ -53,7 +53,7 @@ internal sealed class LostFrames(OpenRoads roads) : IOracle
                 sender.Forget(close.Link);
                 return null;
             case Sighting.Decided { Effect: Effect.MapTaken taken }:
-                sender.Unheard.RemoveAll(one => !taken.Links.Contains(one.Link));
+                sender.Keep(taken.Links);
                 return null;
             default:
                 return null;
@@ -83,7 +83,7 @@ internal sealed class LostFrames(OpenRoads roads) : IOracle
             case Input.Arrived arrived when arrived.Link.Peer != took.Node && !took.IsVoid:
                 sender.Hear(arrived.Link, arrived.Frame);
                 return null;
-            case Input.Woke when sender.Unheard.Count > 0:
+            case Input.Woke when sender.Unheard is [var oldest, ..] && took.At - oldest.At > TakenElsewhereWithin:
                 return Late(took, sender);
             default:
                 return null;
@@ -135,7 +135,7 @@ internal sealed class LostFrames(OpenRoads roads) : IOracle
         private readonly Queue<Message> unwatched = new();
 
         /// <summary>What the last frame of each road has acknowledged.</summary>
-        public Dictionary<LinkId, (ulong Highest, ulong Bits)> Acks { get; } = [];
+        public RailTable<(ulong Highest, ulong Bits)> Acks { get; } = new();
 
         public Dictionary<LinkId, (ulong Highest, ulong Bits)> AcksWhenSuspect { get; } = [];
 
@@ -166,7 +166,7 @@ internal sealed class LostFrames(OpenRoads roads) : IOracle
             }
 
             // It changes roads once.
-            if (send.Frame.Sequence == 0 || isAgain || unwatched.Any(one => ReferenceEquals(one, message)))
+            if (send.Frame.Sequence == 0 || isAgain || IsUnwatched(message))
             {
                 return;
             }
@@ -188,7 +188,7 @@ internal sealed class LostFrames(OpenRoads roads) : IOracle
         /// <summary>Frames that the peer has not told of, this one included: after the highest that came, and in the gaps before it.</summary>
         private ulong Unacknowledged(Effect.Send send)
         {
-            var (highest, bits) = Acks.GetValueOrDefault(send.Link);
+            var (highest, bits) = Acks[send.Link];
             var told =
                 highest > 64 ? ulong.MaxValue
                 : highest > 0 ? (1UL << (int)(highest - 1)) - 1
@@ -211,24 +211,39 @@ internal sealed class LostFrames(OpenRoads roads) : IOracle
             }
 
             Acks[link] = (frame.AckHighest, frame.AckBits);
-            if (Unheard.Count > 0)
+            for (var at = Unheard.Count - 1; at >= 0; at--)
             {
-                NoteAcknowledged(link, frame);
+                if (Unheard[at].Link == link && IsAcknowledged(Unheard[at].Sequence, frame))
+                {
+                    Unheard.RemoveAt(at);
+                }
             }
         }
 
         private bool IsOwed(Message message) => Owed.RemoveAll(one => ReferenceEquals(one.Message, message)) > 0;
 
-        private void NoteAcknowledged(LinkId link, Frame frame) =>
-            Unheard.RemoveAll(one => one.Link == link && IsAcknowledged(one.Sequence, frame));
+        private bool IsUnwatched(Message message)
+        {
+            foreach (var one in unwatched)
+            {
+                if (ReferenceEquals(one, message))
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
 
         /// <summary>Time and again: one acknowledgement may look like the one before.</summary>
         public bool IsSoundForNothing(LinkId link)
         {
-            var isNothing = AcksWhenSuspect.Remove(link, out var then) && then == Acks.GetValueOrDefault(link);
+            var isNothing = AcksWhenSuspect.Remove(link, out var then) && then == Acks[link];
             soundForNothing[link] = isNothing ? soundForNothing.GetValueOrDefault(link) + 1 : 0;
             return soundForNothing[link] == SoundForNothingMax;
         }
+
+        public void Keep(EquatableArray<LinkId> links) => Unheard.RemoveAll(one => !links.Contains(one.Link));
 
         public void Forget(LinkId link) => Unheard.RemoveAll(one => one.Link == link);
 

@@ -15,6 +15,8 @@ internal sealed class MapAtTheEnd(ProtocolOptions options) : IOracle
 
     public string Name => "S10";
 
+    public Topic Sees => Topic.Commit;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

@@ -11,7 +11,7 @@ internal sealed class MeantStarts : IOracle
 
     public string Name => "H";
 
-    public Routine Sees => Routine.Taken | Routine.BeatDecided;
+    public Topic Sees => Topic.Step | Topic.HelloDecided | Topic.FrameDecided | Topic.Note | Topic.Act;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

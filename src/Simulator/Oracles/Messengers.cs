@@ -13,7 +13,7 @@ internal sealed class Messengers(OpenRoads roads, RelayedCopies copies) : IOracl
 
     public IReadOnlyList<IRegister> Reads { get; } = [roads, copies];
 
-    public Routine Sees => Routine.Taken;
+    public Topic Sees => Topic.Step | Topic.FrameDecided | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -24,10 +24,7 @@ internal sealed class Messengers(OpenRoads roads, RelayedCopies copies) : IOracl
                 return null;
             case Sighting.Took took:
                 var left = owed.Remove(took.Node, out var missing) ? $"{took.Node} {missing.What()}" : null;
-                if (
-                    took is { Routine: Routine.None, Input: Input.Arrived arrived }
-                    && WhatIsOwed(took, arrived) is { } now
-                )
+                if (took is { IsRoutine: false, Input: Input.Arrived arrived } && WhatIsOwed(took, arrived) is { } now)
                 {
                     owed[took.Node] = now;
                 }

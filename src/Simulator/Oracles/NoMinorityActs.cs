@@ -11,6 +11,8 @@ internal sealed class NoMinorityActs : IOracle
 {
     public string Name => "S2";
 
+    public Topic Sees => Topic.FrameDecided | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting switch
         {

@@ -15,6 +15,8 @@ internal sealed class OldDeaths : IOracle
 
     public string Name => "S6";
 
+    public Topic Sees => Topic.HelloTaken | Topic.FrameTaken | Topic.Persist | Topic.Note;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         var here = memories.See(sighting);

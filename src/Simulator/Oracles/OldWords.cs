@@ -12,6 +12,8 @@ internal sealed class OldWords : IOracle
 
     public string Name => "S6";
 
+    public Topic Sees => Topic.FrameTaken | Topic.Persist | Topic.Commit | Topic.Note;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (memories.See(sighting) is not { } memory)

@@ -11,6 +11,8 @@ internal sealed class OneAnswer : IOracle
 
     public string Name => "S5";
 
+    public Topic Sees => Topic.FrameSent | Topic.Done;
+
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting switch
         {

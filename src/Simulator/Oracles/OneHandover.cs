@@ -16,6 +16,8 @@ internal sealed class OneHandover : IOracle
 
     public string Name => "L4";
 
+    public Topic Sees => Topic.News;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (doubt is var (reason, at) && sighting.At > at)

@@ -18,6 +18,8 @@ internal sealed class OneIncident : IOracle
 
     public string Name => "S6";
 
+    public Topic Sees => Topic.InputTaken | Topic.Commit | Topic.Done;
+
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting switch
         {

@@ -10,6 +10,8 @@ internal sealed class OneMap : IOracle
 
     public string Name => "S10";
 
+    public Topic Sees => Topic.InputTaken | Topic.Commit | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

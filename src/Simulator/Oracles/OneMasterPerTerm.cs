@@ -13,7 +13,7 @@ internal sealed class OneMasterPerTerm : IOracle
 
     public string Name => "S1";
 
-    public Routine Sees => Routine.AppendSent;
+    public Topic Sees => Topic.Note | Topic.LeadSent | Topic.ReplySent | Topic.Done | Topic.Stored;
 
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting switch

@@ -17,6 +17,8 @@ internal sealed class OneSender : IOracle
 
     public string Name => "S6";
 
+    public Topic Sees => Topic.InputTaken | Topic.Persist | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

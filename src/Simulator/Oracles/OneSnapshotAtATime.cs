@@ -16,6 +16,8 @@ internal sealed class OneSnapshotAtATime : IOracle
 
     public string Name => "S12";
 
+    public Topic Sees => Topic.FrameDecided;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (sighting is not Sighting.Decided { Effect: Effect.Send send })

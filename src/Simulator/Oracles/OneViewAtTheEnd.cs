@@ -13,7 +13,7 @@ internal sealed class OneViewAtTheEnd(ProtocolOptions options) : IOracle
 
     public string Name => "L3";
 
-    public Routine Sees => Routine.AppendSent;
+    public Topic Sees => Topic.Note | Topic.LeadSent;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

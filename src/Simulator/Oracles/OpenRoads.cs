@@ -31,6 +31,8 @@ internal sealed class OpenRoads : IRegister
             .Select(die => new Die(die))
             .Where(die => upSince[node, peer, die] is not null);
 
+    public Topic Sees => Topic.HelloTaken | Topic.Note | Topic.Act;
+
     public void See(Sighting sighting)
     {
         switch (sighting)

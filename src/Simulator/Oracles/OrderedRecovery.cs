@@ -14,6 +14,8 @@ internal sealed class OrderedRecovery : IOracle
 
     public string Name => "R";
 
+    public Topic Sees => Topic.InputTaken | Topic.Persist | Topic.Commit | Topic.Stored;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

@@ -15,6 +15,8 @@ internal sealed class OutlivedAtTheEnd(ProtocolOptions options) : IOracle
 
     public string Name => "L5";
 
+    public Topic Sees => Topic.Commit;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

@@ -13,7 +13,7 @@ internal sealed class Outsiders : IOracle
 
     public string Name => "S11";
 
-    public Routine Sees => Routine.Taken | Routine.BeatDecided | Routine.AppendDecided;
+    public Topic Sees => Topic.Taken | Topic.Said | Topic.Persist | Topic.Note | Topic.Act;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -17,7 +17,7 @@ internal sealed class OverdueChange(ProtocolOptions options) : IOracle
 
     public string Name => "G";
 
-    public Routine Sees => Routine.Woke | Routine.AppendDecided;
+    public Topic Sees => Topic.Woke | Topic.InputTaken | Topic.AppendDecided | Topic.FrameDecided | Topic.Persist;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

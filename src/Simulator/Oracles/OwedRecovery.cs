@@ -7,6 +7,8 @@ internal sealed class OwedRecovery : IOracle
 {
     public string Name => "R";
 
+    public Topic Sees => Topic.None;
+
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting is Sighting.NoRecovery refused && IsOwed(refused, chronicle.Shape.NodeCount)
             ? $"a recovery is refused that nothing is against: {refused.Why}"

@@ -14,7 +14,7 @@ internal sealed class OwedReleases : IOracle
 
     public string Name => "S7";
 
-    public Routine Sees => Routine.Taken;
+    public Topic Sees => Topic.Taken | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -12,7 +12,7 @@ internal sealed class OwnLineage(RelayedCopies copies) : IOracle
 
     public IReadOnlyList<IRegister> Reads { get; } = [copies];
 
-    public Routine Sees => Routine.Taken | Routine.AppendDecided;
+    public Topic Sees => Topic.Step | Topic.AppendTaken | Topic.ReplyDecided | Topic.FrameDecided;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

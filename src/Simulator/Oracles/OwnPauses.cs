@@ -13,7 +13,7 @@ internal sealed class OwnPauses(Hearing hearing) : IOracle
 
     public IReadOnlyList<IRegister> Reads { get; } = [hearing];
 
-    public Routine Sees => Routine.BeatDecided;
+    public Topic Sees => Topic.BeatDecided;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -36,7 +36,7 @@ internal sealed class OwnPauses(Hearing hearing) : IOracle
         foreach (ref readonly var said in vector.AsSpan())
         {
             if (
-                here.Heard.TryGetValue((said.Node, said.Die), out var heard)
+                here.Heard[said.Node, said.Die] is { } heard
                 && said.AgoMs > (here.Ran - heard + Hearing.Blur).TotalMilliseconds
             )
             {

@@ -13,6 +13,8 @@ internal sealed class PassedOnOnce : IOracle
 
     public string Name => "S12";
 
+    public Topic Sees => Topic.FrameTaken | Topic.FrameDecided;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (messengers.See(sighting) is not { } here)

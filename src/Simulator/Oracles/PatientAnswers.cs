@@ -14,6 +14,8 @@ internal sealed class PatientAnswers(ToldWindows windows) : IOracle
 
     public IReadOnlyList<IRegister> Reads { get; } = [windows];
 
+    public Topic Sees => Topic.News;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (sighting is not Sighting.Decided decided)

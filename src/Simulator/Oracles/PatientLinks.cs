@@ -15,7 +15,7 @@ internal sealed class PatientLinks(ProtocolOptions options) : IOracle
 
     public string Name => "S9";
 
-    public Routine Sees => Routine.Taken | Routine.BeatDecided | Routine.AppendDecided;
+    public Topic Sees => Topic.Taken | Topic.Said | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -46,7 +46,7 @@ internal sealed class PatientLinks(ProtocolOptions options) : IOracle
     private sealed class Sender
     {
         // By a clock that stands while the process does.
-        private readonly Dictionary<LinkId, List<(ulong Sequence, Instant SentAt)>> unacknowledged = [];
+        private readonly RailTable<List<(ulong Sequence, Instant SentAt)>> unacknowledged = new();
         private TimeSpan stood;
         private Instant? wake;
 
@@ -60,7 +60,7 @@ internal sealed class PatientLinks(ProtocolOptions options) : IOracle
             wake = took.NextWake;
             if (
                 took is { Input: Input.Arrived arrived, IsVoid: false }
-                && unacknowledged.TryGetValue(arrived.Link, out var sent)
+                && unacknowledged[arrived.Link] is { } sent
                 && arrived.Frame.Message is not Message.Hello
             )
             {
@@ -68,19 +68,12 @@ internal sealed class PatientLinks(ProtocolOptions options) : IOracle
             }
         }
 
-        public void Send(LinkId link, ulong sequence, Instant now)
-        {
-            if (!unacknowledged.TryGetValue(link, out var sent))
-            {
-                unacknowledged.Add(link, sent = []);
-            }
-
-            sent.Add((sequence, now - stood));
-        }
+        public void Send(LinkId link, ulong sequence, Instant now) =>
+            (unacknowledged[link] ??= []).Add((sequence, now - stood));
 
         /// <summary>Since the oldest frame left that nobody has acknowledged; null: there is none.</summary>
         public TimeSpan? Waited(LinkId link, Instant now) =>
-            unacknowledged.TryGetValue(link, out var sent) && sent.Count > 0 ? now - stood - sent[0].SentAt : null;
+            unacknowledged[link] is [var oldest, ..] ? now - stood - oldest.SentAt : null;
 
         // They lie in the order of their numbers, and mostly the first is the only one.
         private static void Acknowledge(List<(ulong Sequence, Instant SentAt)> sent, Frame frame)

@@ -15,6 +15,9 @@ internal sealed class PatientVerdicts(ProtocolOptions options) : IOracle
 
     public string Name => "H";
 
+    public Topic Sees =>
+        Topic.FrameTaken | Topic.InputTaken | Topic.FrameDecided | Topic.Persist | Topic.Commit | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

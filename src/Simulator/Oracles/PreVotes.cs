@@ -27,7 +27,7 @@ internal sealed class PreVotes(ProtocolOptions options) : IOracle
 
     public string Name => "L4";
 
-    public Routine Sees => Routine.AppendSent | Routine.Taken;
+    public Topic Sees => Topic.Taken | Topic.FrameDecided | Topic.Persist | Topic.Note | Topic.LeadSent;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -21,7 +21,8 @@ internal sealed class PresentLives : IOracle
 
     public string Name => "L4";
 
-    public Routine Sees => Routine.AppendSent | Routine.AppendTaken;
+    public Topic Sees =>
+        Topic.AppendTaken | Topic.FrameTaken | Topic.FrameDecided | Topic.Commit | Topic.Note | Topic.LeadSent;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

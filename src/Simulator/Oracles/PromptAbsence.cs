@@ -12,6 +12,8 @@ internal sealed class PromptAbsence(ProtocolOptions options) : IOracle
 
     public string Name => "H";
 
+    public Topic Sees => Topic.Commit;
+
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting is Sighting.Decided { Effect: Effect.Committed } ? AnyLate(sighting.At, chronicle) : null;
 

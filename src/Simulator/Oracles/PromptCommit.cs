@@ -19,7 +19,7 @@ internal sealed class PromptCommit : IOracle
     public string Name => "L1";
 
     // Time passes also while nothing happens.
-    public Routine Sees => Routine.AppendTaken | Routine.AppendDecided | Routine.AppendSent | Routine.Woke;
+    public Topic Sees => Topic.Step | Topic.Woke | Topic.Commit | Topic.Note | Topic.Act;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

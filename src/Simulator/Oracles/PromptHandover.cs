@@ -26,7 +26,7 @@ internal sealed class PromptHandover(ProtocolOptions options) : IOracle
 
     public string Name => "L4";
 
-    public Routine Sees => Routine.AppendSent;
+    public Topic Sees => Topic.FrameDecided | Topic.Commit | Topic.LeadSent;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -89,11 +89,7 @@ internal sealed class PromptHandover(ProtocolOptions options) : IOracle
             .Any(voter =>
                 voter.Node != master
                 && (to is null || voter.Node == to)
-                && !chronicle.Log.Incidents.Any(story =>
-                    story.Closed is null
-                    && story.Opened.Victim == voter.Node
-                    && (story.Opened.Kind.IsFatal() || story.Opened.Kind == EventKind.PowerOff)
-                )
+                && !chronicle.Log.Incidents.Any(story => story.IsOpenClaim && story.Opened.Victim == voter.Node)
                 && IsWell(voter.Node, from - ReachedFor, until, chronicle)
             ) && IsWell(master, from - ReachedFor, until, chronicle);
 

@@ -15,7 +15,7 @@ internal sealed class PromptPresence(OpenRoads roads) : IOracle
 
     public IReadOnlyList<IRegister> Reads { get; } = [roads];
 
-    public Routine Sees => Routine.Taken;
+    public Topic Sees => Topic.Taken | Topic.FrameDecided | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

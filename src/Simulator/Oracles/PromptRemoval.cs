@@ -19,7 +19,7 @@ internal sealed class PromptRemoval : IOracle
 
     public string Name => "G";
 
-    public Routine Sees => Routine.AppendSent;
+    public Topic Sees => Topic.Persist | Topic.LeadSent;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -17,7 +17,7 @@ internal sealed class PromptSilence : IOracle
 
     public string Name => "S9";
 
-    public Routine Sees => Routine.AppendSent;
+    public Topic Sees => Topic.Commit | Topic.LeadSent;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -13,7 +13,7 @@ internal sealed class PromptSuccession : IOracle
     public string Name => "L4";
 
     // Time passes also while nothing happens.
-    public Routine Sees => Routine.AppendTaken | Routine.AppendDecided | Routine.AppendSent | Routine.Woke;
+    public Topic Sees => Topic.Step | Topic.Woke;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

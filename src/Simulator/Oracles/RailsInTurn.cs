@@ -12,7 +12,7 @@ internal sealed class RailsInTurn(ProtocolOptions options) : IOracle
 
     public string Name => "S9";
 
-    public Routine Sees => Routine.BeatTaken | Routine.BeatDecided;
+    public Topic Sees => Topic.BeatTaken | Topic.BeatDecided | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

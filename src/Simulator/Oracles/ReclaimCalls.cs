@@ -10,6 +10,8 @@ internal sealed class ReclaimCalls : IOracle
 
     public string Name => "H";
 
+    public Topic Sees => Topic.NewsTaken | Topic.Commit | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (nodes.See(sighting) is not { } node)

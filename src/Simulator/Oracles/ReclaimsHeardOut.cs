@@ -19,7 +19,7 @@ internal sealed class ReclaimsHeardOut : IOracle
 
     public string Name => "H";
 
-    public Routine Sees => Routine.Taken;
+    public Topic Sees => Topic.Taken | Topic.Note | Topic.Act;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -10,6 +10,8 @@ internal sealed class RefusedMap : IOracle
 
     public string Name => "S10";
 
+    public Topic Sees => Topic.Act | Topic.Stored;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

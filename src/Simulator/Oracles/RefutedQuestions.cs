@@ -13,7 +13,7 @@ internal sealed class RefutedQuestions(ProtocolOptions options) : IOracle
     public string Name => "S9";
 
     // Which step it is that refutes: a beat may do so as well.
-    public Routine Sees => Routine.Taken;
+    public Topic Sees => Topic.Step | Topic.FrameDecided | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -26,7 +26,7 @@ internal sealed class RefutedQuestions(ProtocolOptions options) : IOracle
         {
             case Sighting.Took took:
                 asker.Answer =
-                    took is { Routine: Routine.None, Input: Input.Arrived arrived }
+                    took is { IsRoutine: false, Input: Input.Arrived arrived }
                     && arrived.HeardBy(took.Node) is (Message.LifeReply reply, var from)
                         ? (from, reply.Number)
                         : null;

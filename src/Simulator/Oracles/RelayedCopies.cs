@@ -12,7 +12,7 @@ internal sealed class RelayedCopies : IRegister
     // What the last input has added; null: nothing.
     private Message.Relayed? newest;
 
-    public Routine Sees => Routine.BeatTaken | Routine.AppendTaken;
+    public Topic Sees => Topic.Step | Topic.Note;
 
     /// <summary>This input, the last that was seen, is one that does not count.</summary>
     public bool IsRepeated(Sighting.Took took) => ReferenceEquals(took, repeated);

@@ -18,6 +18,8 @@ internal sealed class RepeatsInTurns(ProtocolOptions options, Backlogs backlogs)
 
     public IReadOnlyList<IRegister> Reads { get; } = [backlogs];
 
+    public Topic Sees => Topic.FrameDecided | Topic.Note;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (witnesses.See(sighting) is not { } witness)

@@ -18,7 +18,7 @@ internal sealed class SaidAgain(ProtocolOptions options, OpenRoads roads, Backlo
 
     public IReadOnlyList<IRegister> Reads { get; } = [roads, backlogs];
 
-    public Routine Sees => Routine.Woke;
+    public Topic Sees => Topic.Woke | Topic.InputTaken | Topic.FrameDecided | Topic.Note | Topic.Act;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -15,6 +15,8 @@ internal sealed class SeatsAtTheEnd(ProtocolOptions options) : IOracle
 
     public string Name => "G";
 
+    public Topic Sees => Topic.Commit;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

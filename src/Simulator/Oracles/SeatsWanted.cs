@@ -19,7 +19,7 @@ internal sealed class SeatsWanted(ProtocolOptions options) : IOracle
 
     public string Name => "G";
 
-    public Routine Sees => Routine.AppendTaken;
+    public Topic Sees => Topic.ReplyTaken | Topic.FrameTaken | Topic.Persist | Topic.Commit;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

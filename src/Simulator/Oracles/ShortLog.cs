@@ -12,6 +12,8 @@ internal sealed class ShortLog(ProtocolOptions options) : IOracle
 
     public string Name => "S12";
 
+    public Topic Sees => Topic.NewsTaken | Topic.Persist | Topic.Commit;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (logs.See(sighting) is not { } log)

@@ -13,6 +13,8 @@ internal sealed class SnapshotBook(ProtocolOptions options) : IOracle
 
     public string Name => "S5";
 
+    public Topic Sees => Topic.Persist;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (sighting is not Sighting.Decided { Effect: Effect.Persist { Write.Snapshot: { } snapshot } })

@@ -20,6 +20,8 @@ internal sealed class SoundMaps(ProtocolOptions options) : IOracle
 
     public string Name => "S10";
 
+    public Topic Sees => Topic.Persist | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

@@ -17,6 +17,9 @@ internal sealed class SoundPlaces(ProtocolOptions options, OpenRoads roads, Hear
 
     public IReadOnlyList<IRegister> Reads { get; } = [roads, hearing];
 
+    public Topic Sees =>
+        Topic.FrameTaken | Topic.InputTaken | Topic.FrameDecided | Topic.Commit | Topic.Note | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (masters.See(sighting) is not { } master)
@@ -84,7 +87,7 @@ internal sealed class SoundPlaces(ProtocolOptions options, OpenRoads roads, Hear
     }
 
     private static IEnumerable<IncidentStory> Open(NodeId victim, Chronicle chronicle) =>
-        chronicle.Log.Incidents.Where(story => story.Closed is null && story.Opened.Victim == victim);
+        chronicle.Log.Incidents.Where(story => story.IsOpenClaim && story.Opened.Victim == victim);
 
     private sealed class Master
     {

@@ -11,6 +11,8 @@ internal sealed class SoundRecovery : IOracle
 
     public string Name => "R";
 
+    public Topic Sees => Topic.Persist;
+
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting is Sighting.Decided { Effect: Effect.Persist { Write.Append.Count: > 0 } }
             ? Appended(sighting.Node, chronicle)

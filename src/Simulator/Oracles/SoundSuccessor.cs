@@ -13,6 +13,8 @@ internal sealed class SoundSuccessor : IOracle
 
     public string Name => "L4";
 
+    public Topic Sees => Topic.HelloTaken | Topic.FrameDecided;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (sighting is Sighting.Took { Hello: { } hello })

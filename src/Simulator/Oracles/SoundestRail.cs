@@ -25,7 +25,7 @@ internal sealed class SoundestRail(ProtocolOptions options) : IOracle
 
     public string Name => "L2";
 
-    public Routine Sees => Routine.BeatTaken | Routine.BeatDecided | Routine.AppendDecided;
+    public Topic Sees => Topic.BeatTaken | Topic.BeatDecided | Topic.AppendDecided | Topic.FrameDecided | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -13,6 +13,8 @@ internal sealed class StartsInTime : IOracle
 
     public string Name => "H";
 
+    public Topic Sees => Topic.FrameDecided | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

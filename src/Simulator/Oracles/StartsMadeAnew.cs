@@ -18,7 +18,8 @@ internal sealed class StartsMadeAnew(ProtocolOptions options, Hearing hearing) :
 
     public IReadOnlyList<IRegister> Reads { get; } = [hearing];
 
-    public Routine Sees => Routine.AppendTaken | Routine.AppendDecided;
+    public Topic Sees =>
+        Topic.NewsTaken | Topic.ReplyTaken | Topic.AppendDecided | Topic.FrameDecided | Topic.Note | Topic.Act;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -31,7 +32,7 @@ internal sealed class StartsMadeAnew(ProtocolOptions options, Hearing hearing) :
         {
             case Sighting.Took took:
                 master.Hear(took, chronicle);
-                return took.Routine == Routine.None ? Took(took, master, chronicle) : null;
+                return took.IsRoutine ? null : Took(took, master, chronicle);
             case Sighting.Decided { Effect: Effect.Send send }
                 when send.SaidBy(sighting.Node) is (Message.AppendEntries beat, _):
                 master.LastProbe = Math.Max(master.LastProbe, beat.Probe);

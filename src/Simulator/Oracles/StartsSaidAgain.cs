@@ -22,7 +22,7 @@ internal sealed class StartsSaidAgain(ProtocolOptions options, OpenRoads roads, 
 
     public IReadOnlyList<IRegister> Reads { get; } = [roads, hearing];
 
-    public Routine Sees => Routine.Woke;
+    public Topic Sees => Topic.NewsTaken | Topic.Woke | Topic.FrameDecided | Topic.Commit | Topic.Note | Topic.Act;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

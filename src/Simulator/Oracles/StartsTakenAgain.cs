@@ -17,6 +17,8 @@ internal sealed class StartsTakenAgain : IOracle
 
     public string Name => "H";
 
+    public Topic Sees => Topic.NewsTaken | Topic.FrameDecided | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

@@ -18,6 +18,8 @@ internal sealed class StartsWhenDue(ProtocolOptions options, Hearing hearing) : 
 
     public IReadOnlyList<IRegister> Reads { get; } = [hearing];
 
+    public Topic Sees => Topic.NewsTaken | Topic.FrameDecided | Topic.Commit | Topic.Note | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

@@ -13,6 +13,8 @@ internal sealed class StatusAtTheEnd(ProtocolOptions options) : IOracle
 
     public string Name => "L3";
 
+    public Topic Sees => Topic.None;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

@@ -18,7 +18,7 @@ internal sealed class SteadyMaster : IOracle
 
     public string Name => "L4";
 
-    public Routine Sees => Routine.AppendSent;
+    public Topic Sees => Topic.Persist | Topic.LeadSent | Topic.ReplySent;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -16,6 +16,8 @@ internal sealed class StoppedVoters : IOracle
 
     public string Name => "G";
 
+    public Topic Sees => Topic.Persist | Topic.Commit;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

@@ -15,7 +15,7 @@ internal sealed class StuckMaster(ProtocolOptions options) : IOracle
 
     public string Name => "L4";
 
-    public Routine Sees => Routine.AppendSent;
+    public Topic Sees => Topic.Persist | Topic.LeadSent | Topic.Stored;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -18,7 +18,7 @@ internal sealed class SuspectsDialled(ProtocolOptions options) : IOracle
 
     public string Name => "L2";
 
-    public Routine Sees => Routine.Taken;
+    public Topic Sees => Topic.Taken | Topic.Note | Topic.Act;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

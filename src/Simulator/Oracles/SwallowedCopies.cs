@@ -10,6 +10,8 @@ internal sealed class SwallowedCopies : IOracle
 
     public string Name => "S7";
 
+    public Topic Sees => Topic.InputTaken | Topic.Note;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (acked.See(sighting) is not { } taken)

@@ -13,7 +13,7 @@ internal sealed class TakenBeforeSilence(ProtocolOptions options, Hearing hearin
 
     public IReadOnlyList<IRegister> Reads { get; } = [hearing];
 
-    public Routine Sees => Routine.BeatTaken | Routine.BeatDecided;
+    public Topic Sees => Topic.BeatTaken | Topic.BeatDecided | Topic.Persist;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -11,6 +11,8 @@ internal sealed class TakenHandovers(ProtocolOptions options) : IOracle
 
     public string Name => "L4";
 
+    public Topic Sees => Topic.Persist | Topic.Commit | Topic.Note;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (desks.See(sighting) is not { } desk || sighting is not Sighting.Decided decided)

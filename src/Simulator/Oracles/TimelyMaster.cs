@@ -15,7 +15,7 @@ internal sealed class TimelyMaster(ProtocolOptions options) : IOracle
 
     public string Name => "L4";
 
-    public Routine Sees => Routine.AppendSent;
+    public Topic Sees => Topic.LeadSent;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -12,6 +12,8 @@ internal sealed class ToldActs : IOracle
 
     public string Name => "S5";
 
+    public Topic Sees => Topic.Commit;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

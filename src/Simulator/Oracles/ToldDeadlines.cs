@@ -10,7 +10,7 @@ internal sealed class ToldDeadlines : IOracle
 
     public string Name => "S7";
 
-    public Routine Sees => Routine.CommitNoted;
+    public Topic Sees => Topic.Commit | Topic.CommitNoted;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

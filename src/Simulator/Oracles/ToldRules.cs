@@ -9,6 +9,8 @@ internal sealed class ToldRules : IOracle
 {
     public string Name => "S5";
 
+    public Topic Sees => Topic.None;
+
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting is Sighting.Told told && WhatIsWrong(told.Status, chronicle.Log) is { } wrong
             ? $"{told.Node} says {wrong}"

@@ -16,6 +16,8 @@ internal sealed class ToldWindows : IRegister
     public (Instant First, Instant Last, Waiter Waiter)? Of(NodeId node, ReportId word) =>
         processes.Of(node) is { } known && known.TryGetValue(word, out var ends) ? ends : null;
 
+    public Topic Sees => Topic.FrameTaken | Topic.InputTaken;
+
     public void See(Sighting sighting)
     {
         if (processes.See(sighting) is { } known && ReportIn(sighting) is { WindowEnds: { } ends } report)

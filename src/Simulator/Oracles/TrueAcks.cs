@@ -16,7 +16,7 @@ internal sealed class TrueAcks : IOracle
 
     public string Name => "L2";
 
-    public Routine Sees => Routine.BeatTaken | Routine.BeatDecided | Routine.AppendTaken | Routine.AppendDecided;
+    public Topic Sees => Topic.Arrived | Topic.InputTaken | Topic.Said | Topic.Note | Topic.Act;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

@@ -14,6 +14,8 @@ internal sealed class TrueEndings : IOracle
 
     public string Name => "L5";
 
+    public Topic Sees => Topic.InputTaken | Topic.Commit | Topic.Note;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

@@ -11,6 +11,8 @@ internal sealed class TrueGrants : IOracle
 
     public string Name => "S3";
 
+    public Topic Sees => Topic.InputTaken | Topic.Note | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

@@ -21,6 +21,8 @@ internal sealed class TrueLives : IOracle
 
     public string Name => "S6";
 
+    public Topic Sees => Topic.HelloTaken | Topic.Persist | Topic.Commit | Topic.Note;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         var here = told.See(sighting);

@@ -12,6 +12,8 @@ internal sealed class TrueRefusals : IOracle
 
     public string Name => "S10";
 
+    public Topic Sees => Topic.InputTaken | Topic.Commit | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

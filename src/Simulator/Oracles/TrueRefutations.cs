@@ -25,6 +25,8 @@ internal sealed class TrueRefutations(ProtocolOptions options) : IOracle
         return kind == EventKind.Panic ? window + TimeSpan.FromSeconds(10) : (window * 2) + TimeSpan.FromSeconds(60);
     }
 
+    public Topic Sees => Topic.Persist | Topic.Commit;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)

@@ -9,6 +9,8 @@ internal sealed class TrueResults : IOracle
 {
     public string Name => "S5";
 
+    public Topic Sees => Topic.Note | Topic.Done;
+
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting switch
         {

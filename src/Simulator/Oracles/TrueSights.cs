@@ -13,6 +13,8 @@ internal sealed class TrueSights(Hearing hearing) : IOracle
 
     public IReadOnlyList<IRegister> Reads { get; } = [hearing];
 
+    public Topic Sees => Topic.Persist;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (sighting is Sighting.Settled settled && chronicle.Groups.CanLead(settled.Running, chronicle))

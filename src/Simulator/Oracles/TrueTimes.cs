@@ -16,6 +16,8 @@ internal sealed class TrueTimes : IOracle
 
     public string Name => "S7";
 
+    public Topic Sees => Topic.Persist | Topic.Note | Topic.Act;
+
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting switch
         {

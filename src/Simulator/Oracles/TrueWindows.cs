@@ -10,6 +10,8 @@ internal sealed class TrueWindows(ToldWindows windows) : IOracle
 
     public IReadOnlyList<IRegister> Reads { get; } = [windows];
 
+    public Topic Sees => Topic.Persist;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (

@@ -12,6 +12,8 @@ internal sealed class WordsAreWritten : IOracle
 
     public string Name => "L5";
 
+    public Topic Sees => Topic.NewsTaken | Topic.Persist;
+
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (witnesses.See(sighting) is not { } witness)

@@ -19,7 +19,7 @@ internal sealed class WordsThroughPeers(ProtocolOptions options, OpenRoads roads
 
     public IReadOnlyList<IRegister> Reads { get; } = [roads, hearing];
 
-    public Routine Sees => Routine.Taken;
+    public Topic Sees => Topic.Step | Topic.BeatTaken | Topic.FrameDecided | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -71,11 +71,11 @@ internal sealed class WordsThroughPeers(ProtocolOptions options, OpenRoads roads
             if (
                 voter != decided.Node
                 && !roads.HasRoad(decided.Node, voter, decided.At)
-                && here.Told.Any(told =>
-                    told.Key != voter
+                && here.Told.All.Any(told =>
+                    told.Node != voter
                     && here.Ran - told.Value.At <= fresh
-                    && decided.Now - toldAt[decided.Node, told.Key, default] <= fresh
-                    && roads.HasRoad(decided.Node, told.Key, decided.At)
+                    && decided.Now - toldAt[decided.Node, told.Node, default] <= fresh
+                    && roads.HasRoad(decided.Node, told.Node, decided.At)
                     && Hears(told.Value.Vector, voter)
                 )
             )

@@ -10,7 +10,7 @@ internal sealed class WrittenRecoveries : IOracle
 
     public string Name => "R";
 
-    public Routine Sees => Routine.BeatDecided;
+    public Topic Sees => Topic.HelloDecided | Topic.Stored;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

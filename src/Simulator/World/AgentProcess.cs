@@ -28,6 +28,7 @@ internal sealed class AgentProcess
     private bool paused;
     private bool stepping;
     private bool hasBegun;
+    private bool wasRoutine;
     private int crashAfter = -1;
     private readonly NoticeSender? notices;
     private TimeSpan pauseBeforeEffectsUntil;
@@ -252,17 +253,20 @@ internal sealed class AgentProcess
     // frame of ours would tell an attacker's from ours.
     private void Refuse(LinkId link, PackedFrame damaged)
     {
+        string? refusal;
         try
         {
-            _ = damaged.Open(host.Clock, out var refusal);
-            cluster.See(new Sighting.Refused(cluster.Now, host.Node, link, refusal ?? "not what was sent"));
+            _ = damaged.Open(host.Clock, out refusal);
         }
 #pragma warning disable CA1031 // Whatever the codec throws is a finding: it says that it never does.
         catch (Exception thrown)
 #pragma warning restore CA1031
         {
             cluster.See(new Sighting.Broke(cluster.Now, host.Node, $"the codec threw {thrown}"));
+            return;
         }
+
+        cluster.See(new Sighting.Refused(cluster.Now, host.Node, link, refusal ?? "not what was sent"));
     }
 
     private void Step(Input input)
@@ -285,13 +289,7 @@ internal sealed class AgentProcess
         }
 
         recording?.Note(now, input, isFollowed, effects, machine.NextWake);
-        var isVoid = effects.Exists(static effect =>
-            effect is Effect.Note { Fact: Fact.FrameDropped { Reason: Fact.FrameDropped.OfAnotherProcess } }
-        );
-        cluster.See(new Sighting.Took(cluster.Now, host.Node, now, input, machine.NextWake) { IsVoid = isVoid });
-        SeeDecided(now, isCommit: true);
-        SeeDecided(now, isCommit: false);
-
+        SeeStep(now, input);
         if (machine.NextWake <= now)
         {
             // The oracle has seen it; going on would never end.
@@ -305,7 +303,29 @@ internal sealed class AgentProcess
         }
     }
 
-    // What a step calls committed justifies all else that it asks for; only for the ledger it stands behind the write.
+    private void SeeStep(Instant now, Input input)
+    {
+        var (taken, asked, isVoid) = (Topics.Of(input), Topic.None, false);
+        foreach (var effect in effects)
+        {
+            asked |= Topics.OfDecided(effect);
+            isVoid |= effect is Effect.Note { Fact: Fact.FrameDropped { Reason: Fact.FrameDropped.OfAnotherProcess } };
+        }
+
+        var isRoutine = (taken | asked).IsRoutine();
+        taken |= isRoutine && wasRoutine ? Topic.None : Topic.Step;
+        wasRoutine = isRoutine;
+        cluster.See(new Sighting.Took(cluster.Now, host.Node, now, input, machine.NextWake, taken) { IsVoid = isVoid });
+
+        // What a step calls committed justifies all else that it asks for; only for the ledger it stands behind the write.
+        if ((asked & Topic.Commit) != 0)
+        {
+            SeeDecided(now, isCommit: true);
+        }
+
+        SeeDecided(now, isCommit: false);
+    }
+
     private void SeeDecided(Instant now, bool isCommit)
     {
         foreach (var effect in effects)
@@ -364,7 +384,7 @@ internal sealed class AgentProcess
 
     private void SeeDone(Effect effect)
     {
-        if (cluster.SeesBeatsSent || Routines.OfDone(effect) != Routine.BeatSent)
+        if (cluster.SeesBeatsSent || Topics.OfDone(effect) != Topic.BeatSent)
         {
             cluster.See(new Sighting.Done(cluster.Now, host.Node, host.Clock, effect));
         }

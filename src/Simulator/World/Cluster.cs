@@ -11,7 +11,11 @@ namespace ClusterRas.Simulator.World;
 internal sealed class Cluster : IDisposable
 {
     private const long StepsMax = 20_000_000;
-    private readonly Judges judges;
+    private const int UnjudgedMax = 512;
+
+    // The world's own, which is never behind.
+    private readonly Chronicle chronicle;
+    private readonly Docket docket;
     private readonly Transcript? transcript;
     private readonly Host[] hosts;
     private readonly Action<Sighting>? watcher;
@@ -28,10 +32,13 @@ internal sealed class Cluster : IDisposable
         (this.transcript, this.watcher) = (transcript, watcher);
         Topology = plan.Shape.Topology;
         Options = plan.Options;
-        judges = Judges.Sworn(plan.Shape, Options);
-        phases = new PhaseWatch(judges.Chronicle);
+        chronicle = new Chronicle(plan.Shape);
+
+        // What somebody watches ends with the step that broke a promise.
+        docket = new Docket(Judges.Sworn(plan.Shape, Options), transcript is null && watcher is null ? UnjudgedMax : 1);
+        phases = new PhaseWatch(chronicle);
         triggers = new Triggers(this, phases);
-        Next = new NextSights(judges.Chronicle);
+        Next = new NextSights(chronicle);
         LedgerFolder = plan.OnRealLedger ? NewFolder() : null;
         nextWord = new NextWord(this);
         var chance = new Prng(plan.Seed ^ 0x5157_0f_c1a5_7e45);
@@ -64,7 +71,7 @@ internal sealed class Cluster : IDisposable
     public bool IsFounded => Voters.Count > 0;
 
     /// <summary>The control group, as far as it is committed.</summary>
-    public EquatableArray<Voter> Voters => judges.Chronicle.Log.Voters;
+    public EquatableArray<Voter> Voters => chronicle.Log.Voters;
 
     /// <summary>Every disk belongs to it.</summary>
     public bool IsEverywhere => IsFounded && !Array.Exists(hosts, host => host.Disk.Image.HardState.Cluster.IsNone);
@@ -120,9 +127,20 @@ internal sealed class Cluster : IDisposable
         }
 
         Agenda.At(Plan.FaultsEnd, Mend);
-        while (judges.Violation is null && Agenda.Next(Plan.End) is { } occurrence)
+        try
         {
-            occurrence.Happen();
+            while (docket.Violation is null && Agenda.Next(Plan.End) is { } occurrence)
+            {
+                occurrence.Happen();
+            }
+        }
+        catch
+        {
+            // A promise that was broken before, and not judged yet, may be the cause.
+            if (docket.Judge() is null)
+            {
+                throw;
+            }
         }
 
         foreach (var host in hosts)
@@ -130,14 +148,14 @@ internal sealed class Cluster : IDisposable
             host.Process?.CompareRecording();
         }
 
-        if (judges.Violation is null)
+        if (docket.Judge() is null)
         {
             AskAll();
             See(new Sighting.Settled(Now, Running()));
         }
 
         CountSuccessions();
-        return judges.Violation;
+        return docket.Judge();
     }
 
     /// <summary>Somebody looks at beats as they are sent. Mostly nobody does, and they are a third of all that could be seen.</summary>
@@ -147,23 +165,22 @@ internal sealed class Cluster : IDisposable
     public void See(Sighting sighting)
     {
         transcript?.Write(sighting);
-        judges.See(sighting);
+        chronicle.Take(sighting);
+        docket.Put(sighting);
         watcher?.Invoke(sighting);
-        switch (sighting.Routine)
+        if (!sighting.IsRoutine)
         {
-            case Routine.None:
-                triggers.See(sighting, phases.See(sighting));
-                Next.See(sighting);
-                nextWord.See(sighting);
-                break;
-            case Routine.AppendSent:
-                phases.See(sighting);
-                break;
-            case Routine.BeatSent:
-                triggers.See(sighting, mayHaveBegun: false);
-                break;
-            default:
-                break;
+            triggers.See(sighting, phases.See(sighting));
+            Next.See(sighting);
+            nextWord.See(sighting);
+        }
+        else if (sighting.Topic is Topic.AppendSent or Topic.ReplySent)
+        {
+            phases.See(sighting);
+        }
+        else if (sighting.Topic == Topic.BeatSent)
+        {
+            triggers.See(sighting, mayHaveBegun: false);
         }
     }
 
@@ -175,9 +192,9 @@ internal sealed class Cluster : IDisposable
             return;
         }
 
-        foreach (var succession in judges.Chronicle.Successions.Ended)
+        foreach (var succession in chronicle.Successions.Ended)
         {
-            if (succession.CommittedAt is { } at && PromptSuccession.IsCalm(succession, at, judges.Chronicle))
+            if (succession.CommittedAt is { } at && PromptSuccession.IsCalm(succession, at, chronicle))
             {
                 Tally.AddSuccession(at - succession.LastBeat, succession.IsTold, Plan.Seed);
             }
@@ -262,7 +279,7 @@ internal sealed class Cluster : IDisposable
     /// <summary>A disk may be lost while the others of its group still make a majority and hold all that is committed.</summary>
     public bool MayLoseDisk(NodeId node)
     {
-        var log = judges.Chronicle.Log;
+        var log = chronicle.Log;
         if (log.Find(log.Last) is not { } last)
         {
             return false;
@@ -274,7 +291,7 @@ internal sealed class Cluster : IDisposable
             && image.Disk == voter.Disk
             && image.Holds(last)
             // One that has forgotten something has no vote, or soon none.
-            && !judges.Chronicle.HasGoneBack(voter.Disk)
+            && !chronicle.HasGoneBack(voter.Disk)
         );
         return holders > log.Voters.Count / 2;
     }
@@ -282,14 +299,14 @@ internal sealed class Cluster : IDisposable
     /// <summary>All that a disk has is on a majority of the voters' disks without it, committed or not.</summary>
     public bool IsKeptByOthers(NodeId node)
     {
-        var (voters, image) = (judges.Chronicle.Log.Voters, Host(node).Disk.Image);
+        var (voters, image) = (chronicle.Log.Voters, Host(node).Disk.Image);
         return image.Find(image.LastIndex) is { } last
             && voters.Count(voter =>
                 voter.Node != node
                 && Host(voter.Node).Disk.Image is var other
                 && other.Disk == voter.Disk
                 && other.Holds(last)
-                && !judges.Chronicle.HasGoneBack(voter.Disk)
+                && !chronicle.HasGoneBack(voter.Disk)
             )
                 > voters.Count / 2;
     }
@@ -299,7 +316,7 @@ internal sealed class Cluster : IDisposable
     /// <param name="spared">As in <see cref="Fault.LostMajority.Spared"/>.</param>
     public IReadOnlyList<NodeId>? DrawLostMajority(Prng chance, bool halfIsEnough = false, NodeSet spared = default)
     {
-        var log = judges.Chronicle.Log;
+        var log = chronicle.Log;
         if (log.Voters.Count < 3 || log.Find(log.Last) is not { } last)
         {
             return null;
@@ -366,7 +383,7 @@ internal sealed class Cluster : IDisposable
 
     /// <summary>Whoever led last; if that one does not run, the voter that is the first to stand in its place.</summary>
     public NodeId ActingMaster() =>
-        judges.Chronicle.Master is { } master && Host(master).Process is not null
+        chronicle.Master is { } master && Host(master).Process is not null
             ? master
             : Topology.ControlGroup.Where(voter => Host(voter).Process is not null).FirstOrDefault();
 

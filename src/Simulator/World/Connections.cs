@@ -114,6 +114,11 @@ internal sealed class Connections
             return;
         }
 
+        AwaitAnswer(from, to, die, end);
+    }
+
+    private void AwaitAnswer(NodeId from, NodeId to, Die die, End end)
+    {
         var (since, process) = (cluster.Now, cluster.Host(from).Process);
         end.UnansweredSince = since;
         cluster.Agenda.After(

@@ -10,6 +10,7 @@ internal sealed class Inbox(Agenda agenda, TimeSpan? gather, Action came)
 {
     private readonly Queue<Waiting> waiting = new();
     private readonly List<Waiting> gathered = [];
+    private WakeUp? handUp;
 
     public bool IsEmpty => waiting.Count == 0;
 
@@ -35,7 +36,7 @@ internal sealed class Inbox(Agenda agenda, TimeSpan? gather, Action came)
         gathered.Add(new Waiting(null, link, packed));
         if (gathered.Count == 1)
         {
-            agenda.After(within, HandUp);
+            agenda.At(agenda.Now + within, handUp ??= new WakeUp(HandUp));
         }
     }
 
@@ -47,7 +48,11 @@ internal sealed class Inbox(Agenda agenda, TimeSpan? gather, Action came)
 
     private void HandUp()
     {
-        gathered.ForEach(waiting.Enqueue);
+        foreach (var one in gathered)
+        {
+            waiting.Enqueue(one);
+        }
+
         gathered.Clear();
         came();
     }

@@ -27,7 +27,7 @@ internal sealed class Stragglers(Agenda agenda, Prng chance, NodeId? of)
             || of == from
             || (message is Message.Relayed passed && (passed.Origin == of || passed.Destination == of))
         )
-        && chance.Chance(1, Routines.IsRoutine(message) ? RoutineOneIn : 2);
+        && chance.Chance(1, Topics.IsRoutine(message) ? RoutineOneIn : 2);
 
     public void Keep(NodeId to, Action arrives) => kept.Add((to, arrives));
 
