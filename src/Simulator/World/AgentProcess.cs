@@ -15,6 +15,7 @@ internal sealed class AgentProcess
     private readonly NodeIdentity identity;
     private readonly StoredState stored;
     private readonly NodeMachine machine;
+    private readonly StepSightings steps;
     private readonly EffectOrder order;
     private readonly EffectHands hands;
     private readonly IEffectRunner? runner;
@@ -28,7 +29,6 @@ internal sealed class AgentProcess
     private bool paused;
     private bool stepping;
     private bool hasBegun;
-    private bool wasRoutine;
     private int crashAfter = -1;
     private readonly NoticeSender? notices;
     private TimeSpan pauseBeforeEffectsUntil;
@@ -38,6 +38,7 @@ internal sealed class AgentProcess
         (this.cluster, this.host, this.chance) = (cluster, host, chance);
         identity = new NodeIdentity(host.Node, host.Life, chance.NextBits());
         stored = host.Disk.Read();
+        steps = new StepSightings(cluster, host.Node);
         order = new EffectOrder(cluster.Plan.Shape, chance.Fork());
         hands = new EffectHands(cluster, host, this, kernel, chance.Fork());
         notices = NoticeSender.IsIn(cluster.Plan.Seed)
@@ -289,7 +290,7 @@ internal sealed class AgentProcess
         }
 
         recording?.Note(now, input, isFollowed, effects, machine.NextWake);
-        SeeStep(now, input);
+        steps.See(now, input, effects, machine.NextWake);
         if (machine.NextWake <= now)
         {
             // The oracle has seen it; going on would never end.
@@ -300,40 +301,6 @@ internal sealed class AgentProcess
         if (effects.Count > 0)
         {
             CarryOutAll();
-        }
-    }
-
-    private void SeeStep(Instant now, Input input)
-    {
-        var (taken, asked, isVoid) = (Topics.Of(input), Topic.None, false);
-        foreach (var effect in effects)
-        {
-            asked |= Topics.OfDecided(effect);
-            isVoid |= effect is Effect.Note { Fact: Fact.FrameDropped { Reason: Fact.FrameDropped.OfAnotherProcess } };
-        }
-
-        var isRoutine = (taken | asked).IsRoutine();
-        taken |= isRoutine && wasRoutine ? Topic.None : Topic.Step;
-        wasRoutine = isRoutine;
-        cluster.See(new Sighting.Took(cluster.Now, host.Node, now, input, machine.NextWake, taken) { IsVoid = isVoid });
-
-        // What a step calls committed justifies all else that it asks for; only for the ledger it stands behind the write.
-        if ((asked & Topic.Commit) != 0)
-        {
-            SeeDecided(now, isCommit: true);
-        }
-
-        SeeDecided(now, isCommit: false);
-    }
-
-    private void SeeDecided(Instant now, bool isCommit)
-    {
-        foreach (var effect in effects)
-        {
-            if ((effect is Effect.Committed or Effect.Restored) == isCommit)
-            {
-                cluster.See(new Sighting.Decided(cluster.Now, host.Node, now, effect));
-            }
         }
     }
 
