@@ -29,6 +29,9 @@ internal sealed class IncidentStory(Entry entry, EntryPayload.Opened opened)
     /// <summary>Why and where it ended; null: open.</summary>
     public (CloseReason Reason, LogIndex Index)? Closed { get; set; }
 
+    /// <summary>An operator has closed it, and the log says that its victim lived on.</summary>
+    public bool IsOutlived { get; set; }
+
     /// <summary>It says that its victim's life ends, or may. What was only noted is never closed here, since its handlers are owed all the same.</summary>
     public bool IsOpenClaim => Closed is null && (opened.Kind.IsFatal() || opened.Kind == EventKind.PowerOff);
 }
@@ -286,6 +289,7 @@ internal sealed class CommittedLog
 
                 break;
             case EntryPayload.Closed closed when Find(closed.Incident) is { } of:
+                of.IsOutlived |= (of.Closed?.Reason, closed.Reason) is (CloseReason.Operator, CloseReason.HeardAgain);
                 of.Closed ??= (closed.Reason, entry.Index);
                 break;
             default:

@@ -52,7 +52,7 @@ public sealed class MapOracleTests
     [Fact]
     public void Link_OfWhoHasYetToReadANewerMap_IsNotReported()
     {
-        var newer = Entry(3, MapOf(MapAct.Move) with { Version = 2 });
+        var newer = Entry(3, isAdded ? MapOf(MapAct.Move) with { Version = 2 } : new EntryPayload.NoOp());
         StaysLinked(WithoutSeatOfC().Agree(newer), C, 7, isHeard: true)
             .Judge(new LeaversLetGo(Options, new Hearing(Options)))
             .ShouldBeNull();
@@ -105,6 +105,30 @@ public sealed class MapOracleTests
         }
 
         return trace;
+    }
+
+    // Life 972000000004899: a silence may be found while the removal is on its way.
+    [Theory]
+    [InlineData(true, false, true)]
+    [InlineData(true, true, false)]
+    [InlineData(false, false, false)]
+    public void Silence_OfWhoIsInTheMapAgain_IsReportedUntilItHasJoinedAnew(
+        bool isAdded,
+        bool hasJoined,
+        bool isReported
+    )
+    {
+        var removal = MapOf(MapAct.Move) with { Former = [new FormerNode(C, "gone")] };
+        var silence = new EntryPayload.Opened(C, LifeOf(C), 0, EventKind.Silent, null, 0, null, []);
+        Founded()
+            .Agree(
+                Entry(2, removal),
+                Entry(3, isAdded ? MapOf(MapAct.Move) with { Version = 2 } : new EntryPayload.NoOp())
+            )
+            .Store(A, Entry(4, hasJoined ? new EntryPayload.Joined(C, LifeOf(C), DiskOf(C)) : new EntryPayload.NoOp()))
+            .Store(A, Entry(5, silence))
+            .Reports(new AwaitedReturns(), "has not joined since it left the map by entry 2")
+            .ShouldBe(isReported);
     }
 
     private static EntryPayload.MapChanged MapOf(MapAct act) =>

@@ -122,6 +122,22 @@ public sealed class OneIncidentTests
         (reason?.Contains("a silence that was refuted", StringComparison.Ordinal) ?? false).ShouldBe(isRefuted);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void OneIncident_WordWithoutATagBesideASilence_IsReportedWhileThatLasts(bool isRefuted)
+    {
+        var word = OfA with { Tag = 0 };
+        var refuted = new EntryPayload.Closed(new IncidentId(new LogIndex(2)), CloseReason.HeardAgain, "");
+        Founded()
+            .Agree(Entry(2, new EntryPayload.Opened(C, LifeOf(C), 0, EventKind.Silent, null, 0, null, [])))
+            .Agree(Entry(3, isRefuted ? refuted : new EntryPayload.NoOp()))
+            .Raise(word)
+            .Agree(Entry(4, Opened(word, C) with { Claim = 1 }))
+            .Reports(new OneIncident(), "incidents 2 and 4 are both about the life")
+            .ShouldBe(!isRefuted);
+    }
+
     [Fact]
     public void OneIncident_WordTwiceInTheLog_IsReported() =>
         Opening()

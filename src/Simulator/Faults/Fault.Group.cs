@@ -73,6 +73,42 @@ internal abstract partial record Fault
         }
     }
 
+    /// <summary>The disk of the master that next commits the loss of another's is full from then on: all learn of the loss, and the seat is not taken.</summary>
+    internal sealed record StuckAfterALoss(TimeSpan At, TimeSpan For) : Fault(At)
+    {
+        internal override string Kind => "stuck after a loss";
+
+        // As with an unlucky seat.
+        internal override Unrest Unrest => Unrest.None;
+
+        internal override bool Begin(Cluster cluster)
+        {
+            cluster.Next.Loss.Await(master => cluster.BeginNow(new StalledDisk(default, master, For)));
+            return true;
+        }
+    }
+
+    /// <summary>When somebody is seated next, all disks but the master's are full: the change waits, and the master is heard all the while.</summary>
+    internal sealed record StuckAtASeat(TimeSpan At, TimeSpan For) : Fault(At)
+    {
+        internal override string Kind => "stuck at a seat";
+
+        // As with an unlucky seat.
+        internal override Unrest Unrest => Unrest.None;
+
+        internal override bool Begin(Cluster cluster)
+        {
+            cluster.Next.Seat.Await(_ =>
+            {
+                foreach (var node in cluster.Topology.Nodes.Where(node => node.Id != cluster.ActingMaster()))
+                {
+                    cluster.BeginNow(new StalledDisk(default, node.Id, For));
+                }
+            });
+            return true;
+        }
+    }
+
     /// <summary>Whom the master hands over to next loses its power before it hears of it: the master has to go on.</summary>
     internal sealed record UnluckyHeir(TimeSpan At, TimeSpan For) : Fault(At)
     {

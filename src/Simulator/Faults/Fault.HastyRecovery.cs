@@ -30,8 +30,8 @@ internal abstract partial record Fault
                 return false;
             }
 
-            // Without one of them the others and whoever else has a seat are a majority.
-            var off = IsLate ? majority : [majority[0]];
+            // Else just enough are left to be a majority.
+            var off = IsLate ? majority : [.. majority.Take((cluster.Voters.Count - 1) / 2)];
             foreach (var node in off)
             {
                 cluster.BeginAfter(default, new PowerCut(default, node, OffFor));

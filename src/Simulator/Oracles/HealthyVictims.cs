@@ -53,7 +53,7 @@ internal sealed class HealthyVictims(ProtocolOptions options, Hearing hearing) :
         Chronicle chronicle
     ) =>
         chronicle.IsMaster(master)
-        && chronicle.Log.Find(call.Incident) is { Closed: null, Opened: { Victim: var victim, Life: var ended } opened }
+        && chronicle.Log.Find(call.Incident) is { Opened: { Victim: var victim, Life: var ended } opened }
         && opened.Kind.IsFatal()
         && chronicle.Running(victim) is { Life: var life }
         && told.GetValueOrDefault(victim).Told == life

@@ -191,6 +191,8 @@ internal sealed class Judges
             new ListeningVoters(options),
             new HeardThroughPeers(options, copies),
             new PromptAbsence(options),
+            new StartsAfterAPause(options),
+            new AwaitedReturns(),
         ];
     }
 

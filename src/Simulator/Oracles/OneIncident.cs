@@ -109,8 +109,12 @@ internal sealed class OneIncident : IOracle
     // Whatever is said after a victim has outlived a claim is news, and somebody must hear of it; but the first may be said again (F3).
     // A master that has started since reckons from then, as it knows no other time.
     private string? Outlived(EntryPayload.Reported reported, Entry entry, Chronicle chronicle) =>
-        chronicle.Log.Find(reported.Incident) is { Closed: { } closed, Opened.Words: { WindowMs: { } windowMs } first }
-        && closed.Reason is CloseReason.Contradicted or CloseReason.HeardAgain or CloseReason.Cancelled
+        chronicle.Log.Find(reported.Incident)
+            is { Closed: { } closed, Opened.Words: { WindowMs: { } windowMs } first } story
+        && (
+            story.IsOutlived
+            || closed.Reason is CloseReason.Contradicted or CloseReason.HeardAgain or CloseReason.Cancelled
+        )
         && chronicle.Words.TryGetValue(first.Id, out var earlier)
         && chronicle.Words.TryGetValue(reported.Words.Id, out var later)
         && chronicle.Master is { } master
@@ -223,6 +227,12 @@ internal sealed class OneIncident : IOracle
         if (second.Words is null || second.Words.Tag != 0 || second.Words.VictimBoot != default)
         {
             return first.Opened.Life.Tag != 0 && first.Opened.Life.Tag == second.Life.Tag;
+        }
+
+        if (!chronicle.Log.WordsOf(first.Id).Any(said => said.Index.CompareTo(secondIndex) < 0))
+        {
+            // A silence has no window: while it lasts it waits for its words.
+            return second.Life == first.Opened.Life && first.Closed?.Index.CompareTo(secondIndex) is not < 0;
         }
 
         // A word without a tag tells lives apart by time only: one claim is what was said inside its first window, and over UVB for as

@@ -72,12 +72,15 @@ internal sealed class OverdueChange(ProtocolOptions options) : IOracle
 
     // Before the change is on its disk it could not leave, and then it has the least election timeout to be committed.
     private string? WrongUndo(Sighting sighting, Chronicle chronicle) =>
-        !chronicle.Groups.Fresh.Any(entry => entry.Payload is EntryPayload.GroupChanged { Cause: GroupCause.Undone })
-        || !open.TryGetValue(sighting.Node, out var change)
+        chronicle.Groups.Fresh.FirstOrDefault(static entry =>
+            entry.Payload is EntryPayload.GroupChanged { Cause: GroupCause.Undone }
+        )
+            is not { Payload: EntryPayload.GroupChanged { Voters.Count: var former } } undo
             ? null
-        : IsOfEvenGroup(change.Entry)
-            ? $"G2: {sighting.Node} undoes its change at {change.Entry.Index}, though whoever could commit that could commit the change"
-        : !(sighting.At - change.OnDiskAt >= options.ElectionTimeoutMin - Blur)
+        : former % 2 == 0
+            ? $"G2: {sighting.Node} undoes its change by entry {undo.Index}, though whoever could commit that could commit the change"
+        : open.TryGetValue(sighting.Node, out var change)
+        && !(sighting.At - change.OnDiskAt >= options.ElectionTimeoutMin - Blur)
             ? $"G2: {sighting.Node} undoes its change at {change.Entry.Index} before that had its time"
         : null;
 

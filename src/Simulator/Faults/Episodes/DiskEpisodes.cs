@@ -12,6 +12,7 @@ internal static class DiskEpisodes
         NewestLogWithoutASeat,
         TwoStuckDisks,
         AloneWithALostSeat,
+        ElectionBesideALostDisk,
     ];
 
     // The master that knew what it had leads on, and then has no majority without it (B5).
@@ -76,6 +77,20 @@ internal static class DiskEpisodes
                 new Fault.SlowDisk(default, cast.Master, cast.Between(4_000, 8_000), cast.Between(3_000, 6_000)),
                 new Fault.StalledDisk(default, cast.Victim, cast.Between(6_000, 8_000)),
                 new Fault.Local(cast.Between(10, 300), cast.Master, EventKind.LinkChange, 0),
+            ]
+        )
+        {
+            Fits = cast.Dice.Shape.VoterCount == 5,
+        };
+
+    // Its stuck master hands over, and the successor asks a voter that knows its own disk to be lost (B5).
+    private static Episode ElectionBesideALostDisk(Cast cast) =>
+        new(
+            "election beside a lost disk",
+            [
+                new Fault.StuckAfterALoss(default, cast.Between(6_000, 8_000)),
+                new Fault.Storm(default, cast.Between(100, 300), cast.Master, EventKind.LinkChange, 6),
+                new Fault.ForgetfulDisk(cast.Between(1_000, 1_200), cast.Victim, cast.Between(200, 1_500), 2),
             ]
         )
         {

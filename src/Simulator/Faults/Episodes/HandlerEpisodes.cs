@@ -13,6 +13,9 @@ internal static class HandlerEpisodes
         TasksOfTwoProcesses,
         HandlerAway,
         PauseUnderAStart,
+        MasterSleepsOnAStart,
+        BackBeforeTheAnswer,
+        ReloadUnderATask,
         WordAfterTheVerdict,
         StartReadLate,
         FenceWithoutAWord,
@@ -104,6 +107,47 @@ internal static class HandlerEpisodes
         )
         {
             Handlers = [Handler(cast, "fence", cast.Witness, EventKind.Panic)],
+        };
+
+    // Answers to its old beats wait for it, and say nothing of who leads now; nor does anybody else.
+    private static Episode MasterSleepsOnAStart(Cast cast) =>
+        new(
+            "master sleeps on a start",
+            [
+                new Fault.HeldStart(default, cast.Between(700, 2_500)),
+                new Fault.Said(cast.Between(1, 100), cast.Witness, cast.Victim, EventKind.Panic, 8_000),
+                cast.Isolate(cast.Master, cast.Between(300, 500), cast.Between(3_000, 5_000)),
+            ]
+        )
+        {
+            Handlers = [Handler(cast, "fence", cast.Master, EventKind.Panic)],
+        };
+
+    // The master says the start again for as long as it has no answer, also once its victim is back.
+    private static Episode BackBeforeTheAnswer(Cast cast)
+    {
+        var fence = Handler(cast, "fence", cast.Witness, EventKind.Panic);
+        return new("back before the answer", [new Fault.Panic(default, cast.Victim, 20_000, cast.Between(500, 1_500))])
+        {
+            Handlers =
+            [
+                fence with
+                {
+                    Declaration = fence.Declaration with { Deadline = TimeSpan.FromSeconds(15), Required = false },
+                    SilentPermille = 1_000,
+                },
+            ],
+        };
+    }
+
+    // Its handler is given up when the device is open anew, where the task's number may be another's (D1).
+    private static Episode ReloadUnderATask(Cast cast) =>
+        new(
+            "reload under a waiting task",
+            [new Fault.WaitingTask(default, 6_000), new Fault.DriverReload(cast.Between(260, 400), cast.Witness)]
+        )
+        {
+            Handlers = [Handler(cast, "drain", cast.Witness, EventKind.OutOfMemory) with { SilentPermille = 1_000 }],
         };
 
     // The next master finds the handlers' verdict in the log, and a victim that is long dead.

@@ -23,7 +23,32 @@ internal static class VoterEpisodes
         MasterAfterAFalseWord,
         CrossedMaps,
         RemovedVoterIsNeeded,
+        AddedWhileOff,
+        SeatThatWaits,
     ];
+
+    // It is switched off once it is out of the map, and on again long after it is back in it (M6).
+    private static Episode AddedWhileOff(Cast cast) =>
+        new(
+            "added while off",
+            [
+                new Fault.Apply(default, cast.Victim, MapAct.Remove, cast.Between(4_000, 6_000)),
+                new Fault.PowerCut(cast.Between(2_500, 3_500), cast.Victim, cast.Between(12_000, 15_000)),
+            ]
+        );
+
+    // The group is even between a removal and the next seat, and such a change is never undone (G2).
+    private static Episode SeatThatWaits(Cast cast) =>
+        new(
+            "seat that waits",
+            [
+                new Fault.StuckAtASeat(default, cast.Between(1_000, 3_000)),
+                new Fault.Panic(cast.Between(1, 100), cast.Victim, 2_000, cast.Between(15_000, 18_000)),
+            ]
+        )
+        {
+            Fits = cast.HasSpare,
+        };
 
     private static Episode MastersPanic(Cast cast) =>
         new(

@@ -12,6 +12,8 @@ internal static class WordEpisodes
         PanicBehindAStorm,
         PanicIntoAFullIncident,
         OffAgain,
+        OffAgainWhileAgentsRestart,
+        DeathAfterAClosedWord,
         ForgottenWhileAway,
         DeathAfterAFalseWord,
     ];
@@ -118,6 +120,37 @@ internal static class WordEpisodes
                 new Fault.PowerCut(cast.Between(8_000, 10_000), cast.Victim, cast.Between(6_000, 10_000)),
             ]
         );
+
+    // Whoever leads then has never heard its second life, and knows of it by the log alone.
+    private static Episode OffAgainWhileAgentsRestart(Cast cast) =>
+        new(
+            "off again while agents restart",
+            [
+                new Fault.PowerCut(default, cast.Victim, cast.Between(3_000, 4_000)),
+                new Fault.Maintenance(default, cast.Victim, cast.Between(1_700, 2_700)),
+                new Fault.PowerCut(TimeSpan.FromSeconds(9), cast.Victim, cast.Between(14_000, 16_000)),
+                .. cast.Survivors.Select(voter => new Fault.ProcessCrash(
+                    cast.Between(9_000, 9_200),
+                    voter,
+                    cast.Between(100, 500),
+                    0
+                )),
+            ]
+        );
+
+    // An operator has closed the false word, so long ago that no kernel can be repeating it.
+    private static Episode DeathAfterAClosedWord(Cast cast) =>
+        new(
+            "death after a closed word",
+            [
+                new Fault.ForgedRecord(default, cast.Witness, cast.Victim, EventKind.Panic, 2_000, true),
+                new Fault.Maintenance(default, cast.Victim, cast.Between(1_000, 4_000)),
+                new Fault.Panic(cast.Between(47_000, 50_000), cast.Victim, 4_000, cast.Between(1_000, 4_000)),
+            ]
+        )
+        {
+            Length = TimeSpan.FromSeconds(55),
+        };
 
     // A voter holds words, is away while their incidents are forgotten, takes a snapshot and leads.
     private static Episode ForgottenWhileAway(Cast cast)
