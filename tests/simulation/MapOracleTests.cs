@@ -52,7 +52,7 @@ public sealed class MapOracleTests
     [Fact]
     public void Link_OfWhoHasYetToReadANewerMap_IsNotReported()
     {
-        var newer = Entry(3, isAdded ? MapOf(MapAct.Move) with { Version = 2 } : new EntryPayload.NoOp());
+        var newer = Entry(3, MapOf(MapAct.Move) with { Version = 2 });
         StaysLinked(WithoutSeatOfC().Agree(newer), C, 7, isHeard: true)
             .Judge(new LeaversLetGo(Options, new Hearing(Options)))
             .ShouldBeNull();

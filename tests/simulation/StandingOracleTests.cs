@@ -18,6 +18,32 @@ public sealed class StandingOracleTests
         Says(Beaten().After(afterSeconds), says, lastIndex: 1);
 
     [Theory]
+    [InlineData("ignores it", true)]
+    [InlineData("enters the term", false)]
+    [InlineData("has heard its master since", false)]
+    public void PreVote_BecauseOfLastWords_BindsTheVoterToTakeTheRequest(string voter, bool isReported)
+    {
+        var (term, index) = (new Term(2), new LogIndex(1));
+        var trace = Founded();
+        var word = new Report(WordsOf(C, A), trace.Now, null);
+        trace
+            .Hear(B, C, new Message.PreVote(term, DiskOf(C), index, new Term(1), word))
+            .Send(B, C, new Message.PreVoteReply(term, DiskOf(B), true));
+        if (voter == "has heard its master since")
+        {
+            trace.Hear(B, A, new Message.AppendEntries(new Term(1), DiskOf(A), index, new Term(1), index, 1, []));
+        }
+
+        trace.Hear(B, C, new Message.RequestVote(term, DiskOf(C), index, new Term(1), word, false));
+        if (voter == "enters the term")
+        {
+            trace.Decide(B, new Effect.Note(new Fact.RoleChanged(RaftRole.Follower, term)));
+        }
+
+        trace.Runs(B).Reports(new KeptPreVotes(new RelayedCopies()), "ignores its request").ShouldBe(isReported);
+    }
+
+    [Theory]
     [InlineData(0.1, false, "gives its master up for #2")]
     [InlineData(0.1, true, null)]
     [InlineData(0.6, false, null)]

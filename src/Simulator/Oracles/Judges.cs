@@ -193,6 +193,7 @@ internal sealed class Judges
             new PromptAbsence(options),
             new StartsAfterAPause(options),
             new AwaitedReturns(),
+            new KeptPreVotes(copies),
         ];
     }
 
