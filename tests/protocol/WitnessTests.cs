@@ -58,7 +58,7 @@ public class WitnessTests
     }
 
     [Fact]
-    public void Word_OnAnAddressThatNobodyHas_IsToldWithIt()
+    public void Word_OnAnAddressThatNobodyHas_IsToldWithItAndNotAtEachReview()
     {
         var cluster = Joined();
         var stranger = new Cna(9999);
@@ -66,10 +66,16 @@ public class WitnessTests
         var report = panic with { Words = panic.Words with { VictimEid = null, VictimCna = stranger } };
         cluster.Give(Witness, new Input.Raised(report, new DeviceRef(0, 1)));
         cluster.RunUntil(() => cluster.Of<Effect.Release>(Witness).Any(), 1).ShouldBeTrue();
-        cluster
-            .Of<Effect.Note>(cluster.Master)
-            .Select(note => note.Fact)
-            .ShouldContain(new Fact.UnknownVictim(report.Id, stranger.ToString()));
+        cluster.Run(0.1);
+        var told = Told();
+        told.ShouldContain(new Fact.UnknownVictim(report.Id, stranger.ToString()));
+
+        // The master holds the word for a while, and nobody says it again.
+        cluster.Run(3);
+        Told().ShouldBe(told);
+
+        Fact.UnknownVictim[] Told() =>
+            [.. cluster.Of<Effect.Note>(cluster.Master).Select(note => note.Fact).OfType<Fact.UnknownVictim>()];
     }
 
     // A kernel numbers its events from the start again and again, and knows them by the number alone.
