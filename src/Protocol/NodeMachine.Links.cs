@@ -267,6 +267,10 @@ public sealed partial class NodeMachine
             case Message.HandlerAnswer answer:
                 master.OnHandlerAnswer(from, answer);
                 break;
+            case Message.AppendEntriesReply:
+                raft.OnMessage(from, message);
+                keeper.OnReply();
+                break;
             default:
                 raft.OnMessage(from, message);
                 break;

@@ -75,6 +75,15 @@ internal sealed partial class GroupKeeper(
         }
     }
 
+    /// <summary>A voter may have the whole log just now, and lack the next entry by the next review (ADR 48).</summary>
+    public void OnReply()
+    {
+        if (raft.AwaitsSuccessor && raft.IsReady && raft.OpenChange is null && raft.IsDiskPrompt)
+        {
+            _ = TryHandOver();
+        }
+    }
+
     /// <summary>A change is committed. The seat of a lost disk, which has no vote, goes with the next one, and that at once.</summary>
     public void OnChanged()
     {
@@ -144,11 +153,8 @@ internal sealed partial class GroupKeeper(
             raft.AwaitSuccessor();
         }
 
-        // A live voter: transfer, add, remove (G5). Another master will do the rest, and takes the seat of a lost disk (B4). Not again at once:
-        // while it hands over, a master takes no entries.
-        if (IsToHandOver && outlet.Now >= nextHandOver && raft.TransferAway())
+        if (TryHandOver())
         {
-            nextHandOver = outlet.Now + HandOverEvery;
             return;
         }
 
@@ -161,6 +167,19 @@ internal sealed partial class GroupKeeper(
         }
 
         TrySeat();
+    }
+
+    // A live voter: transfer, add, remove (G5). Another master will do the rest, and takes the seat of a lost disk (B4). Not again at once:
+    // while it hands over, a master takes no entries.
+    private bool TryHandOver()
+    {
+        if (IsToHandOver && outlet.Now >= nextHandOver && raft.TransferAway())
+        {
+            nextHandOver = outlet.Now + HandOverEvery;
+            return true;
+        }
+
+        return false;
     }
 
     /// <summary>Its seat is to be taken, which nobody does himself.</summary>
