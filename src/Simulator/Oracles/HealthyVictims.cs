@@ -53,8 +53,6 @@ internal sealed class HealthyVictims(ProtocolOptions options, Hearing hearing) :
         Chronicle chronicle
     ) =>
         chronicle.IsMaster(master)
-        // Who led last may follow again, and carry out what an earlier master decided in its time (life 977000000008815).
-        && call.Term == chronicle.MasterTerm
         && chronicle.Log.Find(call.Incident) is { Opened: { Victim: var victim, Life: var ended } opened }
         && opened.Kind.IsFatal()
         && chronicle.Running(victim) is { Life: var life }
