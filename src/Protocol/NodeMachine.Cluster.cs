@@ -152,13 +152,17 @@ public sealed partial class NodeMachine
     private bool MayBeLongOver(HandlerCall call, TimeSpan doubt) =>
         doubt > options.LinkAckWithin && doubt > call.Deadline;
 
+    /// <summary>Whoever leads judges by himself what is left to start, and what he has judged stands when he leads no more.</summary>
+    private bool IsOverruled(HandlerCall call) =>
+        raft.IsLeader ? call.Term != raft.Term : call.Term.CompareTo(ledIn) < 0;
+
     /// <summary>One start per call, whatever rails and relays repeat, and none that was meant for an earlier process.</summary>
-    /// <remarks>A master that waits for it says it again. And whoever leads now judges by himself what is left to start.</remarks>
+    /// <remarks>A master that waits for it says it again.</remarks>
     /// <param name="doubt">So much older it may be than it looks.</param>
     private void OnHandlerStart(NodeId from, Message.HandlerStart start, TimeSpan doubt)
     {
         var call = start.Call;
-        if (start.Process != nonce || (raft.IsLeader && call.Term != raft.Term))
+        if (start.Process != nonce)
         {
             return;
         }
@@ -168,7 +172,7 @@ public sealed partial class NodeMachine
             // To whoever asks: where a master's beats come late, its voters know of none.
             outlet.Send(from, answer, Spread.All);
         }
-        else if (!IsCatchingUp && !MayBeLongOver(call, doubt) && calls.Begin(call))
+        else if (!IsOverruled(call) && !IsCatchingUp && !MayBeLongOver(call, doubt) && calls.Begin(call))
         {
             if (call.Deadline > TimeSpan.Zero)
             {

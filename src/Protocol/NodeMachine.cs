@@ -44,6 +44,7 @@ public sealed partial class NodeMachine
     private EquatableArray<string> handlersHere;
     private Instant presenceDue;
     private (NodeId Master, Term Term)? followed;
+    private Term ledIn;
     private Instant steppedAt;
     private Instant pausedUntil;
     private Instant copiesUntil;
@@ -264,6 +265,7 @@ public sealed partial class NodeMachine
         (NodeId, Term)? now = raft.Leader is { } leader ? (leader, raft.Term) : null;
         if (now is not null && now != followed)
         {
+            ledIn = raft.IsLeader ? raft.Term : ledIn;
             TellHandlers();
             reporter.OnMasterChanged();
             presenceDue = outlet.Now;

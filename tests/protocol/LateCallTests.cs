@@ -66,9 +66,11 @@ public class LateCallTests
 
     // The master before stood still when it wrote it, and by now the victim may be back.
     [Theory]
-    [InlineData(1, 0)]
-    [InlineData(0, 1)]
-    public void Call_OfAnEarlierMaster_StartsNothingAtTheOneWhoLeadsNow(int termsAgo, int started)
+    [InlineData(1, false, 0)]
+    [InlineData(0, false, 1)]
+    [InlineData(1, true, 0)]
+    [InlineData(-1, true, 1)]
+    public void Call_OfAnEarlierMaster_StartsNothingAtOneWhoHasLedSince(int termsAgo, bool handsOver, int started)
     {
         var cluster = With(Drain);
         var master = cluster.Master;
@@ -83,7 +85,15 @@ public class LateCallTests
             Drain.Deadline,
             term
         );
-        var rail = new LinkId(new NodeId(Witness(cluster)), new Die(0), TransportKind.Grpc);
+        var other = Witness(cluster);
+        if (handsOver)
+        {
+            var wish = new EntryPayload.HandoverAsked(new NodeId(other), new Warrant("anna", "", 0));
+            cluster.Give(master, new Input.Asked(1, wish));
+            cluster.RunUntil(() => cluster.Status(other).IsReady, 3).ShouldBeTrue();
+        }
+
+        var rail = new LinkId(new NodeId(other), new Die(0), TransportKind.Grpc);
         var said = new Message.HandlerStart(call, hello.Nonce, cluster.Now);
         cluster.Give(master, new Input.Arrived(rail, new Frame(0, 0, 0, said)));
         cluster.Run(0.1);
