@@ -45,11 +45,16 @@ internal sealed record ClusterLife(
     {
         var nodes = nodeCount is null ? "" : $" --nodes {nodeCount}";
         var dies = dieCount is null ? "" : $" --dies {dieCount}";
-        return Violation is { } broken
+        return ReportWith($"{Plan.Seed}{nodes}{dies}");
+    }
+
+    /// <summary>The same of a life that its seed does not make, as one of a text.</summary>
+    /// <param name="arguments">Of <c>./x sim</c>, with which it is played again.</param>
+    public string ReportWith(string arguments) =>
+        Violation is { } broken
             ? string.Create(
                 System.Globalization.CultureInfo.InvariantCulture,
                 $"seed {Plan.Seed}: {broken.Oracle} broken at {broken.At.TotalSeconds:0.000000} s: {broken.Reason}\n"
-            ) + $"  again: ./x sim {Plan.Seed}{nodes}{dies}"
+            ) + $"  again: ./x sim {arguments}"
             : $"seed {Plan.Seed}: all promises kept";
-    }
 }

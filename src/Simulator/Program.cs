@@ -60,7 +60,7 @@ static int PlayScenario(string name)
 
     using var output = new StreamWriter(Console.OpenStandardOutput(), bufferSize: 1 << 16);
     var life = ClusterLife.Play(plan, new Transcript(output));
-    output.WriteLine(life.Report(nodeCount: null));
+    output.WriteLine(life.ReportWith($"--scenario {name}"));
     return life.Violation is null ? Kept : Broken;
 }
 

@@ -64,11 +64,24 @@ public sealed class TrueEndingsTests
 
         var again = first with { Incident = new IncidentId(new LogIndex(endsAgainIn)), Outcome = ReleaseOutcome.Late };
         var reason = trace
+            .StartAgain(B)
             .Decide(B, Telling(again))
             .Agree(Entry(4, Opened(unstored, C)), Entry(5, again))
             .Judge(new TrueEndings());
 
         (reason?.EndsWith("and again as Late by entry 5", StringComparison.Ordinal)).ShouldBe(isReported ? true : null);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void AckThatIsToldOtherwiseLater_IsReported_OfTheProcessThatWroteIt(bool startsAnew)
+    {
+        var trace = Told().Decide(A, Telling(Acked));
+        (startsAnew ? trace.StartAgain(A) : trace)
+            .Decide(A, Telling(Acked with { Outcome = ReleaseOutcome.Late }))
+            .Reports(new TrueEndings(), "and now tells that it ended as Late")
+            .ShouldBe(!startsAnew);
     }
 
     // A witness that started anew does not know that it let its waiter go.

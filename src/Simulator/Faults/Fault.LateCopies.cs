@@ -42,4 +42,26 @@ internal abstract partial record Fault
                 LetGoAtEach(sight, stragglers);
             });
     }
+
+    /// <summary>The next presence that a peer passes on is held, with all that this peer says; and a machine, which is meant to be the one that said it,
+    /// boots again meanwhile.</summary>
+    internal sealed record HeldPresence(TimeSpan At, NodeId Node, TimeSpan Off, TimeSpan For) : Fault(At)
+    {
+        internal override string Kind => "held presence";
+
+        internal override TimeSpan Lasts => For;
+
+        // Each part is seen when it begins, and brings its own.
+        internal override Unrest Unrest => Unrest.None;
+
+        internal override bool Begin(Cluster cluster)
+        {
+            cluster.Next.Messenger.Await(messenger =>
+            {
+                cluster.BeginNow(Cut.Isolate(cluster.Plan.Shape, messenger, For, holds: true) with { OneWay = true });
+                cluster.BeginAfter(TimeSpan.Zero, new PowerCut(default, Node, Off));
+            });
+            return true;
+        }
+    }
 }

@@ -103,4 +103,26 @@ internal abstract partial record Fault
             _ = host.Disk.Exchange(own);
         }
     }
+
+    /// <summary>One machine gets the disk of another cluster, and a second one an empty disk. What the first tells of its founding is lost, so the second
+    /// lets it in and then joins the right cluster.</summary>
+    internal sealed record EmptyBesideForeign(TimeSpan At, NodeId Empty, NodeId Foreign, TimeSpan For, ulong Seed)
+        : Fault(At)
+    {
+        internal override string Kind => "empty disk beside a foreign one";
+
+        internal override TimeSpan Lasts => For + (DiskChangeTakes * 2);
+
+        // Each part is seen when it begins, and brings its own.
+        internal override Unrest Unrest => Unrest.None;
+
+        internal override bool Begin(Cluster cluster)
+        {
+            cluster.BeginNow(new ForeignDisk(default, Foreign, For, Seed));
+            cluster.BeginNow(new LostDisk(default, Empty, DiskChangeTakes));
+            cluster.Network.LosesFoundingOf = Foreign;
+            cluster.Agenda.At(cluster.EndOf(cluster.Now + For), () => cluster.Network.LosesFoundingOf = null);
+            return true;
+        }
+    }
 }

@@ -59,7 +59,11 @@ internal sealed record FaultPlan(
     /// <summary>Small ones, which fill up; null: as in the product.</summary>
     public TableLimits? Tables { get; init; }
 
-    /// <summary>What every node of it goes by.</summary>
+    /// <summary>These nodes make a snapshot every few entries, whenever the others do.</summary>
+    /// <remarks>Each node compacts a long log at other places, since commits come in batches. Short logs of one length would stay in step.</remarks>
+    public NodeSet CompactsSoon { get; init; }
+
+    /// <summary>What every node of it goes by, but for <see cref="CompactsSoon"/>.</summary>
     public ProtocolOptions Options
     {
         get
@@ -69,6 +73,10 @@ internal sealed record FaultPlan(
             return Tables?.Apply(options) ?? options;
         }
     }
+
+    /// <summary>What one node goes by.</summary>
+    public ProtocolOptions OptionsOf(NodeId node) =>
+        CompactsSoon.Contains(node) ? Options with { LogEntriesMax = Math.Min(2, Options.LogEntriesMax) } : Options;
 
     /// <summary>Whether this seed's disks are real ledgers: those of multiples of 97 are.</summary>
     public static bool IsOnRealLedger(ulong seed) => seed % RealLedgerEvery == 0;
@@ -85,6 +93,7 @@ internal sealed record FaultPlan(
         text.Append(culture, $"; untagged {Untagged}; faults until {FaultsEnd.TotalSeconds:0.000} s");
         text.Append(culture, $"; end {End.TotalSeconds:0.000} s");
         text.Append(culture, $"; snapshot after {LogEntriesMax?.ToString(culture) ?? "many"} entries");
+        text.Append(CompactsSoon == default ? "" : $", sooner at {CompactsSoon}");
         text.Append(Tables is null ? "" : $"; tables of {Tables}");
         text.Append(Profile == TimingProfile.Default ? "" : $"; profile {Profile}");
         text.Append(OnRealLedger ? "; on real ledgers\n" : "\n");

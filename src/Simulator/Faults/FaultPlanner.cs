@@ -28,6 +28,7 @@ internal sealed class FaultPlanner
     private const ulong LateCopySalt = 0x6c61_7465_c0b1_0001;
     private const ulong EpisodeSalt = 0x6570_6973_0de5_0001;
     private const ulong SlowMasterSalt = 0x736c_6f77_3a57_0001;
+    private const ulong CompactsSalt = 0x636f_6d70_ac75_0001;
     private static readonly TimeSpan DueEvery = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan AfterMax = TimeSpan.FromMilliseconds(5);
 
@@ -90,6 +91,13 @@ internal sealed class FaultPlanner
             new Fault.Series(Calm + dice.Between(1_000, 2_000), $"episode: {episode.Name}", new(episode.Faults))
         );
         var plan = Finish(seed, Calm + episode.Length, episode.Tables, null, episode.IsSlow);
+        plan = episode.CompactsAlone is { } node
+            ? plan with
+            {
+                LogEntriesMax = null,
+                CompactsSoon = NodeSet.One(node),
+            }
+            : plan;
         return plan with { Handlers = episode.Handlers ?? plan.Handlers, Untagged = episode.Untagged ?? plan.Untagged };
     }
 
@@ -159,7 +167,7 @@ internal sealed class FaultPlanner
         var end = lastEnds > quietEnd ? lastEnds : quietEnd;
         var fast = chance.Chance(3, 4) && !isSlow;
         var waitsForHandler = faults.Exists(fault => fault.When?.Name == MomentName.HandlersRun);
-        return new FaultPlan(
+        var plan = new FaultPlan(
             seed,
             dice.Shape,
             [.. Enumerable.Range(0, dice.Shape.NodeCount).Select(_ => chance.Below(TimeSpan.FromSeconds(1)))],
@@ -181,6 +189,13 @@ internal sealed class FaultPlanner
             Profile = profile,
             Tables = tables ?? batches,
         };
+        var own = new Dice(new Prng(seed ^ CompactsSalt), dice.Shape);
+        return plan.LogEntriesMax is not null && own.Chance.Chance(1, 2)
+            ? plan with
+            {
+                CompactsSoon = own.AnyNodes(),
+            }
+            : plan;
     }
 
     // Who comes back with entries that never counted is sent a snapshot that ends among them, where the others make one soon.
@@ -235,6 +250,13 @@ internal sealed class FaultPlanner
         {
             var node = group[(int)own.Chance.Below(group.Length)];
             faults.Add(new Fault.MissingAtFirst(TimeSpan.Zero, node, own.Between(3_000, 15_000)));
+
+            // With followers that are late, too, half of the map is missing, where it has so many: one more than may be (B3).
+            var late = dice.Shape.Topology.Nodes.Skip(group.Length).Take(((dice.Shape.NodeCount + 1) / 2) - 1);
+            foreach (var follower in own.Chance.Chance(1, 2) ? late : [])
+            {
+                faults.Add(new Fault.PowerCut(TimeSpan.Zero, follower.Id, own.Between(2_500, 6_000)));
+            }
         }
     }
 

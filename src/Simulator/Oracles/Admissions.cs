@@ -3,7 +3,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>B3 and R5: nobody is let in by a hello that answers none of this process, nobody of another cluster, nor with a disk that a recovery
+/// <summary>B3 and R5: nobody is let in by a hello that answers none of this process, nobody of another cluster is let in or kept, nor anybody with a disk that a recovery
 /// has declared lost; and who has been told that of his own disk stands no more.</summary>
 internal sealed class Admissions : IOracle
 {
@@ -11,6 +11,8 @@ internal sealed class Admissions : IOracle
     private static readonly TimeSpan KeptAfter = TimeSpan.FromSeconds(2);
 
     private readonly RoadTable<Message.Hello> said = new();
+    private readonly RoadTable<bool> isLetIn = new();
+    private readonly Dictionary<(NodeId Node, NodeId Peer), Message.Hello> letInLast = [];
     private readonly Dictionary<NodeId, Message.Hello> own = [];
     private readonly HashSet<(NodeId Knows, Voter Seat)> lost = [];
     private readonly Dictionary<Voter, TimeSpan> told = [];
@@ -20,7 +22,7 @@ internal sealed class Admissions : IOracle
 
     public string Name => "R5";
 
-    public Topic Sees => Topic.HelloTaken | Topic.HelloDecided | Topic.Persist | Topic.Commit | Topic.Note;
+    public Topic Sees => Topic.HelloTaken | Topic.HelloDecided | Topic.Persist | Topic.Commit | Topic.Note | Topic.Act;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -42,20 +44,28 @@ internal sealed class Admissions : IOracle
                 return null;
             case Sighting.Decided { Effect: Effect.Committed committed }:
                 Learn(sighting.Node, committed.Entries);
-                return null;
+                return KeepsAForeigner(sighting.Node, chronicle);
             case Sighting.Decided { Effect: Effect.Restored restored }:
                 Learn(sighting.Node, restored.Snapshot.Entries);
-                return null;
+                return KeepsAForeigner(sighting.Node, chronicle);
             case Sighting.Decided { Effect: Effect.Send { Frame.Message: Message.Hello hello } }:
                 own[sighting.Node] = hello;
                 return null;
             case Sighting.Took { Hello: { } hello, Input: Input.Arrived arrived }:
+                isLetIn[sighting.Node, arrived.Link] &= said[sighting.Node, arrived.Link]?.Nonce == hello.Nonce;
                 said[sighting.Node, arrived.Link] = hello;
                 Hear(sighting, hello, chronicle);
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp { Link: var link } } }
                 when said[sighting.Node, link] is { } hello:
+                (isLetIn[sighting.Node, link], letInLast[(sighting.Node, link.Peer)]) = (true, hello);
                 return LetIn(sighting.Node, hello, chronicle);
+            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkDown down } }:
+                isLetIn[sighting.Node, down.Link] = false;
+                return null;
+            case Sighting.Decided { Effect: Effect.CloseLink close }:
+                isLetIn[sighting.Node, close.Link] = false;
+                return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged { Role: RaftRole.PreCandidate } } }
                 when SeatOf(sighting.Node, chronicle) is { } seat && told.ContainsKey(seat):
                 return $"{seat.Node} stands with disk {seat.Disk}, and has been told that it was declared lost";
@@ -67,6 +77,7 @@ internal sealed class Admissions : IOracle
     private void Start(Sighting.Started started)
     {
         said.Clear(started.Node);
+        isLetIn.Clear(started.Node);
         lost.RemoveWhere(known => known.Knows == started.Node);
         Learn(started.Node, started.State.Snapshot?.Entries ?? []);
     }
@@ -105,6 +116,27 @@ internal sealed class Admissions : IOracle
             : own.TryGetValue(node, out var asked) && hello.Answers != asked.Nonce
                 ? $"{node} lets {hello.Node} in by a hello that does not answer its own"
             : null;
+    }
+
+    // An empty disk lets anybody in. By the time that it reads a cluster's log, it has sent those of another one away.
+    private string? KeepsAForeigner(NodeId node, Chronicle chronicle)
+    {
+        var cluster = chronicle.Disk(node)?.HardState.Cluster ?? default;
+        foreach (var ((at, peer), hello) in letInLast)
+        {
+            if (
+                at == node
+                && !cluster.IsNone
+                && !hello.Cluster.IsNone
+                && hello.Cluster != cluster
+                && (isLetIn[node, peer, new Die(0)] || isLetIn[node, peer, new Die(1)])
+            )
+            {
+                return $"{node} has joined cluster {cluster} and keeps {peer}, which is of cluster {hello.Cluster}";
+            }
+        }
+
+        return null;
     }
 
     private static Voter? SeatOf(NodeId node, Chronicle chronicle) =>

@@ -22,7 +22,7 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
     private const int BacklogFrom = 50;
 
     private readonly NodeTable<HashSet<ReportId>> outboxes = new();
-    private readonly RoadTable<CountBySecond>[] sent = [new(), new(), new(), new()];
+    private readonly RoadTable<CountBySecond>[] sent = [new(), new(), new(), new(), new()];
 
     // Of all rails of a peer, in the place of the first one.
     private readonly RoadTable<(TimeSpan Instant, int Taken, int Answered)> backlogs = new();
@@ -75,7 +75,7 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
                     backlog.Instant == sighting.At ? backlog with { Taken = backlog.Taken + 1 } : (sighting.At, 1, 0);
                 return null;
             case Sighting.Decided { Effect: Effect.Send send }:
-                return Sent(sighting, send);
+                return Sent(sighting, send, chronicle.Shape.NodeCount);
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.MasterChanged changed } }:
                 masters[sighting.Node] = changed.Master;
                 extraRounds[sighting.Node.Value].Add(sighting.At, changed.Master is null ? 0 : 1);
@@ -108,7 +108,7 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
             : $"{node} takes in {waiting} entries that wait for its disk";
     }
 
-    private string? Sent(Sighting sighting, Effect.Send send)
+    private string? Sent(Sighting sighting, Effect.Send send, int nodeCount)
     {
         if (
             send.Frame.Message is Message.AppendEntries append
@@ -157,6 +157,11 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
                 words + (options.OutboxMax * extraRounds[sighting.Node.Value].At(sighting.At))
             ),
             Message.Answering or Message.Relayed { Inner: Message.Answering } => (Load.Answers, words),
+            // One messenger may have to carry each entry to all the others.
+            Message.Relayed { Inner: Message.AppendEntries { Entries.Count: > 0 } } => (
+                Load.EntriesForOthers,
+                others + (entries[sighting.Node.Value].At(sighting.At) * (nodeCount - 2))
+            ),
             _ => (Load.Other, others + entries[sighting.Node.Value].At(sighting.At)),
         };
         return sent[(int)load][sighting.Node, send.Link].Add(sighting.At) <= most
@@ -183,5 +188,6 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
         Words,
         Answers,
         Forwarded,
+        EntriesForOthers,
     }
 }

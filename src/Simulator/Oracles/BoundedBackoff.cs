@@ -6,8 +6,6 @@ namespace ClusterRas.Simulator.Oracles;
 /// <remarks>Else a cluster that was long apart has no master for long after it is whole.</remarks>
 internal sealed class BoundedBackoff(ProtocolOptions options) : IOracle
 {
-    private static readonly TimeSpan StoodStill = TimeSpan.FromMilliseconds(40);
-
     // Those who have heard nobody since they stood, and have not stood still.
     private readonly NodeTable<(Instant StoodAt, Instant Wake)> alone = new();
 
@@ -24,9 +22,11 @@ internal sealed class BoundedBackoff(ProtocolOptions options) : IOracle
         switch (sighting)
         {
             case Sighting.Took took
-                when alone.Remove(took.Node, out var last) && took.Now - StoodStill <= last.Wake && IsNoNews(took):
+                when alone.Remove(took.Node, out var last)
+                    && took.Now - Hearing.StoodStill <= last.Wake
+                    && IsNoNews(took):
                 alone[took.Node] = (last.StoodAt, took.NextWake);
-                return took.Now - last.StoodAt > (options.ElectionTimeoutMax * 8) + StoodStill
+                return took.Now - last.StoodAt > (options.ElectionTimeoutMax * 8) + Hearing.StoodStill
                     ? $"{took.Node} has stood in vain, and not again within eight election timeouts"
                     : null;
             case Sighting.Decided

@@ -4,7 +4,8 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>S3: a node hands an entry to its disk before it calls it committed. A crash between the two would leave the commit index with
-/// whatever stood at that place before. And a snapshot, before it is its ledger: else a crash leaves less than was shown.</summary>
+/// whatever stood at that place before. And a snapshot, before it is its ledger: else a crash leaves less than was shown. Nor does it hold, and vote by,
+/// entries that it has dropped from its disk.</summary>
 internal sealed class CommittedIsWritten : IOracle
 {
     private readonly NodeTable<LogIndex> written = new();
@@ -21,6 +22,9 @@ internal sealed class CommittedIsWritten : IOracle
                 written[sighting.Node] =
                     state.Entries.Count > 0 ? state.Entries[^1].Index : state.Snapshot?.LastIndex ?? default;
                 return null;
+            case Sighting.Done { Effect: Effect.Persist { Write: { Snapshot: null, TruncateFrom: { } from } } }
+                when written.GetValueOrDefault(sighting.Node) is var last && from.CompareTo(last) > 0:
+                return $"{sighting.Node} gives up entry {from}, and has written its log up to {last}";
             case Sighting.Done { Effect: Effect.Persist { Write: var write } }:
                 written[sighting.Node] = LastAfter(write, written.GetValueOrDefault(sighting.Node));
                 return null;

@@ -10,7 +10,6 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
 {
     // Clocks drift, and who wakes late stands late.
     private static readonly TimeSpan Blur = TimeSpan.FromMilliseconds(5);
-    private static readonly TimeSpan StoodStill = TimeSpan.FromMilliseconds(40);
 
     private readonly ProcessTable<Waiting> waiting = new(static started => new Waiting
     {
@@ -102,7 +101,7 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
                 // A copy that came through others is not answered.
                 when here.HasNewerLog && send.SaidBy(decided.Node).Message is Message.PreVoteReply { Granted: false }:
                 here.HasNewerLog = false;
-                here.StandsBy = decided.Now + options.ElectionTimeoutMax + StoodStill;
+                here.StandsBy = decided.Now + options.ElectionTimeoutMax + Hearing.StoodStill;
                 return null;
             default:
                 return null;
@@ -112,7 +111,7 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
     private static string? Took(Sighting.Took took, Waiting here, Chronicle chronicle)
     {
         var pause = took.Now - here.Wake;
-        if (here.Wake != default && pause > StoodStill)
+        if (here.Wake != default && pause > Hearing.StoodStill)
         {
             here.VotedAt += pause;
             (here.StandsBy, here.StandsAgainBy) = (null, null);
@@ -184,7 +183,7 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
             ? null
             : stands.Now
                 + (options.SeatDelay * (voters.Count + seat) * (1 << Math.Clamp(tries - 1, 0, 3)))
-                + StoodStill;
+                + Hearing.StoodStill;
     }
 
     /// <summary>The asker's log is older than what a voter has on its disk.</summary>

@@ -15,6 +15,9 @@ internal sealed class Hearing(ProtocolOptions options) : IRegister
     /// <summary>How far the measures of the two sides of a link may differ by what they count from, and how late waking is without being a pause.</summary>
     public static TimeSpan Blur { get; } = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>A process that wakes later than this may take it for a pause, and begin its waits anew.</summary>
+    public static TimeSpan StoodStill { get; } = TimeSpan.FromMilliseconds(40);
+
     public Topic Sees => Topic.Taken | Topic.Note | Topic.Act;
 
     /// <summary>Null: it does not run.</summary>

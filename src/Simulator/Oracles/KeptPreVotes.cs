@@ -53,9 +53,6 @@ internal sealed class KeptPreVotes(RelayedCopies copies) : IOracle
 
     private sealed class Ballot
     {
-        // What is shorter is taken for no pause.
-        private static readonly TimeSpan StoodStill = TimeSpan.FromMilliseconds(40);
-
         private Instant wake;
 
         /// <summary>The pre-vote of this step; null: none that stands on a word which names its life.</summary>
@@ -70,7 +67,7 @@ internal sealed class KeptPreVotes(RelayedCopies copies) : IOracle
         {
             var from = (took.Input as Input.Arrived)?.HeardBy(took.Node).From ?? default;
             if (
-                took.Now - wake > StoodStill
+                took.Now - wake > Hearing.StoodStill
                 || news is Message.AppendEntries or Message.InstallSnapshot or Message.Hello
             )
             {

@@ -11,7 +11,6 @@ internal sealed class LostFrames(OpenRoads roads) : IOracle
 {
     // Nobody waits for an acknowledgement longer than a second.
     private static readonly TimeSpan TakenElsewhereWithin = TimeSpan.FromSeconds(1.2);
-    private static readonly TimeSpan StoodStill = TimeSpan.FromMilliseconds(40);
 
     private const int SoundForNothingMax = 3;
 
@@ -67,7 +66,7 @@ internal sealed class LostFrames(OpenRoads roads) : IOracle
             return $"{took.Node} has lost {owed.Link}, and does not send elsewhere what nobody acknowledged: {owed.Message}";
         }
 
-        if (sender.Wake is { } wake && took.Now - wake > StoodStill)
+        if (sender.Wake is { } wake && took.Now - wake > Hearing.StoodStill)
         {
             // How much of that time counts is the node's to judge, and some of what leaves now has waited since before.
             sender.Unheard.Clear();

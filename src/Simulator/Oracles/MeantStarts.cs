@@ -34,6 +34,7 @@ internal sealed class MeantStarts : IOracle
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged changed } }:
                 here.LeadsIn = changed.Role == RaftRole.Leader ? changed.Term : null;
+                here.LedIn = here.LeadsIn ?? here.LedIn;
                 return null;
             case Sighting.Decided { Effect: Effect.StartHandler { Call: var call } }
                 when here.Told is { } told && NameOf(told.Call) == NameOf(call):
@@ -58,6 +59,7 @@ internal sealed class MeantStarts : IOracle
     private static string? WhatIsWrong(Message.HandlerStart told, Starter here) =>
         told.Process != here.Nonce ? "which is meant for another process"
         : here.LeadsIn is { } own && own != told.Call.Term ? $"and leads itself in term {own}"
+        : here.LedIn.CompareTo(told.Call.Term) > 0 ? $"and has led since, in term {here.LedIn}"
         : here.Begun.TryGetValue((told.Call.Incident, told.Call.Handler), out var term)
         && term.CompareTo(told.Call.Term) >= 0
             ? $"and has started it on one of term {term}"
@@ -69,6 +71,9 @@ internal sealed class MeantStarts : IOracle
         public ulong Nonce { get; set; }
 
         public Term? LeadsIn { get; set; }
+
+        /// <summary>The last term in which it was the master.</summary>
+        public Term LedIn { get; set; }
 
         /// <summary>In this step; null: no start.</summary>
         public Message.HandlerStart? Told { get; set; }

@@ -8,7 +8,6 @@ internal sealed class OwedReleases : IOracle
 {
     // What the process before may have acked is shown no more after that.
     private static readonly TimeSpan CopiesEnd = TimeSpan.FromSeconds(1.5);
-    private static readonly TimeSpan StoodStill = TimeSpan.FromMilliseconds(40);
 
     private readonly ProcessTable<Reader> readers = new(static _ => new Reader());
 
@@ -56,7 +55,7 @@ internal sealed class OwedReleases : IOracle
         public void Take(Sighting.Took took)
         {
             runsSince ??= took.Now;
-            pausedUntil = took.Now - StoodStill > wake ? took.Now : pausedUntil;
+            pausedUntil = took.Now - Hearing.StoodStill > wake ? took.Now : pausedUntil;
             wake = took.NextWake;
             isToldByRunner = took.Input is Input.Released;
             if (took.Input is Input.DeviceReopened)

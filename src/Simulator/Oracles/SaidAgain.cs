@@ -7,8 +7,6 @@ namespace ClusterRas.Simulator.Oracles;
 /// <remarks>Mostly one that leads later holds it already; where none does, the first rhythm that is missed is the last.</remarks>
 internal sealed class SaidAgain(ProtocolOptions options, OpenRoads roads, Backlogs backlogs) : IOracle
 {
-    private static readonly TimeSpan StoodStill = TimeSpan.FromMilliseconds(40);
-
     // Timers may be late, and one that is due waits for the next input.
     private static readonly TimeSpan Blur = TimeSpan.FromMilliseconds(100);
 
@@ -73,7 +71,7 @@ internal sealed class SaidAgain(ProtocolOptions options, OpenRoads roads, Backlo
     private string? Late(Sighting.Took took, Witness witness, Chronicle chronicle)
     {
         // It may have stood still for as long as it wakes late.
-        var late = witness.Wake is { } wake && took.Now - wake >= StoodStill ? took.Now - wake : TimeSpan.Zero;
+        var late = witness.Wake is { } wake && took.Now - wake >= Hearing.StoodStill ? took.Now - wake : TimeSpan.Zero;
         witness.Wake = took.NextWake;
         var backlog = backlogs.Of(took.Node)!;
         foreach (var (id, word) in witness.Words)

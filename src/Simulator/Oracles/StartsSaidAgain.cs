@@ -8,8 +8,6 @@ namespace ClusterRas.Simulator.Oracles;
 /// <remarks>Else one cut of all roads for a moment, or one upgrade, is a handler that was there all the time and is called late.</remarks>
 internal sealed class StartsSaidAgain(ProtocolOptions options, OpenRoads roads, Hearing hearing) : IOracle
 {
-    private static readonly TimeSpan StoodStill = TimeSpan.FromMilliseconds(40);
-
     // Timers may be late, and one that is due waits for the next input.
     private static readonly TimeSpan Blur = TimeSpan.FromMilliseconds(100);
 
@@ -137,7 +135,7 @@ internal sealed class StartsSaidAgain(ProtocolOptions options, OpenRoads roads, 
 
     private string? Late(Sighting.Took took, Master master, Chronicle chronicle)
     {
-        var ranOn = master.Wake is not { } wake || took.Now - wake < StoodStill;
+        var ranOn = master.Wake is not { } wake || took.Now - wake < Hearing.StoodStill;
         master.Wake = took.NextWake;
         master.RanFrom = ranOn ? master.RanFrom : took.At;
         if (master.Open.Count == 0)

@@ -9,7 +9,6 @@ namespace ClusterRas.Simulator.Oracles;
 internal sealed class SuspectsDialled(ProtocolOptions options) : IOracle
 {
     private static readonly TimeSpan AtMostEach = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan StoodStill = TimeSpan.FromMilliseconds(40);
 
     // What a beat asks is missed after a second at the latest, and only then is it looked whether to dial.
     private readonly TimeSpan again = AtMostEach + (options.HeartbeatEvery * 2) + TimeSpan.FromSeconds(1.5);
@@ -86,7 +85,7 @@ internal sealed class SuspectsDialled(ProtocolOptions options) : IOracle
             return null;
         }
 
-        if (took.Now - here.Wake > StoodStill)
+        if (took.Now - here.Wake > Hearing.StoodStill)
         {
             here.BeginAnew(took.Now);
         }

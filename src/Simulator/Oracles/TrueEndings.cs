@@ -8,6 +8,7 @@ internal sealed class TrueEndings : IOracle
 {
     private readonly HashSet<ReportId> acked = [];
     private readonly HashSet<Fact.ReleaseDone> told = [];
+    private readonly HashSet<(ReportId Report, int Run)> toldAcked = [];
     private readonly Dictionary<NodeId, List<Life>> boots = [];
     private readonly Dictionary<NodeId, int> joined = [];
     private readonly Dictionary<ReportId, (LogIndex Index, IncidentId Incident, ReleaseOutcome Outcome)> ends = [];
@@ -33,12 +34,27 @@ internal sealed class TrueEndings : IOracle
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.ReleaseDone done } }:
                 told.Add(done);
-                return null;
+                return TakenBack(sighting.Node, done, chronicle);
             case Sighting.Decided { Effect: Effect.Committed }:
                 return AllCommitted(chronicle);
             default:
                 return null;
         }
+    }
+
+    // Until a master has logged the ack, the process that wrote it is the only one who knows. A task that waits for memory has an ending of its own.
+    private string? TakenBack(NodeId witness, Fact.ReleaseDone done, Chronicle chronicle)
+    {
+        var word = (done.Report, chronicle.Run(witness));
+        if (done.Outcome == ReleaseOutcome.Acked)
+        {
+            toldAcked.Add(word);
+            return null;
+        }
+
+        return toldAcked.Contains(word) && done.Report.Kind != EventKind.OutOfMemory
+            ? $"{witness} has let the waiter of {done.Report} go, and now tells that it ended as {done.Outcome}"
+            : null;
     }
 
     private string? AllCommitted(Chronicle chronicle) =>

@@ -85,6 +85,7 @@ internal sealed class Minimiser(Func<FaultPlan, (string Finding, TimeSpan At)?> 
 
         plan = plan.Untagged == default ? plan : Take(plan, plan with { Untagged = default });
         plan = plan.Tables is null ? plan : Take(plan, plan with { Tables = null });
+        plan = plan.CompactsSoon == default ? plan : Take(plan, plan with { CompactsSoon = default });
         plan = plan.LogEntriesMax is null ? plan : Take(plan, plan with { LogEntriesMax = null });
         return plan.Shape.Uvb ? Take(plan, plan with { Shape = plan.Shape with { Uvb = false } }) : plan;
     }

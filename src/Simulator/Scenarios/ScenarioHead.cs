@@ -22,6 +22,9 @@ internal sealed record ScenarioHead(
     /// <summary>Not said: the default.</summary>
     public string? Profile { get; init; }
 
+    /// <summary>Not said: nobody.</summary>
+    public NodeSet? CompactsSoon { get; init; }
+
     /// <summary>Small tables, all four or none; not said: as in the product.</summary>
     public int? OutboxMax { get; init; }
 
@@ -50,6 +53,7 @@ internal sealed record ScenarioHead(
         )
         {
             Profile = plan.Profile == TimingProfile.Default ? null : plan.Profile.Name,
+            CompactsSoon = plan.CompactsSoon == default ? null : plan.CompactsSoon,
             OutboxMax = tables?.OutboxMax,
             ClosedIncidentsMax = tables?.ClosedIncidentsMax,
             EntriesPerAppendMax = tables?.EntriesPerAppendMax,

@@ -151,6 +151,7 @@ internal static partial class ScenarioText
             {
                 OnRealLedger = FaultPlan.IsOnRealLedger(head.Seed),
                 Profile = TimingProfile.Find(head.Profile ?? "") ?? TimingProfile.Default,
+                CompactsSoon = head.CompactsSoon ?? default,
                 Tables = head.Tables(),
             };
         }

@@ -51,7 +51,7 @@ internal sealed class AgentProcess
         var start = new RunStart(
             identity,
             host.Map,
-            cluster.Options,
+            cluster.Plan.OptionsOf(host.Node),
             stored,
             host.Clock,
             "simulated",

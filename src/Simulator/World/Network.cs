@@ -29,6 +29,9 @@ internal sealed class Network
     /// <summary>Null: no copies are kept now.</summary>
     public Stragglers? Stragglers { get; set; }
 
+    /// <summary>Whose frames are lost if they tell a cluster's first entry; null: nobody's.</summary>
+    public NodeId? LosesFoundingOf { get; set; }
+
     public int PlaceOf(NodeId from, NodeId to, Die die) => weather.PlaceOf(from, to, die);
 
     public bool IsCut(NodeId from, NodeId to, Die die) => weather.IsCut(from, to, die);
@@ -71,7 +74,7 @@ internal sealed class Network
         }
 
         var connection = connections.Newest(from, link.Peer, link.Die);
-        if (connection == 0)
+        if (connection == 0 || (from == LosesFoundingOf && frame.Message is Message.Adopt))
         {
             return;
         }

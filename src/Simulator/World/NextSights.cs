@@ -63,6 +63,19 @@ internal sealed class NextSights(Chronicle chronicle)
             chronicle.Log.Fresh.Any(static entry => entry.Payload is EntryPayload.DiskLost) ? sighting.Node : null
         );
 
+    /// <summary>Who passes another's presence on next.</summary>
+    public NextSight<NodeId> Messenger { get; } =
+        new(static sighting =>
+            sighting
+                is Sighting.Decided
+                {
+                    Effect: Effect.Send { Frame.Message: Message.Relayed { Inner: Message.Presence } passed }
+                }
+            && passed.Origin != sighting.Node
+                ? sighting.Node
+                : null
+        );
+
     public void See(Sighting sighting)
     {
         Seat.See(sighting);
@@ -72,6 +85,7 @@ internal sealed class NextSights(Chronicle chronicle)
         Term.See(sighting);
         Admission.See(sighting);
         Loss.See(sighting);
+        Messenger.See(sighting);
     }
 
     public void Forget()
@@ -83,5 +97,6 @@ internal sealed class NextSights(Chronicle chronicle)
         Term.Forget();
         Admission.Forget();
         Loss.Forget();
+        Messenger.Forget();
     }
 }

@@ -13,6 +13,7 @@ internal static class DiskEpisodes
         TwoStuckDisks,
         AloneWithALostSeat,
         ElectionBesideALostDisk,
+        EmptyBesideForeign,
     ];
 
     // The master that knew what it had leads on, and then has no majority without it (B5).
@@ -96,6 +97,31 @@ internal static class DiskEpisodes
         {
             Fits = cast.Dice.Shape.VoterCount == 5,
         };
+
+    // The empty one hears the foreigner before it hears anybody else.
+    private static Episode EmptyBesideForeign(Cast cast)
+    {
+        var both = NodeSet.One(cast.Victim).With(cast.Witness);
+        return new(
+            "empty beside foreign",
+            [
+                cast.Isolate(cast.Victim, default, cast.Between(4_000, 5_000)) with
+                {
+                    To = cast.Dice.All.Without(both),
+                },
+                new Fault.EmptyBesideForeign(
+                    default,
+                    cast.Victim,
+                    cast.Witness,
+                    cast.Between(9_000, 11_000),
+                    cast.Dice.Chance.NextBits()
+                ),
+            ]
+        )
+        {
+            Fits = cast.Dice.Shape.VoterCount == 5,
+        };
+    }
 
     private static Episode AloneWithALostSeat(Cast cast) =>
         new(

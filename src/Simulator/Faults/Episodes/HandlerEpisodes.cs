@@ -217,7 +217,7 @@ internal static class HandlerEpisodes
         };
     }
 
-    // Starts that a master has sent to a handler's node are overtaken by two handovers, the second to that node.
+    // Starts that a master has sent to a handler's node are overtaken by two handovers, the second to that node; and some by a third one, away from it.
     private static Episode StartBehindAHandover(Cast cast)
     {
         var offline = Handler(cast, "offline", cast.Witness, EventKind.MemoryFault);
@@ -240,6 +240,7 @@ internal static class HandlerEpisodes
                 new Fault.Storm(default, length, cast.Master, EventKind.MemoryFault, 16),
                 new Fault.Handover(length / 2, cast.Victim),
                 new Fault.Handover(length + cast.Between(200, 500), cast.Witness),
+                new Fault.Handover(length + cast.Between(700, 1_200), cast.Victim),
             ]
         )
         {

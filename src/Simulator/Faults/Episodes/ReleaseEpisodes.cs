@@ -10,6 +10,8 @@ internal static class ReleaseEpisodes
         PauseBeforeTheLastCopy,
         TwoWordsUnderOneMsgid,
         ForgottenBeforeItsAnswer,
+        ForgottenBeforeItsEnding,
+        AskedAgainTooLate,
     ];
 
     // The word has left the outbox, and the copy that its ack leaves behind is read seconds later (D3).
@@ -24,6 +26,13 @@ internal static class ReleaseEpisodes
         {
             Handlers = [],
         };
+
+    // The first answer was in time, and the one to its copy is not.
+    private static Episode AskedAgainTooLate(Cast cast) =>
+        new(
+            "asked again too late",
+            [new Fault.AskedAgain(default, cast.Witness, WaitsForMemory: false, cast.Between(6_500, 8_000))]
+        );
 
     // The reboot is answered when its msgid is the panic's (D2).
     private static Episode TwoWordsUnderOneMsgid(Cast cast) =>
@@ -44,6 +53,29 @@ internal static class ReleaseEpisodes
                 },
             ]
         );
+
+    // Nothing is heard of a witness when it has let its waiter go, and then the master keeps the incident no more.
+    private static Episode ForgottenBeforeItsEnding(Cast cast) =>
+        new(
+            "forgotten before its ending",
+            [
+                .. cast.StallFollowers(default, 300, 320),
+                new Fault.Said(cast.Between(1, 50), cast.Witness, cast.Witness, EventKind.MemoryFault, 5_000),
+                cast.Isolate(cast.Witness, cast.Between(200, 250), cast.Between(500, 700)) with
+                {
+                    OneWay = true,
+                },
+                new Fault.Storm(cast.Between(400, 500), cast.Between(100, 300), cast.Master, EventKind.LinkChange, 6)
+                {
+                    IsSteady = true,
+                },
+            ]
+        )
+        {
+            Handlers = [],
+            Tables = new TableLimits(16, 2, 8, 64),
+            CompactsAlone = cast.Master,
+        };
 
     // A witness hears nothing while its word is committed and its incident dropped from the books.
     private static Episode ForgottenBeforeItsAnswer(Cast cast) =>
