@@ -36,7 +36,10 @@ internal sealed partial class MasterMachine
     {
         if (ToldToDie(report) != node)
         {
-            return false;
+            // A request to power off claims it once it was let go, which only the book can tell.
+            return Book().OpenFatal(node) is { } open
+                && open.Id == Book().FindByReport(report.Id)?.Id
+                && IsPresentLife(open);
         }
 
         // One of two voters can commit nothing of the other's death before it has removed it: what it has appended must do.

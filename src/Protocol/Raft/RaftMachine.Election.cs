@@ -260,7 +260,7 @@ internal sealed partial class RaftMachine
         reason is not null
         && Leader is { } leader
         && leader != self
-        && (ReportOn(leader)?.Id == reason.Id || IsAbout(reason, leader))
+        && IsAbout(reason, leader)
         && outlet.Now - lastLeaderBeat >= MissedBeats;
 
     /// <summary>Whether a report concerns a node's present life; set by the node machine.</summary>
