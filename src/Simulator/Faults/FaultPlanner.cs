@@ -91,13 +91,7 @@ internal sealed class FaultPlanner
             new Fault.Series(Calm + dice.Between(1_000, 2_000), $"episode: {episode.Name}", new(episode.Faults))
         );
         var plan = Finish(seed, Calm + episode.Length, episode.Tables, null, episode.IsSlow);
-        plan = episode.CompactsAlone is { } node
-            ? plan with
-            {
-                LogEntriesMax = null,
-                CompactsSoon = NodeSet.One(node),
-            }
-            : plan;
+        plan = episode.CompactsAlone is { } some ? plan with { LogEntriesMax = null, CompactsSoon = some } : plan;
         return plan with { Handlers = episode.Handlers ?? plan.Handlers, Untagged = episode.Untagged ?? plan.Untagged };
     }
 

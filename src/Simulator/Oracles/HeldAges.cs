@@ -48,6 +48,12 @@ internal sealed class HeldAges : IOracle
                 }
             } sent when passed.Origin != sent.Node && sent.Now - word.RaisedAt < here.HeldFor - Blur:
                 return $"{sent.Node} passes {word.Id} on as younger than it was held on its way";
+            // Its witness's clock has begun anew since.
+            case Sighting.Decided { Effect: Effect.Send send }
+                when send.SaidBy(sighting.Node).Message is Message.Reporting { Report: { AgeIsAtLeast: false } kept }
+                    && kept.Id.Witness == sighting.Node
+                    && kept.Id.Boot != chronicle.LastBoot(sighting.Node)?.Life.Boot:
+                return $"{sighting.Node} has kept {kept.Id} through a reboot, and tells its age as if it knew";
             case Sighting.Decided { Effect: Effect.Persist persist }:
                 foreach (var entry in persist.Write.Append)
                 {

@@ -194,6 +194,7 @@ internal sealed class Judges
             new StartsAfterAPause(options),
             new AwaitedReturns(),
             new KeptPreVotes(copies),
+            new AskedVoters(roads),
         ];
     }
 

@@ -8,14 +8,30 @@ internal sealed class OneMap : IOracle
 {
     private readonly Dictionary<(string Text, Warrant Warrant), string> madeFor = [];
 
+    // The newest map in a snapshot that a node has just taken.
+    private readonly NodeTable<EntryPayload.MapChanged> restored = new();
+
     public string Name => "S10";
 
-    public Topic Sees => Topic.InputTaken | Topic.Commit | Topic.Act;
+    public Topic Sees => Topic.Step | Topic.InputTaken | Topic.Commit | Topic.Act;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         switch (sighting)
         {
+            case Sighting.Stopped:
+                restored.Remove(sighting.Node);
+                return null;
+            case Sighting.Decided { Effect: Effect.Restored { Snapshot.Entries: var entries } }
+                when entries.Select(entry => entry.Payload).OfType<EntryPayload.MapChanged>().LastOrDefault()
+                    is { } map:
+                restored[sighting.Node] = map;
+                return null;
+            // The next commit would make up for it, and mostly comes soon.
+            case Sighting.Took
+                when restored.Remove(sighting.Node, out var owed)
+                    && chronicle.Maps.VersionAt(sighting.Node) < owed.Version:
+                return $"{sighting.Node} has a snapshot with map version {owed.Version}, and runs on with {chronicle.Maps.VersionAt(sighting.Node)}";
             case Sighting.Took
             {
                 Input: Input.Asked { Wish: EntryPayload.MapChanged { Ancestors: [.., var parent] } wish }

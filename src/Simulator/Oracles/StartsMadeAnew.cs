@@ -86,6 +86,14 @@ internal sealed class StartsMadeAnew(ProtocolOptions options, Hearing hearing) :
         foreach (var ((incident, handler), since) in master.Owed)
         {
             if (
+                NeedsSilence(incident, handler, chronicle)
+                && IsHeardAtAll(chronicle.Log.Find(incident)!.Opened.Victim, took.Node)
+            )
+            {
+                // Be it by a late frame: it waits for the silence anew, and may be given up meanwhile (H4).
+                master.Owed.Remove((incident, handler));
+            }
+            else if (
                 Ran(took) - (since > master.SureSince ? since : master.SureSince)
                     > looksEvery + (options.SilentAfter * 2)
                 && IsWanted(incident, handler, took.Node, master, chronicle)
@@ -136,8 +144,11 @@ internal sealed class StartsMadeAnew(ProtocolOptions options, Hearing hearing) :
         && (
             IsFollowed(opened, chronicle)
             || opened.Kind == EventKind.Silent
-            || opened.Handlers.Any(known => known.NeedsSilence && known.Name == handler)
+            || NeedsSilence(incident, handler, chronicle)
         );
+
+    private static bool NeedsSilence(IncidentId incident, string handler, Chronicle chronicle) =>
+        chronicle.Log.Find(incident)?.Opened.Handlers.Any(known => known.NeedsSilence && known.Name == handler) == true;
 
     private static bool IsFollowed(EntryPayload.Opened opened, Chronicle chronicle) =>
         chronicle.LastBoot(opened.Victim) is { Life: var life }
@@ -146,6 +157,9 @@ internal sealed class StartsMadeAnew(ProtocolOptions options, Hearing hearing) :
     // The log is about to close the incident.
     private bool IsHeard(NodeId victim, NodeId master) =>
         hearing.Of(master)?.HeardAgo(victim) <= options.SilentAfter + Hearing.Blur;
+
+    private bool IsHeardAtAll(NodeId victim, NodeId master) =>
+        IsHeard(victim, master) || hearing.Of(master)?.SpokeAgo(victim) <= options.SilentAfter;
 
     private sealed class Master
     {

@@ -14,6 +14,7 @@ internal static class DiskEpisodes
         AloneWithALostSeat,
         ElectionBesideALostDisk,
         EmptyBesideForeign,
+        RestartWithATail,
     ];
 
     // The master that knew what it had leads on, and then has no majority without it (B5).
@@ -97,6 +98,28 @@ internal static class DiskEpisodes
         {
             Fits = cast.Dice.Shape.VoterCount == 5,
         };
+
+    // A master appends alone, and starts anew with an old commit index. The next one sends it a snapshot that ends before what it has appended.
+    private static Episode RestartWithATail(Cast cast) =>
+        new(
+            "restart with a tail",
+            [
+                .. Enumerable
+                    .Range(0, 3)
+                    .SelectMany(round => AppendAloneAndRestart(cast, TimeSpan.FromSeconds(6 * round))),
+            ]
+        )
+        {
+            CompactsAlone = cast.Dice.All.Without(NodeSet.One(cast.Master)),
+        };
+
+    private static Fault[] AppendAloneAndRestart(Cast cast, TimeSpan at) =>
+        [
+            cast.Isolate(cast.Master, at, cast.Between(800, 1_000)),
+            new Fault.Storm(at, cast.Between(10, 100), cast.Master, EventKind.LinkChange, 2) { IsSteady = true },
+            new Fault.ProcessCrash(at + cast.Between(200, 300), cast.Master, cast.Between(600, 800), 0),
+            new Fault.Handover(at + TimeSpan.FromSeconds(4), cast.Master),
+        ];
 
     // The empty one hears the foreigner before it hears anybody else.
     private static Episode EmptyBesideForeign(Cast cast)

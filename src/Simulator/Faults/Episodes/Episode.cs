@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using ClusterRas.Fabric;
 
 namespace ClusterRas.Simulator.Faults.Episodes;
 
@@ -31,8 +30,8 @@ internal sealed record Episode(string Name, ImmutableArray<Fault> Faults)
     /// <summary>Null: any.</summary>
     public NodeSet? Untagged { get; init; }
 
-    /// <summary>This node makes a snapshot every few entries, and the others make none. Null: any.</summary>
-    public NodeId? CompactsAlone { get; init; }
+    /// <summary>These nodes make a snapshot every few entries, and the others make none. Null: any.</summary>
+    public NodeSet? CompactsAlone { get; init; }
 
     /// <summary>Network and disks are the slowest that any life has. False: any.</summary>
     public bool IsSlow { get; init; }

@@ -74,7 +74,7 @@ internal static class LinkEpisodes
             ]
         )
         {
-            CompactsAlone = cast.Master,
+            CompactsAlone = NodeSet.One(cast.Master),
         };
     }
 

@@ -74,7 +74,7 @@ internal static class ReleaseEpisodes
         {
             Handlers = [],
             Tables = new TableLimits(16, 2, 8, 64),
-            CompactsAlone = cast.Master,
+            CompactsAlone = NodeSet.One(cast.Master),
         };
 
     // A witness hears nothing while its word is committed and its incident dropped from the books.

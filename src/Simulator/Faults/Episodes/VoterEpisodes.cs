@@ -25,6 +25,7 @@ internal static class VoterEpisodes
         RemovedVoterIsNeeded,
         AddedWhileOff,
         SeatThatWaits,
+        SecondChangeOnASlowDisk,
     ];
 
     // It is switched off once it is out of the map, and on again long after it is back in it (M6).
@@ -49,6 +50,22 @@ internal static class VoterEpisodes
         {
             Fits = cast.HasSpare,
         };
+
+    // A master that has changed its group before needs longer than a review to write the next change, which has its time from then on (G2).
+    private static Episode SecondChangeOnASlowDisk(Cast cast) =>
+        new(
+            "second change on a slow disk",
+            [
+                new Fault.Panic(default, cast.Victim, 2_000, cast.Between(2_000, 3_000)),
+                new Fault.SlowDisk(
+                    cast.Between(11_000, 12_000),
+                    cast.Master,
+                    cast.Between(6_000, 7_000),
+                    cast.Between(320, 440)
+                ),
+                new Fault.Panic(cast.Between(12_000, 13_000), cast.Witness, 2_000, cast.Between(4_000, 6_000)),
+            ]
+        );
 
     private static Episode MastersPanic(Cast cast) =>
         new(
