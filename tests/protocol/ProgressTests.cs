@@ -74,7 +74,7 @@ public class ProgressTests
 
         int Sent()
         {
-            peer.NoteSnapshot(At(100), Snapshot(20, 7));
+            peer.NoteSnapshot(1, At(100), Snapshot(20, 7));
             return (int)(peer.SnapshotUntil - At(100)).TotalMilliseconds;
         }
     }
@@ -85,13 +85,15 @@ public class ProgressTests
     {
         peer.Match = new LogIndex(4);
         peer.NoteProbe(1, At(1), default);
-        peer.NoteSnapshot(At(2), Snapshot(20, 0));
+        peer.NoteSnapshot(2, At(2), Snapshot(20, 0));
         peer.TakeProbe(1).ShouldBeNull();
-        peer.NoteProbe(2, At(3), default);
         peer.TakeProbe(2)!.Value.Known.ShouldBe(default);
+        peer.AnsweredBeatOf.ShouldBe(At(2), "who answers a snapshot lives");
+        peer.NoteProbe(3, At(3), default);
+        peer.TakeProbe(3)!.Value.Known.ShouldBe(default);
         peer.Match = new LogIndex(20);
-        peer.NoteProbe(3, At(4), default);
-        peer.TakeProbe(3)!.Value.Known.ShouldBe(new LogIndex(20));
+        peer.NoteProbe(4, At(4), default);
+        peer.TakeProbe(4)!.Value.Known.ShouldBe(new LogIndex(20));
     }
 
     [Fact]
@@ -103,7 +105,7 @@ public class ProgressTests
         peer.TakeProbe(1).ShouldNotBeNull("the first answer tells which disk it is");
         (peer.Match, peer.WentBack, peer.Refused, peer.IsStuck) = (new LogIndex(4), true, new LogIndex(5), true);
         peer.Holds(new Voter(new NodeId(1), first)).ShouldBeFalse("it went back");
-        peer.NoteSnapshot(At(1), Snapshot(20, 0));
+        peer.NoteSnapshot(1, At(1), Snapshot(20, 0));
         peer.NoteProbe(2, At(2), default);
 
         peer.TakeDisk(second);
@@ -113,7 +115,7 @@ public class ProgressTests
         peer.TakeProbe(2).ShouldBeNull();
         peer.Holds(new Voter(new NodeId(1), second)).ShouldBeTrue();
         peer.Holds(new Voter(new NodeId(1), first)).ShouldBeFalse();
-        peer.NoteSnapshot(At(0), Snapshot(20, 0));
+        peer.NoteSnapshot(3, At(0), Snapshot(20, 0));
         peer.SnapshotUntil.ShouldBe(At(1_000));
     }
 

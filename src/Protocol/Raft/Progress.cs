@@ -82,12 +82,15 @@ internal sealed class Progress
 
     /// <summary>A snapshot leaves. The more is in it, and the more have left for nothing, the longer it may take: up to 16 ms an entry, as on
     /// a rail of 20 kB/s. One with little in it was lost, and a majority may be waiting for who needs it.</summary>
-    public void NoteSnapshot(Instant now, Snapshot snapshot)
+    public void NoteSnapshot(ulong number, Instant now, Snapshot snapshot)
     {
         SnapshotUntil = now + SnapshotWithin + TimeSpan.FromMilliseconds((long)snapshot.Entries.Count << snapshotsSent);
         snapshotsSent = Math.Min(snapshotsSent + 1, 4);
         Refilling = snapshot.LastIndex;
         probes.Clear();
+
+        // Its answer is a sign of life like any other, and may be the only kind while the log is compacted faster than it is sent.
+        probes.Add(new SentProbe(number, now, Previous: default, Known: default));
     }
 
     public void NoteProbe(ulong number, Instant now, LogIndex previous)

@@ -19,7 +19,7 @@ internal sealed partial class RaftMachine
 
     private void SendSnapshot(NodeId to, Progress peer)
     {
-        peer.NoteSnapshot(outlet.Now, log.Snapshot!);
+        peer.NoteSnapshot(probe + 1, outlet.Now, log.Snapshot!);
         Say(to, new Message.InstallSnapshot(term, disk, log.Snapshot!, ++probe));
     }
 
