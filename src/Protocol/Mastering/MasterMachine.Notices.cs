@@ -24,6 +24,12 @@ internal sealed partial class MasterMachine
                     return why;
                 }
 
+                if (raft.AwaitsSuccessor && incident.Kind.IsOnlyNoted())
+                {
+                    // Put off like the words that it tells of (ADR 48): its sender says it again.
+                    return "";
+                }
+
                 // What has been sent is to be known, whenever there is room for it: its sender says it again until it is committed.
                 var refusal = Take(notified);
                 return notified.Stage is NoticeStage.Sent or NoticeStage.Failed ? "" : refusal;
