@@ -237,8 +237,8 @@ internal sealed class Daemon : IAsyncDisposable
 
         var name = options.Node.Name;
         var (refusal, after) = await handover
-            .MoveAsync(
-                null,
+            .LeaveAsync(
+                before.Term,
                 new Warrant($"rasd on {name}", "rasd is stopped", DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()),
                 LeaveWithin,
                 stopping.Token

@@ -23,9 +23,17 @@ public sealed class StoppedMasterTests : IDisposable
         after.HasNode.ShouldBeTrue("without a handover nobody would be known yet");
         after.Node.ShouldNotBe((uint)old.Node.Id.Value);
         after.Term.ShouldBe(before + 1);
-        old.HasSaid("rasd.handed_over").ShouldBeTrue();
+        old.HasSaid("rasd.not_handed_over").ShouldBeFalse();
         await cluster.AckedAsync(telling);
         var acts = await witness.Operator.ListActsAsync(new ListActsRequest(), RealNode.Soon);
+        if (acts.Acts.Count == 0)
+        {
+            // The word was first: the master has handed over because of its own last words, and no wish came into the log.
+            old.HasSaid($"is committed: Panic of {old.Name} (term {before})").ShouldBeTrue();
+            return;
+        }
+
+        old.HasSaid("rasd.handed_over").ShouldBeTrue();
         var act = acts.Acts.ShouldHaveSingleItem();
         (act.Kind, act.By, act.Why).ShouldBe((ActKind.Transfer, $"rasd on {old.Name}", "rasd is stopped"));
     }
