@@ -23,7 +23,7 @@ public sealed class StoppedMasterTests : IDisposable
         after.HasNode.ShouldBeTrue("without a handover nobody would be known yet");
         after.Node.ShouldNotBe((uint)old.Node.Id.Value);
         after.Term.ShouldBe(before + 1);
-        old.HasSaid("rasd.not_handed_over").ShouldBeFalse();
+        old.HasSaid("rasd.handed_over").ShouldBeTrue();
         await cluster.AckedAsync(telling);
         var acts = await witness.Operator.ListActsAsync(new ListActsRequest(), RealNode.Soon);
         if (acts.Acts.Count == 0)
@@ -33,7 +33,6 @@ public sealed class StoppedMasterTests : IDisposable
             return;
         }
 
-        old.HasSaid("rasd.handed_over").ShouldBeTrue();
         var act = acts.Acts.ShouldHaveSingleItem();
         (act.Kind, act.By, act.Why).ShouldBe((ActKind.Transfer, $"rasd on {old.Name}", "rasd is stopped"));
     }
