@@ -11,7 +11,8 @@ usage: ./x build            build everything, Release, warnings are errors
        ./x chaos [options]  sixteen real nodes whose links are cut while nodes panic (docs/chaos.md; --help)
        ./x containers       nodes in containers on a Docker engine of its own (docs/containers.md; --help)
        ./x sim [seed|...]   whole clusters by seed: a sweep (--for 8h), one life with its transcript, or where
-                            the faults have been (--coverage); --with FAULT: only lives that have it
+                            the faults have been (--coverage); --with FAULT: only lives that have it;
+                            --succession: only short ones in which the master dies
        ./x replay FILE...   what 'rasd --record FILE' has written, through the same core: does it decide the same again?
        ./x bench [name ...] run the benchmark in bench/NAME with its options; no name: list them
        ./x mutants [options] slips of the hand in src/Protocol, drawn by seed: which ones no test and no oracle notices

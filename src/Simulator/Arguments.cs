@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterRas.Protocol;
+using ClusterRas.Simulator.Faults;
 
 namespace ClusterRas.Simulator;
 
@@ -12,8 +13,8 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
 {
     public const string Usage =
         "usage: ClusterRas.Simulator [seed] [--count N] [--for 30s|5m|8h] [--nodes 3|5|16] [--dies 1|2] [--from S] "
-        + "[--with FAULT]... [--first] [--cores N] [--coverage] [--report]\n"
-        + "       ClusterRas.Simulator SEED --minimise [--nodes 3|5|16] [--dies 1|2]\n"
+        + "[--with FAULT]... [--first] [--cores N] [--coverage] [--report] [--succession]\n"
+        + "       ClusterRas.Simulator SEED --minimise [--nodes 3|5|16] [--dies 1|2] [--succession]\n"
         + "       ClusterRas.Simulator --detection [--count N] [--nodes 3|5|16] [--from S]\n"
         + "       ClusterRas.Simulator --scenario FILE";
 
@@ -47,6 +48,16 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
     /// <summary>Prints how fast it was.</summary>
     public bool Report { get; init; }
 
+    /// <summary>Seeds stand for short lives in which the master dies, and not for those with all faults.</summary>
+    public bool Succession { get; init; }
+
+    /// <summary>The life that a seed stands for on this command line.</summary>
+    public FaultPlan PlanOf(ulong seed) =>
+        Succession ? SuccessionPlanner.Draw(seed, NodeCount, DieCount) : FaultPlanner.Draw(seed, NodeCount, DieCount);
+
+    /// <summary>How such a life went, with the line that plays it again.</summary>
+    public string ReportOf(ClusterLife life) => life.Report(NodeCount, DieCount, Succession);
+
     /// <summary>Null: this is no command line of ours.</summary>
     public static Arguments? Parse(IReadOnlyList<string> words)
     {
@@ -65,6 +76,9 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
                     break;
                 case "--detection":
                     next = parsed with { Detection = true };
+                    break;
+                case "--succession":
+                    next = parsed with { Succession = true };
                     break;
                 case "--report":
                     next = parsed with { Report = true };

@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using ClusterRas.Simulator;
 using ClusterRas.Simulator.Detection;
-using ClusterRas.Simulator.Faults;
 using ClusterRas.Simulator.Scenarios;
 
 const int Kept = 0;
@@ -31,11 +30,11 @@ return arguments switch
 
 static int Replay(ulong seed, Arguments arguments)
 {
-    var plan = FaultPlanner.Draw(seed, arguments.NodeCount, arguments.DieCount);
+    var plan = arguments.PlanOf(seed);
     Console.Write(plan);
     using var output = new StreamWriter(Console.OpenStandardOutput(), bufferSize: 1 << 16);
     var life = ClusterLife.Play(plan, new Transcript(output));
-    output.WriteLine(life.Report(arguments.NodeCount, arguments.DieCount));
+    output.WriteLine(arguments.ReportOf(life));
     return life.Violation is null ? Kept : Broken;
 }
 
@@ -75,13 +74,13 @@ static int Detect(Arguments arguments)
 static int Minimise(ulong seed, Arguments arguments)
 {
     var minimiser = Minimiser.OfLives;
-    if (minimiser.Shrink(FaultPlanner.Draw(seed, arguments.NodeCount, arguments.DieCount)) is not { } plan)
+    if (minimiser.Shrink(arguments.PlanOf(seed)) is not { } plan)
     {
         Console.WriteLine($"seed {seed}: all promises kept");
         return Kept;
     }
 
-    var remark = ClusterLife.Play(plan, transcript: null).Report(arguments.NodeCount, arguments.DieCount);
+    var remark = arguments.ReportOf(ClusterLife.Play(plan, transcript: null));
     Console.Write(ScenarioText.Write(plan, $"{remark}\nshrunk in {minimiser.Tried} lives"));
     return Broken;
 }
@@ -95,7 +94,7 @@ static int SweepAll(Arguments arguments)
 
     // What a script has put in the background does not get that one.
     using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
-    var order = SweepOrder.Of(first, arguments.Count, arguments.NodeCount, arguments.DieCount) with
+    var order = new SweepOrder(first, arguments.Count, arguments.PlanOf)
     {
         CoreCount = arguments.CoreCount ?? Environment.ProcessorCount,
         BrokenMax = arguments.StopsAtFirst ? 1 : int.MaxValue,

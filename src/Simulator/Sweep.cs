@@ -107,7 +107,7 @@ internal sealed record Sweep(int LifeCount, TimeSpan Simulated, IReadOnlyList<Cl
                     && broken.Count < order.BrokenMax
                     && !(watch.Elapsed >= order.For)
                     && !order.Stop.IsCancellationRequested
-                    && (order.BrokenMax == int.MaxValue || tally.WhyTooSlow is null);
+                    && (order.BrokenMax == int.MaxValue || tally.Successions.WhyTooSlow is null);
                 while (goesOn)
                 {
                     if (order.Plan(seed++) is var plan && order.Wants(plan))

@@ -23,7 +23,7 @@ internal sealed class SweepReport(TextWriter output, Arguments arguments)
         watch.Start();
     }
 
-    public void OnBroken(ClusterLife life) => output.WriteLine(life.Report(arguments.NodeCount, arguments.DieCount));
+    public void OnBroken(ClusterLife life) => output.WriteLine(arguments.ReportOf(life));
 
     /// <returns>True: all promises were kept and, where that was asked, the faults have been everywhere.</returns>
     public bool End(Sweep sweep)
@@ -31,9 +31,9 @@ internal sealed class SweepReport(TextWriter output, Arguments arguments)
         var missed = arguments.Coverage ? Cover(sweep) : [];
         Count(sweep);
         Succeed(sweep);
-        if (sweep.Tally.WhyTooSlow is { } slow)
+        if (sweep.Tally.Successions.WhyTooSlow is { } slow)
         {
-            output.WriteLine($"all seeds: L4 broken at the median: {slow}");
+            output.WriteLine($"all seeds: L4 broken {slow}");
         }
 
         Alarm(sweep);
@@ -49,7 +49,7 @@ internal sealed class SweepReport(TextWriter output, Arguments arguments)
                 $"{sweep.LifeCount} lives in {seconds:0.0} s: {lives:0.0} lives and {simulated:0} simulated seconds per second; {sweep.Broken.Count} broken"
             )
         );
-        return sweep.Broken.Count == 0 && sweep.Tally.WhyTooSlow is null && missed.Count == 0;
+        return sweep.Broken.Count == 0 && sweep.Tally.Successions.WhyTooSlow is null && missed.Count == 0;
     }
 
     private IReadOnlyList<string> Cover(Sweep sweep)
@@ -81,17 +81,23 @@ internal sealed class SweepReport(TextWriter output, Arguments arguments)
     {
         foreach (var isTold in (bool[])[true, false])
         {
-            var ordered = sweep.Tally.Successions(isTold).Order().ToArray();
-            var all = Array.ConvertAll(ordered, one => one.Took.TotalSeconds);
-            var what = isTold ? "whose death was told" : "who died without a word";
-            output.WriteLine(
-                all.Length == 0
-                    ? $"masters {what}: none"
-                    : Say($"masters {what}: {all.Length}; from the last beat to their successor's first commit ")
-                        + Say($"p50 {At(all, 0.5):0.000}, p99 {At(all, 0.99):0.000}, ")
-                        + Say($"p99.9 {At(all, 0.999):0.000}, worst {all[^1]:0.000} s (seed {ordered[^1].Seed})")
-            );
+            var these = sweep.Tally.Successions.All.Where(one => one.IsTold == isTold).ToArray();
+            Succeed(isTold ? "masters whose death was told" : "masters who died without a word", these);
+            Succeed("  of them, with no other voter struck meanwhile", these.Where(one => !one.IsStruckAgain));
         }
+    }
+
+    private void Succeed(string who, IEnumerable<SuccessionTime> these)
+    {
+        var ordered = these.OrderBy(one => (one.Took, one.Seed)).ToArray();
+        var all = Array.ConvertAll(ordered, one => one.Took.TotalSeconds);
+        output.WriteLine(
+            all.Length == 0
+                ? $"{who}: none"
+                : Say($"{who}: {all.Length}; from the last beat to their successor's first commit ")
+                    + Say($"p50 {At(all, 0.5):0.000}, p99 {At(all, 0.99):0.000}, ")
+                    + Say($"p99.9 {At(all, 0.999):0.000}, worst {all[^1]:0.000} s (seed {ordered[^1].Seed})")
+        );
     }
 
     private void Alarm(Sweep sweep)

@@ -24,6 +24,7 @@ public sealed class SeedTests(ITestOutputHelper output)
         output.WriteLine($"{lifeCount} lives from seed {first}");
         var sweep = Sweep.Play(SweepOrder.Of(first, lifeCount, nodeCount) with { BrokenMax = 5 }, static _ => { });
         sweep.Broken.Select(life => life.Report(nodeCount)).ShouldBeEmpty();
+        sweep.Tally.Successions.WhyTooSlow.ShouldBeNull();
         sweep.LifeCount.ShouldBe(lifeCount);
     }
 

@@ -3,7 +3,7 @@ using ClusterRas.Simulator.Faults;
 namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>L4: while the assumptions of L1 hold, somebody commits in a later term within 4 s of a dead master's last beat.</summary>
-/// <remarks>How soon in general is a matter of percentiles, which a sweep prints.</remarks>
+/// <remarks>How soon in general is a matter of percentiles: <see cref="Coverage.SuccessionTimes"/>.</remarks>
 internal sealed class PromptSuccession : IOracle
 {
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(4);
@@ -33,6 +33,18 @@ internal sealed class PromptSuccession : IOracle
         }
 
         return null;
+    }
+
+    /// <summary>A fault has begun, between its last beat and this time, that takes another voter.</summary>
+    public static bool IsStruckAgain(Succession succession, TimeSpan to, Chronicle chronicle)
+    {
+        var others = chronicle
+            .Groups.Between(succession.LastBeat, to, chronicle.Log)
+            .SelectMany(static group => group.Nodes())
+            .Where(node => node != succession.Master);
+        return chronicle.Faults.Any(fault =>
+            fault.At >= succession.LastBeat && fault.At < to && others.Any(fault.Unrest.Nodes.Contains)
+        );
     }
 
     /// <summary>A majority of the others was undisturbed from before its last beat up to this time.</summary>

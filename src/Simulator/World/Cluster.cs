@@ -196,7 +196,10 @@ internal sealed class Cluster : IDisposable
         {
             if (succession.CommittedAt is { } at && PromptSuccession.IsCalm(succession, at, chronicle))
             {
-                Tally.AddSuccession(at - succession.LastBeat, succession.IsTold, Plan.Seed);
+                var isStruckAgain = PromptSuccession.IsStruckAgain(succession, at, chronicle);
+                Tally.Successions.Add(
+                    new SuccessionTime(at - succession.LastBeat, succession.IsTold, isStruckAgain, Plan.Seed)
+                );
             }
         }
     }

@@ -1,0 +1,63 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Simulator.Coverage;
+
+/// <summary>From a dead master's last beat to the first commit of a later term, where L1's assumptions held.</summary>
+/// <param name="IsTold">Somebody said that it dies.</param>
+/// <param name="IsStruckAgain">A fault took another voter meanwhile.</param>
+/// <param name="Seed">Of the life.</param>
+internal readonly record struct SuccessionTime(TimeSpan Took, bool IsTold, bool IsStruckAgain, ulong Seed);
+
+/// <summary>L4 over many lives: how long dead masters had no successor.</summary>
+internal sealed class SuccessionTimes
+{
+    // Fewer may have met with bad luck.
+    private const int MedianOfAtLeast = 40;
+    private const int OneIn = 1_000;
+
+    private static readonly TimeSpan WithoutWord = new ProtocolOptions().ElectionTimeoutMin;
+    private static readonly TimeSpan AnyWithin = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ToldWithin = TimeSpan.FromSeconds(0.5);
+
+    private readonly List<SuccessionTime> all = [];
+
+    public IReadOnlyList<SuccessionTime> All => all;
+
+    /// <summary>Half of the masters whose death is told have a successor before anybody would stand without that word, and all but one in a thousand
+    /// have one as soon as is promised.</summary>
+    /// <remarks>A word tells of one death. Where a second voter is struck, it may be the one who stands, and nothing tells of that (ADR 51).</remarks>
+    /// <returns>Why that is not so; null: it is, or there were too few to say.</returns>
+    public string? WhyTooSlow =>
+        WhyMedianIsLate()
+        ?? WhyLate(
+            "whose death was told, with no other voter struck,",
+            ToldWithin,
+            static one => one is { IsTold: true, IsStruckAgain: false }
+        )
+        ?? WhyLate("whose death was told", AnyWithin, static one => one.IsTold)
+        ?? WhyLate("who died without a word", AnyWithin, static one => !one.IsTold);
+
+    public void Add(SuccessionTime one) => all.Add(one);
+
+    public void Add(SuccessionTimes other) => all.AddRange(other.all);
+
+    private string? WhyMedianIsLate()
+    {
+        var told = all.Where(static one => one.IsTold).Select(static one => one.Took).Order().ToArray();
+        return told.Length >= MedianOfAtLeast && told[told.Length / 2] is var median && median >= WithoutWord
+            ? FormattableString.Invariant(
+                $"at the median: half of {told.Length} masters whose death was told had no successor for {median.TotalSeconds:0.000} s or more"
+            )
+            : null;
+    }
+
+    private string? WhyLate(string who, TimeSpan within, Func<SuccessionTime, bool> counts)
+    {
+        var (count, late) = (all.Count(counts), all.Count(one => counts(one) && one.Took > within));
+        return count >= OneIn && late > count / OneIn
+            ? FormattableString.Invariant(
+                $"at p99.9: {late} of {count} masters {who} had no successor for more than {within.TotalSeconds} s"
+            )
+            : null;
+    }
+}
