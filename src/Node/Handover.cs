@@ -7,10 +7,6 @@ namespace ClusterRas.Node;
 /// <summary>Has another node made master, and waits until one is.</summary>
 internal sealed class Handover(StatusFeed feed, WishDesk wishes, Action<Input> post)
 {
-    // A transfer that has not come off by then has failed, with the default rhythms.
-    private static readonly TimeSpan TransferWithin = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(5);
-
     /// <summary>As <see cref="MoveAsync"/>, at a master that is to end. One whose own death was told a moment before hands over already and refuses
     /// the wish: that transfer is waited for instead.</summary>
     public async Task<(string Refusal, NodeStatus After)> LeaveAsync(
@@ -21,23 +17,12 @@ internal sealed class Handover(StatusFeed feed, WishDesk wishes, Action<Input> p
     )
     {
         var (refusal, after) = await MoveAsync(null, warrant, within, stop).ConfigureAwait(false);
-        for (var waited = TimeSpan.Zero; refusal.Length > 0 && waited < TransferWithin; waited += LookEvery)
+        if (refusal.Length > 0 && after.Book.OpenFatal(after.Node) is not null)
         {
-            if (after.Term.CompareTo(term) > 0 && after.Master is { } master && master != after.Node)
-            {
-                return ("", after);
-            }
-
-            if (after.Book.OpenFatal(after.Node) is null)
-            {
-                break;
-            }
-
-            await Task.Delay(LookEvery, stop).ConfigureAwait(false);
-            after = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+            after = await AwaitTransferAsync(term, after, within, stop).ConfigureAwait(false);
         }
 
-        return (refusal, after);
+        return (IsFollowed(term, after) ? "" : refusal, after);
     }
 
     /// <summary>Asks the master, whoever that is.</summary>
@@ -72,5 +57,31 @@ internal sealed class Handover(StatusFeed feed, WishDesk wishes, Action<Input> p
                 $"the master has not handed over within {within.TotalMilliseconds} ms"
             );
         return (refusal, after);
+    }
+
+    private static bool IsFollowed(Term term, NodeStatus status) =>
+        status.Term.CompareTo(term) > 0 && status.Master is { } master && master != status.Node;
+
+    /// <summary>One that has not come off within the least election timeout has failed.</summary>
+    private async Task<NodeStatus> AwaitTransferAsync(
+        Term term,
+        NodeStatus before,
+        TimeSpan within,
+        CancellationToken stop
+    )
+    {
+        var transfer = TunedProtocol.Of(before.Map.Topology).ElectionTimeoutMin;
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        over.CancelAfter(transfer < within ? transfer : within);
+        try
+        {
+            return await feed.WatchAsync(over.Token)
+                .FirstAsync(now => IsFollowed(term, now), over.Token)
+                .ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            return await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        }
     }
 }

@@ -14,8 +14,9 @@ public sealed class StoppedMasterTests : IDisposable
         var witness = cluster.Nodes.First(node => node != old);
         var before = (await old.StatusAsync())!.Master.Term;
 
-        // Its SIGTERM and the word are on their way together.
+        // The word comes while it hands over, or just afterwards.
         var ending = old.StopAsync();
+        await cluster.SaidAsync(old, "operator.transfer");
         var telling = witness.Kernel.Tell(RealCluster.Panic(old.Number));
         (await ending).ShouldBe(0);
 
@@ -26,15 +27,27 @@ public sealed class StoppedMasterTests : IDisposable
         old.HasSaid("rasd.handed_over").ShouldBeTrue();
         await cluster.AckedAsync(telling);
         var acts = await witness.Operator.ListActsAsync(new ListActsRequest(), RealNode.Soon);
-        if (acts.Acts.Count == 0)
-        {
-            // The word was first: the master has handed over because of its own last words, and no wish came into the log.
-            old.HasSaid($"is committed: Panic of {old.Name} (term {before})").ShouldBeTrue();
-            return;
-        }
-
         var act = acts.Acts.ShouldHaveSingleItem();
         (act.Kind, act.By, act.Why).ShouldBe((ActKind.Transfer, $"rasd on {old.Name}", "rasd is stopped"));
+    }
+
+    // Its wish is first, or is refused since it hands over for the word already, or it is master no more by then.
+    [Fact]
+    public async Task Master_StoppedTogetherWithItsOwnPanic_IsFollowedOnceAndMissesNoSuccessor()
+    {
+        var old = await cluster.StartAsync();
+        var witness = cluster.Nodes.First(node => node != old);
+        var before = (await old.StatusAsync())!.Master.Term;
+
+        var ending = old.StopAsync();
+        var telling = witness.Kernel.Tell(RealCluster.Panic(old.Number));
+        (await ending).ShouldBe(0);
+
+        old.HasSaid("without a successor").ShouldBeFalse();
+        await cluster.AckedAsync(telling);
+        var after = (await witness.StatusAsync())!.Master;
+        after.Node.ShouldNotBe((uint)old.Node.Id.Value);
+        after.Term.ShouldBe(before + 1);
     }
 
     [Fact]
