@@ -346,7 +346,10 @@ public class ElectionEdgeTests
 
         bed.WakesIn.ShouldBeGreaterThan(3_000);
         bed.Comes(1, new Message.PreVote(new Term(2), default, new LogIndex(othersLog), new Term(1), null), 1_000);
-        (bed.WakesIn < 800).ShouldBe(hurries);
+
+        // Whom it would vote for, it lets go first for a beat.
+        bed.Wakes(100);
+        (bed.WakesIn < 700).ShouldBe(hurries);
     }
 
     [Theory]

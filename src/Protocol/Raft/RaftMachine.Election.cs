@@ -20,6 +20,9 @@ internal sealed partial class RaftMachine
     private (NodeId From, Term Term) lastPreVote;
     private (Term In, Instant Until) awaited;
 
+    /// <summary>Another one asks for votes, and this node lets it go first until then; null: it does not.</summary>
+    private Instant? yieldsUntil;
+
     private TimeSpan MissedBeats => options.BeatEvery * 1.5;
 
     /// <summary>Enough of those who have said yes have a seat.</summary>
@@ -125,6 +128,9 @@ internal sealed partial class RaftMachine
     // votes again and again. Who is told to die itself comes after all others here too.
     private int RankAmongAll => Voters.Count + Seat + (ReportOn(self) is null ? 0 : Voters.Count);
 
+    // Longer each time: where two fsyncs take longer than the first wait, every vote would come after the next try.
+    private TimeSpan TryTakes => options.SeatDelay * RankAmongAll * (1 << Math.Clamp(triesByWord - 1, 0, DoublingsMax));
+
     // Who is told to die itself stands after all others, as they leave it out: two of one rank would split the votes.
     private int RankAmongLive()
     {
@@ -152,14 +158,28 @@ internal sealed partial class RaftMachine
 
     private void WakeFollower()
     {
+        if (outlet.Now < yieldsUntil)
+        {
+            return;
+        }
+
+        var hasYielded = yieldsUntil is not null;
+        yieldsUntil = null;
+        if (hasYielded && Role == RaftRole.PreCandidate && HasEnoughVotes)
+        {
+            // Nothing has come of the other one. The time of this try was for the votes.
+            lastWordsDeadline = because is null ? lastWordsDeadline : outlet.Now + TryTakes;
+            StartElection(false);
+            return;
+        }
+
         if (outlet.Now >= lastWordsDeadline)
         {
             var reason = Leader is { } leader ? ReportOn(leader) : because;
             if (reason is not null && outlet.Now - lastLeaderBeat >= MissedBeats)
             {
-                // Longer each time: where two fsyncs take longer than the first wait, every vote would come after the next try.
-                lastWordsDeadline =
-                    outlet.Now + (options.SeatDelay * RankAmongAll * (1 << Math.Min(triesByWord++, DoublingsMax)));
+                triesByWord++;
+                lastWordsDeadline = outlet.Now + TryTakes;
                 StartPreVote(reason);
                 return;
             }
@@ -277,12 +297,24 @@ internal sealed partial class RaftMachine
             && IsUpToDate(asked.LastIndex, asked.LastTerm)
             && (!HearsLeader || IsExcused(asked.Because));
         Say(from, new Message.PreVoteReply(grant ? asked.Term : term, disk, grant), Spread.All);
+        if (grant && IsVoter && (Role != RaftRole.PreCandidate || GoesBefore(from, asked)))
+        {
+            // Two that stand at once split the votes, which costs up to two election timeouts (ADR 51). By rank, or all who wait would go at
+            // once. Never made longer: the other one may be deaf, and ask for ever.
+            yieldsUntil ??= outlet.Now + options.BeatEvery + (options.SeatDelay * RankAmongLive());
+        }
+
         if (!HearsLeader && !IsUpToDate(asked.LastIndex, asked.LastTerm))
         {
             // Somebody misses a leader too, and only we can be one: however often we stood alone before.
             StandSoon();
         }
     }
+
+    /// <summary>Of two that ask at once, one goes on: who has the newer log, or else the earlier seat.</summary>
+    private bool GoesBefore(NodeId other, Message.PreVote asked) =>
+        (asked.LastIndex, asked.LastTerm) != (log.LastIndex, log.LastTerm)
+        || SeatOf(new Voter(other, asked.Disk)) < Seat;
 
     private void OnPreVoteReply(NodeId from, Message.PreVoteReply reply)
     {
@@ -295,7 +327,7 @@ internal sealed partial class RaftMachine
         else if (reply.Granted && Role == RaftRole.PreCandidate && reply.Term.Value == term.Value + 1)
         {
             granted.Add(new Voter(from, reply.Disk));
-            if (IsVoter && HasEnoughVotes)
+            if (IsVoter && HasEnoughVotes && yieldsUntil is null)
             {
                 StartElection(false);
             }

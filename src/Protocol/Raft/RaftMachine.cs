@@ -162,7 +162,7 @@ internal sealed partial class RaftMachine
                 return Instant.Min(nextBeat, quorumDeadline);
             }
 
-            return IsVoter ? Instant.Min(electionDeadline, lastWordsDeadline) : Instant.Never;
+            return IsVoter ? yieldsUntil ?? Instant.Min(electionDeadline, lastWordsDeadline) : Instant.Never;
         }
     }
 
@@ -187,6 +187,9 @@ internal sealed partial class RaftMachine
         quorumDeadline += pause;
         electionDeadline += pause;
         lastLeaderBeat += pause;
+
+        // The yeses that it has kept meanwhile are old, and the beats of a master may be waiting.
+        yieldsUntil = null;
     }
 
     public void OnPersisted(Ticket ticket)
@@ -393,6 +396,7 @@ internal sealed partial class RaftMachine
             {
                 lastWordsDeadline = Instant.Never;
                 because = null;
+                yieldsUntil = null;
             }
 
             outlet.Note(new Fact.MasterChanged(leader, term));

@@ -108,7 +108,7 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
         }
     }
 
-    private static string? Took(Sighting.Took took, Waiting here, Chronicle chronicle)
+    private string? Took(Sighting.Took took, Waiting here, Chronicle chronicle)
     {
         var pause = took.Now - here.Wake;
         if (here.Wake != default && pause > Hearing.StoodStill)
@@ -120,19 +120,25 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
         here.Wake = took.NextWake;
         here.ToldBefore = here.Told;
         here.HasNewerLog = false;
-        if (here.StandsBy is { } by && took.Now > by)
+        if (here.StandsBy is { } by && took.Now > by + here.YieldAt(by))
         {
             here.StandsBy = null;
             return $"{took.Node} has refused another for its own newer log, and does not stand itself";
         }
 
-        if (here.StandsAgainBy is { } again && took.Now > again)
+        if (here.StandsAgainBy is { } again && took.Now > again + here.YieldAt(again))
         {
             here.StandsAgainBy = null;
             return $"{took.Node} stood because of its master's last words, was not elected, and does not stand again";
         }
 
-        switch (took.Input is Input.Arrived arrived ? arrived.HeardBy(took.Node).Message : null)
+        var message = took.Input is Input.Arrived arrived ? arrived.HeardBy(took.Node).Message : null;
+        if (message is Message.PreVote)
+        {
+            here.Asking = (took.Now, YieldedTurns.Longest(options, took.Node, chronicle));
+        }
+
+        switch (message)
         {
             case Message.AppendEntries or Message.InstallSnapshot:
                 here.StandsBy = null;
@@ -236,5 +242,12 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
 
         /// <summary>It has the newer log, and stands by then; null: nobody waits for it.</summary>
         public Instant? StandsBy { get; set; }
+
+        /// <summary>When another one asked it last, and how long it may let that one go first.</summary>
+        public (Instant At, TimeSpan Yield)? Asking { get; set; }
+
+        /// <summary>So much later it may stand than it was due to: once, however many ask.</summary>
+        public TimeSpan YieldAt(Instant due) =>
+            Asking is var (at, yield) && at + yield + Hearing.StoodStill >= due ? yield : TimeSpan.Zero;
     }
 }

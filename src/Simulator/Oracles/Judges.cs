@@ -64,6 +64,7 @@ internal sealed class Judges
             new PreVotes(options),
             new DueCandidacies(options),
             new GivenVotes(),
+            new YieldedTurns(options),
             new NoMinorityActs(),
             new FreshDecisions(options),
             new CheckQuorum(options),

@@ -105,10 +105,13 @@ internal sealed class PreVotes(ProtocolOptions options) : IOracle
                 {
                     here.Beat = (from, took.At, here.Ran);
                     here.IsUndisturbed = true;
+                    here.Yield = TimeSpan.Zero;
                 }
 
                 break;
             case Message.PreVote ask:
+                here.Yield = YieldedTurns.Longest(options, took.Node, chronicle);
+
                 // Of several questions of one term a yes to any may be on its way.
                 var question = (took.Node, from, ask.Term);
                 if (!asked.TryGetValue(question, out var why) || why is not null)
@@ -165,7 +168,7 @@ internal sealed class PreVotes(ProtocolOptions options) : IOracle
                         ? FormattableString.Invariant(
                             $"{node} asks whether it could win term {ask.Term}, {ago.TotalMilliseconds:0} ms after a beat of its master {master}"
                         )
-                    : isFirst && ask.Because is null ? OutOfTurn(node, ago, chronicle)
+                    : isFirst && ask.Because is null ? OutOfTurn(node, ago, here.Yield, chronicle)
                     : isFirst ? BeforeItsRank(node, master, ago, here, chronicle)
                     : null;
             case Message.RequestVote { Transfer: false } request when requests.Add(request):
@@ -176,7 +179,7 @@ internal sealed class PreVotes(ProtocolOptions options) : IOracle
     }
 
     // Each seat has a part of the time of its own, so that two seldom stand at once; and who has stood in vain before begins anew with a beat.
-    private string? OutOfTurn(NodeId node, TimeSpan ago, Chronicle chronicle)
+    private string? OutOfTurn(NodeId node, TimeSpan ago, TimeSpan yield, Chronicle chronicle)
     {
         var group = chronicle.Groups.Of(node);
         var seat = 0;
@@ -192,7 +195,7 @@ internal sealed class PreVotes(ProtocolOptions options) : IOracle
 
         var part = (options.ElectionTimeoutMax - options.ElectionTimeoutMin) / group.Count;
         var from = options.ElectionTimeoutMin + (part * seat);
-        return ago < from - Blur || ago > from + part + PauseNoticed
+        return ago < from - Blur || ago > from + part + yield + PauseNoticed
             ? FormattableString.Invariant(
                 $"{node}, in seat {seat} of {group.Count}, stands {ago.TotalMilliseconds:0} ms after the last beat, and not from {from.TotalMilliseconds:0} to {(from + part).TotalMilliseconds:0}"
             )
@@ -246,6 +249,9 @@ internal sealed class PreVotes(ProtocolOptions options) : IOracle
 
         /// <summary>That beat is the last thing that has put off its standing; and it has the seat that it had then.</summary>
         public bool IsUndisturbed { get; set; }
+
+        /// <summary>So long it may let another one go first, who has asked since that beat.</summary>
+        public TimeSpan Yield { get; set; }
 
         /// <summary>It asks whether it could win, so long after the last beat of this master, and tells people that this one leads.</summary>
         public HeldQuestion<(NodeId Master, TimeSpan Ago, bool IsFirst, NodeId? Named)> Question { get; } = new();
