@@ -65,6 +65,31 @@ public class GroupKeeperTests
     }
 
     [Fact]
+    public void Follower_WhoseRemovalFromTheMapIsAppended_GetsNoSeat()
+    {
+        Beats(12, 1, 2);
+        var without = new EntryPayload.MapChanged(
+            1,
+            [],
+            "",
+            [new FormerNode(new NodeId(3), "n03")],
+            new("anna", "", 0)
+        );
+        bed.Does(0, () => bed.Raft.Propose(without).ShouldBeTrue());
+
+        // The voters answer, and do not have that entry yet.
+        var committed = bed.Raft.CommitIndex.Value;
+        for (var beat = 0; beat < 4; beat++)
+        {
+            bed.Wakes(100, isHeartbeat: true);
+            Array.ForEach([1, 2, 3, 4, 5], node => bed.Has(node, committed));
+            bed.Does(0, keeper.Wake);
+        }
+
+        Seats.ShouldBe([0, 1, 2, 4]);
+    }
+
+    [Fact]
     public void Follower_ThatIsNotHeard_OrIsToldToDie_HasNoSeat()
     {
         bed.Unheard.Add(3);

@@ -212,7 +212,8 @@ internal sealed partial class GroupKeeper(
     private bool IsLeaving(NodeId node) => Book().Group.IsStopping(node) || !map.Has(node);
 
     /// <summary>It is leaving, or will be as soon as what this leader has appended is committed: no seat is given or kept for it.</summary>
-    private bool IsToLeave(NodeId node) => IsLeaving(node) || Appended().Group.IsStopping(node);
+    private bool IsToLeave(NodeId node) =>
+        IsLeaving(node) || Appended().Group.IsStopping(node) || Appended().Map.IsFormer(node);
 
     private bool TryStop(Voter voter)
     {

@@ -85,7 +85,10 @@ internal sealed partial class MasterMachine
         }
 
         var claim = appended.OpenFatal(node);
-        if (claim is null && (!map.Has(node) || appended.IsYetToReturn(node) || IsDismissed(node)))
+
+        // A removal that is appended is not in force yet, and ends the wait for a return.
+        var isOut = !map.Has(node) || appended.Map.IsFormer(node);
+        if (claim is null && (isOut || appended.IsYetToReturn(node) || IsDismissed(node)))
         {
             // Whoever was removed is linked for a while yet, and may be switched off meanwhile: nobody is to be told. Who was added again may
             // be started days later. And an operator who has closed it knows.

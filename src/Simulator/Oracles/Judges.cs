@@ -77,6 +77,7 @@ internal sealed class Judges
             new OverdueChange(options),
             new DeadVoters(options, hearing),
             new StoppedVoters(),
+            new SeatsInTheMap(),
             new LastOfTwo(),
             new SoundSuccessor(),
             new CausedHandovers(options),

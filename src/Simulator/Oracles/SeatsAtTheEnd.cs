@@ -11,6 +11,9 @@ internal sealed class SeatsAtTheEnd(ProtocolOptions options) : IOracle
     private readonly TimeSpan lately = Settling.Lately(options);
     private readonly Dictionary<NodeId, TimeSpan> startedAt = [];
     private readonly PlannedStops stops = new();
+
+    // Voters that the map has not, or had not for a while, and that have had their seat ever since.
+    private readonly HashSet<Voter> leaving = [];
     private int seatedInPlace;
 
     public string Name => "G";
@@ -36,6 +39,8 @@ internal sealed class SeatsAtTheEnd(ProtocolOptions options) : IOracle
                     }
                 }
 
+                leaving.IntersectWith(chronicle.Log.Voters);
+                leaving.UnionWith(chronicle.Log.Voters.Where(voter => chronicle.Maps.IsOut(voter.Node)));
                 return null;
             case Sighting.Settled settled when chronicle.Groups.CanLead(settled.Running, chronicle):
                 return Judge(settled, chronicle);
@@ -79,14 +84,15 @@ internal sealed class SeatsAtTheEnd(ProtocolOptions options) : IOracle
         );
         var wanted = Wanted(live);
 
-        // Whose stop was taken back had a successor seated beside it by then, perhaps, and keeps its own seat: a live voter is never removed for the number alone.
+        // Whose stop or removal was taken back had a successor seated beside it by then, perhaps, and keeps its own seat: a live voter is never removed for the number alone.
         // And who yields to a node of the control list (G8) does not while one of them may die.
         var mayWait =
             IsChanging(longCommitted, chronicle)
             || voters.Any(voter =>
                 !settled.Running.Contains(voter.Node) || MayBeToldToDie(voter.Node, longCommitted, chronicle)
             );
-        var most = SeatsMax + seatedInPlace + Math.Max(mayWait ? 1 : 0, stops.TakenBack);
+        var takenBack = stops.TakenBack + leaving.Count(voter => !chronicle.Maps.IsOut(voter.Node));
+        var most = SeatsMax + seatedInPlace + Math.Max(mayWait ? 1 : 0, takenBack);
         var kept = voters.Count(voter => !stops.IsStopping(voter.Node, chronicle));
         return kept < wanted && !IsChanging(longCommitted, chronicle)
                 ? $"G6: the group has {kept} seats at the end, and {live} nodes live"

@@ -68,6 +68,15 @@ internal sealed class StoppedVoters : IOracle
         && !stops.IsStopping(node, chronicle)
         && !chronicle.Maps.WasOut(node)
         && !Calm.IsDisturbed(chronicle.Faults, node, since, master.At)
+        // Over a worn rail its last answers may have been lost.
+        && !chronicle
+            .Faults.OfType<Fault.Noise>()
+            .Any(noise =>
+                noise.At + noise.For > since
+                && node != master.Node
+                && noise.Among.Contains(node)
+                && noise.Among.Contains(master.Node)
+            )
         && !chronicle.Words.Values.Any(word =>
             MapHistory.VictimOf(word.Report.Words, chronicle.Shape.Topology) == node
         );

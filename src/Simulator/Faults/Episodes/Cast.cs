@@ -28,6 +28,9 @@ internal sealed class Cast(Dice dice)
     /// <summary>Some node has no seat.</summary>
     public bool HasSpare => dice.Shape.NodeCount > dice.Shape.VoterCount;
 
+    /// <summary>Those without a seat, in the order in which they get one.</summary>
+    public IEnumerable<NodeId> Spares => dice.All.Nodes().Except(voters);
+
     /// <summary>From the beginning; others still hear both.</summary>
     public static Fault.Cut Part(NodeId from, NodeId to, TimeSpan length) =>
         new(default, length, NodeSet.One(from), NodeSet.One(to), Fault.Cut.BothRails, OneWay: false, Holds: false);

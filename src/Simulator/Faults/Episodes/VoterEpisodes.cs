@@ -26,17 +26,50 @@ internal static class VoterEpisodes
         AddedWhileOff,
         SeatThatWaits,
         SecondChangeOnASlowDisk,
+        RemovedBeforeItsSeat,
     ];
 
-    // It is switched off once it is out of the map, and on again long after it is back in it (M6).
-    private static Episode AddedWhileOff(Cast cast) =>
-        new(
+    // It is switched off once it is out of the map, and on again long after it is back in it (M6). Before that it is removed once more, by an entry that waits for disks.
+    private static Episode AddedWhileOff(Cast cast)
+    {
+        var again = cast.Between(11_000, 12_000);
+        return new(
             "added while off",
             [
                 new Fault.Apply(default, cast.Victim, MapAct.Remove, cast.Between(4_000, 6_000)),
                 new Fault.PowerCut(cast.Between(2_500, 3_500), cast.Victim, cast.Between(12_000, 15_000)),
+                .. cast
+                    .Followers.Concat(cast.Spares)
+                    .Select(node => new Fault.StalledDisk(again, node, cast.Between(350, 450))),
+                new Fault.Apply(again, cast.Victim, MapAct.Remove, cast.Between(1_500, 2_500)),
             ]
         );
+    }
+
+    // A seat is free, and who would get it is back just when the map that removes it waits for the voters' disks (G4).
+    private static Episode RemovedBeforeItsSeat(Cast cast)
+    {
+        var stalls = cast.Between(5_000, 6_000);
+        return new(
+            "removed before its seat",
+            [
+                .. cast.Spares.Select(spare => new Fault.ProcessCrash(
+                    default,
+                    spare,
+                    stalls + cast.Between(100, 300),
+                    0
+                )),
+                new Fault.Panic(cast.Between(1_000, 1_500), cast.Victim, 2_000, cast.Between(12_000, 15_000)),
+                .. cast.StallFollowers(stalls, 2_500, 3_500),
+                .. cast
+                    .Spares.Take(1)
+                    .Select(spare => new Fault.Apply(stalls, spare, MapAct.Remove, cast.Between(6_000, 8_000))),
+            ]
+        )
+        {
+            Fits = cast.HasSpare,
+        };
+    }
 
     // The group is even between a removal and the next seat, and such a change is never undone (G2).
     private static Episode SeatThatWaits(Cast cast) =>
