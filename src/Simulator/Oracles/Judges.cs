@@ -64,7 +64,7 @@ internal sealed class Judges
             new PreVotes(options),
             new DueCandidacies(options),
             new GivenVotes(),
-            new YieldedTurns(options),
+            new YieldedTurns(options, copies),
             new NoMinorityActs(),
             new FreshDecisions(options),
             new CheckQuorum(options),

@@ -161,14 +161,14 @@ internal sealed class PreVotes(ProtocolOptions options) : IOracle
                     ? $"{node} would vote for {to} in term {reply.Term}, and {reason}"
                     : null;
             case Message.PreVote ask
-                when requests.Add(ask) && here.Question.Take() is var (master, ago, isFirst, named):
+                when requests.Add(ask) && here.Question.Take() is var (master, ago, isFirst, named, yield):
                 return ask.Because is null && named is { } still
                         ? $"{node} misses its master, and names {still} as such yet"
                     : ago < (ask.Because is null ? options.ElectionTimeoutMin : missedBeats) - Blur
                         ? FormattableString.Invariant(
                             $"{node} asks whether it could win term {ask.Term}, {ago.TotalMilliseconds:0} ms after a beat of its master {master}"
                         )
-                    : isFirst && ask.Because is null ? OutOfTurn(node, ago, here.Yield, chronicle)
+                    : isFirst && ask.Because is null ? OutOfTurn(node, ago, yield, chronicle)
                     : isFirst ? BeforeItsRank(node, master, ago, here, chronicle)
                     : null;
             case Message.RequestVote { Transfer: false } request when requests.Add(request):
@@ -254,7 +254,13 @@ internal sealed class PreVotes(ProtocolOptions options) : IOracle
         public TimeSpan Yield { get; set; }
 
         /// <summary>It asks whether it could win, so long after the last beat of this master, and tells people that this one leads.</summary>
-        public HeldQuestion<(NodeId Master, TimeSpan Ago, bool IsFirst, NodeId? Named)> Question { get; } = new();
+        public HeldQuestion<(
+            NodeId Master,
+            TimeSpan Ago,
+            bool IsFirst,
+            NodeId? Named,
+            TimeSpan Yield
+        )> Question { get; } = new();
 
         /// <summary>When it began to stand: its question waits for its disk, and the group may be another by then.</summary>
         public EquatableArray<Voter> StoodIn { get; set; }
@@ -267,6 +273,9 @@ internal sealed class PreVotes(ProtocolOptions options) : IOracle
             {
                 var pause = took.Now - wake;
                 Ran += took.Now - now - (pause >= PauseNoticed ? pause : TimeSpan.Zero);
+
+                // A pause ends its wait, and who asks then makes it wait anew.
+                IsUndisturbed &= pause < PauseNoticed || Yield == TimeSpan.Zero;
             }
 
             last = (took.NextWake, took.Now);
@@ -274,7 +283,7 @@ internal sealed class PreVotes(ProtocolOptions options) : IOracle
 
         public void BeginToAsk()
         {
-            Question.Begin(Beat is { } beat ? (beat.Master, Ran - beat.Ran, IsUndisturbed, Master) : null);
+            Question.Begin(Beat is { } beat ? (beat.Master, Ran - beat.Ran, IsUndisturbed, Master, Yield) : null);
             IsUndisturbed = IsUndisturbed && Beat is null;
         }
 

@@ -6,7 +6,7 @@ namespace ClusterRas.Simulator.Oracles;
 /// <summary>L4, one after the other: who has said that it would vote for another one lets that one go first, unless it asks already and has the earlier seat;
 /// and where nothing has come of the other one, it goes on with the yeses that it has (ADR 51).</summary>
 /// <remarks>Split votes are what misses the promised time, in two of a thousand elections: too few for a sweep's percentiles.</remarks>
-internal sealed class YieldedTurns(ProtocolOptions options) : IOracle
+internal sealed class YieldedTurns(ProtocolOptions options, RelayedCopies copies) : IOracle
 {
     // Clocks drift.
     private static readonly TimeSpan Blur = TimeSpan.FromMilliseconds(5);
@@ -16,6 +16,8 @@ internal sealed class YieldedTurns(ProtocolOptions options) : IOracle
     public string Name => "L4";
 
     public Topic Sees => Topic.Taken | Topic.FrameDecided | Topic.Persist | Topic.Note;
+
+    public IReadOnlyList<IRegister> Reads { get; } = [copies];
 
     /// <summary>So long a voter may let another one go first: by its seat, and after all others where its own death is told.</summary>
     public static TimeSpan Longest(ProtocolOptions options, NodeId node, Chronicle chronicle)
@@ -72,10 +74,13 @@ internal sealed class YieldedTurns(ProtocolOptions options) : IOracle
     private static int SeatOf(NodeId voter, NodeId knownAt, Chronicle chronicle) =>
         chronicle.Groups.Of(knownAt).TakeWhile(one => one.Node != voter).Count();
 
+    private static bool IsLost(NodeId node, Chronicle chronicle) =>
+        chronicle.Groups.Of(node).Any(voter => voter.Node == node && chronicle.Log.IsLost(voter));
+
     private string? Took(Sighting.Took took, Turn here, Chronicle chronicle)
     {
         // By the step before, in which it was woken and could have.
-        if (here.StandsBy < here.WokeAt)
+        if (here.StandsBy < here.WokeAt && !IsLost(took.Node, chronicle))
         {
             here.StandsBy = null;
             return $"{took.Node} has the yes of a majority, nobody else has stood, and it does not";
@@ -83,7 +88,7 @@ internal sealed class YieldedTurns(ProtocolOptions options) : IOracle
 
         if (took.Now - here.Wake > Hearing.StoodStill)
         {
-            // Who finds that it stood still waits for nobody, and trusts no yes that it has kept.
+            // Who finds that it stood still waits for nobody, and does not stand by what it has kept.
             (here.Yields, here.StandsBy) = (null, null);
         }
 
@@ -98,10 +103,11 @@ internal sealed class YieldedTurns(ProtocolOptions options) : IOracle
             case Message.PreVote:
                 // For an earlier one it may wait already, and then no longer than it meant to.
                 here.AskedFirstBy = here.MayYieldUntil is null ? from : null;
-                here.MayYieldUntil = took.Now + Longest(options, took.Node, chronicle) + Hearing.StoodStill;
+                var until = took.Now + Longest(options, took.Node, chronicle) + Hearing.StoodStill;
+                here.MayYieldUntil = Instant.Max(here.MayYieldUntil ?? until, until);
                 break;
             case Message.PreVoteReply { Granted: true } yes
-                when here.Role == RaftRole.PreCandidate && yes.Term == here.AsksFor:
+                when here.Role == RaftRole.PreCandidate && yes.Term == here.AsksFor && !copies.IsRepeated(took):
                 here.Yeses.Add(new Voter(from, yes.Disk));
                 var group = chronicle.Groups.Of(took.Node);
                 if (
