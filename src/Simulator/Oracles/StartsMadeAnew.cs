@@ -31,11 +31,11 @@ internal sealed class StartsMadeAnew(ProtocolOptions options, Hearing hearing) :
         switch (sighting)
         {
             case Sighting.Took took:
-                master.Hear(took, chronicle);
+                master.Doubt.Hear(took, chronicle);
                 return took.IsRoutine ? null : Took(took, master, chronicle);
             case Sighting.Decided { Effect: Effect.Send send }
                 when send.SaidBy(sighting.Node) is (Message.AppendEntries beat, _):
-                master.LastProbe = Math.Max(master.LastProbe, beat.Probe);
+                master.Doubt.Beats(beat);
                 return null;
             case Sighting.Decided decided when decided.Effect.CallBy(sighting.Node) is { } call:
                 master.Owed.Remove((call.Incident, call.Handler));
@@ -47,7 +47,7 @@ internal sealed class StartsMadeAnew(ProtocolOptions options, Hearing hearing) :
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.Paused } }:
                 // By now it may not know any more where the handler is, nor that it is master.
                 master.Owed.Clear();
-                master.Doubt = (master.LastProbe, NodeSet.One(sighting.Node));
+                master.Doubt.StoodStill(sighting);
                 return null;
             default:
                 return null;
@@ -74,13 +74,10 @@ internal sealed class StartsMadeAnew(ProtocolOptions options, Hearing hearing) :
             master.Owed.Remove(answer);
         }
 
-        // Who has stood still asks a majority first whether it leads yet, and may never learn it.
-        if (master.Doubt is var (_, answered))
+        if (master.Doubt.IsOpen)
         {
-            var voters = chronicle.Groups.Of(took.Node);
             master.SureSince = Ran(took);
-            master.Doubt =
-                voters.Count(voter => answered.Contains(voter.Node)) > voters.Count / 2 ? null : master.Doubt;
+            master.Doubt.Count(took, chronicle);
         }
 
         foreach (var ((incident, handler), since) in master.Owed)
@@ -174,27 +171,9 @@ internal sealed class StartsMadeAnew(ProtocolOptions options, Hearing hearing) :
 
         public HashSet<(IncidentId Incident, string Handler)> Answered { get; } = [];
 
-        /// <summary>The number of its newest beat.</summary>
-        public ulong LastProbe { get; set; }
-
-        /// <summary>Its last beat before it stood still, and who has answered a later one; null: a majority has, or it never stood still.</summary>
-        public (ulong Probe, NodeSet Answered)? Doubt { get; set; }
+        public LeadInDoubt Doubt { get; } = new();
 
         /// <summary>How long it had run when it was last in doubt.</summary>
         public TimeSpan SureSince { get; set; }
-
-        public void Hear(Sighting.Took took, Chronicle chronicle)
-        {
-            if (
-                Doubt is var (probe, answered)
-                && (took.Input as Input.Arrived)?.HeardBy(took.Node) is (Message.AppendEntriesReply reply, var from)
-                && reply.Probe > probe
-                // A seat is its disk's: who comes back with another one says nothing about who leads (B2).
-                && chronicle.Groups.Of(took.Node).Contains(new Voter(from, reply.Disk))
-            )
-            {
-                Doubt = (probe, answered.With(from));
-            }
-        }
     }
 }

@@ -20,7 +20,15 @@ internal sealed class StartsSaidAgain(ProtocolOptions options, OpenRoads roads, 
 
     public IReadOnlyList<IRegister> Reads { get; } = [roads, hearing];
 
-    public Topic Sees => Topic.NewsTaken | Topic.Woke | Topic.FrameDecided | Topic.Commit | Topic.Note | Topic.Act;
+    public Topic Sees =>
+        Topic.NewsTaken
+        | Topic.ReplyTaken
+        | Topic.Woke
+        | Topic.AppendDecided
+        | Topic.FrameDecided
+        | Topic.Commit
+        | Topic.Note
+        | Topic.Act;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -33,13 +41,22 @@ internal sealed class StartsSaidAgain(ProtocolOptions options, OpenRoads roads, 
         {
             case Sighting.Took { Input: Input.Woke } took:
                 return Late(took, master, chronicle);
-            case Sighting.Took { Input: Input.Arrived arrived, IsVoid: false }:
+            case Sighting.Took { Input: Input.Arrived arrived, IsVoid: false } took:
+                master.Doubt.Hear(took, chronicle);
                 Hear(arrived.HeardBy(sighting.Node), sighting.At, master);
                 return null;
             case Sighting.Took { Input: Input.HandlerAnswered { Result.Outcome: HandlerOutcome.Done } done }:
                 // It ran here for an earlier master, and what is done is done.
                 master.Heard.Add((done.Incident, done.Result.Handler));
                 master.Open.Remove((done.Incident, done.Result.Handler));
+                return null;
+            case Sighting.Decided { Effect: Effect.Send send }
+                when send.SaidBy(sighting.Node) is (Message.AppendEntries beat, _):
+                master.Doubt.Beats(beat);
+                return null;
+            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.Paused paused } }
+                when paused.For >= options.ElectionTimeoutMin:
+                master.Doubt.StoodStill(sighting);
                 return null;
             // Else it is one that nobody acknowledged, and takes another road: its master may have led anew since.
             case Sighting.Decided { Effect: Effect.Send send } decided
@@ -138,6 +155,12 @@ internal sealed class StartsSaidAgain(ProtocolOptions options, OpenRoads roads, 
         var ranOn = master.Wake is not { } wake || took.Now - wake < Hearing.StoodStill;
         master.Wake = took.NextWake;
         master.RanFrom = ranOn ? master.RanFrom : took.At;
+        var wasInDoubt = master.Doubt.IsOpen;
+        if (wasInDoubt)
+        {
+            master.Doubt.Count(took, chronicle);
+        }
+
         if (master.Open.Count == 0)
         {
             return null;
@@ -178,7 +201,7 @@ internal sealed class StartsSaidAgain(ProtocolOptions options, OpenRoads roads, 
                 // Until it says more, a new process has no handlers.
                 master.Open[start] = new(node, process, took.At, due);
             }
-            else if (chronicle.Running(node) is null || !roads.HasRoad(took.Node, node, saidAt))
+            else if (wasInDoubt || chronicle.Running(node) is null || !roads.HasRoad(took.Node, node, saidAt))
             {
                 // The rhythm begins anew, as far as anybody can see. And who is gone misses nothing.
                 master.Open[start] = new(node, process, took.At > saidAt ? took.At : saidAt, due);
@@ -214,6 +237,8 @@ internal sealed class StartsSaidAgain(ProtocolOptions options, OpenRoads roads, 
 
         /// <summary>The process of a node that has said hello last.</summary>
         public Dictionary<NodeId, ulong> Greeted { get; } = [];
+
+        public LeadInDoubt Doubt { get; } = new();
 
         public Instant? Wake { get; set; }
 
