@@ -26,7 +26,7 @@ internal sealed class PromptAbsence(ProtocolOptions options) : IOracle
             is { Closed: null, Kinds.Count: 1, Opened.Handlers: [{ NeedsSilence: false } handler] } story
         && story.Entry.Term == entry.Term
         && chronicle.Log.LastAt(now - within).CompareTo(story.Entry.Index) >= 0
-        && chronicle.Faults.All(static fault => fault.Unrest == Unrest.None)
+        && chronicle.Faults.All(static fault => fault.Unrest == Unrest.None && fault is not Fault.Cut)
             ? $"H1: incident {story.Id} has waited for more than {within.TotalSeconds} s for {handler.Name}, which is connected nowhere"
             : null;
 }
