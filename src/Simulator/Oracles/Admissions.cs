@@ -76,6 +76,8 @@ internal sealed class Admissions : IOracle
 
     private void Start(Sighting.Started started)
     {
+        // What answers its former process answers nothing.
+        own.Remove(started.Node);
         said.Clear(started.Node);
         isLetIn.Clear(started.Node);
         lost.RemoveWhere(known => known.Knows == started.Node);
@@ -113,7 +115,7 @@ internal sealed class Admissions : IOracle
                 ? $"{node} of cluster {cluster} lets {hello.Node} in, which is of cluster {hello.Cluster}"
             : lost.Contains((node, new Voter(hello.Node, hello.Disk)))
                 ? $"{node} lets {hello.Node} in with disk {hello.Disk}, which was declared lost"
-            : own.TryGetValue(node, out var asked) && hello.Answers != asked.Nonce
+            : !own.TryGetValue(node, out var asked) || hello.Answers != asked.Nonce
                 ? $"{node} lets {hello.Node} in by a hello that does not answer its own"
             : null;
     }

@@ -39,8 +39,7 @@ internal sealed class SeatsAtTheEnd(ProtocolOptions options) : IOracle
                     }
                 }
 
-                leaving.IntersectWith(chronicle.Log.Voters);
-                leaving.UnionWith(chronicle.Log.Voters.Where(voter => chronicle.Maps.IsOut(voter.Node)));
+                NoteLeaving(chronicle);
                 return null;
             case Sighting.Settled settled when chronicle.Groups.CanLead(settled.Running, chronicle):
                 return Judge(settled, chronicle);
@@ -54,6 +53,12 @@ internal sealed class SeatsAtTheEnd(ProtocolOptions options) : IOracle
         live >= SeatsMax ? SeatsMax
         : live % 2 == 0 && live != 2 ? live - 1
         : live;
+
+    private void NoteLeaving(Chronicle chronicle)
+    {
+        leaving.IntersectWith(chronicle.Log.Voters);
+        leaving.UnionWith(chronicle.Log.Voters.Where(voter => chronicle.Maps.IsOut(voter.Node)));
+    }
 
     private string? Judge(Sighting.Settled settled, Chronicle chronicle)
     {
