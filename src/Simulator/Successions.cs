@@ -31,6 +31,9 @@ internal sealed class Successions
     /// <summary>A kernel that dies stops its programs first.</summary>
     private static readonly TimeSpan SpeaksWithin = TimeSpan.FromMilliseconds(100);
 
+    // L4 is measured under the default rhythms only.
+    private static readonly TimeSpan BeatEvery = new ProtocolOptions().BeatEvery;
+
     private readonly List<Succession> open = [];
     private readonly List<Succession> ended = [];
     private TimeSpan lastBeat;
@@ -77,10 +80,11 @@ internal sealed class Successions
         }
     }
 
-    // What its kernel says later, when its agent has crashed long ago, told nobody of that.
+    // What its kernel says later, when its agent has crashed long ago, told nobody of that. Nor did a master announce anything that had stood still before.
     private static bool IsAbout(CaughtWord word, Succession succession, Chronicle chronicle) =>
         word.At >= succession.LastBeat
         && word.SaidAt <= succession.StoppedAt + SpeaksWithin
+        && word.SaidAt <= succession.LastBeat + BeatEvery + SpeaksWithin
         && word.Report.Words is { IsDrill: false, Kind: var kind }
         && kind.IsFatal()
         && (

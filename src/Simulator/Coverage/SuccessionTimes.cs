@@ -4,7 +4,7 @@ namespace ClusterRas.Simulator.Coverage;
 
 /// <summary>From a dead master's last beat to the first commit of a later term, where L1's assumptions held.</summary>
 /// <param name="IsTold">Somebody said that it dies.</param>
-/// <param name="IsStruckAgain">A fault took another voter meanwhile.</param>
+/// <param name="IsStruckAgain">A fault took another voter meanwhile, or a road between two.</param>
 /// <param name="Seed">Of the life.</param>
 internal readonly record struct SuccessionTime(TimeSpan Took, bool IsTold, bool IsStruckAgain, ulong Seed);
 

@@ -85,7 +85,8 @@ internal static class Calm
                 });
     }
 
-    private static bool IsBetween(Fault.Cut cut, NodeId a, NodeId b, Shape shape) =>
+    /// <summary>That cut takes some road between these two, in either direction.</summary>
+    public static bool IsBetween(Fault.Cut cut, NodeId a, NodeId b, Shape shape) =>
         Enumerable
             .Range(0, shape.DieCount)
             .Any(die => cut.Covers(a, b, new Die(die)) || cut.Covers(b, a, new Die(die)));

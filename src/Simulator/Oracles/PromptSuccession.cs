@@ -35,7 +35,7 @@ internal sealed class PromptSuccession : IOracle
         return null;
     }
 
-    /// <summary>A fault has begun, between its last beat and this time, that takes another voter.</summary>
+    /// <summary>A fault has begun, between its last beat and this time, that takes another voter, or cuts a road between two others.</summary>
     public static bool IsStruckAgain(Succession succession, TimeSpan to, Chronicle chronicle)
     {
         var others = chronicle
@@ -43,7 +43,13 @@ internal sealed class PromptSuccession : IOracle
             .SelectMany(static group => group.Nodes())
             .Where(node => node != succession.Master);
         return chronicle.Faults.Any(fault =>
-            fault.At >= succession.LastBeat && fault.At < to && others.Any(fault.Unrest.Nodes.Contains)
+            fault.At >= succession.LastBeat
+            && fault.At < to
+            && (
+                fault is Fault.Cut cut
+                    ? others.Any(a => others.Any(b => a != b && Calm.IsBetween(cut, a, b, chronicle.Shape)))
+                    : others.Any(fault.Unrest.Nodes.Contains)
+            )
         );
     }
 
