@@ -257,10 +257,13 @@ public sealed partial class NodeMachine
 
     private void OnGranting(Message.Granting granting)
     {
-        // A master that was asked since may do what an earlier one has refused.
+        // A master that was asked since may do what an earlier one has refused; and one that was followed may not know what there is to take back.
         if (
             wishes.TryGetValue(granting.Nonce, out var pending)
-            && (granting.Refusal.Length == 0 || granting.Term == pending.AskedIn || granting.Term == default)
+            && (
+                granting.Term == default
+                || granting.Term == (granting.Refusal.Length == 0 ? raft.Term : pending.AskedIn)
+            )
         )
         {
             Grant(granting.Nonce, granting.Refusal);
@@ -327,7 +330,7 @@ public sealed partial class NodeMachine
             EntryPayload.HandoverAsked asked => raft.Leader is not null
                 && book.Audit.Find(asked) is { } entry
                 && raft.Term.CompareTo(entry.Term) > 0,
-            EntryPayload.HandlerDropped dropped => raft.IsReady && !book.Handlers.ContainsKey(dropped.Name),
+            EntryPayload.HandlerDropped dropped => raft.IsReady && !MayBeDeclared(dropped.Name),
             EntryPayload.Notified notified => book.Incidents.TryGetValue(notified.Incident, out var told)
                 && told.Notices.Any(notice => notice.IsOf(notified)),
             EntryPayload.ChannelDeclared declared => book.NoticeRules.Channels.ContainsKey(declared.Name),
@@ -338,6 +341,13 @@ public sealed partial class NodeMachine
                 && !book.NoticeRules.Mutes.ContainsKey(unmuted.Mute),
             _ => false,
         };
+
+    /// <summary>A declaration that is only appended may be committed by the next master, and the drop behind it not.</summary>
+    private bool MayBeDeclared(string handler) =>
+        book.Handlers.ContainsKey(handler)
+        || raft.Uncommitted.Any(entry =>
+            entry.Payload is EntryPayload.HandlerDeclared said && said.Handler.Name == handler
+        );
 
     /// <summary>A later entry of the same batch may declare the handler anew: said again, this wish would undo that one.</summary>
     private void GrantHandler(EntryPayload done)

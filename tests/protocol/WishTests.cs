@@ -118,6 +118,43 @@ public class WishTests
         cluster.Of<Effect.Granted>().ShouldAllBe(granted => granted.Refusal == "");
     }
 
+    // The next master may commit the first entry, and never have the second.
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void TakingBack_OfWhatIsOnlyAppended_IsNotDoneBeforeItIsCommitted(bool isStop)
+    {
+        var master = cluster.Master;
+        var others = cluster.Running.Where(node => node != master).ToArray();
+        var stop = new EntryPayload.StopPlanned(new NodeId(others[0]), cluster.LifeOf(others[0]), false, Anna);
+        var drain = new HandlerDeclaration("drain", [EventKind.Panic], TimeSpan.FromSeconds(5), true, false, false);
+        Array.ForEach(others, cluster.Stall);
+        cluster.Give(master, new Input.Asked(1, isStop ? stop : new EntryPayload.HandlerDeclared(drain)));
+        cluster.Run(0.01);
+        cluster.Give(master, new Input.Withdrawn(1));
+        cluster.Give(
+            master,
+            new Input.Asked(2, isStop ? stop with { IsOff = true } : new EntryPayload.HandlerDropped("drain"))
+        );
+        cluster.Run(0.2);
+        cluster.Of<Effect.Granted>(master).ShouldBeEmpty();
+
+        Array.ForEach(others, cluster.Unstall);
+        cluster.Run(0.2);
+        cluster.Of<Effect.Granted>(master).ShouldBe([new Effect.Granted(2, "")]);
+    }
+
+    [Theory]
+    [InlineData(-1, false)]
+    [InlineData(0, true)]
+    public void TakingBack_IsDoneByTheWordOfThePresentMasterAlone(int terms, bool isDone)
+    {
+        var bed = new VoterBed();
+        bed.Cluster.Give(bed.Self, new Input.Asked(7, new EntryPayload.HandlerDropped("drain")));
+        bed.Comes(bed.Master, new Message.Granting(7, "") { Term = bed.Later(terms) });
+        bed.Cluster.Of<Effect.Granted>(bed.Self).Any().ShouldBe(isDone);
+    }
+
     // The master may keep the incident yet, and then says no more than that it has the notice.
     [Fact]
     public void Notice_OfAnIncidentThatTheAskedNodeHasForgotten_IsRefusedByIt()

@@ -126,7 +126,11 @@ internal sealed partial class GroupKeeper(
     /// <summary>The committed log shows what was wished: whoever is to stop has no seat any more.</summary>
     public bool IsTrue(EntryPayload.StopPlanned wish) =>
         wish.IsOff
+            // A stop that is only appended may be committed by the next master, and this wish not.
             ? !Book().Group.IsStopping(wish.Node)
+                && !raft.Uncommitted.Any(entry =>
+                    entry.Payload is EntryPayload.StopPlanned { IsOff: false } stop && stop.Node == wish.Node
+                )
             : Book().Group.IsStopping(wish.Node) && !raft.CommittedVoters.Any(voter => voter.Node == wish.Node);
 
     private void Review()
