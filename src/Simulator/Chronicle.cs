@@ -60,6 +60,10 @@ internal sealed class Chronicle
 
     public IReadOnlyDictionary<ReportId, CaughtWord> Words => words;
 
+    /// <summary>Somebody has caught a word about this node, at whatever time and of whatever kind.</summary>
+    public bool HasWordOn(NodeId node) =>
+        Words.Values.Any(word => MapHistory.VictimOf(word.Report.Words, Shape.Topology) == node);
+
     /// <summary>This very process led last: what it appends it decides itself, while one that has started anew only repeats what it is sent.</summary>
     public bool IsMaster(NodeId node) => Master == node && masterRun == Run(node);
 

@@ -181,11 +181,7 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
     {
         var voters = chronicle.Groups.Of(stands.Node);
         var seat = voters.ToList().FindIndex(voter => voter.Node == stands.Node);
-        return
-            seat < 0
-            || chronicle.Words.Values.Any(word =>
-                MapHistory.VictimOf(word.Report.Words, chronicle.Shape.Topology) == stands.Node
-            )
+        return seat < 0 || chronicle.HasWordOn(stands.Node)
             ? null
             : stands.Now
                 + (options.SeatDelay * (voters.Count + seat) * (1 << Math.Clamp(tries - 1, 0, 3)))

@@ -77,7 +77,5 @@ internal sealed class StoppedVoters : IOracle
                 && noise.Among.Contains(node)
                 && noise.Among.Contains(master.Node)
             )
-        && !chronicle.Words.Values.Any(word =>
-            MapHistory.VictimOf(word.Report.Words, chronicle.Shape.Topology) == node
-        );
+        && !chronicle.HasWordOn(node);
 }

@@ -65,9 +65,7 @@ internal sealed class StuckMaster(ProtocolOptions options) : IOracle
         chronicle.Running(node) is not null
         && !chronicle.Maps.WasOut(node)
         && !Calm.IsDisturbed(chronicle.Faults, node, since, to)
-        && !chronicle.Words.Values.Any(word =>
-            MapHistory.VictimOf(word.Report.Words, chronicle.Shape.Topology) == node
-        );
+        && !chronicle.HasWordOn(node);
 
     private sealed class Backlog(Entry last, TimeSpan since)
     {

@@ -22,9 +22,7 @@ internal sealed class YieldedTurns(ProtocolOptions options, RelayedCopies copies
     /// <summary>So long a voter may let another one go first: by its seat, and after all others where its own death is told.</summary>
     public static TimeSpan Longest(ProtocolOptions options, NodeId node, Chronicle chronicle)
     {
-        var isTold = chronicle.Words.Values.Any(word =>
-            MapHistory.VictimOf(word.Report.Words, chronicle.Shape.Topology) == node
-        );
+        var isTold = chronicle.HasWordOn(node);
         var before = SeatOf(node, node, chronicle) + (isTold ? chronicle.Groups.Of(node).Count : 0);
         return options.BeatEvery + (options.SeatDelay * before);
     }
