@@ -44,6 +44,8 @@ internal sealed class Drain(StatusFeed feed, WishDesk wishes, Action<Input> post
     private string WhyNotYet(NodeStatus now, NodeId node, bool isOff) =>
         now.Master is not { } master ? "no master is known, so nobody can move a seat"
         : now.Book.Group.IsStopping(node) == isOff ? "the master has not taken the wish; nothing has changed"
+        : !isOff && now.Voters.All(voter => voter.Node != node)
+            ? $"{nameOf(node)} has no seat as far as this node knows, but no master has confirmed that; ask another node"
         : $"{nameOf(node)} has its seat still and gives it up as soon as the group can spare it; why it cannot now"
             + $" is in the log of {nameOf(master)}, as group.waits";
 }

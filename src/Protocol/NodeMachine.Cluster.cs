@@ -5,20 +5,8 @@ namespace ClusterRas.Protocol;
 public sealed partial class NodeMachine
 {
     private static readonly TimeSpan PresenceEvery = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan WishRepeats = TimeSpan.FromMilliseconds(500);
 
     private readonly CallsHere calls = new();
-    private readonly RefusedWishes refusedWishes = new();
-
-    private sealed class PendingWish(EntryPayload wish)
-    {
-        public EntryPayload Wish => wish;
-
-        public Instant RepeatAt { get; set; }
-
-        /// <summary>The term of the master that was asked last.</summary>
-        public Term AskedIn { get; set; }
-    }
 
     private void OnCommitted(EquatableArray<Entry> entries)
     {
@@ -101,6 +89,7 @@ public sealed partial class NodeMachine
     private void OnHandlersPresent(EquatableArray<string> names)
     {
         handlersHere = names;
+        declaredHere.Retain(names, book);
         if (names.Count > HandlerDeclaration.CountMax)
         {
             // A frame with all of them is refused, and then the master knows of none.
@@ -126,6 +115,7 @@ public sealed partial class NodeMachine
         var isJoined = book.Lives.GetValueOrDefault(self)?.Current == identity.Life;
         presenceDue = outlet.Now + (isJoined ? PresenceEvery : options.HeartbeatEvery);
         SendPresence();
+        DeclareDropped();
         RepeatHellos();
         LetGo();
         TellHealth();
@@ -212,159 +202,6 @@ public sealed partial class NodeMachine
         {
             outlet.Send(leader, answer, Spread.All);
         }
-    }
-
-    private void OnAsked(Input.Asked asked)
-    {
-        var pending = new PendingWish(asked.Wish) { RepeatAt = outlet.Now + WishRepeats };
-        wishes[asked.Nonce] = pending;
-        Ask(asked.Nonce, pending);
-        GrantCommitted();
-    }
-
-    private void Ask(ulong wishNonce, PendingWish pending)
-    {
-        if (raft.IsReady)
-        {
-            pending.AskedIn = raft.Term;
-            if (master.OnWish(pending.Wish) is { Length: > 0 } refusal)
-            {
-                Grant(wishNonce, refusal);
-            }
-        }
-        else if (raft.Leader is { } leader && leader != self)
-        {
-            pending.AskedIn = raft.Term;
-            outlet.Send(leader, new Message.Asking(wishNonce, pending.Wish) { Term = raft.Term }, Spread.All);
-        }
-    }
-
-    private void OnAsking(NodeId from, Message.Asking asking)
-    {
-        // A node that is not ready says nothing: the asker repeats, and by then it may be, or know who is.
-        // And a copy for another term may be one of a wish that was refused there.
-        if (!raft.IsReady || (asking.Term != raft.Term && asking.Term != default))
-        {
-            return;
-        }
-
-        var refusal = refusedWishes.Judge(raft.Term, from, asking.Nonce, () => master.OnWish(asking.Wish));
-        if (refusal.Length > 0 || (IsTakingBack(asking.Wish) && IsTrue(asking.Wish)))
-        {
-            outlet.Send(from, new Message.Granting(asking.Nonce, refusal) { Term = raft.Term });
-        }
-    }
-
-    private void OnGranting(Message.Granting granting)
-    {
-        // A master that was asked since may do what an earlier one has refused; and one that was followed may not know what there is to take back.
-        if (
-            wishes.TryGetValue(granting.Nonce, out var pending)
-            && (
-                granting.Term == default
-                || granting.Term == (granting.Refusal.Length == 0 ? raft.Term : pending.AskedIn)
-            )
-        )
-        {
-            Grant(granting.Nonce, granting.Refusal);
-        }
-    }
-
-    private void RepeatWishes()
-    {
-        if (wishes.Count == 0)
-        {
-            return;
-        }
-
-        foreach (var (wishNonce, pending) in wishes.ToArray())
-        {
-            if (outlet.Now >= pending.RepeatAt)
-            {
-                pending.RepeatAt = outlet.Now + WishRepeats;
-                Ask(wishNonce, pending);
-            }
-        }
-    }
-
-    /// <summary>What this node's own book shows as committed needs no word of the master.</summary>
-    private void GrantCommitted()
-    {
-        foreach (var (wishNonce, pending) in wishes.ToArray())
-        {
-            if (IsTrue(pending.Wish))
-            {
-                Grant(wishNonce, "");
-            }
-            else if (
-                pending.Wish is EntryPayload.Notified { Incident: var incident }
-                && incident.Index.CompareTo(raft.CommitIndex) <= 0
-                && !book.Incidents.ContainsKey(incident)
-            )
-            {
-                // The master may keep it yet, and say nothing more: here nobody will ever read what becomes of it (S12).
-                Grant(wishNonce, $"no incident {incident}");
-            }
-        }
-
-        GrantFounding();
-        GrantRecovery();
-    }
-
-    /// <summary>That something is not there says nothing in a book that may not have read of it yet: the master's word counts.</summary>
-    private static bool IsTakingBack(EntryPayload wish) =>
-        wish is EntryPayload.StopPlanned { IsOff: true } or EntryPayload.HandlerDropped;
-
-    private bool IsTrue(EntryPayload wish) =>
-        wish switch
-        {
-            EntryPayload.Closed closed => book.Incidents.TryGetValue(closed.Incident, out var incident)
-                && !incident.IsOpen,
-            EntryPayload.HandlerDeclared declared => book.Handlers.TryGetValue(declared.Handler.Name, out var known)
-                && known.Handler == declared.Handler,
-            EntryPayload.StopPlanned { IsOff: true } back => book.Audit.Find(back) is not null
-                || (raft.IsReady && keeper.IsTrue(back)),
-            EntryPayload.StopPlanned stop => raft.Leader is not null && keeper.IsTrue(stop),
-            EntryPayload.MapChanged changed => book.Audit.FindMap(changed) is not null,
-            // Another term has a master: the asker sees in the status who it is.
-            EntryPayload.HandoverAsked asked => raft.Leader is not null
-                && book.Audit.Find(asked) is { } entry
-                && raft.Term.CompareTo(entry.Term) > 0,
-            EntryPayload.HandlerDropped dropped => raft.IsReady && !MayBeDeclared(dropped.Name),
-            EntryPayload.Notified notified => book.Incidents.TryGetValue(notified.Incident, out var told)
-                && told.Notices.Any(notice => notice.IsOf(notified)),
-            EntryPayload.ChannelDeclared declared => book.NoticeRules.Channels.ContainsKey(declared.Name),
-            EntryPayload.Muted muted => book.Audit.Find(muted) is not null,
-            // Whose book ends before the mute has not read it yet.
-            EntryPayload.Unmuted unmuted => raft.Leader is not null
-                && unmuted.Mute.CompareTo(raft.CommitIndex) <= 0
-                && !book.NoticeRules.Mutes.ContainsKey(unmuted.Mute),
-            _ => false,
-        };
-
-    /// <summary>A declaration that is only appended may be committed by the next master, and the drop behind it not.</summary>
-    private bool MayBeDeclared(string handler) =>
-        book.Handlers.ContainsKey(handler)
-        || raft.Uncommitted.Any(entry =>
-            entry.Payload is EntryPayload.HandlerDeclared said && said.Handler.Name == handler
-        );
-
-    /// <summary>A later entry of the same batch may declare the handler anew: said again, this wish would undo that one.</summary>
-    private void GrantHandler(EntryPayload done)
-    {
-        foreach (var (wishNonce, pending) in wishes.ToArray())
-        {
-            if (pending.Wish == done)
-            {
-                Grant(wishNonce, "");
-            }
-        }
-    }
-
-    private void Grant(ulong wishNonce, string refusal)
-    {
-        wishes.Remove(wishNonce);
-        outlet.Emit(new Effect.Granted(wishNonce, refusal));
     }
 
     private bool IsVoterNow(NodeId node)

@@ -73,6 +73,25 @@ public class DiskLostTests
         Becomes(cluster, 0, 1, 2, 3, 4).ShouldBeTrue();
     }
 
+    // A virtual machine that is put back to one snapshot again and again.
+    [Fact]
+    public void B5_DiskThatGoesBackTwiceInOneTerm_IsFilledAgain()
+    {
+        var cluster = Joined();
+        var master = cluster.Master;
+        var liar = cluster.Running.First(node => node != master);
+        for (var time = 0; time < 2; time++)
+        {
+            cluster.Stop(liar);
+            cluster.Disks[liar].Forget(2);
+            cluster.Start(liar);
+            cluster.Run(5);
+            cluster.Disks[liar].Entries.Count.ShouldBe(cluster.Disks[master].Entries.Count);
+        }
+
+        cluster.Of<Effect.Note>(master).Count(note => note.Fact is Fact.DiskWentBack).ShouldBe(1);
+    }
+
     [Fact]
     public void B5_AnswersThatOvertakeEachOther_AreNoSign()
     {

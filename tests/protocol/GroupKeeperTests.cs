@@ -34,12 +34,18 @@ public class GroupKeeperTests
         entries.Aggregate(IncidentBook.Empty, (book, entry) => book.Apply(entry, default));
 
     /// <summary>These answer the master's beats, and have all that it has.</summary>
-    private void Beats(int times, params int[] answering)
+    private void Beats(int times, params int[] answering) => Beats(times, answering, () => bed.Last);
+
+    /// <summary>These answer, and have only what is committed.</summary>
+    private void BeatsWithoutCommit(int times, params int[] answering) =>
+        Beats(times, answering, () => bed.Raft.CommitIndex);
+
+    private void Beats(int times, int[] answering, Func<LogIndex> upTo)
     {
         for (var beat = 0; beat < times; beat++)
         {
             bed.Wakes(100, isHeartbeat: true);
-            Array.ForEach(answering, node => bed.Has(node, bed.Last.Value));
+            Array.ForEach(answering, node => bed.Has(node, upTo().Value));
             bed.Does(0, keeper.Wake);
         }
     }
@@ -76,16 +82,7 @@ public class GroupKeeperTests
             new("anna", "", 0)
         );
         bed.Does(0, () => bed.Raft.Propose(without).ShouldBeTrue());
-
-        // The voters answer, and do not have that entry yet.
-        var committed = bed.Raft.CommitIndex.Value;
-        for (var beat = 0; beat < 4; beat++)
-        {
-            bed.Wakes(100, isHeartbeat: true);
-            Array.ForEach([1, 2, 3, 4, 5], node => bed.Has(node, committed));
-            bed.Does(0, keeper.Wake);
-        }
-
+        BeatsWithoutCommit(4, 1, 2, 3, 4, 5);
         Seats.ShouldBe([0, 1, 2, 4]);
     }
 
@@ -172,6 +169,24 @@ public class GroupKeeperTests
         bed.Raft.IsTransferring.ShouldBeFalse();
         bed.Lost.Add(RaftBed.Seat(0));
         Beats(1, 1, 2);
+        bed.Raft.IsTransferring.ShouldBeTrue();
+    }
+
+    // The other one needs its own vote alone, and would lead beside a majority of the three.
+    [Fact]
+    public void Master_OfTwoWhoseOwnDiskIsLost_SeatsNobody_AndHandsOverEvenToWhoIsToStop()
+    {
+        Beats(10, 1, 2);
+        IsToStop(2);
+        Beats(3, 1, 2);
+        bed.Lost.Add(RaftBed.Seat(0));
+        bed.Told[1] = RaftBed.Word(1);
+        Beats(12, 1, 3, 4);
+        Seats.ShouldBe([0, 1]);
+
+        bed.Told.Clear();
+        bed.Stopping.Add(1);
+        Beats(1, 1, 3, 4);
         bed.Raft.IsTransferring.ShouldBeTrue();
     }
 
@@ -307,10 +322,64 @@ public class GroupKeeperTests
         bed.Has(1, bed.Last.Value);
     }
 
-    private void IsToStop(int node)
+    private EntryPayload.StopPlanned IsToStop(int node, bool isOff = false)
     {
-        var stop = new EntryPayload.StopPlanned(new NodeId(node), default, false, new Warrant("anna", "", 0));
+        var stop = new EntryPayload.StopPlanned(new NodeId(node), default, isOff, new Warrant("anna", "", 0));
         bed.Does(0, () => bed.Raft.Propose(stop).ShouldBeTrue());
+        return stop;
+    }
+
+    [Fact]
+    public void Voter_WhoseStopIsTakenBackByWhatIsAppended_KeepsItsSeat()
+    {
+        Beats(10, 1, 2);
+        IsToStop(2);
+        bed.Has(1, bed.Last.Value);
+        IsToStop(2, isOff: true);
+        BeatsWithoutCommit(1, 1, 2);
+        Seats.ShouldBe([0, 1, 2]);
+    }
+
+    // Of two, only the removal could commit it.
+    [Fact]
+    public void Voter_WhoseStopIsTakenBackWhenItHasStopped_LosesItsSeat()
+    {
+        Beats(10, 1, 2);
+        IsToStop(2);
+        Beats(3, 1, 2);
+        IsToStop(1);
+        bed.Has(1, bed.Last.Value);
+        IsToStop(1, isOff: true);
+        silent.Add(1);
+        bed.Unheard.Add(1);
+        Beats(6);
+        Seats.ShouldBe([0]);
+    }
+
+    [Fact]
+    public void Stop_IsNotDone_WhileItsRemovalIsUndoneByWhatIsAppended()
+    {
+        Beats(10, 1, 2);
+        var stop = IsToStop(2);
+        Beats(1, 1, 2);
+        var removal = bed.Last.Value;
+        Seats.ShouldBe([0, 1]);
+        BeatsWithoutCommit(6, 1, 2);
+        Seats.ShouldBe([0, 1, 2]);
+        bed.Has(1, removal);
+        bed.Raft.CommittedVoters.Count.ShouldBe(2);
+        keeper.IsTrue(stop).ShouldBeFalse();
+    }
+
+    [Fact]
+    public void Stop_IsNotDone_WhileItIsTakenBackByWhatIsAppended()
+    {
+        Beats(10, 1, 2);
+        var stop = IsToStop(2);
+        Beats(3, 1, 2);
+        keeper.IsTrue(stop).ShouldBeTrue();
+        IsToStop(2, isOff: true);
+        keeper.IsTrue(stop).ShouldBeFalse();
     }
 
     [Fact]

@@ -51,6 +51,31 @@ public class GroupOfTwoTests
         Incident[] Incidents() => [.. cluster.Status(master).Book.Incidents.Values];
     }
 
+    // The machine is off before its disk has the entry that says so.
+    [Fact]
+    public void Two_OtherIsLetGoAndOffAtOnce_MasterStaysAndRemovesIt()
+    {
+        var cluster = Two();
+        var master = cluster.Master;
+        var (other, term) = (1 - master, cluster.Status(master).Term);
+        var id = ReportId.ForDevice(new NodeId(other), cluster.LifeOf(other).Boot, EventKind.PowerOff, 7, 0);
+        var words = new Words(id, null, null, new NodeId(other), id.Boot, 0, Waiter.Ours, 5000, null);
+        var device = new DeviceRef(0, 1);
+        cluster.Give(
+            other,
+            new Input.Raised(new Report(words, cluster.Now, cluster.Now + TimeSpan.FromSeconds(5)), device)
+        );
+        cluster.RunUntil(() => cluster.Of<Effect.Release>(other).Any(), 1).ShouldBeTrue();
+        cluster.Run(0.01);
+        cluster.Stop(other);
+        cluster.Run(0.1);
+        cluster.Disks[master].Entries[^1].Payload.ShouldBeOfType<EntryPayload.Released>();
+        cluster.Status(master).Book.Incidents.Values.Single().IsTold.ShouldBeFalse();
+
+        Becomes(cluster, master).ShouldBeTrue();
+        cluster.Status(master).Term.ShouldBe(term);
+    }
+
     [Fact]
     public void Two_OtherIsSilentWithoutWords_MasterSteps()
     {

@@ -243,6 +243,21 @@ public class HandlerDeskTests
         places.ProcessWith(node, "away").ShouldBe(9ul);
     }
 
+    // Its node is heard only through peers, and the word of a process that this master never knew was held on its way.
+    [Fact]
+    public void Presence_OfTheProcessThatRuns_CountsAgainWhenTheOneThatSeemedToFollowItSaysNoMore()
+    {
+        var node = new NodeId(2);
+        places.Note(node, 9, ["away"]);
+        places.Note(node, 8, []);
+        Wakes(106.001);
+        places.Note(node, 9, ["away"]);
+        places.ProcessWith(node, "away").ShouldBe(9ul);
+        places.Note(node, 9, ["away", "more"]);
+        places.Note(node, 8, []);
+        places.ProcessWith(node, "more").ShouldBe(9ul);
+    }
+
     [Fact]
     public void Handler_ThatIsNowhereForASecond_IsAbsent()
     {

@@ -372,6 +372,30 @@ public class LeaderEdgeTests
         bed.Led.ShouldBe([true, false]);
     }
 
+    // A later master has committed entries of an early term; the survivor's log has, in their place, those of a term between (Raft, figure 8).
+    [Theory]
+    [InlineData(4, true)]
+    [InlineData(9, false)]
+    public void Recovery_ThatHasNotKeptWhatALaterTermCommitted_PutsOutWhoKnowsIt(long keptUpTo, bool isKnownAtOnce)
+    {
+        var bed = new RaftBed();
+        var mark = new RecoveryMark(1, new Term(2), new LogIndex(keptUpTo), RaftBed.Seat(3), []);
+        bed.Does(0, () => (bed.Raft.Learn([mark]) is not null).ShouldBe(isKnownAtOnce));
+        bed.Comes(
+            3,
+            new Message.AppendEntries(
+                new Term(1_000_003),
+                RaftBed.Seat(3).Disk,
+                new LogIndex(5),
+                new Term(2),
+                new LogIndex(10),
+                1,
+                []
+            )
+        );
+        bed.Raft.WhyRetired.ShouldNotBeNull().ShouldContain("has not kept what it knows as committed");
+    }
+
     // Nobody was ever told that it stands, so nothing is lost with it, and no disk is to be emptied for it.
     [Fact]
     public void Recovery_ThatHasNotKeptWhatWasNeverCommitted_PutsNobodyOut()

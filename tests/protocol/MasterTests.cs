@@ -259,6 +259,37 @@ public class MasterTests
         bed.Book.OpenFatal(new NodeId(2)).ShouldNotBeNull().Claim.ShouldBe(1);
     }
 
+    // Its shutdown hangs, and somebody has it switched off.
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Silence_IsToldOfAnOlderClaimToo_WhoseHandlerWaitsForIt(bool needsSilence)
+    {
+        var fence = new HandlerDeclaration(
+            "fence",
+            [EventKind.KernelReboot],
+            TimeSpan.FromSeconds(5),
+            false,
+            true,
+            needsSilence
+        );
+        bed.Joins(2);
+        bed.Does(0, () => bed.Master.OnWish(new EntryPayload.HandlerDeclared(fence)).ShouldBe(""));
+        bed.Hears(bed.Word(2, kind: EventKind.KernelReboot));
+        var reboot = bed.Incident.Id;
+        var request = bed.Word(2, witness: 2, msgid: 8, kind: EventKind.PowerOff);
+        bed.Hears(request);
+        var off = bed.Book.Incidents.Keys.Max();
+        var taken = new Message.Releasing(off, request.Id, Verdict.Recorded, ReleaseOutcome.Acked, 9_000);
+        bed.Does(0, () => bed.Master.OnReleasing(taken));
+        bed.Does(100);
+
+        bed.Silent.Add(2);
+        bed.Does(300);
+        bed.Book.Incidents[off].FellSilent.ShouldBeTrue();
+        bed.Book.Incidents[reboot].FellSilent.ShouldBe(needsSilence, "else people are told twice for nothing");
+    }
+
     // For nodes that never come back: else each time it is closed, people are told of it again.
     [Fact]
     public void Silence_ThatAnOperatorHasClosed_IsNoNewsBeforeTheNodeHasLivedAgain()

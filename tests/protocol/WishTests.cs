@@ -28,16 +28,8 @@ public class WishTests
     {
         var before = Entries();
         cluster.Give(0, new Input.Asked(++nonce, wish));
-        cluster.RunUntil(() => Answers().Length > 0, 3).ShouldBeTrue();
-        return (Answers()[0], Entries() - before);
-
-        string[] Answers() =>
-            [
-                .. cluster
-                    .Of<Effect.Granted>(0)
-                    .Where(granted => granted.Nonce == nonce)
-                    .Select(granted => granted.Refusal),
-            ];
+        cluster.RunUntil(() => Granted(0, nonce).Length > 0, 3).ShouldBeTrue();
+        return (Granted(0, nonce)[0], Entries() - before);
 
         int Entries() => cluster.Disks[cluster.Master].Entries.Count;
     }
@@ -199,6 +191,76 @@ public class WishTests
         cluster.Give(asker, new Input.Asked(9, Notified(5)));
         cluster.RunUntil(() => cluster.Of<Effect.Granted>(asker).Any(), 2).ShouldBeTrue();
         cluster.Of<Effect.Granted>(asker).Single().Refusal.ShouldContain("is another node's");
+    }
+
+    // The drain that this node has read may have been taken back since, and the seat given back.
+    [Fact]
+    public void Drain_OfWhomAnOldBookCallsDrained_IsNotDoneByThatBook()
+    {
+        var (master, asker, drained) = IsDrained();
+        cluster.Cut(asker, master);
+        cluster.Cut(asker, drained);
+        cluster.Give(asker, new Input.Asked(2, DrainOf(drained, "bob")));
+        cluster.Run(0.05);
+        Granted(asker, 2).ShouldBeEmpty();
+
+        cluster.Heal();
+        cluster.RunUntil(() => Granted(asker, 2).Length > 0, 3).ShouldBeTrue();
+        Granted(asker, 2).ShouldBe([""]);
+        Book.Audit.Acts.Count(act => act.Payload is EntryPayload.StopPlanned).ShouldBe(2);
+    }
+
+    // It may be deposed by now, and the next one have given the seat back.
+    [Fact]
+    public void Drain_OfWhomAMasterThatIsCutOffCallsDrained_IsNotDone()
+    {
+        var (master, other, drained) = IsDrained();
+        cluster.Cut(master, other);
+        cluster.Cut(master, drained);
+        cluster.Give(master, new Input.Asked(2, DrainOf(drained, "bob")));
+        cluster.Run(0.3);
+        Granted(master, 2).ShouldBeEmpty();
+    }
+
+    // The node was away when the handler was dropped, and at its start its book has the declaration yet.
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Handler_ThatAnOldBookCallsDeclared_IsDeclaredAnew_IfItIsConnectedStill(bool isConnected)
+    {
+        var fence = new EntryPayload.HandlerDeclared(
+            new("fence", [EventKind.Panic], TimeSpan.FromSeconds(5), true, false, false)
+        );
+        var away = cluster.Running.Last(node => node != cluster.Master);
+        Asks(fence).ShouldBe(("", 1));
+        cluster.Run(0.5);
+        cluster.Disks[away].CommitIndex = cluster.Disks[away].Entries[^1].Index;
+        cluster.Stop(away);
+        cluster.Give(cluster.Master, new Input.Asked(1, new EntryPayload.HandlerDropped("fence")));
+        cluster.RunUntil(() => Book.Handlers.IsEmpty, 1).ShouldBeTrue();
+
+        cluster.Start(away);
+        cluster.Give(away, new Input.Asked(2, fence));
+        cluster.Give(away, new Input.HandlersPresent(["fence"]));
+        cluster.Give(away, new Input.HandlersPresent(isConnected ? ["fence"] : []));
+        cluster.RunUntil(() => Granted(away, 2).Length > 0, 0.002).ShouldBeTrue("it must run without a master, too");
+        cluster.RunUntil(() => Book.Handlers.ContainsKey("fence"), 5).ShouldBe(isConnected);
+        Granted(away, 2).ShouldBe([""]);
+    }
+
+    private string[] Granted(int node, ulong wish) =>
+        [.. cluster.Of<Effect.Granted>(node).Where(one => one.Nonce == wish).Select(one => one.Refusal)];
+
+    private EntryPayload.StopPlanned DrainOf(int node, string by) =>
+        new(new NodeId(node), cluster.LifeOf(node), false, Anna with { By = by });
+
+    private (int Master, int Other, int Drained) IsDrained()
+    {
+        var master = cluster.Master;
+        var others = cluster.Running.Where(node => node != master).ToArray();
+        Asks(DrainOf(others[0], "anna")).Refusal.ShouldBe("");
+        cluster.Run(0.5);
+        return (master, others[1], others[0]);
     }
 
     // Its asker says it again until he sees it done, and another has been told meanwhile that it is taken back.

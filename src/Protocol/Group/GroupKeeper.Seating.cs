@@ -32,7 +32,7 @@ internal sealed partial class GroupKeeper
     private void TrySeat()
     {
         var isFull = SeatsKept >= SeatsWanted && !IsSomebodyNeeded;
-        if (isFull && !MayExchange)
+        if (raft.IsLostOfTwo || (isFull && !MayExchange))
         {
             return;
         }

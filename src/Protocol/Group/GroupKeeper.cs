@@ -102,20 +102,24 @@ internal sealed partial class GroupKeeper(
             return $"{map.Name(wish.Node)} is not in the life {wish.Life}";
         }
 
-        if (Appended().Group.IsStopping(wish.Node) != wish.IsOff)
+        var isSo = Appended().Group.IsStopping(wish.Node) != wish.IsOff;
+        var isAppended = Appended().Audit.Find(wish) is not null;
+
+        // A stop is appended also where an earlier one stands: somebody will switch a machine off by the answer, and only a commit shows that it stands still.
+        if (isSo && (wish.IsOff || isAppended))
         {
             return "";
         }
 
         // Its asker says it again until his own book shows it. By now somebody else may have wished the contrary, and has been told that it is so.
-        if (Appended().Audit.Find(wish) is not null)
+        if (isAppended)
         {
             return wish.IsOff
                 ? $"somebody has asked since that {map.Name(wish.Node)} be drained"
                 : $"somebody has taken back since that {map.Name(wish.Node)} be drained";
         }
 
-        if (!wish.IsOff && SeatOf(wish.Node) is { } seat && !HasSuccessor(wish.Node) && !MayGo(seat))
+        if (!isSo && !wish.IsOff && SeatOf(wish.Node) is { } seat && !HasSuccessor(wish.Node) && !MayGo(seat))
         {
             return "the live voters without it are no majority, and no follower can take its seat";
         }
@@ -124,14 +128,13 @@ internal sealed partial class GroupKeeper(
     }
 
     /// <summary>The committed log shows what was wished: whoever is to stop has no seat any more.</summary>
+    /// <remarks>And nothing says otherwise that is only appended: the next master may commit that, and never have this wish.</remarks>
     public bool IsTrue(EntryPayload.StopPlanned wish) =>
-        wish.IsOff
-            // A stop that is only appended may be committed by the next master, and this wish not.
-            ? !Book().Group.IsStopping(wish.Node)
-                && !raft.Uncommitted.Any(entry =>
-                    entry.Payload is EntryPayload.StopPlanned { IsOff: false } stop && stop.Node == wish.Node
-                )
-            : Book().Group.IsStopping(wish.Node) && !raft.CommittedVoters.Any(voter => voter.Node == wish.Node);
+        Book().Group.IsStopping(wish.Node) != wish.IsOff
+        && (wish.IsOff || (SeatOf(wish.Node) is null && !raft.CommittedVoters.Any(voter => voter.Node == wish.Node)))
+        && !raft.Uncommitted.Any(entry =>
+            entry.Payload is EntryPayload.StopPlanned other && other.Node == wish.Node && other.IsOff != wish.IsOff
+        );
 
     private void Review()
     {
@@ -203,7 +206,7 @@ internal sealed partial class GroupKeeper(
                 : TryStop(voter);
         }
 
-        if (IsLeaving(voter.Node) || IsToYield(voter))
+        if ((IsLeaving(voter.Node) && !IsToStay(voter)) || IsToYield(voter))
         {
             return TryStop(voter);
         }
@@ -214,6 +217,11 @@ internal sealed partial class GroupKeeper(
 
     /// <summary>It is to stop, or the map has it no more: in both cases it has no seat in the end.</summary>
     private bool IsLeaving(NodeId node) => Book().Group.IsStopping(node) || !map.Has(node);
+
+    /// <summary>Its stop is taken back by what this leader has appended. One that has stopped by then goes all the same: of two, only its removal could
+    /// commit that.</summary>
+    private bool IsToStay(Voter voter) =>
+        map.Has(voter.Node) && !Appended().Group.IsStopping(voter.Node) && raft.IsLive(voter);
 
     /// <summary>It is leaving, or will be as soon as what this leader has appended is committed: no seat is given or kept for it.</summary>
     private bool IsToLeave(NodeId node) =>

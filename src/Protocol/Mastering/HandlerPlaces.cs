@@ -25,14 +25,14 @@ internal sealed class HandlerPlaces(ProtocolOptions options, Outlet outlet, Node
     /// <summary>A node's process says what is connected to it.</summary>
     public void Note(NodeId node, ulong process, EquatableArray<string> names)
     {
-        if (replaced.Contains(process))
-        {
-            // Held on a slow rail since before that process ended.
-            return;
-        }
-
         if (present.TryGetValue(node, out var there) && there.Process != process)
         {
+            // Held on a slow rail since before that process ended. Unless it was the other one that came late: that says no more, or no hello.
+            if (replaced.Contains(process) && ProcessOf(node) != process && outlet.Now - there.At <= PresenceLasts)
+            {
+                return;
+            }
+
             if (ProcessOf(node) == there.Process)
             {
                 // The same, of one that this master has never known.

@@ -26,7 +26,9 @@ internal sealed partial class MasterMachine
             }
         }
 
-        return Book().OpenFatal(node) is { Reports.Count: > 0 } incident && IsPresentLife(incident)
+        return
+            (LetGoByOwnEntry(node) ?? Book().OpenFatal(node)) is { Reports.Count: > 0 } incident
+            && IsPresentLife(incident)
             ? new Report(incident.Reports[0].Words, incident.ToldAt ?? incident.ClaimedAt, incident.WindowEnds)
             : null;
     }
@@ -65,6 +67,10 @@ internal sealed partial class MasterMachine
             ? report.Words.Tag == lives.Current.Tag || report.Words.Tag == told.Tag
             : !Folding.IsAboutLifeBefore(report, lives, PresentAt(node, lives.Current));
     }
+
+    /// <summary>A request to power off that was let go by what this leader has appended: the machine may be off before it has that entry.</summary>
+    private Incident? LetGoByOwnEntry(NodeId node) =>
+        raft.IsLeader && appended.OpenFatal(node) is { Kind: EventKind.PowerOff } incident ? incident : null;
 
     /// <summary>The incident that this leader has appended the word to; null: none, or it does not lead.</summary>
     private Incident? OwnFinding(ReportId word) => raft.IsLeader ? appended.FindByReport(word) : null;

@@ -115,6 +115,19 @@ internal sealed partial class MasterMachine
             raft.Propose(new EntryPayload.FellSilent(claim.Id, lives.Current));
         }
 
+        // A reboot and a power-off may both be told of one life, and each has handlers of its own.
+        foreach (var id in appended.Open.GetValueOrDefault(node) ?? [])
+        {
+            if (
+                appended.Incidents[id] is { IsTold: true, FellSilent: false, IsDrill: false } other
+                && other.Life == claim?.Life
+                && other.Handlers.Any(static handler => handler.NeedsSilence)
+            )
+            {
+                raft.Propose(new EntryPayload.FellSilent(id, lives.Current));
+            }
+        }
+
         // An entry of its own, since older nodes know the ones above in their old bytes only.
         if (appended.OpenFatal(node) is { FellSilent: true, Silence: null } found)
         {

@@ -23,6 +23,10 @@ internal sealed partial class RaftMachine
     /// <summary>Another one asks for votes, and this node lets it go first until then; null: it does not.</summary>
     private Instant? yieldsUntil;
 
+    /// <summary>Its first try because of a word has met a refusal, and it asks anew then, if it is still at that try.</summary>
+    private Instant asksAgainAt = Instant.Never;
+    private bool hasAskedAgain;
+
     private TimeSpan MissedBeats => options.BeatEvery * 1.5;
 
     /// <summary>Enough of those who have said yes have a seat.</summary>
@@ -94,7 +98,7 @@ internal sealed partial class RaftMachine
         progress[voter.Node] is var peer && !peer.Holds(voter) ? "it has not answered with the disk of its seat"
         : !peer.IsAnswering(outlet.Now, options.BeatEvery * 3) ? "it does not answer the master"
         : ReportOn(voter.Node) is not null ? "its own death is told"
-        : IsStopping(voter.Node) ? "it is to give up its seat"
+        : IsStopping(voter.Node) && !IsLostOfTwo ? "it is to give up its seat"
         : IsOut && !CanElectWithoutSelf
             ? "the master's own disk is lost and has no vote, and too few others answer to elect it"
         : !isCaughtUp && peer.Match != log.LastIndex
@@ -130,6 +134,12 @@ internal sealed partial class RaftMachine
 
     // Longer each time: where two fsyncs take longer than the first wait, every vote would come after the next try.
     private TimeSpan TryTakes => options.SeatDelay * RankAmongAll * (1 << Math.Clamp(triesByWord - 1, 0, DoublingsMax));
+
+    // By rank, or all who wait would go at once.
+    private TimeSpan TurnTakes => options.BeatEvery + (options.SeatDelay * RankAmongLive());
+
+    private Instant DueByWord =>
+        Role == RaftRole.Follower ? lastWordsDeadline : Instant.Min(lastWordsDeadline, asksAgainAt);
 
     // Who is told to die itself stands after all others, as they leave it out: two of one rank would split the votes.
     private int RankAmongLive()
@@ -167,18 +177,19 @@ internal sealed partial class RaftMachine
         yieldsUntil = null;
         if (hasYielded && Role == RaftRole.PreCandidate && HasEnoughVotes)
         {
-            // Nothing has come of the other one. The time of this try was for the votes.
-            lastWordsDeadline = because is null ? lastWordsDeadline : outlet.Now + TryTakes;
+            // Nothing has come of the other one.
             StartElection(false);
             return;
         }
 
-        if (outlet.Now >= lastWordsDeadline)
+        if (outlet.Now >= DueByWord)
         {
+            asksAgainAt = Instant.Never;
             var reason = Leader is { } leader ? ReportOn(leader) : because;
             if (reason is not null && outlet.Now - lastLeaderBeat >= MissedBeats)
             {
-                triesByWord++;
+                hasAskedAgain = outlet.Now < lastWordsDeadline;
+                triesByWord += hasAskedAgain ? 0 : 1;
                 lastWordsDeadline = outlet.Now + TryTakes;
                 StartPreVote(reason);
                 return;
@@ -202,7 +213,7 @@ internal sealed partial class RaftMachine
 
     private void StartPreVote(Report? reason)
     {
-        because = reason;
+        (because, asksAgainAt) = (reason, Instant.Never);
         if (reason is null)
         {
             // Nobody leads as far as this node knows, and nobody must read that somebody does.
@@ -232,6 +243,9 @@ internal sealed partial class RaftMachine
 
     private void StartElection(bool transfer)
     {
+        // The time of a try is for the votes, however long the asking took.
+        lastWordsDeadline = because is null ? lastWordsDeadline : outlet.Now + TryTakes;
+        asksAgainAt = Instant.Never;
         byTransfer = transfer;
         Role = RaftRole.Candidate;
         term = new Term(term.Value + 1);
@@ -299,9 +313,9 @@ internal sealed partial class RaftMachine
         Say(from, new Message.PreVoteReply(grant ? asked.Term : term, disk, grant), Spread.All);
         if (grant && IsVoter && (Role != RaftRole.PreCandidate || GoesBefore(from, asked)))
         {
-            // Two that stand at once split the votes, which costs up to two election timeouts (ADR 51). By rank, or all who wait would go at
-            // once. Never made longer: the other one may be deaf, and ask for ever.
-            yieldsUntil ??= outlet.Now + options.BeatEvery + (options.SeatDelay * RankAmongLive());
+            // Two that stand at once split the votes, which costs up to two election timeouts (ADR 51).
+            // Never made longer: the other one may be deaf, and ask for ever.
+            yieldsUntil ??= outlet.Now + TurnTakes;
         }
 
         if (!HearsLeader && !IsUpToDate(asked.LastIndex, asked.LastTerm))
@@ -331,6 +345,21 @@ internal sealed partial class RaftMachine
             {
                 StartElection(false);
             }
+        }
+        else if (!reply.Granted && Role == RaftRole.PreCandidate)
+        {
+            AskAgainSoon();
+        }
+    }
+
+    /// <summary>The other one has had a later beat, or has voted for a rival. A beat on, it misses the master too, or the rival has been heard to
+    /// lead; a whole try on, L4's half second is over (ADR 52).</summary>
+    /// <remarks>Once: slow disks need the time of a whole try.</remarks>
+    private void AskAgainSoon()
+    {
+        if (because is not null && triesByWord == 1 && !hasAskedAgain)
+        {
+            asksAgainAt = Instant.Min(asksAgainAt, outlet.Now + TurnTakes);
         }
     }
 
@@ -385,6 +414,10 @@ internal sealed partial class RaftMachine
         else if (reply.Granted && Role == RaftRole.Candidate && reply.Term == term)
         {
             Count(new Voter(from, reply.Disk));
+        }
+        else if (Role == RaftRole.Candidate && reply.Term == term)
+        {
+            AskAgainSoon();
         }
     }
 

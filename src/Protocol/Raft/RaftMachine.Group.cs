@@ -163,6 +163,9 @@ internal sealed partial class RaftMachine
     /// <summary>Votes that make a leader. One of two whose other disk is lost needs its own alone: nobody else can ever lead, and take that seat.</summary>
     private int VotesWanted => OtherOfTwo is { } other && IsLostToBoth(other) ? 1 : Majority;
 
+    /// <summary>The other one may lead by its own vote at any time, and no third seat may make a majority without it.</summary>
+    public bool IsLostOfTwo => Voters.Count == 2 && IsOut;
+
     private Voter? OtherOfTwo => Voters.Count == 2 ? Voters[Voters[0].Node == self ? 1 : 0] : null;
 
     /// <summary>It knows that itself, and votes for nobody: what two have committed, both have.</summary>
@@ -257,12 +260,17 @@ internal sealed partial class RaftMachine
     {
         if (
             peer.TakeProbe(reply.Probe) is { } asked
-            && !peer.WentBack
+            // It may go back again; but not by an answer to what it was asked before that was noticed.
+            && (!peer.WentBack || peer.Match.CompareTo(asked.Known) >= 0)
             && reply.Matched.CompareTo(asked.Known) < 0
             && (reply.Accepted || asked.Previous == asked.Known)
         )
         {
-            outlet.Note(new Fact.DiskWentBack(from, asked.Known, reply.Matched));
+            if (!peer.WentBack)
+            {
+                outlet.Note(new Fact.DiskWentBack(from, asked.Known, reply.Matched));
+            }
+
             peer.WentBack = true;
             peer.Match = default;
             peer.Next = reply.Matched.Next;

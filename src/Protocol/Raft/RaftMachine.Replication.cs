@@ -310,6 +310,13 @@ internal sealed partial class RaftMachine
 
         if (append.PreviousIndex.CompareTo(CommitIndex) >= 0 && log.TermAt(append.PreviousIndex) != append.PreviousTerm)
         {
+            if (append.PreviousIndex == CommitIndex && log.Epoch < Epoch)
+            {
+                // The recovered log has another entry there, which its mark could not tell.
+                Retire(Recoveries[log.Recoveries.Count]);
+                return;
+            }
+
             var hint = append.PreviousIndex.CompareTo(log.LastIndex) > 0 ? log.LastIndex : CommitIndex;
             Say(from, new Message.AppendEntriesReply(term, disk, false, hint, append.Probe));
             return;

@@ -162,7 +162,7 @@ internal sealed partial class RaftMachine
                 return Instant.Min(nextBeat, quorumDeadline);
             }
 
-            return IsVoter ? yieldsUntil ?? Instant.Min(electionDeadline, lastWordsDeadline) : Instant.Never;
+            return IsVoter ? yieldsUntil ?? Instant.Min(electionDeadline, DueByWord) : Instant.Never;
         }
     }
 

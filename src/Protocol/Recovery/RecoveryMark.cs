@@ -20,9 +20,8 @@ public sealed record RecoveryMark(
     public static RecoveryMark Of(LogIndex index, EntryPayload.Recovered recovered) =>
         new(recovered.Epoch, recovered.BaseTerm, index.Previous, recovered.Survivor, recovered.Lost);
 
-    /// <summary>An entry that was committed before is kept, if it is not later than the last one kept.</summary>
+    /// <summary>False: an entry of before is not kept, as it is later than the last one that is.</summary>
     /// <remarks>Leader completeness: the leader of the base's term had every entry that was committed in a lower term, and in
-    /// its own term it appended in order.</remarks>
-    public bool Keeps(Term term, LogIndex index) =>
-        term.CompareTo(BaseTerm) is var byTerm && (byTerm < 0 || (byTerm == 0 && index.CompareTo(BaseIndex) <= 0));
+    /// its own term it appended in order. One of a lower term that only a later term committed may be gone all the same (Raft, figure 8).</remarks>
+    public bool Keeps(Term term, LogIndex index) => term.CompareTo(BaseTerm) <= 0 && index.CompareTo(BaseIndex) <= 0;
 }

@@ -67,6 +67,28 @@ internal abstract partial record Fault
         }
     }
 
+    /// <summary>A node declares its handlers, and after a while an operator drops them at another.</summary>
+    internal sealed record DroppedHandlers(TimeSpan At, NodeId Node, NodeId AskedAt, TimeSpan For) : Fault(At)
+    {
+        internal override string Kind => "dropped handlers";
+
+        internal override Unrest Unrest => Unrest.None;
+
+        internal override bool Begin(Cluster cluster)
+        {
+            foreach (var (handler, _, _, _, _) in cluster.Plan.Handlers.Where(handler => handler.Node == Node))
+            {
+                cluster.Operator.Try(new EntryPayload.HandlerDeclared(handler), Node);
+                cluster.Agenda.At(
+                    cluster.EndOf(At + For),
+                    () => cluster.Operator.Try(new EntryPayload.HandlerDropped(handler.Name), AskedAt)
+                );
+            }
+
+            return true;
+        }
+    }
+
     /// <summary>The programs that handle events at a node are started anew: for so long none is connected.</summary>
     internal sealed record HandlersRestart(TimeSpan At, NodeId Node, TimeSpan For) : Fault(At)
     {

@@ -42,7 +42,7 @@ internal sealed class LastOfTwo : IOracle
 
                 return null;
             case Sighting.Decided { Effect: Effect.Persist persist }:
-                master.Note(sighting.At, persist.Write.Append);
+                master.Note(sighting.At, persist.Write.Append, chronicle);
                 return null;
             case Sighting.Decided
             {
@@ -96,11 +96,11 @@ internal sealed class LastOfTwo : IOracle
             // A word without a tag about a life that has not registered is taken for one about the life before.
             && joined.GetValueOrDefault(other) == word.Life
             && booted.GetValueOrDefault(other) == word.Life
-            && chronicle.Log.Find(new IncidentId(word.Opened.Index))?.Closed is null
-            && !chronicle.Log.IsForgotten(new IncidentId(word.Opened.Index))
+            && chronicle.Log.Find(word.Incident)?.Closed is null
+            && !chronicle.Log.IsForgotten(word.Incident)
             // What it has appended once may be gone, or another master's since, be it that a snapshot hides that from its disk.
-            && (chronicle.Log.Find(word.Opened.Index) ?? word.Opened) == word.Opened
-            && chronicle.Disk(sighting.Node)?.Holds(word.Opened) == true
+            && (chronicle.Log.Find(word.Entry.Index) ?? word.Entry) == word.Entry
+            && chronicle.Disk(sighting.Node)?.Holds(word.Entry) == true
             && chronicle.Running(other) is null
             ? $"G3: {sighting.Node} leads no more, though it was told of the death of {other} and is the last of two"
             : null;
@@ -108,18 +108,20 @@ internal sealed class LastOfTwo : IOracle
 
     private sealed class Master
     {
+        private readonly HashSet<IncidentId> closing = [];
+
         /// <summary>Null: it does not.</summary>
         public Term? Leads { get; set; }
 
         /// <summary>The last one that it led in.</summary>
         public Term Led { get; set; }
 
-        /// <summary>Whose death it has appended itself, as master.</summary>
-        public Dictionary<NodeId, (Life Life, Entry Opened, TimeSpan At)> Told { get; } = [];
+        /// <summary>Whose death it has appended itself, as master, or that it was let go to power off.</summary>
+        public Dictionary<NodeId, (Life Life, IncidentId Incident, Entry Entry, TimeSpan At)> Told { get; } = [];
 
         public TimeSpan? UndoneAt { get; set; }
 
-        public void Note(TimeSpan at, EquatableArray<Entry> appended)
+        public void Note(TimeSpan at, EquatableArray<Entry> appended, Chronicle chronicle)
         {
             foreach (var entry in appended)
             {
@@ -134,16 +136,28 @@ internal sealed class LastOfTwo : IOracle
                     && entry.Term == Leads
                 )
                 {
-                    Told[opened.Victim] = (opened.Life, entry, at);
+                    Told[opened.Victim] = (opened.Life, new IncidentId(entry.Index), entry, at);
+                }
+                else if (
+                    entry.Payload is EntryPayload.Released taken
+                    && EveryWordEnds.LetsGo(taken, chronicle)
+                    && chronicle.Log.Find(taken.Incident)
+                        is { IsDrill: false, Opened: { Kind: EventKind.PowerOff } request }
+                    && entry.Term == Leads
+                    && !closing.Contains(taken.Incident)
+                )
+                {
+                    Told[request.Victim] = (request.Life, taken.Incident, entry, at);
                 }
             }
         }
 
         private void TakeBack(IncidentId incident)
         {
+            closing.Add(incident);
             foreach (var (victim, word) in Told)
             {
-                if (word.Opened.Index == incident.Index)
+                if (word.Incident == incident)
                 {
                     Told.Remove(victim);
                 }

@@ -14,6 +14,9 @@ internal sealed class StoppedVoters : IOracle
     private readonly Dictionary<NodeId, TimeSpan> startedAt = [];
     private readonly PlannedStops stops = new();
 
+    /// <summary>The newest stop, or its taking back, that anybody has appended for each node.</summary>
+    private readonly Dictionary<NodeId, Entry> newest = [];
+
     public string Name => "G";
 
     public Topic Sees => Topic.Persist | Topic.Commit;
@@ -28,10 +31,28 @@ internal sealed class StoppedVoters : IOracle
             case Sighting.Decided { Effect: Effect.Committed }:
                 stops.Take(chronicle);
                 return null;
-            case Sighting.Decided { Effect: Effect.Persist { Write.Append.Count: > 0 } }:
+            case Sighting.Decided { Effect: Effect.Persist { Write.Append: { Count: > 0 } entries } }:
+                NoteStops(entries);
                 return Appended(sighting, chronicle);
             default:
                 return null;
+        }
+    }
+
+    private void NoteStops(EquatableArray<Entry> appended)
+    {
+        foreach (var entry in appended)
+        {
+            if (
+                entry.Payload is EntryPayload.StopPlanned plan
+                && (
+                    !newest.TryGetValue(plan.Node, out var known)
+                    || (entry.Term.Value, entry.Index.Value).CompareTo((known.Term.Value, known.Index.Value)) > 0
+                )
+            )
+            {
+                newest[plan.Node] = entry;
+            }
         }
     }
 
@@ -51,10 +72,23 @@ internal sealed class StoppedVoters : IOracle
             return null;
         }
 
+        var leaver = change.Changed.Node;
+        if (
+            newest.GetValueOrDefault(leaver) is { Payload: EntryPayload.StopPlanned { IsOff: true } } back
+            && chronicle.Groups.Fresh.Any(entry => entry.Term == back.Term)
+            // Nothing has kept it from answering, and no map from its seat.
+            && chronicle.Faults.All(static fault =>
+                fault is Fault.Handover or Fault.Series or Fault.StalledDisk or Fault.PlannedStop { Back: null }
+            )
+        )
+        {
+            return $"G5: {master.Node} takes the seat of {leaver} behind entry {back.Index}, which takes its stop back";
+        }
+
         var kept = change.Voters.Count(voter => !stops.IsStopping(voter.Node, chronicle));
         var well = chronicle
             .Shape.Topology.Nodes.Select(node => node.Id)
-            .Where(node => node != change.Changed.Node && IsWell(node, since, master, chronicle))
+            .Where(node => node != leaver && IsWell(node, since, master, chronicle))
             .ToArray();
         var wanted = SeatsAtTheEnd.Wanted(well.Length);
         return kept < wanted

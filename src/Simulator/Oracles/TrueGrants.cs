@@ -25,7 +25,7 @@ internal sealed class TrueGrants : IOracle
                 return !IsCommitted(wish, sighting.Node, chronicle)
                         ? $"{sighting.Node} says that {wish.GetType().Name} is done, which is not committed"
                     : wish is EntryPayload.StopPlanned { IsOff: false } stop && HasSeat(stop.Node, sighting, chronicle)
-                        ? $"{sighting.Node} says that {stop.Node} may be stopped, which has a seat by what {sighting.Node} knows as committed"
+                        ? $"{sighting.Node} says that {stop.Node} may be stopped, which has a seat by the log of {sighting.Node}"
                     : null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged changed } }:
                 terms[sighting.Node] = changed.Term;
@@ -49,10 +49,6 @@ internal sealed class TrueGrants : IOracle
             // It may never have been declared, or be so again by now.
             EntryPayload.HandlerDropped dropped => Has<EntryPayload.HandlerDropped>(chronicle, said => said == dropped)
                 || !chronicle.Log.HandlersAt(chronicle.CommitIndex(node)).ContainsKey(dropped.Name),
-            EntryPayload.StopPlanned stop => Has<EntryPayload.StopPlanned>(
-                chronicle,
-                said => !said.IsOff && said.Node == stop.Node
-            ),
             EntryPayload.MapChanged map => Has<EntryPayload.MapChanged>(
                 chronicle,
                 said => said.Text == map.Text && said.Warrant == map.Warrant
@@ -67,8 +63,10 @@ internal sealed class TrueGrants : IOracle
             _ => Has<EntryPayload>(chronicle, said => said == wish),
         };
 
+    // Committed, or given back by an undo that is only appended.
     private static bool HasSeat(NodeId node, Sighting granted, Chronicle chronicle) =>
-        chronicle
+        (chronicle.IsMaster(granted.Node) && chronicle.Groups.Of(granted.Node).Any(voter => voter.Node == node))
+        || chronicle
             .Log.UpTo(chronicle.CommitIndex(granted.Node))
             .Select(GroupHistory.VotersOf)
             .LastOrDefault(voters => voters is not null)

@@ -21,7 +21,40 @@ internal static class HandlerEpisodes
         FenceWithoutAWord,
         StartBehindAHandover,
         SilenceOverBeforeItsCommit,
+        DroppedWhileAway,
+        OffBehindAReboot,
     ];
+
+    // Its shutdown hangs, and somebody has it switched off: the newest claim is not the one whose fence waits.
+    private static Episode OffBehindAReboot(Cast cast)
+    {
+        var fence = Handler(cast, "fence", cast.Witness, EventKind.KernelReboot);
+        return new(
+            "off behind a reboot",
+            [
+                new Fault.Said(default, cast.Victim, cast.Victim, EventKind.KernelReboot, 8_000),
+                new Fault.Local(cast.Between(1_000, 2_000), cast.Victim, EventKind.PowerOff, 6_000),
+                new Fault.PowerCut(cast.Between(2_500, 3_500), cast.Victim, cast.Between(5_000, 8_000)),
+            ]
+        )
+        {
+            Handlers = [fence with { Declaration = fence.Declaration with { Required = false, NeedsSilence = true } }],
+        };
+    }
+
+    // Nobody is heard that has it, so it may be dropped; and its node is back with it afterwards (H1).
+    private static Episode DroppedWhileAway(Cast cast) =>
+        new(
+            "dropped while away",
+            [
+                new Fault.DroppedHandlers(default, cast.Victim, cast.Master, cast.Between(8_000, 9_000)),
+                cast.Isolate(cast.Victim, cast.Between(500, 1_000), cast.Between(9_000, 11_000)),
+                new Fault.Panic(cast.Between(16_000, 20_000), cast.Witness, 2_000, cast.Between(1_000, 3_000)),
+            ]
+        )
+        {
+            Handlers = [Handler(cast, "fence", cast.Victim, EventKind.Panic)],
+        };
 
     // The reboot's handler is done at about the time when the panic, which calls another, is appended and not yet committed.
     private static Episode PanicBehindAReboot(Cast cast)

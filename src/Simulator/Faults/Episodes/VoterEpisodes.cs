@@ -27,7 +27,51 @@ internal static class VoterEpisodes
         SeatThatWaits,
         SecondChangeOnASlowDisk,
         RemovedBeforeItsSeat,
+        DrainsInDoubt,
+        LetGoAsOneOfTwo,
     ];
+
+    // The first is taken back by an entry that waits for disks. The removal for the second takes so long that it is undone. The third finds it done (G5).
+    private static Episode DrainsInDoubt(Cast cast)
+    {
+        var (stalls, second) = (cast.Between(10, 20), cast.Between(4_000, 5_000));
+        return new(
+            "drains in doubt",
+            [
+                new Fault.PlannedStop(default, cast.Victim, stalls + cast.Between(1, 10), null),
+                .. cast.StallFollowers(stalls, 300, 450),
+                new Fault.PlannedStop(second, cast.Victim, cast.Between(14_000, 16_000), null),
+                .. cast.Followers.Select(voter => new Fault.SlowDisk(
+                    second,
+                    voter,
+                    cast.Between(3_000, 4_000),
+                    cast.Between(650, 750)
+                )),
+                new Fault.PlannedStop(cast.Between(14_000, 15_000), cast.Victim, cast.Between(2_000, 3_000), null),
+            ]
+        )
+        {
+            Fits = !cast.HasSpare,
+        };
+    }
+
+    // It is off when the master appends that it was let go, and only its removal can commit that (G3).
+    private static Episode LetGoAsOneOfTwo(Cast cast)
+    {
+        var asks = cast.Between(5_000, 6_000);
+        return new(
+            "let go as one of two",
+            [
+                new Fault.Panic(default, cast.Witness, 2_000, cast.Between(14_000, 16_000)),
+                new Fault.Local(asks, cast.Victim, EventKind.PowerOff, 6_000),
+                new Fault.PowerCut(asks + cast.Between(25, 70), cast.Victim, cast.Between(5_000, 7_000)),
+            ]
+        )
+        {
+            Handlers = [],
+            Fits = cast.Dice.Shape.NodeCount == 3,
+        };
+    }
 
     // It is switched off once it is out of the map, and on again long after it is back in it (M6). Before that it is removed once more, by an entry that waits for disks.
     private static Episode AddedWhileOff(Cast cast)
