@@ -410,6 +410,8 @@ public sealed partial class NodeMachine
             outlet.Note(new Fact.PeerRefused(link.Id, reason));
         }
 
+        // Who is out answers no hello. It would be heard with each new connection, and a master waits for the vector of whom it hears.
+        link.PeerNonceSeen = raft.RetiredBy == 0 ? link.PeerNonceSeen : 0;
         LinkTable.Emit(outlet.Now, link, new Message.Refused(reason), outlet);
         outlet.Emit(new Effect.CloseLink(link.Id, reason));
         if (link.IsUsable)

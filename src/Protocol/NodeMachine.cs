@@ -187,7 +187,11 @@ public sealed partial class NodeMachine
         }
 
         outlet.End();
-        NextWake = Instant.Max(WakeWanted(), now + TimeSpan.FromMilliseconds(1));
+
+        // What is overdue waits a millisecond, or a loop would spin. But only once: inputs that come faster must not put it off for ever (S12).
+        var soonest = now + TimeSpan.FromMilliseconds(1);
+        var promised = input is Input.Woke ? soonest : Instant.Max(NextWake, now + TimeSpan.FromTicks(1));
+        NextWake = Instant.Max(WakeWanted(), Instant.Min(soonest, promised));
     }
 
     private void Take(Input input)

@@ -146,6 +146,16 @@ internal sealed class MiniCluster
 
     public void CutRailOneWay(int from, int to, int die) => railsCut.Add((from, to, die));
 
+    /// <summary>The connection of the first rail ends, and another is made.</summary>
+    public void Reconnect(int one, int other)
+    {
+        foreach (var (node, peer) in new[] { (one, other), (other, one) })
+        {
+            Give(node, new Input.LinkClosed(LinkTo(peer, 0), LinkLoss.Closed));
+            Give(node, new Input.LinkOpened(LinkTo(peer, 0)));
+        }
+    }
+
     public void Heal()
     {
         cut.Clear();

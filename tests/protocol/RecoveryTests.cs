@@ -134,10 +134,33 @@ public class RecoveryTests
     [Fact]
     public void Recover_FollowerThatKnewMoreThanWasKept_IsOutAndDoesNotEndItsProcess()
     {
-        var cluster = Joined(6);
+        var (cluster, chosen) = RecoveredBehindFollowerFive();
+        Retired(cluster, 5).ShouldHaveSingleItem();
+        Masters(cluster).ShouldBe([chosen]);
+    }
+
+    // Were it heard with each new connection, the master would wait for what it hears before it called anybody silent.
+    [Fact]
+    public void Recover_FollowerThatIsOutAndRunsOn_KeepsNoSilenceUntold()
+    {
+        var (cluster, chosen) = RecoveredBehindFollowerFive();
+        var dead = cluster.Running.Last(node => node != chosen && node != 5);
+        cluster.Stop(dead);
+        for (var dial = 0; dial < 8; dial++)
+        {
+            cluster.Reconnect(5, chosen);
+            cluster.Run(0.5);
+        }
+
+        cluster.Status(chosen).Book.OpenFatal(new NodeId(dead)).ShouldNotBeNull().Kind.ShouldBe(EventKind.Silent);
+    }
+
+    private static (MiniCluster Cluster, int Chosen) RecoveredBehindFollowerFive()
+    {
+        var cluster = Joined(7);
         var master = cluster.Master;
         int[] lost = [master, (master + 1) % 5, (master + 2) % 5];
-        int[] behind = [(master + 3) % 5, (master + 4) % 5];
+        int[] behind = [(master + 3) % 5, (master + 4) % 5, 6];
         foreach (var one in behind)
         {
             foreach (var other in cluster.Running.Except(behind))
@@ -152,8 +175,7 @@ public class RecoveryTests
         var chosen = Recover(cluster, behind, [.. lost, 5]);
         cluster.Heal();
         cluster.Run(5);
-        Retired(cluster, 5).ShouldHaveSingleItem();
-        Masters(cluster).ShouldBe([chosen]);
+        return (cluster, chosen);
     }
 
     [Fact]
