@@ -120,7 +120,7 @@ public sealed partial class NodeMachine
 
         // What it acknowledges may have shown that it was not held for so long.
         held = held < link.Transit.LastHeld ? held : link.Transit.LastHeld;
-        Deliver(link.Id, link.Id.Peer, Aged(arrived.Frame.Message, held), arrived.Frame.Lineage);
+        Deliver(link.Id, link.Id.Peer, Aged(arrived.Frame.Message, held, link.Transit.Doubt), arrived.Frame.Lineage);
     }
 
     private void OnRefused(LinkId link, string reason)
@@ -173,12 +173,12 @@ public sealed partial class NodeMachine
     /// <summary>A word that was held on its way is older than it says, and may belong to an earlier claim (F3); a master's beat
     /// and a node's presence say that it was there then, and not that it is; and a handler's start has used up some of its time (H5).</summary>
     /// <remarks>A word's window is left as it came: the witness alone knows it, and asks its own clock before it lets go.</remarks>
-    private Message Aged(Message message, TimeSpan held) =>
+    private Message Aged(Message message, TimeSpan held, TimeSpan doubt) =>
         message switch
         {
             Message.Reporting reporting => reporting with
             {
-                Report = reporting.Report with { RaisedAt = reporting.Report.RaisedAt - held },
+                Report = reporting.Report with { RaisedAt = reporting.Report.RaisedAt - held, Doubt = doubt },
             },
             Message.Presence presence => presence with { Held = presence.Held + held },
             Message.AppendEntries append when held >= options.BeatEvery => append with { Held = append.Held + held },
@@ -186,7 +186,10 @@ public sealed partial class NodeMachine
             {
                 Call = start.Call with { Deadline = start.Call.Deadline - held },
             },
-            Message.Relayed relayed => relayed with { Inner = Aged(relayed.Inner, held) },
+            Message.Relayed relayed => relayed with
+            {
+                Inner = Aged(relayed.Inner, held, relayed.Destination == self ? doubt : default),
+            },
             _ => message,
         };
 

@@ -124,6 +124,9 @@ public sealed record Report(Words Words, Instant RaisedAt, Instant? WindowEnds, 
     /// <summary>Names it.</summary>
     public ReportId Id => Words.Id;
 
+    /// <summary>So much older it may be, as all that came by its last road may have been held alike. Never on the wire.</summary>
+    public TimeSpan Doubt { get; init; }
+
     /// <summary>Since when nobody waits any more; <see cref="Instant.Never"/>: no window.</summary>
     /// <remarks>A kernel calls a window over when more than its time has passed: an ack at its very end is taken.</remarks>
     public Instant WindowOverAt => WindowEnds?.Next ?? Instant.Never;

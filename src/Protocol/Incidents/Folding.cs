@@ -246,6 +246,6 @@ internal static class Folding
             until += UvbSlack;
         }
 
-        return report.RaisedAt <= until;
+        return report.RaisedAt - report.Doubt <= until;
     }
 }
