@@ -14,6 +14,7 @@ internal sealed class SuccessionTimes
     // Fewer may have met with bad luck.
     private const int MedianOfAtLeast = 40;
     private const int OneIn = 1_000;
+    private const int SeedsNamed = 10;
 
     private static readonly TimeSpan WithoutWord = new ProtocolOptions().ElectionTimeoutMin;
     private static readonly TimeSpan AnyWithin = TimeSpan.FromSeconds(2);
@@ -53,10 +54,14 @@ internal sealed class SuccessionTimes
 
     private string? WhyLate(string who, TimeSpan within, Func<SuccessionTime, bool> counts)
     {
-        var (count, late) = (all.Count(counts), all.Count(one => counts(one) && one.Took > within));
-        return count >= OneIn && late > count / OneIn
+        var count = all.Count(counts);
+        var late = all.Where(one => counts(one) && one.Took > within)
+            .OrderByDescending(static one => one.Took)
+            .ToArray();
+        var seeds = string.Join(", ", late.Take(SeedsNamed).Select(static one => one.Seed));
+        return count >= OneIn && late.Length > count / OneIn
             ? FormattableString.Invariant(
-                $"at p99.9: {late} of {count} masters {who} had no successor for more than {within.TotalSeconds} s"
+                $"at p99.9: {late.Length} of {count} masters {who} had no successor for more than {within.TotalSeconds} s; the slowest are of the seeds {seeds}"
             )
             : null;
     }

@@ -37,6 +37,9 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
 
     private readonly NodeTable<NodeId?> masters = new();
 
+    // Who has just taken a wish, and has not answered it yet.
+    private NodeSet asked;
+
     // How often each had cause to say all its words out of turn: a new master, and one that has a new link, has them at once.
     private readonly CountBySecond[] extraRounds = new CountBySecond[Limits.NodeCountMax];
 
@@ -70,6 +73,10 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
                     passing[sighting.Node] = (relayed, []);
                 }
 
+                asked =
+                    arrived.Frame.Message is Message.Asking
+                        ? asked.With(sighting.Node)
+                        : asked.Without(NodeSet.One(sighting.Node));
                 ref var backlog = ref backlogs[sighting.Node, arrived.Link.Peer, default];
                 backlog =
                     backlog.Instant == sighting.At ? backlog with { Taken = backlog.Taken + 1 } : (sighting.At, 1, 0);
@@ -126,6 +133,13 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
         )
         {
             return $"{sighting.Node} forwards over {send.Link} what has not just come, or again: {forwarded}";
+        }
+
+        if (send.Frame.Message is Message.Granting && asked.Contains(sighting.Node))
+        {
+            // Wishes are counted where they are said. Each copy that the network makes of one has one answer.
+            asked = asked.Without(NodeSet.One(sighting.Node));
+            return null;
         }
 
         ref var backlog = ref backlogs[sighting.Node, send.Link.Peer, default];
