@@ -8,6 +8,12 @@ namespace ClusterRas.Simulator;
 /// <param name="stoppedAt">When its process was gone.</param>
 internal sealed class Succession(NodeId master, Term term, TimeSpan lastBeat, TimeSpan stoppedAt)
 {
+    /// <summary>A kernel that dies stops its programs first.</summary>
+    private static readonly TimeSpan SpeaksWithin = TimeSpan.FromMilliseconds(100);
+
+    // L4 is measured under the default rhythms only.
+    private static readonly TimeSpan BeatEvery = new ProtocolOptions().BeatEvery;
+
     public NodeId Master => master;
 
     public Term Term => term;
@@ -23,17 +29,26 @@ internal sealed class Succession(NodeId master, Term term, TimeSpan lastBeat, Ti
 
     /// <summary>Its end was told: somebody had caught its last words by then.</summary>
     public bool IsTold { get; set; }
+
+    // What its kernel says later, when its agent has crashed long ago, told nobody of that. Nor did a master announce anything that had stood still before.
+    public bool IsToldBy(CaughtWord word, Chronicle chronicle) =>
+        word.At >= LastBeat
+        && word.SaidAt <= StoppedAt + SpeaksWithin
+        && word.SaidAt <= LastBeat + BeatEvery + SpeaksWithin
+        && word.Report.Words is { IsDrill: false, Kind: var kind }
+        && kind.IsFatal()
+        && (
+            word.Report.Words.VictimNode == Master
+            || (
+                word.Report.Words.VictimEid is { } eid
+                && chronicle.Shape.Topology.FindDie(eid)?.Node.Id == Master
+            )
+        );
 }
 
 /// <summary>Deaths of masters, and what came after.</summary>
 internal sealed class Successions
 {
-    /// <summary>A kernel that dies stops its programs first.</summary>
-    private static readonly TimeSpan SpeaksWithin = TimeSpan.FromMilliseconds(100);
-
-    // L4 is measured under the default rhythms only.
-    private static readonly TimeSpan BeatEvery = new ProtocolOptions().BeatEvery;
-
     private readonly List<Succession> open = [];
     private readonly List<Succession> ended = [];
     private TimeSpan lastBeat;
@@ -74,24 +89,9 @@ internal sealed class Successions
         foreach (var succession in open.Where(one => term.CompareTo(one.Term) > 0).ToArray())
         {
             succession.CommittedAt = at;
-            succession.IsTold = chronicle.Words.Values.Any(word => IsAbout(word, succession, chronicle));
+            succession.IsTold = chronicle.Words.Values.Any(word => succession.IsToldBy(word, chronicle));
             open.Remove(succession);
             ended.Add(succession);
         }
     }
-
-    // What its kernel says later, when its agent has crashed long ago, told nobody of that. Nor did a master announce anything that had stood still before.
-    private static bool IsAbout(CaughtWord word, Succession succession, Chronicle chronicle) =>
-        word.At >= succession.LastBeat
-        && word.SaidAt <= succession.StoppedAt + SpeaksWithin
-        && word.SaidAt <= succession.LastBeat + BeatEvery + SpeaksWithin
-        && word.Report.Words is { IsDrill: false, Kind: var kind }
-        && kind.IsFatal()
-        && (
-            word.Report.Words.VictimNode == succession.Master
-            || (
-                word.Report.Words.VictimEid is { } eid
-                && chronicle.Shape.Topology.FindDie(eid)?.Node.Id == succession.Master
-            )
-        );
 }

@@ -5,6 +5,27 @@ namespace ClusterRas.Protocol.Tests;
 /// <summary>Words about nodes that the map has not, and has again later.</summary>
 public class MapWordTests : MapChangeBed
 {
+    // It leads until it has handed over, and may die before that (L4).
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, false)]
+    public void Word_OnAMasterThatHasLeftTheMap_LetsOthersStandAtOnce(int victim, bool isFollowed)
+    {
+        var cluster = Joined(5, 5);
+        cluster.Master.ShouldBe(0);
+        cluster.MoreDelay = static message => TimeSpan.FromSeconds(message is Message.TimeoutNow ? 5 : 0);
+        var without = cluster.MapOf([2, 3, 4], [2, 3, 4]);
+        Apply(cluster, 0, cluster.Topology, without).ShouldBeEmpty();
+        cluster.RunUntil(() => Run(cluster, without, 1, 2, 3, 4), 2).ShouldBeTrue();
+        cluster.Master.ShouldBe(0);
+
+        cluster.Stop(0);
+        cluster.Give(4, new Input.Raised(cluster.Panic(victim, 4), new DeviceRef(0, 1)));
+        cluster.RunUntil(() => cluster.Running.Any(node => cluster.Status(node).IsReady), 0.35).ShouldBe(isFollowed);
+        cluster.RunUntil(() => cluster.Of<Effect.Release>(4).Any()).ShouldBeTrue();
+        cluster.Of<Effect.Release>(4).ShouldAllBe(release => release.Verdict == Verdict.UnknownVictim);
+    }
+
     // Such a word is held as nobody's. By the time that it is dropped, it is somebody's.
     [Fact]
     public void Word_HeldSinceItsVictimWasInNoMap_IsDroppedInItsTime()

@@ -7,6 +7,7 @@ internal sealed class MapInForce(NodeId self, Topology file)
 {
     private LogIndex read;
     private EquatableArray<string> proposed;
+    private Topology? before;
 
     /// <summary>The map itself; every rule that asks who there is asks here.</summary>
     public Topology Topology { get; private set; } = file;
@@ -41,6 +42,10 @@ internal sealed class MapInForce(NodeId self, Topology file)
     /// <summary>By the map, or by an earlier one; its number where none has it.</summary>
     public string Name(NodeId node) => FormerNode.NameOf(node, Topology, Former);
 
+    /// <summary>The node that words are about, if the map before this one had it and this one has not; null: no such node.</summary>
+    public NodeId? FormerVictim(Words words) =>
+        before is not null && Folding.Victim(words, before) is { } node && !Has(node) ? node : null;
+
     /// <summary>Takes over what the committed log says.</summary>
     /// <param name="record">Of the committed book.</param>
     /// <param name="problem">Why its map cannot be read; null: it can, or it is the one in force.</param>
@@ -59,6 +64,7 @@ internal sealed class MapInForce(NodeId self, Topology file)
             return false;
         }
 
+        before = Topology;
         (Topology, Version, Ancestors, Former) = (map, change.Version, change.Ancestors, change.Former);
         IsTakenOut = !HasSelf;
         return true;

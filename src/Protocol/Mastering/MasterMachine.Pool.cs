@@ -82,9 +82,10 @@ internal sealed partial class MasterMachine
         Fold(book, report) is FoldDecision.Into { Incident: var full } && !full.Stores(report.Words.Kind) ? full : null;
 
     /// <summary>The victim of a word that says that its life ends; null: it says no such thing.</summary>
+    /// <remarks>Who has just left the map gets no incident (F5), but may lead and vote still (ADR 53).</remarks>
     private NodeId? ToldToDie(Report report) =>
         report.Words is { Kind: EventKind.Panic or EventKind.KernelReboot, IsDrill: false }
-            ? Folding.Victim(report.Words, map.Topology)
+            ? Folding.Victim(report.Words, map.Topology) ?? map.FormerVictim(report.Words)
             : null;
 
     /// <summary>Words older than this, and those beyond the limit, are not held; their witnesses say them again.</summary>

@@ -141,30 +141,27 @@ internal sealed partial class RaftMachine
     private Instant DueByWord =>
         Role == RaftRole.Follower ? lastWordsDeadline : Instant.Min(lastWordsDeadline, asksAgainAt);
 
-    // Who is told to die itself stands after all others, as they leave it out: two of one rank would split the votes.
+    // How many stand before it: by seat, and who is told to die itself after those who are not, as they leave it out. It waits for no
+    // more than there are: such words may be false, and on all of them (ADR 53).
     private int RankAmongLive()
     {
-        if (ReportOn(self) is not null)
-        {
-            return Voters.Count + Seat;
-        }
-
-        var rank = 0;
+        var (rank, isEarlier, isTold) = (0, true, ReportOn(self) is not null);
         foreach (var voter in Voters)
         {
-            if (voter.Node == self)
+            isEarlier &= voter.Node != self;
+            if (voter.Node != self && IsHeard(voter.Node))
             {
-                return rank;
-            }
-
-            if (IsHeard(voter.Node) && ReportOn(voter.Node) is null)
-            {
-                rank++;
+                var goesFirst = ReportOn(voter.Node) is null
+                    ? isEarlier || isTold
+                    : isEarlier && isTold && !IsToBeFollowed(voter.Node);
+                rank += goesFirst ? 1 : 0;
             }
         }
 
         return rank;
     }
+
+    private bool IsToBeFollowed(NodeId node) => node == Leader || (because is { } word && IsAbout(word, node));
 
     private void WakeFollower()
     {

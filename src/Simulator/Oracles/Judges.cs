@@ -66,6 +66,7 @@ internal sealed class Judges
             new GivenVotes(),
             new YieldedTurns(options, copies),
             new RefusedTries(options, copies),
+            new PromptQuestions(options),
             new NoMinorityActs(),
             new FreshDecisions(options),
             new CheckQuorum(options),

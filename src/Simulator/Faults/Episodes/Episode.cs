@@ -19,6 +19,7 @@ internal sealed record Episode(string Name, ImmutableArray<Fault> Faults)
         .. ReleaseEpisodes.All,
         .. DiskEpisodes.All,
         .. LinkEpisodes.All,
+        .. SuccessionEpisodes.All,
     ];
 
     /// <summary>Null: any.</summary>

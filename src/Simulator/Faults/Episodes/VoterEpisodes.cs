@@ -7,7 +7,6 @@ internal static class VoterEpisodes
 {
     public static readonly Func<Cast, Episode>[] All =
     [
-        MastersPanic,
         LongApart,
         VotersLostBeforeARemoval,
         CutWhileWritten,
@@ -29,26 +28,7 @@ internal static class VoterEpisodes
         RemovedBeforeItsSeat,
         DrainsInDoubt,
         LetGoAsOneOfTwo,
-        RivalsOfOneRank,
     ];
-
-    // The first two seats do not hear each other, so each takes itself for the first to stand; and without a third disk neither has enough votes (L4).
-    private static Episode RivalsOfOneRank(Cast cast)
-    {
-        var seats = cast.Dice.Shape.Topology.ControlGroup.Where(voter => voter != cast.Master).ToArray();
-        var dies = cast.Between(2_000, 3_000);
-        return new(
-            "rivals of one rank",
-            [
-                Cast.Part(seats[0], seats[1], cast.Between(5_000, 6_000)),
-                new Fault.StalledDisk(dies, seats[^1], cast.Between(700, 900)),
-                new Fault.Panic(dies, cast.Master, cast.Dice.WindowMs(), cast.Between(4_000, 8_000)),
-            ]
-        )
-        {
-            Fits = cast.Dice.Shape.VoterCount == 5,
-        };
-    }
 
     // The first is taken back by an entry that waits for disks. The removal for the second takes so long that it is undone. The third finds it done (G5).
     private static Episode DrainsInDoubt(Cast cast)
@@ -161,12 +141,6 @@ internal static class VoterEpisodes
                 ),
                 new Fault.Panic(cast.Between(12_000, 13_000), cast.Witness, 2_000, cast.Between(4_000, 6_000)),
             ]
-        );
-
-    private static Episode MastersPanic(Cast cast) =>
-        new(
-            "master's panic alone",
-            [new Fault.Panic(default, cast.Master, cast.Dice.WindowMs(), cast.Between(1_000, 8_000))]
         );
 
     // Each has stood in vain for as often as it takes to wait longest.
