@@ -24,6 +24,7 @@ internal sealed class Outlet(LinkTable links)
     private readonly List<Entry> appended = [];
     private readonly List<StoredReport> outboxPut = [];
     private readonly List<ReportId> outboxDrop = [];
+    private readonly HashSet<ReportId> putAgain = [];
     private readonly List<Effect> behindWrite = [];
     private List<Effect> effects = [];
     private HardState? hardState;
@@ -88,6 +89,7 @@ internal sealed class Outlet(LinkTable links)
             appended.Clear();
             outboxPut.Clear();
             outboxDrop.Clear();
+            putAgain.Clear();
         }
 
         if (behindWrite.Count > 0)
@@ -137,14 +139,18 @@ internal sealed class Outlet(LinkTable links)
 
     public void WriteOutbox(StoredReport report)
     {
-        outboxDrop.Remove(report.Report.Id);
+        if (outboxDrop.Remove(report.Report.Id))
+        {
+            putAgain.Add(report.Report.Id);
+        }
+
         outboxPut.Add(report);
     }
 
     public void DropFromOutbox(ReportId report)
     {
-        // A word that waits here never was on the disk. One that ends in its own step is written all the same.
-        if (!IsDiskBehind || outboxPut.RemoveAll(kept => kept.Report.Id == report) == 0)
+        // A word that waits here never was on the disk, unless it took back its own drop. One that ends in its own step is written all the same.
+        if (!IsDiskBehind || outboxPut.RemoveAll(kept => kept.Report.Id == report) == 0 || putAgain.Remove(report))
         {
             outboxDrop.Add(report);
         }

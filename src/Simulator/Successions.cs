@@ -39,10 +39,7 @@ internal sealed class Succession(NodeId master, Term term, TimeSpan lastBeat, Ti
         && kind.IsFatal()
         && (
             word.Report.Words.VictimNode == Master
-            || (
-                word.Report.Words.VictimEid is { } eid
-                && chronicle.Shape.Topology.FindDie(eid)?.Node.Id == Master
-            )
+            || (word.Report.Words.VictimEid is { } eid && chronicle.Shape.Topology.FindDie(eid)?.Node.Id == Master)
         );
 }
 

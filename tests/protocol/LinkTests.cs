@@ -22,6 +22,20 @@ public class LinkTests
 
     private void Measures(int roundTripMs) => link.Score.NoteRoundTrip(TimeSpan.FromMilliseconds(roundTripMs));
 
+    // It may take seconds on a sound rail. Called overdue, it would end its own connection, and begin anew on the next.
+    [Theory]
+    [InlineData(256, false, true)]
+    [InlineData(257, false, false)]
+    [InlineData(256, true, true)]
+    [InlineData(257, true, false)]
+    public void Snapshot_ThatIsLarge_WaitsForNoAcknowledgement(int entries, bool isRelayed, bool waits)
+    {
+        var kept = Enumerable.Range(1, entries).Select(index => RaftBed.NoOp(index, 1));
+        var install = new Message.InstallSnapshot(new(1), default, new(new(entries), new(1), [.. kept]), 1);
+        Sends(0, isRelayed ? new Message.Relayed(new(0), new(2), 1, 1, install) : install);
+        (link.AckDeadline(Least) != Instant.Never).ShouldBe(waits);
+    }
+
     [Theory]
     [InlineData("0", 0, 0)]
     [InlineData("1", 1, 0)]

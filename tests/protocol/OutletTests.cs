@@ -86,6 +86,24 @@ public sealed class OutletTests
         write.OutboxDrop.ShouldHaveSingleItem().ShouldBe(Id(1));
     }
 
+    // Left on the disk, it would be said again at the next start, months later.
+    [Fact]
+    public void Word_ThatIsDroppedRaisedAndDroppedWhileItWaits_LeavesTheDisk()
+    {
+        for (var word = 0; word < WaitingMax; word++)
+        {
+            Raise(word);
+        }
+
+        Drop(0);
+        Raise(0);
+        Drop(0);
+        outlet.OnPersisted(new Ticket(WaitingMax));
+        outlet.End();
+        Writes.Last().Write.OutboxPut.ShouldBeEmpty();
+        Writes.Last().Write.OutboxDrop.ShouldHaveSingleItem().ShouldBe(Id(0));
+    }
+
     [Fact]
     public void Words_ThatOnlyGo_WaitForNoAnswer()
     {

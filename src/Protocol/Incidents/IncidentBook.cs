@@ -6,7 +6,7 @@ namespace ClusterRas.Protocol;
 /// <summary>The state that the log stands for: lives, incidents, handlers. Immutable; <see cref="Apply"/> gives the next.</summary>
 /// <remarks>Every node folds the same entries in the same order to the same book. The instants in it are each node's own
 /// and decide nothing but how a later word without a tag is folded by the master (F3).</remarks>
-public sealed record IncidentBook
+public sealed partial record IncidentBook
 {
     /// <summary>The book of an empty log.</summary>
     public static readonly IncidentBook Empty = new();
@@ -228,60 +228,6 @@ public sealed record IncidentBook
         }
 
         return book;
-    }
-
-    /// <summary>The entries that a snapshot must keep so that replaying them gives this book again.</summary>
-    /// <param name="closedMax">Closed incidents to keep: the newest, of deaths and of what was only noted.</param>
-    public (IncidentBook Book, ImmutableHashSet<LogIndex> Retained) Retain(int closedMax)
-    {
-        var book = Without(Surplus(closedMax));
-        var retained = ImmutableHashSet.CreateBuilder<LogIndex>();
-        if (Founding is not null)
-        {
-            retained.Add(Founding.Index);
-        }
-
-        foreach (var lives in book.Lives.Values)
-        {
-            retained.Add(lives.CurrentIndex);
-            LogIndex?[] others = [lives.PreviousIndex, lives.LeftAt, lives.ReturnedAt, lives.JoinedUnder];
-            retained.UnionWith(others.OfType<LogIndex>());
-        }
-
-        // The registration that closed an incident is part of its story, however old it is.
-        retained.UnionWith(
-            book.Incidents.Values.Where(incident => incident.ClosedAt is not null)
-                .Select(incident => incident.ClosedAt!.Value)
-        );
-        retained.UnionWith(book.Incidents.Values.SelectMany(incident => incident.StandsOn));
-        retained.UnionWith(book.Group.Retained);
-        if (book.Map.Newest is { } map)
-        {
-            retained.Add(map.Index);
-        }
-
-        retained.UnionWith(book.Audit.Acts.Select(act => act.Index));
-        retained.UnionWith(book.Handlers.Values.Select(handler => handler.Index));
-        retained.UnionWith(book.NoticeRules.Retained);
-        return (book, retained.ToImmutable());
-    }
-
-    /// <summary>The oldest closed ones, over what is kept. A storm of memory faults pushes out no death: either sort has half, and what the
-    /// other leaves.</summary>
-    private IEnumerable<IncidentId> Surplus(int closedMax)
-    {
-        var noted = new List<IncidentId>();
-        var deaths = new List<IncidentId>();
-        foreach (var (id, incident) in Incidents)
-        {
-            if (!incident.IsOpen)
-            {
-                (incident.Closed == CloseReason.Noted ? noted : deaths).Add(id);
-            }
-        }
-
-        var deathsKept = Math.Min(deaths.Count, Math.Max(closedMax / 2, closedMax - noted.Count));
-        return deaths.SkipLast(deathsKept).Concat(noted.SkipLast(closedMax - deathsKept));
     }
 
     private IncidentBook ApplyMap(Entry entry)

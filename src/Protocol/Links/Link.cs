@@ -28,6 +28,7 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
     /// <summary>A slow peer may stretch its round trip, but not the time after which another road is tried.</summary>
     private static readonly TimeSpan PatienceMax = TimeSpan.FromSeconds(1);
 
+    private const int SmallSnapshotEntriesMax = 256;
     private const int BeatsPerProbe = 50;
 
     private readonly List<Pending> pending = [];
@@ -146,6 +147,8 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
         {
             Message.Hello or Message.Refused or Message.LinkAck => false,
             Message.Heartbeat => WantsProbe(),
+            Message.InstallSnapshot install => IsSmall(install),
+            Message.Relayed { Inner: Message.InstallSnapshot install } => IsSmall(install),
             Message.AppendEntriesReply reply => IsNews(reply),
             _ => true,
         };
@@ -171,6 +174,10 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
             Process = own,
         };
     }
+
+    /// <summary>A larger one may take seconds on a sound rail, and called overdue it would end its own connection. Its sender repeats it (ADR 54).</summary>
+    private static bool IsSmall(Message.InstallSnapshot install) =>
+        install.Snapshot.Entries.Count <= SmallSnapshotEntriesMax;
 
     /// <summary>Silence is told by missing beats; one in fifty also measures the round trip (each frame with more to say does), and each one of a link that is suspect or missed.</summary>
     private bool WantsProbe() =>

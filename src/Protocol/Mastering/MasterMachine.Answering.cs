@@ -4,13 +4,19 @@ namespace ClusterRas.Protocol;
 
 internal sealed partial class MasterMachine
 {
+    // Voters with full disks answer, and take nothing: for days, perhaps (S12).
+    private const int UncommittedMax = 4_096;
+
     private Instant answeredAt;
 
     /// <summary>The log took no entry for some word: its witness may be dead by the time that it does.</summary>
     private bool isFoldRefused;
 
-    /// <summary>Some word for which nobody waits was kept out of the log, so that a successor could catch up.</summary>
+    /// <summary>Some word for which nobody waits was kept out of the log.</summary>
     private bool isFoldPutOff;
+
+    /// <summary>A successor is to catch up, or the voters are: what nobody waits for stays out of the log.</summary>
+    private bool PutsOff => raft.AwaitsSuccessor || raft.LastIndex.Value - raft.CommitIndex.Value >= UncommittedMax;
 
     private void FoldHeld()
     {
@@ -28,7 +34,7 @@ internal sealed partial class MasterMachine
     /// <summary>The log may have room again, or the handover be over: a dying kernel must not wait for its witness to say the word again.</summary>
     private void FoldRefused()
     {
-        if (isFoldRefused || (isFoldPutOff && !raft.AwaitsSuccessor))
+        if (isFoldRefused || (isFoldPutOff && !PutsOff))
         {
             FoldHeld();
         }
@@ -37,7 +43,7 @@ internal sealed partial class MasterMachine
     /// <summary>Appends what a word means, if the log does not have it yet.</summary>
     private void Fold(PooledReport held)
     {
-        if (raft.AwaitsSuccessor && held.Report.WindowEnds is null && held.Report.Words.Kind.IsOnlyNoted())
+        if (PutsOff && held.Report.WindowEnds is null && held.Report.Words.Kind.IsOnlyNoted())
         {
             isFoldPutOff = true;
             return;

@@ -11,7 +11,7 @@ internal sealed partial class MasterMachine
     private static readonly TimeSpan ReachesAllWithin = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<ReportId, PooledReport> pool = [];
-    private readonly Queue<PooledReport> poolOrder = new();
+    private readonly LinkedList<PooledReport> poolOrder = new();
     private readonly HashSet<PooledReport> unanswered = [];
     private readonly Dictionary<NodeId, List<PooledReport>> deathWords = [];
 
@@ -91,20 +91,36 @@ internal sealed partial class MasterMachine
     /// <summary>Words older than this, and those beyond the limit, are not held; their witnesses say them again.</summary>
     public void Prune()
     {
-        while (poolOrder.TryPeek(out var oldest))
+        while (
+            poolOrder.First is { Value: var oldest } first
+            && outlet.Now - oldest.ReceivedAt > PoolKeeps
+            && (oldest.IsForgotten || IsKnownOrNobodys(oldest.Report))
+            && !OwesAnswer(oldest)
+        )
         {
-            var isOver =
-                outlet.Now - oldest.ReceivedAt > PoolKeeps
-                && (oldest.IsForgotten || IsKnownOrNobodys(oldest.Report))
-                && !OwesAnswer(oldest);
-            if (!isOver && poolOrder.Count <= PoolMax)
+            Drop(first);
+        }
+
+        while (poolOrder.Count > PoolMax)
+        {
+            // Never the newest, which is yet to be folded.
+            var least = poolOrder.First!;
+            while (least != poolOrder.Last && GoesLast(least.Value))
             {
-                return;
+                least = least.Next!;
             }
 
-            Drop(poolOrder.Dequeue());
+            Drop(least == poolOrder.Last ? poolOrder.First! : least);
         }
     }
+
+    /// <summary>A storm of memory faults pushes out no death that the log lacks, whose witness may be dead, and no word whose window runs (S12).</summary>
+    private bool GoesLast(PooledReport held) =>
+        !held.IsForgotten
+        && unanswered.Contains(held)
+        && (
+            outlet.Now < held.Report.WindowEnds || (held.Report.Words.Kind.IsFatal() && !IsKnownOrNobodys(held.Report))
+        );
 
     /// <summary>The committed book is about to drop these closed incidents, and so does all that is known of them here.</summary>
     /// <remarks>A leader that knew their words for longer than its book would neither open an incident for one that is said again
@@ -174,7 +190,7 @@ internal sealed partial class MasterMachine
     private void Hold(PooledReport held)
     {
         pool.Add(held.Report.Id, held);
-        poolOrder.Enqueue(held);
+        poolOrder.AddLast(held);
         NoteDeathWord(held);
     }
 
@@ -203,8 +219,10 @@ internal sealed partial class MasterMachine
         }
     }
 
-    private void Drop(PooledReport held)
+    private void Drop(LinkedListNode<PooledReport> place)
     {
+        var held = place.Value;
+        poolOrder.Remove(place);
         pool.Remove(held.Report.Id);
         unanswered.Remove(held);
         if (ToldToDie(held.Report) is { } victim && deathWords[victim] is var words)

@@ -31,6 +31,9 @@ internal sealed class Progress
     /// <summary>Where the last request that it refused began, if it took nothing since; null: it takes what it is sent.</summary>
     public LogIndex? Refused { get; set; }
 
+    /// <summary>The first request since <see cref="Next"/> was set back. What left before it is being sent again, however often it is refused.</summary>
+    public ulong FirstProbeAgain { get; set; }
+
     /// <summary>It refuses the same place again and again: it is tried with the beats, and not at once (S12).</summary>
     public bool IsStuck { get; set; }
 

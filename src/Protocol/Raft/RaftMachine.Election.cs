@@ -33,6 +33,10 @@ internal sealed partial class RaftMachine
     /// <remarks>By the group as it is now: who asks takes the entries of held beats meanwhile, and they may take any seat, its own too.</remarks>
     private bool HasEnoughVotes => Voters.Count(granted.Contains) >= VotesWanted;
 
+    /// <summary>Another term would wait for the same disk, which may be full for days (S12).</summary>
+    private bool WaitsForOwnVoteAlone =>
+        Role == RaftRole.Candidate && VotesWanted == 1 && termTicket.CompareTo(outlet.Persisted) > 0;
+
     /// <summary>A word on the leader has come, or may have: see whether to stand because of it.</summary>
     public void ConsiderLastWords()
     {
@@ -201,7 +205,11 @@ internal sealed partial class RaftMachine
                 );
         }
 
-        if (outlet.Now >= electionDeadline)
+        if (outlet.Now >= electionDeadline && WaitsForOwnVoteAlone)
+        {
+            ResetElectionDeadline(outlet.Now);
+        }
+        else if (outlet.Now >= electionDeadline)
         {
             failedCandidacies++;
             StartPreVote(null);

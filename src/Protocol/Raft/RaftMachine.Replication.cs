@@ -242,8 +242,10 @@ internal sealed partial class RaftMachine
 
             peer.NoteTaken(outlet.Now);
         }
-        else if (reply.Matched.Next.CompareTo(peer.Next) < 0)
+        else if (reply.Matched.Next.CompareTo(peer.Next) < 0 && reply.Probe >= peer.FirstProbeAgain)
         {
+            // Once for all that were on their way: each would have the rest of the log sent again, and breed more refusals (S12).
+            peer.FirstProbeAgain = probe + 1;
             peer.Next = reply.Matched.CompareTo(peer.Match) > 0 ? reply.Matched.Next : peer.Match.Next;
             peer.IsStuck = peer.Refused == peer.Next;
             peer.Refused = peer.Next;

@@ -5,17 +5,47 @@ namespace ClusterRas.Protocol;
 /// <summary>Snapshots of the log: made, sent to whom the log no longer reaches, and taken.</summary>
 internal sealed partial class RaftMachine
 {
+    // Each is held whole until it is written, and a disk may be full for days (S12).
+    private const int SnapshotsUnwrittenMax = 8;
+    private const int BatchesBeforeCompactionMax = 4;
+
+    private readonly Queue<Ticket> snapshotsUnwritten = new();
+
     /// <summary>Entries in memory that a snapshot could replace.</summary>
     public int CommittedInMemory => (int)(CommitIndex.Value - log.SnapshotIndex.Value);
 
     /// <summary>The log up to the commit index is replaced by what the book needs of it.</summary>
     public void Compact(Func<Entry, bool> isRetained)
     {
+        SendWhatIsToGo();
         var entries = log.UpTo(CommitIndex).Where(isRetained);
         var snapshot = new Snapshot(CommitIndex, log.TermAt(CommitIndex) ?? term, new([.. entries]));
         log.Install(snapshot);
         outlet.WriteSnapshot(snapshot);
     }
+
+    /// <summary>Who has no vote is sent only what is committed, so it always lacks the entry that fills the log, and would need a snapshot for it.</summary>
+    private void SendWhatIsToGo()
+    {
+        if (!IsLeader)
+        {
+            return;
+        }
+
+        foreach (var (node, peer) in progress)
+        {
+            for (var batch = 0; batch < BatchesBeforeCompactionMax && !IsVoterNode(node) && KeepsUp(peer); batch++)
+            {
+                SendAppend(node, peer);
+            }
+        }
+    }
+
+    private bool KeepsUp(Progress peer) =>
+        peer.Next.CompareTo(log.SnapshotIndex) > 0
+        && peer.Next.CompareTo(CommitIndex) <= 0
+        && peer.Refused is null
+        && IsAnswering(peer);
 
     private void SendSnapshot(NodeId to, Progress peer)
     {
@@ -37,6 +67,17 @@ internal sealed partial class RaftMachine
             return;
         }
 
+        while (snapshotsUnwritten.TryPeek(out var oldest) && oldest.CompareTo(outlet.Persisted) <= 0)
+        {
+            snapshotsUnwritten.Dequeue();
+        }
+
+        if (snapshotsUnwritten.Count == SnapshotsUnwrittenMax)
+        {
+            // As if it were lost: the leader tries again, and soon once this disk has told that it writes.
+            return;
+        }
+
         lastProbeSeen = install.Probe;
         var snapshot = install.Snapshot;
         if (snapshot.LastIndex.CompareTo(CommitIndex) > 0)
@@ -51,6 +92,7 @@ internal sealed partial class RaftMachine
             log.Install(snapshot);
             CommitIndex = snapshot.LastIndex;
             outlet.WriteSnapshot(snapshot);
+            snapshotsUnwritten.Enqueue(outlet.Latest);
             appendsInFlight.Enqueue((outlet.Latest, snapshot.LastIndex));
             Restored(snapshot);
         }

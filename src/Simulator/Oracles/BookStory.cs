@@ -63,6 +63,7 @@ internal sealed class BookStory(ProtocolOptions options)
     }
 
     // Every open one, and of the others the newest: half of the places for what was only noted, half for the rest, and what one leaves the other has.
+    // And of each node the last silence that an operator has closed, until it joins in another life.
     private IEnumerable<Incident> Retained(IncidentBook book)
     {
         var noted = book.Incidents.Values.Count(incident => incident.Closed == CloseReason.Noted);
@@ -74,9 +75,24 @@ internal sealed class BookStory(ProtocolOptions options)
             : noted <= options.ClosedIncidentsMax - half ? (0, noted + others - options.ClosedIncidentsMax)
             : (noted - (options.ClosedIncidentsMax - half), others - half);
         return book.Incidents.Values.Where(incident =>
-            incident.IsOpen || (incident.Closed == CloseReason.Noted ? surplusOfNoted-- <= 0 : surplusOfOthers-- <= 0)
+            incident.IsOpen
+            || (incident.Closed == CloseReason.Noted ? surplusOfNoted-- <= 0 : surplusOfOthers-- <= 0)
+            || (
+                IsDismissed(incident)
+                && IsOfPresentLife(incident, book)
+                && !book.Incidents.Values.Any(other => IsDismissedLater(other, incident))
+            )
         );
     }
+
+    private static bool IsDismissed(Incident incident) =>
+        incident is { FellSilent: true, Closed: CloseReason.Operator };
+
+    private static bool IsOfPresentLife(Incident incident, IncidentBook book) =>
+        book.Lives.TryGetValue(incident.Victim, out var lives) && lives.CurrentIndex.Value < incident.ClosedAt?.Value;
+
+    private static bool IsDismissedLater(Incident one, Incident than) =>
+        one.Victim == than.Victim && IsDismissed(one) && one.ClosedAt?.Value > than.ClosedAt?.Value;
 
     // Its lists compare by reference, so their items are compared one by one behind it. The clocks are each node's own.
     private static IEnumerable<object> ItemsOf(Incident incident) =>

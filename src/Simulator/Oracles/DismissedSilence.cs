@@ -58,7 +58,7 @@ internal sealed class DismissedSilence : IOracle
                 return null;
             case EntryPayload.Opened { Kind: EventKind.Silent } opened:
                 silent[new IncidentId(entry.Index)] = opened.Victim;
-                return dismissed.TryGetValue(opened.Victim, out var known) && !log.IsForgotten(known)
+                return dismissed.TryGetValue(opened.Victim, out var known)
                     ? $"incident {entry.Index} says again that {opened.Victim} is silent, and an operator has closed that with incident {known}"
                     : null;
             default:

@@ -16,7 +16,34 @@ internal static class WordEpisodes
         DeathAfterAClosedWord,
         ForgottenWhileAway,
         DeathAfterAFalseWord,
+        UnderRepair,
     ];
+
+    // An operator closes the silence of a machine that stays off, and a later death would push that out of the books (S6).
+    private static Episode UnderRepair(Cast cast)
+    {
+        var told = cast.Between(6_000, 7_000);
+        return new(
+            "under repair",
+            [
+                new Fault.PowerCut(default, cast.Victim, cast.Between(18_000, 20_000)),
+                new Fault.Maintenance(default, cast.Victim, cast.Between(5_000, 5_900)),
+                new Fault.Said(told, cast.Master, cast.Witness, EventKind.Panic, 2_000),
+                new Fault.Maintenance(told, cast.Witness, cast.Between(500, 1_500)),
+                new Fault.Storm(
+                    cast.Between(9_000, 10_000),
+                    cast.Between(1_000, 2_000),
+                    cast.Master,
+                    EventKind.LinkChange,
+                    24
+                ),
+            ]
+        )
+        {
+            Tables = new TableLimits(16, 2, 8, 64),
+            CompactsAlone = NodeSet.One(cast.Master).With(cast.Witness),
+        };
+    }
 
     // The second word comes inside the window of the first, and later than its own is long. Only its CNA names the victim.
     private static Episode TwoWindows(Cast cast) =>

@@ -1,0 +1,71 @@
+using System.Collections.Immutable;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>What a snapshot keeps of the book (S12).</summary>
+public sealed partial record IncidentBook
+{
+    /// <summary>The entries that a snapshot must keep so that replaying them gives this book again.</summary>
+    /// <param name="closedMax">Closed incidents to keep: the newest, of deaths and of what was only noted.</param>
+    public (IncidentBook Book, ImmutableHashSet<LogIndex> Retained) Retain(int closedMax)
+    {
+        var book = Without(Surplus(closedMax));
+        var retained = ImmutableHashSet.CreateBuilder<LogIndex>();
+        if (Founding is not null)
+        {
+            retained.Add(Founding.Index);
+        }
+
+        foreach (var lives in book.Lives.Values)
+        {
+            retained.Add(lives.CurrentIndex);
+            LogIndex?[] others = [lives.PreviousIndex, lives.LeftAt, lives.ReturnedAt, lives.JoinedUnder];
+            retained.UnionWith(others.OfType<LogIndex>());
+        }
+
+        // The registration that closed an incident is part of its story, however old it is.
+        retained.UnionWith(
+            book.Incidents.Values.Where(incident => incident.ClosedAt is not null)
+                .Select(incident => incident.ClosedAt!.Value)
+        );
+        retained.UnionWith(book.Incidents.Values.SelectMany(incident => incident.StandsOn));
+        retained.UnionWith(book.Group.Retained);
+        if (book.Map.Newest is { } map)
+        {
+            retained.Add(map.Index);
+        }
+
+        retained.UnionWith(book.Audit.Acts.Select(act => act.Index));
+        retained.UnionWith(book.Handlers.Values.Select(handler => handler.Index));
+        retained.UnionWith(book.NoticeRules.Retained);
+        return (book, retained.ToImmutable());
+    }
+
+    /// <summary>The oldest closed ones, over what is kept. A storm of memory faults pushes out no death: either sort has half, and what the
+    /// other leaves.</summary>
+    /// <remarks>Beside them, of each node the last silence that an operator has closed in its present life: else a machine that stays off would be
+    /// called silent, and fenced, once more (S6).</remarks>
+    private IEnumerable<IncidentId> Surplus(int closedMax)
+    {
+        var noted = new List<IncidentId>();
+        var deaths = new List<IncidentId>();
+        foreach (var (id, incident) in Incidents)
+        {
+            if (!incident.IsOpen)
+            {
+                (incident.Closed == CloseReason.Noted ? noted : deaths).Add(id);
+            }
+        }
+
+        var deathsKept = Math.Min(deaths.Count, Math.Max(closedMax / 2, closedMax - noted.Count));
+        var dismissed = deaths
+            .Select(id => Incidents[id])
+            .Where(static incident => incident is { FellSilent: true, Closed: CloseReason.Operator })
+            .Where(incident => Lives.GetValueOrDefault(incident.Victim)?.CurrentIndex.Value < incident.ClosedAt?.Value)
+            .GroupBy(
+                static incident => incident.Victim,
+                static (_, all) => all.MaxBy(static one => one.ClosedAt?.Value)!.Id
+            );
+        return deaths.SkipLast(deathsKept).Except(dismissed).Concat(noted.SkipLast(closedMax - deathsKept));
+    }
+}
