@@ -16,6 +16,9 @@ internal abstract partial record Fault
         // Whoever heard a master has missed it for long enough by then to say so.
         private static readonly TimeSpan LooksAfter = TimeSpan.FromSeconds(3);
 
+        // Links miss who is off by then, and a node without a vote still names its master.
+        private static readonly TimeSpan GlancesAfter = TimeSpan.FromSeconds(1.25);
+
         internal override string Kind => "hasty recovery";
 
         internal override TimeSpan Lasts => OffFor * 3;
@@ -42,6 +45,7 @@ internal abstract partial record Fault
                 Separate(cluster);
             }
 
+            cluster.Agenda.After(GlancesAfter, () => cluster.Operator.RecoverTooSoon([.. off]));
             cluster.Agenda.After(LooksAfter, () => cluster.Operator.RecoverInHaste([.. off], cluster.Now + OffFor));
             cluster.Agenda.After(OffFor * 2, () => EmptyWhoIsOut(cluster, off));
             return true;

@@ -51,6 +51,19 @@ internal sealed partial class Operator
         }
     }
 
+    /// <summary>Looks while somebody still names one of them as master. There must be no plan; one that there is, is ordered.</summary>
+    public void RecoverTooSoon(EquatableArray<NodeId> off)
+    {
+        var said = Ask(off);
+        if (
+            said.Any(state => state.Master is { } master && off.Contains(master))
+            && RecoveryPlan.Draw(cluster.Topology, said, off).Plan is { } plan
+        )
+        {
+            Order(plan.Chosen.Node, said, off, plan.Confirmation);
+        }
+    }
+
     private void OrderLate(
         RecoveryPlan plan,
         EquatableArray<SurvivorState> said,
