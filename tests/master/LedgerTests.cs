@@ -222,6 +222,17 @@ public sealed class LedgerTests : IDisposable
         taken.ShouldBe([true, true, true, true, true, false]);
     }
 
+    // It would be answered, and that answer stands for all tickets before it: for a vote that is on no disk.
+    [Fact]
+    public void Enqueue_BehindWhatWasRefused_IsRefusedThoughItWouldFit()
+    {
+        using var ledger = Ledger.Open(folder.Options with { QueuedMax = 3 }, WireCodec.Instance).Ledger;
+        ledger.Enqueue(new(1), Append(Text(1, 1, "x"))).ShouldBeTrue();
+        ledger.Enqueue(new(2), Append(Text(2, 1, "x"))).ShouldBeFalse();
+
+        ledger.Enqueue(new(3), State(2)).ShouldBeFalse();
+    }
+
     // A node with unpersisted_max 65536 ended on a full disk, as its ledger took a quarter of that.
     [Fact]
     public void Enqueue_AsMuchAsTheMapLetsWaitForTheDisk_IsTaken()

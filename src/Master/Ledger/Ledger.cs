@@ -21,6 +21,7 @@ public sealed class Ledger : IDisposable
     private Ticket awaited;
     private int queuedMax;
     private int queued;
+    private bool overflowed;
     private int durableWaiting;
     private bool closing;
     private bool failed;
@@ -178,7 +179,9 @@ public sealed class Ledger : IDisposable
     {
         lock (gate)
         {
-            if (failed || closing || (queued > 0 && queued + work.Weight > queuedMax))
+            // For good: the answer to a later write would stand for the refused one, too.
+            overflowed |= queued > 0 && queued + work.Weight > queuedMax;
+            if (failed || closing || overflowed)
             {
                 return false;
             }
