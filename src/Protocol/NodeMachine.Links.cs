@@ -35,6 +35,7 @@ public sealed partial class NodeMachine
             outlet.Note(new Fact.LinkDown(link.Id, closed.Loss));
             links.TakeElsewhere(outlet.Now, link, outlet);
             link.Reset();
+            raft.NoteCutOff(link.Id.Peer);
         }
 
         TellHealth(link.Id.Peer);

@@ -131,6 +131,9 @@ public sealed record Report(Words Words, Instant RaisedAt, Instant? WindowEnds, 
     /// <remarks>A kernel calls a window over when more than its time has passed: an ack at its very end is taken.</remarks>
     public Instant WindowOverAt => WindowEnds?.Next ?? Instant.Never;
 
+    /// <summary>Somebody is held up until it is answered. A lack of memory has a window also where no task waits.</summary>
+    internal bool IsWaitedFor => Words.Waiter != Waiter.Nobody && WindowEnds is not null;
+
     /// <summary>The answer must leave by then to reach who waits (protocol.md 3); <see cref="Instant.Never"/>: no window.</summary>
     public Instant AckBy =>
         WindowEnds is { } ends

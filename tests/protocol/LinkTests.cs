@@ -32,8 +32,10 @@ public class LinkTests
     {
         var kept = Enumerable.Range(1, entries).Select(index => RaftBed.NoOp(index, 1));
         var install = new Message.InstallSnapshot(new(1), default, new(new(entries), new(1), [.. kept]), 1);
+        link.NoteReceived(At(0), 1);
         Sends(0, isRelayed ? new Message.Relayed(new(0), new(2), 1, 1, install) : install);
         (link.AckDeadline(Least) != Instant.Never).ShouldBe(waits);
+        link.OwesAck.ShouldBe(!waits, "an acknowledgement that comes with its last piece is too late");
     }
 
     [Theory]

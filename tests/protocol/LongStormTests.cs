@@ -7,8 +7,10 @@ public class LongStormTests
 {
     private const int Victim = 4;
 
-    [Fact]
-    public void Death_HeldWhileThousandsOfFaultsCome_IsNotPushedOut()
+    [Theory]
+    [InlineData(EventKind.MemoryFault)]
+    [InlineData(EventKind.OutOfMemory)]
+    public void Death_HeldWhileThousandsOfFaultsCome_IsNotPushedOut(EventKind kind)
     {
         var bed = new MasterBed();
         bed.Joins(Victim);
@@ -16,7 +18,7 @@ public class LongStormTests
         Storm(bed, from: 0, words: bed.Options.UnpersistedMax + 1);
         var panic = bed.Word(Victim);
         bed.Hears(panic);
-        Storm(bed, from: 2_000, words: 4_200);
+        Storm(bed, from: 2_000, words: 4_200, kind);
         bed.Master.AppendedBook.FindByReport(panic.Id).ShouldBeNull("the log has no room");
 
         bed.IsDiskSlow = false;
@@ -41,8 +43,10 @@ public class LongStormTests
     }
 
     // Their disks are full, and they answer all the same.
-    [Fact]
-    public void Master_WhoseVotersTakeNothing_AppendsFaultsUpToALimit_AndDeathsStill()
+    [Theory]
+    [InlineData(EventKind.MemoryFault)]
+    [InlineData(EventKind.OutOfMemory)]
+    public void Master_WhoseVotersTakeNothing_AppendsFaultsUpToALimit_AndDeathsStill(EventKind kind)
     {
         var cluster = GroupTests.Joined(3, 3);
         var master = cluster.Master;
@@ -51,7 +55,7 @@ public class LongStormTests
         for (ulong msgid = 0; msgid < 4_500; msgid++)
         {
             var word = cluster.Panic(master, master, msgid);
-            cluster.Give(master, new Input.Raised(AsFault(word), null));
+            cluster.Give(master, new Input.Raised(AsFault(word, kind), null));
             cluster.Run(msgid % 500 == 499 ? 0.02 : 0);
         }
 
@@ -166,17 +170,43 @@ public class LongStormTests
         }
     }
 
-    private static Report AsFault(Report word)
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void LargeSnapshot_WhoseLinkOrTakerEnds_IsSentAgainAfterASecond(bool hasEnded)
     {
-        var id = word.Id with { Kind = EventKind.MemoryFault };
-        return new Report(word.Words with { Id = id, Waiter = Waiter.Nobody, WindowMs = null }, word.RaisedAt, null);
+        var bed = new RaftBed(log: 5_000);
+        bed.IsElected();
+        bed.Has(1, bed.Last.Value);
+        bed.Does(0, () => bed.Raft.Compact(static _ => true));
+        bed.Has(2, 5, isAccepted: false);
+        bed.Said<Message.InstallSnapshot>(2).ShouldHaveSingleItem();
+        if (hasEnded)
+        {
+            bed.Does(10, () => bed.Raft.NoteCutOff(new NodeId(2)));
+        }
+
+        bed.Has(2, 5, afterMs: 1_000, isAccepted: false);
+        bed.Said<Message.InstallSnapshot>(2).Length.ShouldBe(hasEnded ? 1 : 0);
     }
 
-    private static void Storm(MasterBed bed, int from, int words)
+    // A lack of memory has a window also where no task waits.
+    private static Report AsFault(Report word, EventKind kind = EventKind.MemoryFault)
+    {
+        var words = word.Words with { Id = word.Id with { Kind = kind }, Waiter = Waiter.Nobody };
+        return kind == EventKind.OutOfMemory
+            ? word with
+            {
+                Words = words,
+            }
+            : new Report(words with { WindowMs = null }, word.RaisedAt, null);
+    }
+
+    private static void Storm(MasterBed bed, int from, int words, EventKind kind = EventKind.MemoryFault)
     {
         for (var msgid = from; msgid < from + words; msgid++)
         {
-            bed.Hears(AsFault(bed.Word(3, 3, (ulong)msgid)));
+            bed.Hears(AsFault(bed.Word(3, 3, (ulong)msgid), kind));
         }
     }
 }

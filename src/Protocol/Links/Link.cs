@@ -147,10 +147,8 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
         {
             Message.Hello or Message.Refused or Message.LinkAck => false,
             Message.Heartbeat => WantsProbe(),
-            Message.InstallSnapshot install => IsSmall(install),
-            Message.Relayed { Inner: Message.InstallSnapshot install } => IsSmall(install),
             Message.AppendEntriesReply reply => IsNews(reply),
-            _ => true,
+            _ => !IsLarge(message),
         };
         if (wantsAck)
         {
@@ -167,7 +165,7 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
             }
         }
 
-        OwesAck = false;
+        OwesAck &= IsLarge(message);
         return new Frame(wantsAck ? nextSequence : 0, ackHighest, ackBits, message)
         {
             Lineage = lineage,
@@ -175,9 +173,11 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
         };
     }
 
-    /// <summary>A larger one may take seconds on a sound rail, and called overdue it would end its own connection. Its sender repeats it (ADR 54).</summary>
-    private static bool IsSmall(Message.InstallSnapshot install) =>
-        install.Snapshot.Entries.Count <= SmallSnapshotEntriesMax;
+    /// <summary>It may take seconds on a sound rail. Called overdue, it or the acknowledgement that it carries would end its own connection;
+    /// its sender repeats it (ADR 54).</summary>
+    private static bool IsLarge(Message message) =>
+        (message is Message.Relayed relayed ? relayed.Inner : message)
+            is Message.InstallSnapshot { Snapshot.Entries.Count: > SmallSnapshotEntriesMax };
 
     /// <summary>Silence is told by missing beats; one in fifty also measures the round trip (each frame with more to say does), and each one of a link that is suspect or missed.</summary>
     private bool WantsProbe() =>

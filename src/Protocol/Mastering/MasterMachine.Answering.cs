@@ -43,7 +43,7 @@ internal sealed partial class MasterMachine
     /// <summary>Appends what a word means, if the log does not have it yet.</summary>
     private void Fold(PooledReport held)
     {
-        if (PutsOff && held.Report.WindowEnds is null && held.Report.Words.Kind.IsOnlyNoted())
+        if (PutsOff && !held.Report.IsWaitedFor && held.Report.Words.Kind.IsOnlyNoted())
         {
             isFoldPutOff = true;
             return;

@@ -114,12 +114,13 @@ internal sealed partial class MasterMachine
         }
     }
 
-    /// <summary>A storm of memory faults pushes out no death that the log lacks, whose witness may be dead, and no word whose window runs (S12).</summary>
+    /// <summary>A storm of memory faults pushes out no death that the log lacks, whose witness may be dead, and no word for which somebody waits (S12).</summary>
     private bool GoesLast(PooledReport held) =>
         !held.IsForgotten
         && unanswered.Contains(held)
         && (
-            outlet.Now < held.Report.WindowEnds || (held.Report.Words.Kind.IsFatal() && !IsKnownOrNobodys(held.Report))
+            (held.Report.IsWaitedFor && outlet.Now < held.Report.WindowEnds)
+            || (held.Report.Words.Kind.IsFatal() && !IsKnownOrNobodys(held.Report))
         );
 
     /// <summary>The committed book is about to drop these closed incidents, and so does all that is known of them here.</summary>

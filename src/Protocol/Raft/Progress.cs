@@ -96,6 +96,9 @@ internal sealed class Progress
         probes.Add(new SentProbe(number, now, Previous: default, Known: default));
     }
 
+    /// <summary>A snapshot that is on its way may be lost: it gets no more time than the smallest.</summary>
+    public void DoubtSnapshot(Instant now) => SnapshotUntil = Instant.Min(SnapshotUntil, now + SnapshotWithin);
+
     public void NoteProbe(ulong number, Instant now, LogIndex previous)
     {
         if (probes.Count == ProbesMax)

@@ -145,6 +145,7 @@ internal sealed partial class RaftMachine
         if (progress.TryGetValue(node, out var peer))
         {
             peer.AnsweredBeatOf = null;
+            peer.DoubtSnapshot(outlet.Now);
         }
     }
 

@@ -24,6 +24,9 @@ internal sealed partial class RaftMachine
         outlet.WriteSnapshot(snapshot);
     }
 
+    /// <summary>A link to that node has ended, and with it, perhaps, a snapshot that no link watches.</summary>
+    public void NoteCutOff(NodeId node) => progress.GetValueOrDefault(node)?.DoubtSnapshot(outlet.Now);
+
     /// <summary>Who has no vote is sent only what is committed, so it always lacks the entry that fills the log, and would need a snapshot for it.</summary>
     private void SendWhatIsToGo()
     {

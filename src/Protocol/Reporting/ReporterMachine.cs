@@ -172,7 +172,7 @@ internal sealed partial class ReporterMachine
 
         pace.NoteAnswered(outlet.Now, known);
         known.Answer = answer;
-        if (IsWaitedFor(known))
+        if (known.Report.IsWaitedFor)
         {
             Release(known);
         }
@@ -301,7 +301,7 @@ internal sealed partial class ReporterMachine
             return;
         }
 
-        if (!IsWaitedFor(known))
+        if (!known.Report.IsWaitedFor)
         {
             // Its sender says it again because the first answer was lost on the way.
             Deliver(known, isLate: false);
@@ -352,9 +352,6 @@ internal sealed partial class ReporterMachine
             );
         }
     }
-
-    private static bool IsWaitedFor(ReportCase known) =>
-        known.Report.Words.Waiter != Waiter.Nobody && known.Report.WindowEnds is not null;
 
     private void Deliver(ReportCase known, bool isLate)
     {
