@@ -83,7 +83,12 @@ internal sealed class SweepReport(TextWriter output, Arguments arguments)
         {
             var these = sweep.Tally.Successions.All.Where(one => one.IsTold == isTold).ToArray();
             Succeed(isTold ? "masters whose death was told" : "masters who died without a word", these);
-            Succeed("  of them, with no other voter struck meanwhile", these.Where(one => !one.IsStruckAgain));
+            var alone = these.Where(one => !one.IsStruckAgain).ToArray();
+            Succeed("  of them, with no other voter struck meanwhile", alone);
+            if (alone.Any(one => one.IsToldBehindCuts))
+            {
+                Succeed("    of those, told within reach of a majority", alone.Where(one => !one.IsToldBehindCuts));
+            }
         }
     }
 

@@ -54,6 +54,37 @@ public sealed class SuccessionTests
             .ShouldBe(4);
     }
 
+    // Whoever is cut off with the master is its only witness, unless the cut is of one rail, or lets its frames out.
+    [Theory]
+    [InlineData(Fault.Cut.BothRails, false, true)]
+    [InlineData(1, false, false)]
+    [InlineData(Fault.Cut.BothRails, true, false)]
+    public void Word_SaidBehindACut_CountsUnlessNoRoadLeadsOut(int dieMask, bool isOnlyInward, bool isBehindCuts)
+    {
+        var plan = SuccessionPlanner.Draw(1, nodeCount: 5, dieCount: 2);
+        var (master, dies) = (plan.Shape.Topology.ControlGroup[0], plan.Faults[1].At);
+        var inside = NodeSet.One(master).With(plan.Shape.Topology.ControlGroup[4]);
+        var before = dies - TimeSpan.FromMilliseconds(1);
+        var cut = new Fault.Cut(
+            before,
+            TimeSpan.FromSeconds(2),
+            NodeSet.All(5).Without(inside),
+            inside,
+            dieMask,
+            isOnlyInward,
+            false
+        );
+        plan = plan with
+        {
+            Faults = [new Fault.Handover(Calm.Founded, master), cut, new Fault.Panic(dies, master, 2_000, null)],
+        };
+
+        var succession = ClusterLife.Play(plan, transcript: null).Tally.Successions.All[0];
+
+        (succession.IsTold, succession.IsToldBehindCuts).ShouldBe((true, isBehindCuts));
+        (succession.Took > TimeSpan.FromSeconds(0.5)).ShouldBe(isBehindCuts);
+    }
+
     [Fact]
     public void SuccessionLife_ThatIsBroken_NamesTheLineThatPlaysIt()
     {

@@ -6,7 +6,11 @@ namespace ClusterRas.Simulator.Coverage;
 /// <param name="IsTold">Somebody said that it dies.</param>
 /// <param name="IsStruckAgain">A fault took another voter meanwhile, or a road between two.</param>
 /// <param name="Seed">Of the life.</param>
-internal readonly record struct SuccessionTime(TimeSpan Took, bool IsTold, bool IsStruckAgain, ulong Seed);
+internal readonly record struct SuccessionTime(TimeSpan Took, bool IsTold, bool IsStruckAgain, ulong Seed)
+{
+    /// <summary>It was told behind cuts, from where no road led to enough voters: to those who could elect, it was a silent death.</summary>
+    public bool IsToldBehindCuts { get; init; }
+}
 
 /// <summary>L4 over many lives: how long dead masters had no successor.</summary>
 internal sealed class SuccessionTimes
@@ -26,14 +30,15 @@ internal sealed class SuccessionTimes
 
     /// <summary>Half of the masters whose death is told have a successor before anybody would stand without that word, and all but one in a thousand
     /// have one as soon as is promised.</summary>
-    /// <remarks>A word tells of one death. Where a second voter is struck, it may be the one who stands, and nothing tells of that (ADR 51).</remarks>
+    /// <remarks>A word tells of one death. Where a second voter is struck, it may be the one who stands, and nothing tells of that (ADR 51).
+    /// Nor can a word hasten those whom it cannot reach (ADR 53).</remarks>
     /// <returns>Why that is not so; null: it is, or there were too few to say.</returns>
     public string? WhyTooSlow =>
         WhyMedianIsLate()
         ?? WhyLate(
-            "whose death was told, with no other voter struck,",
+            "whose death was told within reach, with no other voter struck,",
             ToldWithin,
-            static one => one is { IsTold: true, IsStruckAgain: false }
+            static one => one is { IsTold: true, IsStruckAgain: false, IsToldBehindCuts: false }
         )
         ?? WhyLate("whose death was told", AnyWithin, static one => one.IsTold)
         ?? WhyLate("who died without a word", AnyWithin, static one => !one.IsTold);

@@ -1,3 +1,4 @@
+using ClusterRas.Fabric;
 using ClusterRas.Simulator.Faults;
 
 namespace ClusterRas.Simulator.Oracles;
@@ -51,6 +52,42 @@ internal sealed class PromptSuccession : IOracle
                     : others.Any(fault.Unrest.Nodes.Contains)
             )
         );
+    }
+
+    /// <summary>Cuts kept each of its witnesses, when that one read the word, from a majority of voters: over any rail and any number of peers.</summary>
+    /// <remarks>By the faults alone, so that a word which the nodes lose on an open road is no excuse.</remarks>
+    public static bool IsToldBehindCuts(Succession succession, Chronicle chronicle) =>
+        chronicle
+            .Words.Values.Where(word => word.At <= succession.CommittedAt && succession.IsToldBy(word, chronicle))
+            .All(word =>
+            {
+                var reached = Reached(word, succession.Master, chronicle);
+                var group = chronicle.Groups.Of(word.Node);
+                return group.Count > 0 && group.Count(voter => reached.Contains(voter.Node)) <= (group.Count - 1) / 2;
+            });
+
+    private static NodeSet Reached(CaughtWord word, NodeId dead, Chronicle chronicle)
+    {
+        var cuts = chronicle
+            .Faults.OfType<Fault.Cut>()
+            .Where(cut => cut.At <= word.At && word.At < cut.At + cut.For)
+            .ToArray();
+        var dies = Enumerable.Range(0, chronicle.Shape.DieCount).Select(static die => new Die(die));
+        var others = NodeSet.All(chronicle.Shape.NodeCount).Without(NodeSet.One(dead));
+        var reached = NodeSet.One(word.Node);
+        for (var next = new Queue<NodeId>([word.Node]); next.TryDequeue(out var from); )
+        {
+            foreach (var to in others.Without(reached).Nodes())
+            {
+                if (dies.Any(die => !cuts.Any(cut => cut.Covers(from, to, die))))
+                {
+                    reached = reached.With(to);
+                    next.Enqueue(to);
+                }
+            }
+        }
+
+        return reached;
     }
 
     /// <summary>A majority of the others was undisturbed from before its last beat up to this time.</summary>

@@ -199,6 +199,10 @@ internal sealed class Cluster : IDisposable
                 var isStruckAgain = PromptSuccession.IsStruckAgain(succession, at, chronicle);
                 Tally.Successions.Add(
                     new SuccessionTime(at - succession.LastBeat, succession.IsTold, isStruckAgain, Plan.Seed)
+                    {
+                        IsToldBehindCuts =
+                            succession.IsTold && PromptSuccession.IsToldBehindCuts(succession, chronicle),
+                    }
                 );
             }
         }
