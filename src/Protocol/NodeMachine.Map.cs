@@ -138,14 +138,14 @@ public sealed partial class NodeMachine
         }
 
         // An empty disk may have an old file: whoever has the cluster's log can tell it the rest.
-        return (raft.Cluster.IsNone && hello.Cluster.IsNone) || !(hello.MapKin.Contains(map.Digest) || HasSeat(id.Peer))
+        return (raft.Cluster.IsNone && hello.Cluster.IsNone) || !(map.MayBeBehind(hello) || HasSeat(id.Peer))
             ? $"node {id.Peer} has no link here by map version {map.Version}: stop rasd there, or add it again (rasctl topology apply) and start it "
                 + "with that map"
             : null;
     }
 
     private bool KnowsOurMap(NodeId node) =>
-        peers.TryGetValue(node, out var hello) && hello.MapKin.Contains(map.Digest);
+        peers.TryGetValue(node, out var hello) && map.MayBeBehind(hello);
 
     /// <summary>Who has taken another map listens to some nodes since then only.</summary>
     private void NoteMapOf(NodeId peer, long version)

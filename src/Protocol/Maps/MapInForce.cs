@@ -121,6 +121,10 @@ internal sealed class MapInForce(NodeId self, Topology file)
             + "have theirs applied where it is to hold: rasctl topology apply";
     }
 
+    /// <summary>A peer runs with another map and knows this one, so its own may be newer (M8).</summary>
+    /// <remarks>One that runs with this map may name it among the others, too, and has nothing to tell.</remarks>
+    public bool MayBeBehind(Message.Hello hello) => hello.TopologyDigest != Digest && hello.MapKin.Contains(Digest);
+
     /// <summary>The map of a text; null, with the first problem: it is none.</summary>
     public static Topology? Read(string text, out string? problem)
     {
