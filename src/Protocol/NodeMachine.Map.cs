@@ -144,8 +144,7 @@ public sealed partial class NodeMachine
             : null;
     }
 
-    private bool KnowsOurMap(NodeId node) =>
-        peers.TryGetValue(node, out var hello) && map.MayBeBehind(hello);
+    private bool KnowsOurMap(NodeId node) => peers.TryGetValue(node, out var hello) && map.MayBeBehind(hello);
 
     /// <summary>Who has taken another map listens to some nodes since then only.</summary>
     private void NoteMapOf(NodeId peer, long version)

@@ -21,7 +21,7 @@ internal sealed class TrueLives : IOracle
 
     public string Name => "S6";
 
-    public Topic Sees => Topic.HelloTaken | Topic.Persist | Topic.Commit | Topic.Note;
+    public Topic Sees => Topic.HelloTaken | Topic.Persist | Topic.Commit | Topic.Note | Topic.Act;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -45,6 +45,9 @@ internal sealed class TrueLives : IOracle
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp up } }:
                 here?.TryAdd(said[sighting.Node, up.Link], sighting.At);
+                return null;
+            case Sighting.Decided { Effect: Effect.MapTaken taken } when here is not null:
+                ForgetWhoIsLetGo(taken, here);
                 return null;
             case Sighting.Decided { Effect: Effect.Committed }:
                 foreach (var entry in chronicle.Log.Fresh)
@@ -84,6 +87,15 @@ internal sealed class TrueLives : IOracle
                 return null;
             default:
                 return null;
+        }
+    }
+
+    // Of who is out of the map and linked no more a process keeps nothing but what the log has (protocol.md 13).
+    private void ForgetWhoIsLetGo(Effect.MapTaken taken, Dictionary<Life, TimeSpan> here)
+    {
+        foreach (var former in taken.Former.Where(former => !taken.Links.Any(link => link.Peer == former.Node)))
+        {
+            boots.GetValueOrDefault(former.Node)?.ForEach(boot => here.Remove(boot.Life));
         }
     }
 
