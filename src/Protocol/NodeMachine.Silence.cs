@@ -73,6 +73,14 @@ public sealed partial class NodeMachine
 
     private Life? ToldLife(NodeId node) => node == self ? identity.Life : peers.GetValueOrDefault(node)?.Life;
 
+    /// <summary>The process of a node that is heard; null: none. Held frames may still come of a life that the log knows to be over.</summary>
+    private ulong? ProcessOf(NodeId node) =>
+        links.IsHeard(outlet.Now, node)
+        && peers.GetValueOrDefault(node) is { } hello
+        && hello.Life != book.Lives.GetValueOrDefault(node)?.Previous
+            ? hello.Nonce
+            : null;
+
     /// <summary>When a node last lived, by what it has sent in this life or answered through others; null: nothing.</summary>
     private Instant? LivedAt(NodeId node, Life life) => LivedAt(node, life, links.LivedAt(node));
 

@@ -100,7 +100,7 @@ public sealed partial class NodeMachine
         master = new MasterMachine(self.Node, map, options, outlet, raft)
         {
             Book = () => book,
-            ProcessOf = node => links.IsHeard(outlet.Now, node) ? peers.GetValueOrDefault(node)?.Nonce : null,
+            ProcessOf = ProcessOf,
             IsThere = IsThere,
             IsAgentDown = node => links.HealthOf(outlet.Now, node) == NodeHealth.AgentDown,
             IsLinked = node => node == self.Node || links.IsLinked(node),
