@@ -59,6 +59,7 @@ internal sealed class ThinRail : IDisposable
         {
             if (BytesPerSecond is > 0 and var rate)
             {
+                // The time that these bytes take on the rail: this is the fault, and waits for nothing.
                 await Task.Delay(1000 * length / rate, stop);
             }
 
