@@ -8,10 +8,10 @@ namespace ClusterRas.Transport.Grpc;
 /// <summary>A connection that the peer has dialled: two calls under way on the server.</summary>
 [SuppressMessage("Reliability", "CA1001", Justification = "As its base: the source holds neither timer nor handle.")]
 internal sealed class AcceptedConnection(
-    ulong number,
+    LinkOpening peers,
     IServerStreamWriter<LinkFrame> frames,
     ServerCallContext frameCall
-) : LinkConnection(isDialled: false, number, frames)
+) : LinkConnection(isDialled: false, peers, frames)
 {
     private static readonly TimeSpan RetireWithin = TimeSpan.FromSeconds(1);
 

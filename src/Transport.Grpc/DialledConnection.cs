@@ -14,12 +14,12 @@ internal sealed class DialledConnection : LinkConnection
     private readonly AsyncDuplexStreamingCall<BulkChunk, BulkChunk> bulk;
 
     public DialledConnection(
-        ulong number,
+        LinkOpening peers,
         GrpcChannel channel,
         AsyncDuplexStreamingCall<LinkFrame, LinkFrame> frames,
         AsyncDuplexStreamingCall<BulkChunk, BulkChunk> bulk
     )
-        : base(isDialled: true, number, frames.RequestStream)
+        : base(isDialled: true, peers, frames.RequestStream)
     {
         this.channel = channel;
         this.frames = frames;

@@ -114,8 +114,9 @@ internal sealed class GrpcLink(GrpcTransport transport, LinkId id, GrpcLinkAddre
             if (session is { } present)
             {
                 present.Add(connection);
-                var within = transport.Options.ReplaceAfter;
-                transport.Running.Add(Task.Run(() => present.ReplaceAsync(connection, within, transport.Ending)));
+                transport.Running.Add(
+                    Task.Run(() => present.ReplaceAsync(connection, transport.Options, transport.Ending))
+                );
                 return true;
             }
 

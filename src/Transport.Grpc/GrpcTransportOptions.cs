@@ -31,6 +31,9 @@ public sealed record GrpcTransportOptions
     /// <summary>An older connection ends after so long, even if the newer has carried nothing. Default 2 s.</summary>
     public TimeSpan ReplaceAfter { get; init; } = TimeSpan.FromSeconds(2);
 
+    /// <summary>An older connection stays while bulk moves on it: until no piece or receipt has come for so long. Default 1 s.</summary>
+    public TimeSpan BulkStallsAfter { get; init; } = TimeSpan.FromSeconds(1);
+
     /// <summary>Where beats come in as datagrams, die0 first: the same addresses and port numbers as the streams'. Default: nowhere, they take the streams.</summary>
     public ImmutableArray<IPEndPoint> BeatDoors { get; init; } = [];
 

@@ -54,7 +54,7 @@ internal sealed class LinkAttempt(GrpcLink link, GrpcTransport transport)
                 return null;
             }
 
-            var connection = new DialledConnection(number, channel, frames, bulk);
+            var connection = new DialledConnection(answer, channel, frames, bulk);
             (frames, bulk, channel) = (null, null, null);
             link.BeginBeats(answer.BeatKey);
             return connection;
@@ -97,6 +97,7 @@ internal sealed class LinkAttempt(GrpcLink link, GrpcTransport transport)
             Die = (uint)link.Id.Die.Value,
             Connection = number,
             BeatKey = transport.Beats.KeyFor(link),
+            KnowsReceipts = true,
         };
 
     private bool IsAnswer([NotNullWhen(true)] LinkOpening? answer, ulong number)

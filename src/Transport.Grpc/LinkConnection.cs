@@ -5,12 +5,13 @@ using Grpc.Core;
 namespace ClusterRas.Transport.Grpc;
 
 /// <summary>One connection of a link, whoever dialled it: a stream of frames, and one for bulk.</summary>
+/// <param name="peers">What the peer has opened its stream of frames with.</param>
 [SuppressMessage(
     "Reliability",
     "CA1001",
     Justification = "Whoever aborts it may come after its end; the sources hold neither timers nor handles."
 )]
-internal abstract class LinkConnection(bool isDialled, ulong number, IAsyncStreamWriter<LinkFrame> frames)
+internal abstract class LinkConnection(bool isDialled, LinkOpening peers, IAsyncStreamWriter<LinkFrame> frames)
 {
     private readonly Lock gate = new();
     private readonly CancellationTokenSource ending = new();
@@ -19,6 +20,7 @@ internal abstract class LinkConnection(bool isDialled, ulong number, IAsyncStrea
     private readonly TaskCompletionSource<IAsyncStreamWriter<BulkChunk>?> bulk = new(
         TaskCreationOptions.RunContinuationsAsynchronously
     );
+    private readonly SemaphoreSlim bulkTurn = new(1);
     private Task frameWrite = Task.CompletedTask;
     private Task bulkWrite = Task.CompletedTask;
     private bool hasSent;
@@ -27,7 +29,9 @@ internal abstract class LinkConnection(bool isDialled, ulong number, IAsyncStrea
 
     public bool IsDialled => isDialled;
 
-    public ulong Number => number;
+    public ulong Number { get; } = peers.Connection;
+
+    public BulkFlow Bulk { get; } = new(peers.KnowsReceipts);
 
     /// <summary>Nothing more is written to it.</summary>
     public bool IsOver => isOver;
@@ -95,7 +99,7 @@ internal abstract class LinkConnection(bool isDialled, ulong number, IAsyncStrea
         return true;
     }
 
-    /// <summary>Writes one piece, when the bulk stream is there; for one caller at a time.</summary>
+    /// <summary>Writes one piece or receipt, when the bulk stream is there.</summary>
     /// <returns>As <see cref="WriteAsync"/>.</returns>
     public async ValueTask<bool> WriteBulkAsync(BulkChunk chunk)
     {
@@ -104,18 +108,26 @@ internal abstract class LinkConnection(bool isDialled, ulong number, IAsyncStrea
             return false;
         }
 
-        Task write;
-        lock (gate)
+        await bulkTurn.WaitAsync().ConfigureAwait(false);
+        try
         {
-            if (isOver)
+            Task write;
+            lock (gate)
             {
-                return false;
+                if (isOver)
+                {
+                    return false;
+                }
+
+                bulkWrite = write = writer.WriteAsync(chunk);
             }
 
-            bulkWrite = write = writer.WriteAsync(chunk);
+            return await SucceedsAsync(write).ConfigureAwait(false);
         }
-
-        return await SucceedsAsync(write).ConfigureAwait(false);
+        finally
+        {
+            bulkTurn.Release();
+        }
     }
 
     /// <summary>Ends at once; what is under way is lost.</summary>
@@ -144,6 +156,7 @@ internal abstract class LinkConnection(bool isDialled, ulong number, IAsyncStrea
         }
 
         bulk.TrySetResult(null);
+        Bulk.End();
     }
 
     /// <summary>No write is under way; call after <see cref="Stop"/>. Never fails.</summary>
@@ -183,6 +196,12 @@ internal abstract class LinkConnection(bool isDialled, ulong number, IAsyncStrea
         var assembly = new BulkAssembly();
         while (await NextAsync(reader, isFrames: false, stop).ConfigureAwait(false))
         {
+            if (reader.Current.ContentCase == BulkChunk.ContentOneofCase.Receipt && Bulk.HasReceipts)
+            {
+                Bulk.NoteReceipt();
+                continue;
+            }
+
             if (reader.Current.ContentCase != BulkChunk.ContentOneofCase.Piece)
             {
                 link.Dropped($"{reader.Current.ContentCase} in place of a piece");
@@ -190,6 +209,12 @@ internal abstract class LinkConnection(bool isDialled, ulong number, IAsyncStrea
             }
 
             assembly.Add(reader.Current.Piece, out var whole, out var refusal);
+            Bulk.NotePiece(isMore: whole is null && refusal is null);
+            if (Bulk.HasReceipts)
+            {
+                await WriteBulkAsync(new BulkChunk { Receipt = new BulkReceipt() }).ConfigureAwait(false);
+            }
+
             if (whole is { } bytes)
             {
                 if (FrameCodec.TryDecodeBulk(bytes.Span, link.Now, out var frame, out refusal))

@@ -42,7 +42,10 @@ internal sealed class LinkPump(GrpcLink link, LinkSession session)
 
             while (session.Current is { } connection)
             {
-                if (await WriteAsync(connection, bytes).ConfigureAwait(false))
+                connection.Bulk.IsSending = true;
+                var isThrough = await WriteAsync(connection, bytes).ConfigureAwait(false);
+                connection.Bulk.IsSending = false;
+                if (isThrough)
                 {
                     break;
                 }
@@ -74,9 +77,10 @@ internal sealed class LinkPump(GrpcLink link, LinkSession session)
     private async ValueTask<bool> WriteAsync(LinkConnection connection, ReadOnlyMemory<byte> bytes)
     {
         var transfer = ++transfers;
-        for (var offset = 0; offset < bytes.Length; offset += BulkAssembly.PieceBytesMax)
+        var pace = connection.Bulk.HasReceipts ? new BulkPace() : null;
+        for (int offset = 0, length; offset < bytes.Length; offset += length)
         {
-            var length = Math.Min(BulkAssembly.PieceBytesMax, bytes.Length - offset);
+            length = Math.Min(pace?.PieceBytes ?? BulkAssembly.PieceBytesMax, bytes.Length - offset);
             var piece = new V1.BulkPiece
             {
                 Transfer = transfer,
@@ -84,10 +88,16 @@ internal sealed class LinkPump(GrpcLink link, LinkSession session)
                 TotalBytes = (uint)bytes.Length,
                 Data = UnsafeByteOperations.UnsafeWrap(bytes.Slice(offset, length)),
             };
-            if (!await connection.WriteBulkAsync(new V1.BulkChunk { Piece = piece }).ConfigureAwait(false))
+            var left = link.Now;
+            if (
+                !await connection.WriteBulkAsync(new V1.BulkChunk { Piece = piece }).ConfigureAwait(false)
+                || (pace is not null && !await connection.Bulk.TakeReceiptAsync().ConfigureAwait(false))
+            )
             {
                 return false;
             }
+
+            pace?.Note(link.Now - left);
         }
 
         return true;

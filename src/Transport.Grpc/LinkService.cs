@@ -23,7 +23,7 @@ public sealed class LinkService : Link.LinkBase
     {
         var opening = (await FirstAsync(requestStream, context).ConfigureAwait(false))?.Opening;
         var link = LinkOf(opening, context, out var named);
-        var connection = new AcceptedConnection(named.Connection, responseStream, context);
+        var connection = new AcceptedConnection(named, responseStream, context);
         link.BeginBeats(named.BeatKey);
         if (!await link.TryAdmitAsync(connection, AnswerAsync).ConfigureAwait(false))
         {
@@ -100,6 +100,7 @@ public sealed class LinkService : Link.LinkBase
             Die = opening.Die,
             Connection = opening.Connection,
             BeatKey = beatKey,
+            KnowsReceipts = opening.KnowsReceipts,
         };
 
     private RpcException Refused(ServerCallContext context, StatusCode code, string reason)

@@ -10,6 +10,7 @@ internal sealed class LinkSession(GrpcLink link, int queueFramesMax)
 
     private readonly Lock gate = new();
     private LinkConnection[] newestFirst = [];
+    private Task pumpingFrames = Task.CompletedTask;
     private Task pumping = Task.CompletedTask;
 
     public LinkQueue Queue { get; } = new(queueFramesMax);
@@ -43,7 +44,8 @@ internal sealed class LinkSession(GrpcLink link, int queueFramesMax)
     public void Start(RunningTasks running)
     {
         var pump = new LinkPump(link, this);
-        pumping = Task.WhenAll(Task.Run(pump.RunAsync), Task.Run(pump.RunBulkAsync));
+        pumpingFrames = Task.Run(pump.RunAsync);
+        pumping = Task.WhenAll(pumpingFrames, Task.Run(pump.RunBulkAsync));
         running.Add(pumping);
     }
 
@@ -84,7 +86,9 @@ internal sealed class LinkSession(GrpcLink link, int queueFramesMax)
     public async Task FinishAsync(string reason)
     {
         await Task.WhenAny(pumping, Task.Delay(LingerMax)).ConfigureAwait(false);
-        if (!pumping.IsCompleted)
+
+        // Bulk that is not through is given up, and the peer is still told of a good end.
+        if (!pumpingFrames.IsCompleted)
         {
             Abort(reason);
             return;
@@ -98,7 +102,7 @@ internal sealed class LinkSession(GrpcLink link, int queueFramesMax)
     /// that this node dialled it ends the older, and of two that each side dialled the lower node ends the older: if
     /// each side did what it thinks best, both could end.
     /// </summary>
-    public async Task ReplaceAsync(LinkConnection newer, TimeSpan within, CancellationToken stop)
+    public async Task ReplaceAsync(LinkConnection newer, GrpcTransportOptions options, CancellationToken stop)
     {
         var older = Connections.SkipWhile(one => one != newer).Skip(1).ToArray();
         var writes = Array.ConvertAll(older, one => one.FrameWrite);
@@ -112,18 +116,26 @@ internal sealed class LinkSession(GrpcLink link, int queueFramesMax)
             }
         }
 
-        await Task.WhenAny(newer.Proven, newer.Ended, Task.Delay(within, stop)).ConfigureAwait(false);
-        if (stop.IsCancellationRequested)
-        {
-            return;
-        }
+        await Task.WhenAny(newer.Proven, newer.Ended, Task.Delay(options.ReplaceAfter, stop)).ConfigureAwait(false);
+        await Task.WhenAll(older.Select(EndAsync)).ConfigureAwait(false);
 
-        foreach (var one in older)
+        async Task EndAsync(LinkConnection one)
         {
-            var isOurs = one.IsDialled == newer.IsDialled ? one.IsDialled : link.IsFirstDialler && !link.IsSelf;
-            if (isOurs && !newer.IsOver && !one.IsOver)
+            // A transfer would begin anew, and on a thin rail it may itself be why the newer one was dialled.
+            await one.Bulk.WhenAtRestAsync(options.BulkStallsAfter, stop).ConfigureAwait(false);
+            if (stop.IsCancellationRequested || newer.IsOver || one.IsOver)
+            {
+                return;
+            }
+
+            if (one.IsDialled == newer.IsDialled ? one.IsDialled : link.IsFirstDialler && !link.IsSelf)
             {
                 await one.RetireAsync("replaced by a newer connection").ConfigureAwait(false);
+            }
+            else if (one.Bulk.IsSending && newer.Proven.IsCompleted)
+            {
+                // That the peer ends it may never be heard here, and all bulk waits behind this transfer.
+                one.Abort("its bulk is stuck, and there is a newer connection");
             }
         }
     }

@@ -13,6 +13,7 @@ public sealed class Cable : IDisposable
     private readonly ConcurrentDictionary<Strand, bool> strands = [];
     private Socket? listener;
     private volatile bool isDead;
+    private long carriedBytes;
 
     public Cable(IPEndPoint at, IPEndPoint target)
     {
@@ -27,6 +28,9 @@ public sealed class Cable : IDisposable
 
     /// <summary>Connections that it has taken since it was made.</summary>
     public int Taken { get; private set; }
+
+    /// <summary>Of all connections, both ways.</summary>
+    public long CarriedBytes => Interlocked.Read(ref carriedBytes);
 
     /// <summary>Takes connections.</summary>
     public void Plug()
@@ -64,6 +68,19 @@ public sealed class Cable : IDisposable
         }
     }
 
+    /// <summary>The present connections carry about so much more, and then hold what comes until they are let go; new ones are fine.</summary>
+    /// <returns>Done when one of them holds something.</returns>
+    public Task HoldAfter(int bytes, Task letGo)
+    {
+        var hold = new Hold(CarriedBytes + bytes, letGo);
+        foreach (var strand in strands.Keys)
+        {
+            strand.Hold = hold;
+        }
+
+        return hold.Begun.Task;
+    }
+
     /// <summary>New connections are taken, and carry nothing.</summary>
     public void Kill()
     {
@@ -93,11 +110,17 @@ public sealed class Cable : IDisposable
         }
     }
 
+    private sealed record Hold(long FromBytes, Task LetGo)
+    {
+        public TaskCompletionSource Begun { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+
     private sealed class Strand(Cable cable, Socket near) : IDisposable
     {
         private readonly Socket far = new(cable.target.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
 
         public volatile bool IsFrozen;
+        public volatile Hold? Hold;
 
         public async Task RunAsync()
         {
@@ -130,6 +153,12 @@ public sealed class Cable : IDisposable
             var buffer = new byte[ChunkBytes];
             while (await from.ReceiveAsync(buffer) is > 0 and var count && !IsFrozen)
             {
+                if (Interlocked.Add(ref cable.carriedBytes, count) > Hold?.FromBytes && Hold is { } hold)
+                {
+                    hold.Begun.TrySetResult();
+                    await hold.LetGo;
+                }
+
                 await to.SendAsync(buffer.AsMemory(0, count));
                 if (cable.Slowness > TimeSpan.Zero)
                 {

@@ -1,4 +1,5 @@
 using ClusterRas.Fabric;
+using ClusterRas.Protocol;
 using ClusterRas.Transport.Grpc;
 
 namespace ClusterRas.Transport.Tests;
@@ -6,7 +7,13 @@ namespace ClusterRas.Transport.Tests;
 /// <summary>A second connection beside one that may be dead: which one is used, which one ends.</summary>
 public sealed class GrpcRelinkTests
 {
+    private const int SnapshotBytes = 300_000;
+
     private static readonly Die Die0 = TransportPair.Die0;
+    private static readonly Frame Snapshot = Said.Snapshot(
+        7,
+        [.. Enumerable.Range(1, 5).Select(index => Said.LargeEntry(index, SnapshotBytes / 5))]
+    );
 
     // The clock stands still: nothing but a newer connection helps, however slow the machine is.
     private static readonly GrpcTransportOptions OnlyRelinks = new()
@@ -61,6 +68,75 @@ public sealed class GrpcRelinkTests
         NeverClosed(pair);
     }
 
+    // On a thin rail the snapshot itself may be why an acknowledgement is late: begun anew each time, it would never arrive.
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public async Task Relink_UnderASnapshot_LeavesItItsConnection(bool isFromFirst, bool byFirst)
+    {
+        await using var pair = new GrpcPair { Options = OnlyRelinks with { BulkStallsAfter = TimeSpan.FromHours(1) } };
+        await pair.StartAsync();
+        var ends = new[]
+        {
+            (Node: pair.A, Link: pair.ToB(Die0), Sink: pair.AtA),
+            (Node: pair.B, Link: pair.ToA(Die0), Sink: pair.AtB),
+        };
+        var (from, to, relinks) = (ends[isFromFirst ? 0 : 1], ends[isFromFirst ? 1 : 0], ends[byFirst ? 0 : 1]);
+        var old = ends.Select(end => Newest(end.Node, end.Link)!).ToArray();
+        var letGo = new TaskCompletionSource();
+        var held = pair.CablesToB[0].HoldAfter(100_000, letGo.Task);
+        from.Node.Send(from.Link, Snapshot);
+        await held;
+
+        // Twice: that the second has replaced the first shows that the old one would have been replaced by now.
+        for (var times = 0; times < 2; times++)
+        {
+            var before = ends.Select(end => Newest(end.Node, end.Link)).ToArray();
+            relinks.Node.Relink(relinks.Link);
+            await Until.SoAsync(() =>
+            {
+                Array.ForEach(ends, end => end.Node.Send(end.Link, Said.Beat(1)));
+                return !ends.Any(end => before.Contains(Newest(end.Node, end.Link)))
+                    && ends.All(end => ((GrpcNode)end.Node).Transport.ConnectionCount(end.Link) <= 2);
+            });
+        }
+
+        old.ShouldAllBe(connection => !connection.IsOver);
+        letGo.SetResult();
+        await to.Sink.WaitAsync(_ => to.Sink.Frames(to.Link).Contains(Snapshot));
+        (pair.CablesToA[0].CarriedBytes + pair.CablesToB[0].CarriedBytes).ShouldBeLessThan(SnapshotBytes + 50_000);
+        NeverClosed(pair);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Relink_UnderASnapshotThatMovesNoMore_SendsItAnew(bool isFromFirst)
+    {
+        await using var pair = new GrpcPair { Options = OnlyRelinks };
+        await pair.StartAsync();
+        var held = pair.CablesToB[0]
+            .HoldAfter(100_000, Task.Delay(Timeout.Infinite, TestContext.Current.CancellationToken));
+        var (from, link, at, arriving) = isFromFirst
+            ? (pair.A, pair.ToB(Die0), pair.AtB, pair.ToA(Die0))
+            : (pair.B, pair.ToA(Die0), pair.AtA, pair.ToB(Die0));
+        from.Send(link, Snapshot);
+        await held;
+        pair.CablesToB[0].Freeze();
+
+        pair.A.Relink(pair.ToB(Die0));
+
+        await Until.SoAsync(() =>
+        {
+            pair.A.Send(pair.ToB(Die0), Said.Beat(1));
+            pair.B.Send(pair.ToA(Die0), Said.Beat(1));
+            return at.Frames(arriving).Contains(Snapshot);
+        });
+        NeverClosed(pair);
+    }
+
     [Fact]
     public async Task Relink_WhileTheRailIsDead_GoesOnUntilItLives()
     {
@@ -112,9 +188,10 @@ public sealed class GrpcRelinkTests
         }
 
         NeverClosed(pair);
-
-        static LinkConnection? Newest(ITransport of, LinkId link) => ((GrpcNode)of).Transport.NewestConnection(link);
     }
+
+    private static LinkConnection? Newest(ITransport of, LinkId link) =>
+        ((GrpcNode)of).Transport.NewestConnection(link);
 
     private static void NeverClosed(GrpcPair pair, int afterA = 0, int afterB = 0)
     {

@@ -1,4 +1,5 @@
 using ClusterRas.Wire.V1;
+using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Die = ClusterRas.Fabric.Die;
@@ -95,6 +96,50 @@ public sealed class LinkServiceTests
         var link = new LinkId(new NodeId(1), new Die(0), TransportKind.Grpc);
         await pair.AtA.WaitForFramesAsync(link, 1);
         pair.AtA.All.OfType<Noted.Dropped>().Count(dropped => dropped.Link == link).ShouldBe(2);
+    }
+
+    // An earlier version knows no receipts, and would call one a broken piece.
+    [Theory]
+    [InlineData(true, 512)]
+    [InlineData(false, 32 * 1024)]
+    public async Task Bulk_WaitsForReceipts_OnlyOfAPeerThatKnowsThem(bool knowsReceipts, int firstBytes)
+    {
+        await using var pair = new GrpcPair();
+        await pair.StartAAsync();
+        using var channel = GrpcChannel.ForAddress($"http://{pair.DoorOfA}");
+        var opening = new LinkOpening(FromB) { KnowsReceipts = knowsReceipts };
+        using var frames = new Link.LinkClient(channel).Open(cancellationToken: Stop);
+        await frames.RequestStream.WriteAsync(new LinkFrame { Opening = opening }, Stop);
+        (await NextAsync(frames)).Opening.KnowsReceipts.ShouldBe(knowsReceipts);
+        using var bulk = new Link.LinkClient(channel).Bulk(cancellationToken: Stop);
+        await bulk.RequestStream.WriteAsync(new BulkChunk { Opening = opening }, Stop);
+        await NextAsync(bulk);
+        var link = new LinkId(new NodeId(1), new Die(0), TransportKind.Grpc);
+        await pair.AtA.WaitForLastAsync(link, open: true);
+
+        pair.A.Send(link, Said.Snapshot(1, Said.LargeEntry(1, 60_000)));
+        (await NextAsync(bulk)).Piece.Data.Length.ShouldBe(firstBytes);
+        if (knowsReceipts)
+        {
+            // The receipt for a piece of ours comes before the next of its own.
+            var piece = new BulkPiece
+            {
+                Transfer = 1,
+                TotalBytes = 2,
+                Data = ByteString.CopyFrom(0),
+            };
+            await bulk.RequestStream.WriteAsync(new BulkChunk { Piece = piece }, Stop);
+            (await NextAsync(bulk)).ContentCase.ShouldBe(BulkChunk.ContentOneofCase.Receipt);
+            await bulk.RequestStream.WriteAsync(new BulkChunk { Receipt = new BulkReceipt() }, Stop);
+        }
+
+        (await NextAsync(bulk)).Piece.OffsetBytes.ShouldBe((uint)firstBytes);
+
+        static async Task<T> NextAsync<T>(AsyncDuplexStreamingCall<T, T> call)
+        {
+            (await call.ResponseStream.MoveNext(Stop)).ShouldBeTrue();
+            return call.ResponseStream.Current;
+        }
     }
 
     [Fact]
