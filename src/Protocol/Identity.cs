@@ -73,7 +73,7 @@ public readonly record struct ClusterId(UInt128 Value)
 
 /// <summary>One boot of a node as the cluster speaks of it: boot id and tag.</summary>
 /// <param name="Boot">The kernel's boot id; zero where only the tag is known.</param>
-/// <param name="Tag">1 to 999, one more than at the last boot; 0: armed by somebody else than <c>rasd</c>.</param>
+/// <param name="Tag">1 to 999, one more than at the last boot of its disk; 0: armed by somebody else than <c>rasd</c>.</param>
 public readonly record struct Life(BootId Boot, int Tag)
 {
     /// <summary>The largest tag; the next is 1 again.</summary>
@@ -85,12 +85,21 @@ public readonly record struct Life(BootId Boot, int Tag)
     /// <summary>That life, or one that is known by its tag alone, and that tag is its.</summary>
     internal bool Means(Life life) => this == life || (Boot == default && Tag == life.Tag);
 
-    /// <summary>By their tags, which count up: this one was before that one. False where either has none.</summary>
+    /// <summary>By their tags, which count up, and from 1 with another disk: this one was before that one. False where either has none.</summary>
     internal bool IsBefore(Life other) =>
-        Tag != 0 && other.Tag != 0 && (other.Tag - Tag + TagMax) % TagMax is >= 1 and < TagMax / 2;
+        Tag != 0
+        && other.Tag != 0
+        && (CountsAnew(other.Tag) || (!other.CountsAnew(Tag) && BootsTo(other.Tag) is >= 1 and < TagMax / 2));
 
-    /// <summary>A tag is this life's, or that of one so little before or after it that it may be a boot of the same machine.</summary>
-    internal bool IsNear(int tag) => (tag - Tag + TagMax) % TagMax is <= BootsUnseenMax or >= TagMax - BootsUnseenMax;
+    /// <summary>A tag is this life's, or one so few boots before or after it that it may be of the same machine.</summary>
+    internal bool IsNear(int tag) => IsOfOneCount(tag) || CountsAnew(tag);
+
+    private int BootsTo(int tag) => (tag - Tag + TagMax) % TagMax;
+
+    private bool IsOfOneCount(int tag) => BootsTo(tag) is <= BootsUnseenMax or >= TagMax - BootsUnseenMax;
+
+    // The ledger keeps the count, and a new disk has none. Where this tag is itself one of the first, nothing tells that (protocol.md 13).
+    private bool CountsAnew(int tag) => tag is >= 1 and <= BootsUnseenMax && !IsOfOneCount(tag);
 
     /// <inheritdoc />
     public override string ToString() => $"{Boot}/{Tag}";

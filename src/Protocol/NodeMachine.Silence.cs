@@ -73,6 +73,8 @@ public sealed partial class NodeMachine
 
     private Life? ToldLife(NodeId node) => node == self ? identity.Life : peers.GetValueOrDefault(node)?.Life;
 
+    private DiskId ToldDisk(NodeId node) => node == self ? disk : peers.GetValueOrDefault(node)?.Disk ?? default;
+
     /// <summary>The process of a node that is heard; null: none. Held frames may still come of a life that the log knows to be over.</summary>
     private ulong? ProcessOf(NodeId node) =>
         links.IsHeard(outlet.Now, node)

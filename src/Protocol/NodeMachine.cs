@@ -111,6 +111,7 @@ public sealed partial class NodeMachine
             LivedAt = LivedAt,
             SpokeAt = SpokeAt,
             ToldLife = ToldLife,
+            ToldDisk = ToldDisk,
         };
         keeper = new GroupKeeper(self.Node, map, options, outlet, raft)
         {

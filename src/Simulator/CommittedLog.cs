@@ -334,12 +334,16 @@ internal sealed class CommittedLog
     // Tags count boots, so the tag alone tells that a life lies back which never registered.
     private static bool IsOver(Life life, Life current, Life? previous) =>
         life == previous
-        || (
-            life.Boot == default
-            && life.Tag != 0
-            && current.Tag != 0
-            && (current.Tag - life.Tag + Life.TagMax) % Life.TagMax is > 0 and < Life.TagMax / 2
-        );
+        || (life.Boot == default && life.Tag != 0 && current.Tag != 0 && LiesBack(life.Tag, current.Tag));
+
+    // One of the first eight that is further than that from the other is of a newer disk (F2).
+    private static bool LiesBack(int tag, int current)
+    {
+        var boots = (current - tag + Life.TagMax) % Life.TagMax;
+        return boots is > 8 and < Life.TagMax - 8 && Math.Min(tag, current) <= 8
+            ? current < tag
+            : boots is > 0 and < Life.TagMax / 2;
+    }
 
     // The next life of a victim ends its open incidents; one that was opened by tag before it registered is its own.
     private void CloseEarlierLives(EntryPayload.Joined joined, LogIndex index)

@@ -126,20 +126,52 @@ public class FoldingRuleTests
             .ShouldBe(new FoldDecision.New(Victim, new Life(new BootId((UInt128)(uint)lifesBoot), lifesTag), 0));
     }
 
-    // Tags count boots, and wrap from 999 to 1.
+    // Tags count boots, wrap from 999 to 1, and begin at 1 with another disk.
     [Theory]
     [InlineData(20, 12, true)]
     [InlineData(20, 11, false)]
     [InlineData(20, 28, true)]
     [InlineData(20, 29, false)]
     [InlineData(995, 4, true)]
-    [InlineData(995, 5, false)]
+    [InlineData(995, 9, false)]
+    [InlineData(377, 1, true)]
+    [InlineData(377, 8, true)]
+    [InlineData(377, 9, false)]
     [InlineData(4, 995, true)]
     [InlineData(4, 994, false)]
     public void Tag_ManyBootsAwayFromThePresentLifes_NamesNoLife(int present, int tag, bool isOne)
     {
         Joins(present, 10);
         Decide(Word(tag), 900).ShouldBe(isOne ? new FoldDecision.New(Victim, new Life(default, tag), 0) : New(present));
+    }
+
+    [Fact]
+    public void FirstTag_OfAnotherDisk_IsNotOfTheClaimThatWasOverLongAgo()
+    {
+        Joins(1, 10);
+        Claimed(20, tag: 1);
+        Joins(12, 30);
+        Joins(13, 40);
+        Decide(Word(1), 900).ShouldBe(new FoldDecision.New(Victim, new Life(default, 1), 1));
+    }
+
+    [Theory]
+    [InlineData(15, 1)]
+    [InlineData(25, 77)]
+    public void Tag_OfTwoLivesInARow_IsOfTheOneThatItWasSaidIn(double at, int boot)
+    {
+        Joins(1, 10);
+        Take(new EntryPayload.Joined(Victim, new Life(new BootId(77), 1), new DiskId(2)), 20);
+        Decide(Word(1), at).ShouldBe(new FoldDecision.New(Victim, new Life(new BootId((UInt128)(uint)boot), 1), 0));
+    }
+
+    // The last life on the old disk never registered, and its word comes late.
+    [Fact]
+    public void Tag_NearThatOfTheLifeBefore_NamesALife()
+    {
+        Joins(840, 10);
+        Joins(1, 20);
+        Decide(Word(841), 900).ShouldBe(new FoldDecision.New(Victim, new Life(default, 841), 0));
     }
 
     // By a panic timeout of 35500 ms, which somebody else has set, each life says that it is the 500th.

@@ -241,7 +241,7 @@ public class IncidentBookTests
         book.Open.ContainsKey(Victim).ShouldBe(isOpen);
     }
 
-    // Tags count up from 1 to 999 and begin anew, so half of them came before any of them.
+    // Tags count up from 1 to 999 and begin anew, so half of them came before any of them. One of the first is of another disk, unless it is near.
     [Theory]
     [InlineData(600, 600, false)]
     [InlineData(600, 601, false)]
@@ -250,6 +250,10 @@ public class IncidentBookTests
     [InlineData(600, 101, false)]
     [InlineData(1, 999, true)]
     [InlineData(999, 1, false)]
+    [InlineData(377, 1, false)]
+    [InlineData(1, 377, true)]
+    [InlineData(9, 1, true)]
+    [InlineData(10, 1, false)]
     [InlineData(600, 0, false)]
     [InlineData(0, 999, false)]
     public void ClaimOnALifeKnownByItsTag_IsOver_IfThatCameBeforeThePresentOne(int present, int tag, bool isOver)
@@ -257,7 +261,7 @@ public class IncidentBookTests
         Joins(present);
         Opens(EventKind.Panic, new Life(default, tag));
         Single().Closed.ShouldBe(isOver ? CloseReason.Rebooted : null);
-        Single().StandsOn.ShouldBe(isOver ? [new LogIndex(1)] : []);
+        Single().StandsOn.ShouldBe(tag != 0 ? [new LogIndex(1)] : []);
     }
 
     [Fact]

@@ -148,6 +148,35 @@ public class LatePresenceTests
         bed.Incident.Life.ShouldBe(MasterBed.LifeOf(node, ends));
     }
 
+    // It is heard through peers alone, so no hello replaces the one of its old disk.
+    [Fact]
+    public void Presence_WithALowerTagThanWasToldLongAgo_Registers()
+    {
+        const int node = 2;
+        var bed = new MasterBed();
+        bed.Joins(node, boot: 5);
+        (bed.Told, bed.LivedAt) = (MasterBed.LifeOf(node, 5), bed.Now);
+        bed.Does(60_000);
+        bed.Joins(node, boot: 1);
+        bed.Book.Lives[new NodeId(node)].Current.ShouldBe(MasterBed.LifeOf(node, 1));
+    }
+
+    [Fact]
+    public void Death_WithATagThatAnotherDiskHasGivenAgain_IsOfTheLifeThatWasTold()
+    {
+        const int node = 2;
+        var bed = new MasterBed();
+        bed.Joins(node, boot: 1);
+        var anew = new Life(new BootId(77), 1);
+        (bed.Told, bed.LivedAt) = (anew, bed.Now + TimeSpan.FromSeconds(1));
+        bed.Does(2_000);
+
+        var word = bed.Word(node);
+        bed.Hears(word with { Words = word.Words with { Tag = 1 } });
+
+        bed.Incident.Life.ShouldBe(anew);
+    }
+
     // Both are in the master's log and not committed yet, as the disks are slow.
     [Fact]
     public void Presence_OfALifeThatIsOver_DoesNotBringItBack_WhileTheNextOneIsWritten()

@@ -16,11 +16,11 @@ public class LateWordTests
     }
 
     // Seed 736000000034315: it took the last beats of the dead, which had waited for it, for a sign that the word was wrong.
-    // Two boots on an emptied disk since: the log never had the life of the word, whose tag is the highest.
+    // Two boots on an emptied disk since: the log never had the life of the word, whose tag is the highest, and near enough to be a later one.
     [Fact]
     public void Word_OnALifeThatWasOverLongAgo_IsClosedWhateverTheTagsOfTheNextDiskAre()
     {
-        var died = new Life(new BootId(17), 17);
+        var died = new Life(new BootId(7), 7);
         var bed = new MasterBed(
             new EntryPayload.Joined(new NodeId(3), new Life(new BootId(18), 1), new DiskId(3)),
             new EntryPayload.Joined(new NodeId(3), new Life(new BootId(19), 2), new DiskId(3)),

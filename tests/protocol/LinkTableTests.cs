@@ -46,6 +46,36 @@ public class LinkTableTests
         links.Welcome(NodeBed.Link(1), At(2)).Frame(At(3), new Message.LifeProbe(2), default).Sequence.ShouldBe(2ul);
     }
 
+    // No deadline watches it, and its sender would repeat it only after seconds.
+    [Theory]
+    [InlineData(null, true, 1)]
+    [InlineData(8ul, true, 1)]
+    [InlineData(9ul, true, 0)]
+    [InlineData(null, false, 0)]
+    public void LargeSnapshot_WhoseRailIsLost_TakesASoundOneOnce_UnlessItWasTaken(
+        ulong? accepted,
+        bool isOtherUp,
+        int copies
+    )
+    {
+        var kept = Enumerable.Range(1, 257).Select(index => RaftBed.NoOp(index, 1));
+        var install = new Message.InstallSnapshot(new(1), default, new(new(257), new(1), [.. kept]), 9);
+        links.Send(At(0), Peer, install, Spread.One, outlet);
+        effects.ShouldHaveSingleItem().ShouldBeOfType<Effect.Send>().Frame.Sequence.ShouldBe(0ul);
+        effects.Clear();
+        if (accepted is { } probe)
+        {
+            var reply = new Message.AppendEntriesReply(new(1), default, true, default, probe);
+            links.NoteFrame(At(1), Rail(Peer, 1), new Frame(0, 0, 0, reply), outlet);
+        }
+
+        Rail(Peer, 1).State = isOtherUp ? LinkState.Up : LinkState.Suspect;
+        links.TakeElsewhere(At(2), Rail(Peer, 0), outlet);
+        links.TakeElsewhere(At(3), Rail(Peer, 0), outlet);
+        links.TakeElsewhere(At(4), Rail(Peer, 1), outlet);
+        effects.OfType<Effect.Send>().Select(send => send.Link).ShouldBe(Enumerable.Repeat(Rail(Peer, 1).Id, copies));
+    }
+
     [Fact]
     public void Node_IsHeardForTheSilenceTime_OnWhateverRail()
     {

@@ -11,6 +11,7 @@ public class LinkTests
     private readonly Link link = new(new LinkId(new NodeId(1), new Die(0), TransportKind.Grpc))
     {
         State = LinkState.Up,
+        SmallSnapshotEntriesMax = 256,
     };
 
     private static Instant At(double ms) => new((long)(ms * 1_000_000));

@@ -27,6 +27,25 @@ public class LongStormTests
     }
 
     [Fact]
+    public void Death_HeldWhileThousandsOfFaultsAreWaitedFor_IsNotPushedOut()
+    {
+        var bed = new MasterBed();
+        bed.Joins(Victim);
+        bed.IsDiskSlow = true;
+        Storm(bed, from: 0, words: bed.Options.UnpersistedMax + 1);
+        var panic = bed.Word(Victim);
+        bed.Hears(panic);
+        for (ulong msgid = 2_000; msgid < 6_200; msgid++)
+        {
+            bed.Hears(bed.Word(3, 3, msgid, kind: EventKind.MemoryFault));
+        }
+
+        bed.IsDiskSlow = false;
+        bed.Does(0);
+        bed.Book.FindByReport(panic.Id).ShouldNotBeNull();
+    }
+
+    [Fact]
     public void Answer_OwedWhileThousandsOfFaultsCome_LeavesInTime()
     {
         var fence = new HandlerDeclaration("fence", [EventKind.Panic], TimeSpan.FromSeconds(30), true, false, false);
@@ -168,6 +187,36 @@ public class LongStormTests
             bed.Comes(1, new Message.AppendEntriesReply(bed.Raft.Term, RaftBed.Seat(1).Disk, false, new(6), probe));
             return bed.Said<Message.AppendEntries>(1).Sum(append => append.Entries.Count);
         }
+    }
+
+    [Fact]
+    public void Entries_ThatAreSentAgain_LeaveAFewRequestsAtATime()
+    {
+        var bed = new RaftBed(log: 1_000);
+        bed.IsElected();
+        bed.Has(1, 5, isAccepted: false);
+        var requests = bed.Said<Message.AppendEntries>(1).ToList();
+        for (var step = 0; step < 12; step++)
+        {
+            bed.Does(0, static () => { });
+            requests.AddRange(bed.Said<Message.AppendEntries>(1));
+        }
+
+        requests.Count.ShouldBe(8);
+        var first = requests[0];
+        bed.Comes(
+            1,
+            new Message.AppendEntriesReply(
+                bed.Raft.Term,
+                RaftBed.Seat(1).Disk,
+                true,
+                first.Entries[^1].Index,
+                first.Probe
+            )
+        );
+        bed.Said<Message.AppendEntries>(1)
+            .ShouldHaveSingleItem()
+            .PreviousIndex.ShouldBe(requests[^1].Entries[^1].Index);
     }
 
     [Theory]

@@ -103,14 +103,15 @@ public class ProgressTests
         peer.NoteProbe(1, At(1), default);
         peer.TakeDisk(first);
         peer.TakeProbe(1).ShouldNotBeNull("the first answer tells which disk it is");
-        (peer.Match, peer.WentBack, peer.Refused, peer.IsStuck) = (new LogIndex(4), true, new LogIndex(5), true);
+        (peer.Match, peer.WentBack) = (new LogIndex(4), true);
+        RefusesTwice();
         peer.Holds(new Voter(new NodeId(1), first)).ShouldBeFalse("it went back");
         peer.NoteSnapshot(1, At(1), Snapshot(20, 0));
         peer.NoteProbe(2, At(2), default);
 
         peer.TakeDisk(second);
 
-        (peer.Disk, peer.Match, peer.Refused, peer.IsStuck).ShouldBe((second, default, null, false));
+        (peer.Disk, peer.Match, peer.Refused, peer.HasRoom).ShouldBe((second, default, null, true));
         (peer.SnapshotUntil, peer.IsFilled, peer.AnsweredBeatOf).ShouldBe((default, true, null));
         peer.TakeProbe(2).ShouldBeNull();
         peer.Holds(new Voter(new NodeId(1), second)).ShouldBeTrue();
@@ -132,8 +133,16 @@ public class ProgressTests
     [Fact]
     public void Node_ThatTakesWhatItIsSent_IsNotStuck()
     {
-        (peer.Refused, peer.IsStuck) = (new LogIndex(5), true);
+        RefusesTwice();
         peer.NoteTaken(At(5_000));
-        (peer.Refused, peer.IsStuck).ShouldBe((null, false));
+        (peer.Refused, peer.HasRoom).ShouldBe((null, true));
+    }
+
+    private void RefusesTwice()
+    {
+        peer.Next = new LogIndex(9);
+        peer.SetBack(new LogIndex(4), nextProbe: 1);
+        peer.SetBack(new LogIndex(4), nextProbe: 2);
+        (peer.Refused, peer.HasRoom).ShouldBe((new LogIndex(5), false));
     }
 }

@@ -69,7 +69,7 @@ internal static class Folding
         var lived = livedAt(victim, life);
         // Drills are counted too: a claim is known by its life and its number.
         var number = LastClaim(book, victim, life, static _ => true)?.Claim + 1 ?? 0;
-        var claim = LastClaim(book, victim, life, known => IsAlike(known, words));
+        var claim = LastClaim(book, victim, life, IsOfIt);
         if (claim is null)
         {
             return new FoldDecision.New(victim, life, number);
@@ -84,9 +84,11 @@ internal static class Folding
 
         // An earlier one may stand yet, as a reboot's does for longer than a panic's (S6).
         var earlier = IsArmed(words)
-            ? LastClaim(book, victim, life, known => IsAlike(known, words) && !IsSurvived(known, lived))
+            ? LastClaim(book, victim, life, known => IsOfIt(known) && !IsSurvived(known, lived))
             : null;
         return earlier is not null ? new FoldDecision.Into(earlier) : new FoldDecision.New(victim, life, number);
+
+        bool IsOfIt(Incident known) => IsAlike(known, words) && !IsOfAnEarlierCount(known, life, lives);
     }
 
     /// <summary>The node that the words are about; null: not in this topology.</summary>
@@ -109,7 +111,7 @@ internal static class Folding
     /// <remarks>Where somebody else has armed its kernel, the fraction of a second in that timeout stands where the tag does.</remarks>
     public static bool NamesLife(Words words, NodeLives lives) =>
         words.VictimBoot != default
-        || (words.Tag != 0 && (words.Tag == lives.Previous?.Tag || lives.Current.IsNear(words.Tag)));
+        || (words.Tag != 0 && (lives.Current.IsNear(words.Tag) || lives.Previous?.IsNear(words.Tag) == true));
 
     /// <summary>Whether a word that names no life was said before the present one was registered (F3).</summary>
     /// <param name="livedAt">When the node was last heard of in its present life.</param>
@@ -155,7 +157,13 @@ internal static class Folding
         {
             if (words.Tag == lives.Current.Tag)
             {
-                return lives.Current;
+                // Two disks in a row may have given it, and then time tells.
+                return
+                    lives.Previous is { } alike
+                    && alike.Tag == words.Tag
+                    && IsAboutLifeBefore(report, lives, livedAt(victim, lives.Current))
+                    ? alike
+                    : lives.Current;
             }
 
             // F2 for any other tag: a life that has not registered yet.
@@ -179,6 +187,12 @@ internal static class Folding
 
     // A drill is known to be false: a death in earnest that was put to it would be told to nobody.
     private static bool IsAlike(Incident known, Words words) => known.IsDrill == words.IsDrill;
+
+    // A life that is yet to register has nothing that was over when the present one did: another disk has given its tag once more.
+    private static bool IsOfAnEarlierCount(Incident known, Life life, NodeLives? lives) =>
+        life.Boot == default
+        && lives?.Current.IsBefore(life) == true
+        && known.ClosedAt?.Value <= lives.CurrentIndex.Value;
 
     private static Incident? LastClaim(IncidentBook book, NodeId victim, Life life, Func<Incident, bool> which)
     {

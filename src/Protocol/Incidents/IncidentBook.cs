@@ -193,14 +193,20 @@ public sealed partial record IncidentBook
 
     /// <summary>The victim has had another life since the one that the incident is about.</summary>
     /// <param name="told">The life that the victim itself has told last, be it in the log or not.</param>
+    /// <param name="toldDisk">The disk that it had then.</param>
     /// <param name="toldAt">When it was heard in that life last; null: never by this process.</param>
-    public bool IsFollowed(Incident incident, Life told, Instant? toldAt) =>
+    public bool IsFollowed(Incident incident, Life told, DiskId toldDisk, Instant? toldAt) =>
         told != Lives.GetValueOrDefault(incident.Victim)?.Previous
         && !incident.Life.Means(told)
         // Who dies before anybody has heard his new life has told one shortly before it. With a new disk tags begin anew, but who is heard
-        // after the word does not lie before it.
+        // after the word does not lie before it, nor does a tag of another count.
         && (
             toldAt > incident.KindSaidAt + Folding.Slack
+            || (
+                Lives.GetValueOrDefault(incident.Victim) is { } lives
+                && lives.Disk != toldDisk
+                && told.IsBefore(lives.Current)
+            )
             || !(told.IsBefore(incident.Life) && incident.Life.IsNear(told.Tag))
         );
 
@@ -252,7 +258,10 @@ public sealed partial record IncidentBook
             return this with { Lives = Lives.SetItem(joined.Node, returned) };
         }
 
-        var lives = new NodeLives(joined.Life, before?.Current, now, index, before?.CurrentIndex);
+        var lives = new NodeLives(joined.Life, before?.Current, now, index, before?.CurrentIndex)
+        {
+            Disk = joined.Disk,
+        };
         var book = this with { Lives = Lives.SetItem(joined.Node, lives.Under(Map, joined.Node)) };
         foreach (var id in Open.GetValueOrDefault(joined.Node) ?? [])
         {
@@ -303,17 +312,26 @@ public sealed partial record IncidentBook
             };
         }
 
+        var lives = Lives.GetValueOrDefault(opened.Victim);
         if (opened.Kind.IsOnlyNoted())
         {
             incident = Close(incident, CloseReason.Noted, "", entry.Index);
         }
-        else if (Lives.TryGetValue(opened.Victim, out var lives) && IsOver(lives, opened.Life))
+        else if (lives is not null && IsOver(lives, opened.Life))
         {
             // The word came after the victim was back: the registration that would close it lies before it in the log.
             // That is seen by this registration and the one before it, so both belong to its story.
             incident = Close(incident, CloseReason.Rebooted, "", entry.Index) with
             {
                 StandsOn = lives.PreviousIndex is { } before ? [before, lives.CurrentIndex] : [lives.CurrentIndex],
+            };
+        }
+        else if (lives is not null && opened.Life is { Tag: not 0 } tagged && tagged.Boot == default)
+        {
+            // By an earlier registration, which a snapshot may keep for another's sake, it might be over.
+            incident = incident with
+            {
+                StandsOn = [lives.CurrentIndex],
             };
         }
 

@@ -16,6 +16,9 @@ public sealed record NodeLives(
     LogIndex? PreviousIndex
 )
 {
+    /// <summary>The disk with which the current life has registered: it keeps the count of tags.</summary>
+    public DiskId Disk { get; init; }
+
     /// <summary>The newest map without this node; null: it has said since that it is there.</summary>
     public LogIndex? LeftAt { get; init; }
 

@@ -28,7 +28,6 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
     /// <summary>A slow peer may stretch its round trip, but not the time after which another road is tried.</summary>
     private static readonly TimeSpan PatienceMax = TimeSpan.FromSeconds(1);
 
-    private const int SmallSnapshotEntriesMax = 256;
     private const int BeatsPerProbe = 50;
 
     private readonly List<Pending> pending = [];
@@ -40,6 +39,12 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
     private Message.AppendEntriesReply? lastReply;
 
     public LinkId Id => id;
+
+    /// <summary>A snapshot with more waits for no acknowledgement.</summary>
+    public int SmallSnapshotEntriesMax { get; init; }
+
+    /// <summary>The last such one that left here as its first road, until its taker has it or it has taken another; null: none.</summary>
+    public Message.InstallSnapshot? LargeSnapshot { get; set; }
 
     public LinkState State { get; set; } = LinkState.Down;
 
@@ -138,6 +143,7 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
         ackBits = 0;
         OwesAck = false;
         lastReply = null;
+        LargeSnapshot = null;
         Score.Reset();
     }
 
@@ -164,6 +170,10 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
                 NoteOldest();
             }
         }
+        else if (message is Message.InstallSnapshot install)
+        {
+            LargeSnapshot = rerouted ? null : install;
+        }
 
         OwesAck &= IsLarge(message);
         return new Frame(wantsAck ? nextSequence : 0, ackHighest, ackBits, message)
@@ -174,10 +184,10 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
     }
 
     /// <summary>It may take seconds on a sound rail. Called overdue, it or the acknowledgement that it carries would end its own connection;
-    /// its sender repeats it (ADR 54).</summary>
-    private static bool IsLarge(Message message) =>
-        (message is Message.Relayed relayed ? relayed.Inner : message)
-            is Message.InstallSnapshot { Snapshot.Entries.Count: > SmallSnapshotEntriesMax };
+    /// it shares the fate of the frames around it, and its sender repeats it (ADR 54, 55).</summary>
+    private bool IsLarge(Message message) =>
+        (message is Message.Relayed relayed ? relayed.Inner : message) is Message.InstallSnapshot install
+        && install.Snapshot.Entries.Count > SmallSnapshotEntriesMax;
 
     /// <summary>Silence is told by missing beats; one in fifty also measures the round trip (each frame with more to say does), and each one of a link that is suspect or missed.</summary>
     private bool WantsProbe() =>

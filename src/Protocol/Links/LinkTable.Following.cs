@@ -60,7 +60,11 @@ internal sealed partial class LinkTable
 
     private void Add(LinkId id, Instant now)
     {
-        var link = new Link(id, lastSequences.GetValueOrDefault(id)) { BeatNumber = clock.Number };
+        var link = new Link(id, lastSequences.GetValueOrDefault(id))
+        {
+            BeatNumber = clock.Number,
+            SmallSnapshotEntriesMax = SmallSnapshotBatchesMax * options.EntriesPerAppendMax,
+        };
         links.Add(id, link);
         if (!byPeer.TryGetValue(id.Peer, out var list))
         {

@@ -5,6 +5,8 @@ namespace ClusterRas.Protocol;
 /// <summary>Which way a message goes, and which way next when nobody has acknowledged it (protocol.md 4).</summary>
 internal sealed partial class LinkTable
 {
+    private const int SmallSnapshotBatchesMax = 4;
+
     /// <summary>Sends by the best road, or by all of them.</summary>
     /// <returns>False: no road leads there now, and nothing has left.</returns>
     public bool Send(Instant now, NodeId to, Message message, Spread spread, Outlet outlet) =>
@@ -140,8 +142,30 @@ internal sealed partial class LinkTable
         SendElsewhere(now, link, overdue, outlet);
     }
 
+    /// <summary>Who is sent a snapshot refuses all that follows until it has it; and in a later term it is of no use.</summary>
+    private void ForgetSnapshots(NodeId peer, Message.AppendEntriesReply reply)
+    {
+        foreach (var link in byPeer[peer])
+        {
+            if (
+                link.LargeSnapshot is { } sent
+                && (reply.Term.CompareTo(sent.Term) > 0 || (reply.Accepted && reply.Probe >= sent.Probe))
+            )
+            {
+                link.LargeSnapshot = null;
+            }
+        }
+    }
+
     private void SendElsewhere(Instant now, Link link, List<Message> messages, Outlet outlet)
     {
+        // Only to a sound rail: it may be what holds this one up, and would do so to a peer that passes it on.
+        if (link.LargeSnapshot is { } snapshot && BestLink(link.Id.Peer, link) is { } other)
+        {
+            link.LargeSnapshot = null;
+            Emit(now, other, snapshot, outlet, rerouted: true);
+        }
+
         foreach (var message in messages)
         {
             // A beat that is late is worth nothing, and neither is a decision that has grown old; everything else takes another road.

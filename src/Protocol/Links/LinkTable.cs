@@ -238,6 +238,10 @@ internal sealed partial class LinkTable
         {
             askedOn[link.Id.Peer] = link.Id;
         }
+        else if (frame.Message is Message.AppendEntriesReply reply)
+        {
+            ForgetSnapshots(link.Id.Peer, reply);
+        }
 
         if (link.NoteAcks(now, frame.AckHighest, frame.AckBits) && link.State == LinkState.Suspect)
         {

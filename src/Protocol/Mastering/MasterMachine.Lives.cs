@@ -41,7 +41,7 @@ internal sealed partial class MasterMachine
             : lived;
     }
 
-    // One that was too short to register is told by the time, or by its tag where the node itself has told a later one: with another disk it
+    // One that was too short to register is told by the time, or by its tag where the node itself has told a later one lately: with another disk it
     // may count anew. Who lives says it again. Within one boot time alone decides: a data folder that was moved away may come back, and its tag with it.
     private bool IsOver(NodeId node, Life life, Instant saidAt, NodeLives lives) =>
         lives.Current != life
@@ -52,18 +52,26 @@ internal sealed partial class MasterMachine
                 && (
                     registered.Contains(life)
                     || life == lives.Previous
-                    || (ToldLife(node) is { } told && life.IsBefore(told))
+                    || (
+                        ToldLife(node) is { } told
+                        && life.IsBefore(told)
+                        && !(saidAt - LivedAt(node, told) > options.SilentAfter)
+                    )
                 )
             )
         );
 
-    /// <summary>A node has booted again, and dies before anybody has registered that: a word that names no life is on the one that it has told itself.</summary>
+    /// <summary>A node has booted again, and dies before anybody has registered that: a word that names no life is on the one that it has told itself.
+    /// So is one with the tag of that life: the log may know that tag of an earlier one, on another disk.</summary>
     private Report WithItsLife(Report report, IncidentBook book) =>
         !report.AgeIsAtLeast
         && Folding.Victim(report.Words, map.Topology) is { } victim
         && book.Lives.TryGetValue(victim, out var lives)
-        && !Folding.NamesLife(report.Words, lives)
         && ToldLife(victim) is { } told
+        && (
+            !Folding.NamesLife(report.Words, lives)
+            || (report.Words.VictimBoot == default && report.Words.Tag == told.Tag)
+        )
         && told != lives.Current
         && !registered.Contains(told)
         && LivedAt(victim, told) is { } lived

@@ -103,25 +103,47 @@ internal sealed partial class MasterMachine
 
         while (poolOrder.Count > PoolMax)
         {
-            // Never the newest, which is yet to be folded.
-            var least = poolOrder.First!;
-            while (least != poolOrder.Last && GoesLast(least.Value))
-            {
-                least = least.Next!;
-            }
-
-            Drop(least == poolOrder.Last ? poolOrder.First! : least);
+            Drop(LeastNeeded());
         }
     }
 
-    /// <summary>A storm of memory faults pushes out no death that the log lacks, whose witness may be dead, and no word for which somebody waits (S12).</summary>
-    private bool GoesLast(PooledReport held) =>
-        !held.IsForgotten
-        && unanswered.Contains(held)
-        && (
-            (held.Report.IsWaitedFor && outlet.Now < held.Report.WindowEnds)
-            || (held.Report.Words.Kind.IsFatal() && !IsKnownOrNobodys(held.Report))
-        );
+    /// <summary>The oldest of those that are needed least; never the newest, which is yet to be folded.</summary>
+    private LinkedListNode<PooledReport> LeastNeeded()
+    {
+        var least = (Place: poolOrder.First!, Need: Need.Highest);
+        for (var place = poolOrder.First!; place != poolOrder.Last && least.Need > Need.None; place = place.Next!)
+        {
+            if (NeedOf(place.Value) is var need && need < least.Need)
+            {
+                least = (place, need);
+            }
+        }
+
+        return least.Place;
+    }
+
+    /// <summary>A storm of memory faults pushes out no death that the log lacks, whose witness may be dead, and no other word for which somebody waits (S12).</summary>
+    private Need NeedOf(PooledReport held)
+    {
+        if (held.IsForgotten || !unanswered.Contains(held))
+        {
+            return Need.None;
+        }
+
+        if (held.Report.IsWaitedFor && outlet.Now < held.Report.WindowEnds)
+        {
+            return held.Report.Words.Kind.IsOnlyNoted() ? Need.AwaitedNote : Need.Highest;
+        }
+
+        // That is a look through all incidents, and each word of a storm asks it anew while nothing is committed.
+        if (held.Report.Words.Kind.IsFatal() && (held.LackedAt == raft.CommitIndex || !IsKnownOrNobodys(held.Report)))
+        {
+            held.LackedAt = raft.CommitIndex;
+            return Need.Highest;
+        }
+
+        return Need.None;
+    }
 
     /// <summary>The committed book is about to drop these closed incidents, and so does all that is known of them here.</summary>
     /// <remarks>A leader that knew their words for longer than its book would neither open an incident for one that is said again
@@ -237,4 +259,11 @@ internal sealed partial class MasterMachine
     }
 
     private bool IsPresentLife(Incident incident) => Book().IsPresentLife(incident, ToldLife(incident.Victim));
+
+    private enum Need
+    {
+        None,
+        AwaitedNote,
+        Highest,
+    }
 }

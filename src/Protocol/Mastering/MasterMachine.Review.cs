@@ -28,6 +28,9 @@ internal sealed partial class MasterMachine
     /// <summary>The life that a node itself has told last; null: none.</summary>
     public required Func<NodeId, Life?> ToldLife { get; init; }
 
+    /// <summary>The disk that it has told with that life.</summary>
+    public required Func<NodeId, DiskId> ToldDisk { get; init; }
+
     /// <summary>What the word "silent" stands on.</summary>
     public required Func<IncidentId, NodeId, EntryPayload.SilenceSeen> EvidenceOf { get; init; }
 

@@ -325,7 +325,7 @@ internal sealed partial class MasterMachine
         // A memory fault outlasts its life, and its handler is not directed against the next one.
         : (incident.IsOpen || incident.Kind == EventKind.PowerOff)
         && ToldLife(incident.Victim) is { } told
-        && Book().IsFollowed(incident, told, LivedAt(incident.Victim, told))
+        && Book().IsFollowed(incident, told, ToldDisk(incident.Victim), LivedAt(incident.Victim, told))
             ? IsThere(incident.Victim)
         : false;
 

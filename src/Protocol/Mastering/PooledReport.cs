@@ -16,6 +16,9 @@ internal sealed class PooledReport(Report report, Instant receivedAt)
     /// <summary>Its incident was closed long ago and is kept no more, or it was nobody's by the map before: it is no news, unless its witness says it again.</summary>
     public bool IsForgotten { get; set; }
 
+    /// <summary>It is a death that the book lacked when the log was committed up to here; null: nobody has looked.</summary>
+    public LogIndex? LackedAt { get; set; }
+
     public NodeId Witness => Report.Id.Witness;
 
     /// <summary>The answer must leave by then, whatever handlers do; never: nobody waits.</summary>

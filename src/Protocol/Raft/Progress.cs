@@ -5,10 +5,14 @@ internal sealed class Progress
 {
     // One that is pushed out before its answer comes is no sign of life: enough for 1,700 a second over a round trip of 300 ms.
     private const int ProbesMax = 512;
+    private const int ResendsInFlightMax = 8;
     private static readonly TimeSpan SnapshotWithin = TimeSpan.FromSeconds(1);
 
     private readonly List<SentProbe> probes = [];
     private int snapshotsSent;
+
+    // The last entry that had left when a refusal set it back.
+    private LogIndex resendsUpTo;
 
     /// <summary>The disk that the counts below are about; another disk starts from nothing.</summary>
     public DiskId Disk { get; set; }
@@ -29,13 +33,17 @@ internal sealed class Progress
     public Instant SnapshotUntil { get; private set; }
 
     /// <summary>Where the last request that it refused began, if it took nothing since; null: it takes what it is sent.</summary>
-    public LogIndex? Refused { get; set; }
+    public LogIndex? Refused { get; private set; }
 
     /// <summary>The first request since <see cref="Next"/> was set back. What left before it is being sent again, however often it is refused.</summary>
-    public ulong FirstProbeAgain { get; set; }
+    public ulong FirstProbeAgain { get; private set; }
+
+    /// <summary>More entries may leave before the next beat. While it is sent again what it has refused, few requests are on their way: the next
+    /// refusal would have all of them sent once more (S12).</summary>
+    public bool HasRoom => !IsStuck && (probes.Count < ResendsInFlightMax || Match.CompareTo(resendsUpTo) >= 0);
 
     /// <summary>It refuses the same place again and again: it is tried with the beats, and not at once (S12).</summary>
-    public bool IsStuck { get; set; }
+    private bool IsStuck { get; set; }
 
     /// <summary>Highest commit index that was told.</summary>
     public LogIndex ToldCommit { get; set; }
@@ -72,6 +80,17 @@ internal sealed class Progress
         WentBack = false;
         (Refused, IsStuck) = (null, false);
         (SnapshotUntil, snapshotsSent, Refilling) = (default, 0, default);
+    }
+
+    /// <summary>It has refused a request: what follows the entry that it names is sent again.</summary>
+    /// <param name="nextProbe">The number of the next request.</param>
+    public void SetBack(LogIndex named, ulong nextProbe)
+    {
+        FirstProbeAgain = nextProbe;
+        resendsUpTo = LogIndex.Max(resendsUpTo, Next.Previous);
+        Next = LogIndex.Max(named, Match).Next;
+        IsStuck = Refused == Next;
+        Refused = Next;
     }
 
     /// <summary>It has taken what it was sent.</summary>

@@ -57,7 +57,7 @@ internal sealed partial class RaftMachine
 
             var node = progress.GetKeyAtIndex(at);
             var isAwaited = IsVoterNode(node) ? BatchFor(node, peer.Next) > 0 : IsFarBehind(peer);
-            if (isAwaited && IsAnswering(peer) && !peer.IsStuck && outlet.Now >= peer.SnapshotUntil)
+            if (isAwaited && IsAnswering(peer) && peer.HasRoom && outlet.Now >= peer.SnapshotUntil)
             {
                 SendAppend(node, peer);
             }
@@ -245,10 +245,7 @@ internal sealed partial class RaftMachine
         else if (reply.Matched.Next.CompareTo(peer.Next) < 0 && reply.Probe >= peer.FirstProbeAgain)
         {
             // Once for all that were on their way: each would have the rest of the log sent again, and breed more refusals (S12).
-            peer.FirstProbeAgain = probe + 1;
-            peer.Next = reply.Matched.CompareTo(peer.Match) > 0 ? reply.Matched.Next : peer.Match.Next;
-            peer.IsStuck = peer.Refused == peer.Next;
-            peer.Refused = peer.Next;
+            peer.SetBack(reply.Matched, probe + 1);
         }
 
         // That it has led since its pause stays true, whatever becomes of those who have said so.

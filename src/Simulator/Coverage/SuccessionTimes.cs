@@ -20,9 +20,11 @@ internal sealed class SuccessionTimes
     private const int OneIn = 1_000;
     private const int SeedsNamed = 10;
 
+    /// <summary>What is promised where a death is told within reach of a majority.</summary>
+    public static readonly TimeSpan ToldWithin = TimeSpan.FromSeconds(0.5);
+
     private static readonly TimeSpan WithoutWord = new ProtocolOptions().ElectionTimeoutMin;
     private static readonly TimeSpan AnyWithin = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan ToldWithin = TimeSpan.FromSeconds(0.5);
 
     private readonly List<SuccessionTime> all = [];
 

@@ -46,4 +46,36 @@ internal abstract partial record Fault
             return true;
         }
     }
+
+    /// <summary>The rail on which the next snapshot leaves is cut between those two, and loses it.</summary>
+    internal sealed record CutUnderASnapshot(TimeSpan At, TimeSpan For) : Fault(At)
+    {
+        internal override string Kind => "cut under a snapshot";
+
+        internal override TimeSpan Lasts => For;
+
+        // The cut is seen when it begins.
+        internal override Unrest Unrest => Unrest.None;
+
+        internal override bool Begin(Cluster cluster)
+        {
+            cluster.Next.Snapshot.Await(road =>
+                cluster.BeginNow(
+                    new Cut(
+                        default,
+                        For,
+                        NodeSet.One(road.From),
+                        NodeSet.One(road.Link.Peer),
+                        1 << road.Link.Die.Value,
+                        OneWay: false,
+                        Holds: false
+                    )
+                    {
+                        Name = "one-rail cut",
+                    }
+                )
+            );
+            return true;
+        }
+    }
 }

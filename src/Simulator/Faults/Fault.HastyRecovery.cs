@@ -19,6 +19,9 @@ internal abstract partial record Fault
         // Links miss who is off by then, and a node without a vote still names its master.
         private static readonly TimeSpan GlancesAfter = TimeSpan.FromSeconds(1.25);
 
+        /// <summary>These voters stay on; empty: they are drawn.</summary>
+        public NodeSet Spared { get; init; }
+
         internal override string Kind => "hasty recovery";
 
         internal override TimeSpan Lasts => OffFor * 3;
@@ -28,7 +31,7 @@ internal abstract partial record Fault
 
         internal override bool Begin(Cluster cluster)
         {
-            if (cluster.DrawLostMajority(new Prng(Seed)) is not { Count: > 1 } majority)
+            if (cluster.DrawLostMajority(new Prng(Seed), spared: Spared) is not { Count: > 1 } majority)
             {
                 return false;
             }

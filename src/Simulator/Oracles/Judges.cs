@@ -158,6 +158,7 @@ internal sealed class Judges
             new EndedProcesses(),
             new TrueAcks(),
             new LostFrames(roads),
+            new SnapshotsElsewhere(roads),
             new Messengers(roads, copies),
             new PassedOnOnce(),
             new ChosenMessengers(options, hearing),

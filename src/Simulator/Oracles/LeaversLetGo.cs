@@ -3,7 +3,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>M3, its other half: who is out of the map and has no seat lets go of everybody after a while, and is let go by who does not hear it.</summary>
+/// <summary>M3, its other half: who is out of the map and has no seat lets go of everybody after a while, and is let go by who does not hear it, or knows it to run with the same map.</summary>
 /// <remarks>Else a machine that was taken out is dialled for ever, and goes on telling of its peers.</remarks>
 internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : IOracle
 {
@@ -13,15 +13,19 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
     // Who is out and still linked, and since when without a seat, by the time in which the process ran.
     private readonly ProcessTable<Dictionary<NodeId, TimeSpan>> leavers = new(static _ => []);
 
+    // Since when a peer is let in that runs with the very map of that node, and so has no newer one to tell (M8).
+    private readonly ProcessTable<Peers> peers = new(static _ => new Peers());
+
     public string Name => "S10";
 
-    public Topic Sees => Topic.Woke | Topic.Act;
+    public Topic Sees => Topic.Woke | Topic.HelloTaken | Topic.Note | Topic.Act;
 
     public IReadOnlyList<IRegister> Reads => [hearing];
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
-        if (leavers.See(sighting) is not { } since)
+        var here = peers.See(sighting);
+        if (leavers.See(sighting) is not { } since || here is null)
         {
             return null;
         }
@@ -30,9 +34,22 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
         {
             case Sighting.Decided { Effect: Effect.MapTaken taken }:
                 Take(sighting.Node, taken, since);
+                here.Digest = taken.Map.Digest.ToString();
+                here.AlikeSince.Clear();
+                return null;
+            case Sighting.Took { Hello: { } hello }:
+                here.IsLastAlike = hello.TopologyDigest == here.Digest;
+                if (!here.IsLastAlike)
+                {
+                    here.AlikeSince.Remove(hello.Node);
+                }
+
+                return null;
+            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp up } } when here.IsLastAlike:
+                here.AlikeSince.TryAdd(up.Link.Peer, hearing.Of(sighting.Node)!.Ran);
                 return null;
             case Sighting.Took { Input: Input.Woke } when since.Count > 0:
-                return Overdue(sighting.Node, since, chronicle);
+                return Overdue(sighting.Node, since, here, chronicle);
             default:
                 return null;
         }
@@ -50,7 +67,7 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
         }
     }
 
-    private string? Overdue(NodeId node, Dictionary<NodeId, TimeSpan> since, Chronicle chronicle)
+    private string? Overdue(NodeId node, Dictionary<NodeId, TimeSpan> since, Peers here, Chronicle chronicle)
     {
         var ears = hearing.Of(node)!;
         foreach (var (leaver, from) in since)
@@ -67,6 +84,14 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
                 return leaver == node
                     ? $"M3: {node} is out of the map and has no seat, and keeps its links"
                     : $"M3: {node} keeps its links to {leaver}, which is out of the map, has no seat and is not heard";
+            }
+            else if (
+                ears.Ran - from > within
+                && here.AlikeSince.TryGetValue(leaver, out var alike)
+                && ears.Ran - alike > within
+            )
+            {
+                return $"M3: {node} keeps its links to {leaver}, which is out of the map, has no seat and runs with the same map";
             }
         }
 
@@ -101,5 +126,16 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
         }
 
         return false;
+    }
+
+    private sealed class Peers
+    {
+        /// <summary>Of the last map that this process has taken; null: none.</summary>
+        public string? Digest { get; set; }
+
+        /// <summary>The hello that it took last has that digest.</summary>
+        public bool IsLastAlike { get; set; }
+
+        public Dictionary<NodeId, TimeSpan> AlikeSince { get; } = [];
     }
 }

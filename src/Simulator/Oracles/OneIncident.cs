@@ -6,6 +6,8 @@ namespace ClusterRas.Simulator.Oracles;
 /// <summary>S6: one incident per life that ends, one place per word, one alarm, one start per handler.</summary>
 internal sealed class OneIncident : IOracle
 {
+    private const int BootsUnseenMax = 8;
+
     // The slack of F3 with that of UVB, and what clocks drift.
     private static readonly TimeSpan RepeatsFor = TimeSpan.FromSeconds(44);
     private static readonly TimeSpan UvbSlack = TimeSpan.FromSeconds(40);
@@ -57,14 +59,14 @@ internal sealed class OneIncident : IOracle
             EntryPayload.Opened opened => (
                 opened.Words is { } first
                     ? Placed(first.Id, new IncidentId(entry.Index), entry.Index, chronicle.Log)
-                        ?? Misplaced(first, opened, entry.Index)
+                        ?? Misplaced(first, opened, entry.Index, chronicle.Log)
                     : null
             )
                 ?? SecondOf(entry, opened, chronicle)
                 ?? Announced(entry, opened, chronicle.Log)
                 ?? Numbered(opened, entry.Index, chronicle.Log),
             EntryPayload.Reported reported => Placed(reported.Words.Id, reported.Incident, entry.Index, chronicle.Log)
-                ?? Misplaced(reported.Words, chronicle.Log.Find(reported.Incident)?.Opened, entry.Index)
+                ?? Misplaced(reported.Words, chronicle.Log.Find(reported.Incident)?.Opened, entry.Index, chronicle.Log)
                 ?? Outlived(reported, entry, chronicle)
                 ?? Contradicted(reported, entry, chronicle)
                 ?? Mixed(reported, entry, chronicle.Log)
@@ -89,7 +91,7 @@ internal sealed class OneIncident : IOracle
     }
 
     // F1, F2: words that say which life they are about stand in an incident of that life.
-    private static string? Misplaced(Words said, EntryPayload.Opened? opened, LogIndex index)
+    private static string? Misplaced(Words said, EntryPayload.Opened? opened, LogIndex index, CommittedLog log)
     {
         if (opened is null)
         {
@@ -100,11 +102,26 @@ internal sealed class OneIncident : IOracle
         var isOther =
             said.VictimBoot != default && life.Boot != default
                 ? said.VictimBoot != life.Boot
-                : said.Tag != 0 && life.Tag != 0 && said.Tag != life.Tag;
+                : said.Tag != 0
+                    && life.Tag != 0
+                    && said.Tag != life.Tag
+                    && !IsOfADiskLongGone(said.Tag, opened.Victim, index, log);
         return isOther
             ? $"{said.Id} is about the life {new Life(said.VictimBoot, said.Tag)} of {opened.Victim}, and entry {index} puts it to the life {life}"
             : null;
     }
+
+    // Two lives have registered with another disk since: nothing tells that tag from the fraction of a timeout any more (protocol.md 13).
+    private static bool IsOfADiskLongGone(int tag, NodeId victim, LogIndex index, CommittedLog log) =>
+        log.UpTo(index)
+            .Select(static entry => entry.Payload)
+            .OfType<EntryPayload.Joined>()
+            .Where(joined => joined.Node == victim)
+            .DistinctBy(static joined => joined.Life)
+            .ToArray()
+            is [.., var before, var present]
+        && Math.Max(before.Life.Tag, present.Life.Tag) <= BootsUnseenMax
+        && tag > Math.Max(before.Life.Tag, present.Life.Tag) + BootsUnseenMax;
 
     // Whatever is said after a victim has outlived a claim is news, and somebody must hear of it; but the first may be said again (F3).
     // A master that has started since reckons from then, as it knows no other time.
@@ -226,7 +243,10 @@ internal sealed class OneIncident : IOracle
 
         if (second.Words is null || second.Words.Tag != 0 || second.Words.VictimBoot != default)
         {
-            return first.Opened.Life.Tag != 0 && first.Opened.Life.Tag == second.Life.Tag;
+            var life = LifeOf(first, secondIndex, chronicle.Log);
+            return life.Tag != 0
+                && life.Tag == second.Life.Tag
+                && (life.Boot == default || second.Life.Boot == default || life.Boot == second.Life.Boot);
         }
 
         if (!chronicle.Log.WordsOf(first.Id).Any(said => said.Index.CompareTo(secondIndex) < 0))
@@ -249,6 +269,20 @@ internal sealed class OneIncident : IOracle
                     + TimeSpan.FromMilliseconds(windowMs)
                     + (chronicle.Shape.Uvb ? UvbSlack : TimeSpan.Zero);
     }
+
+    // Another disk gives a tag once more. A life that is known by its tag alone is the next that registers with it (F2).
+    private static Life LifeOf(IncidentStory story, LogIndex before, CommittedLog log) =>
+        story.Opened.Life.Boot != default
+            ? story.Opened.Life
+            : log.From(story.Entry.Index)
+                .TakeWhile(later => later.Index.CompareTo(before) < 0)
+                .Select(static later => later.Payload)
+                .OfType<EntryPayload.Joined>()
+                .FirstOrDefault(joined =>
+                    joined.Node == story.Opened.Victim && joined.Life.Tag == story.Opened.Life.Tag
+                )
+                ?.Life
+                ?? story.Opened.Life;
 
     // A claim that the life outlived makes room for the next; one that ended with a new life does not.
     private static bool Survived(IncidentStory story, LogIndex before) =>

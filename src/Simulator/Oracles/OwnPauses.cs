@@ -3,7 +3,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>S9, its other half: what a node says of when it heard others has its own pauses taken off.</summary>
+/// <summary>S9, its other half: what a node says of when it heard others has its own pauses taken off, and leaves out nobody.</summary>
 /// <remarks>A master asks before it believes such a word, so a false one seldom comes to a false silence; it must not be said at all.</remarks>
 internal sealed class OwnPauses(Hearing hearing) : IOracle
 {
@@ -35,10 +35,17 @@ internal sealed class OwnPauses(Hearing hearing) : IOracle
     {
         foreach (ref readonly var said in vector.AsSpan())
         {
-            if (
-                here.Heard[said.Node, said.Die] is { } heard
-                && said.AgoMs > (here.Ran - heard + Hearing.Blur).TotalMilliseconds
-            )
+            if (here.Heard[said.Node, said.Die] is not { } heard)
+            {
+                continue;
+            }
+
+            if (said.AgoMs < 0)
+            {
+                return $"that it never heard {said.Node} on {said.Die}, and has";
+            }
+
+            if (said.AgoMs > (here.Ran - heard + Hearing.Blur).TotalMilliseconds)
             {
                 return FormattableString.Invariant(
                     $"that it heard {said.Node} on {said.Die} {said.AgoMs} ms ago, and ran for {(here.Ran - heard).TotalMilliseconds:0} ms since"

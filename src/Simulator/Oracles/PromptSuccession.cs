@@ -1,10 +1,11 @@
 using ClusterRas.Fabric;
+using ClusterRas.Simulator.Coverage;
 using ClusterRas.Simulator.Faults;
 
 namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>L4: while the assumptions of L1 hold, somebody commits in a later term within 4 s of a dead master's last beat.</summary>
-/// <remarks>How soon in general is a matter of percentiles: <see cref="Coverage.SuccessionTimes"/>.</remarks>
+/// <remarks>How soon in general is a matter of percentiles: <see cref="SuccessionTimes"/>.</remarks>
 internal sealed class PromptSuccession : IOracle
 {
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(4);
@@ -54,26 +55,28 @@ internal sealed class PromptSuccession : IOracle
         );
     }
 
-    /// <summary>Cuts kept each of its witnesses, when that one read the word, from a majority of voters: over any rail and any number of peers.</summary>
+    /// <summary>Cuts kept each of its witnesses from a majority of voters, over any rail and any number of peers: from when that one read the word, and for
+    /// all the time that is promised.</summary>
     /// <remarks>By the faults alone, so that a word which the nodes lose on an open road is no excuse.</remarks>
     public static bool IsToldBehindCuts(Succession succession, Chronicle chronicle) =>
         chronicle
             .Words.Values.Where(word => word.At <= succession.CommittedAt && succession.IsToldBy(word, chronicle))
             .All(word =>
             {
-                var reached = Reached(word, succession.Master, chronicle);
+                var reached = Reached(word, succession, chronicle);
                 var group = chronicle.Groups.Of(word.Node);
                 return group.Count > 0 && group.Count(voter => reached.Contains(voter.Node)) <= (group.Count - 1) / 2;
             });
 
-    private static NodeSet Reached(CaughtWord word, NodeId dead, Chronicle chronicle)
+    private static NodeSet Reached(CaughtWord word, Succession succession, Chronicle chronicle)
     {
+        var due = succession.LastBeat + SuccessionTimes.ToldWithin;
         var cuts = chronicle
             .Faults.OfType<Fault.Cut>()
-            .Where(cut => cut.At <= word.At && word.At < cut.At + cut.For)
+            .Where(cut => cut.At <= word.At && word.At < cut.At + cut.For && due <= cut.At + cut.For)
             .ToArray();
         var dies = Enumerable.Range(0, chronicle.Shape.DieCount).Select(static die => new Die(die));
-        var others = NodeSet.All(chronicle.Shape.NodeCount).Without(NodeSet.One(dead));
+        var others = NodeSet.All(chronicle.Shape.NodeCount).Without(NodeSet.One(succession.Master));
         var reached = NodeSet.One(word.Node);
         for (var next = new Queue<NodeId>([word.Node]); next.TryDequeue(out var from); )
         {

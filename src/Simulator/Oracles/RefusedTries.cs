@@ -5,7 +5,7 @@ namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>L4, after a no: who stands because of its master's last words and is refused at its first try asks again after its turn, and gives
 /// every later try its whole time (ADR 52).</summary>
-/// <remarks>Judged when it does ask again with a word, which shows that its reason has lasted.</remarks>
+/// <remarks>Judged when it does ask again with the same word, which shows that its reason has lasted.</remarks>
 internal sealed class RefusedTries(ProtocolOptions options, RelayedCopies copies) : IOracle
 {
     // Clocks drift.
@@ -48,8 +48,9 @@ internal sealed class RefusedTries(ProtocolOptions options, RelayedCopies copies
                 when send.SaidBy(sighting.Node).Message is Message.PreVote ask
                     && here.Asked.Add(ask)
                     && here.Question.Take() is { } question:
-                here.IsByWord = ask.Because is not null;
-                return here.IsByWord ? WhyNot(sighting.Node, question) : null;
+                var hasLasted = ask.Because?.Id == here.Reason;
+                (here.IsByWord, here.Reason) = (ask.Because is not null, ask.Because?.Id);
+                return here.IsByWord ? WhyNot(sighting.Node, hasLasted ? question : question with { By = null }) : null;
             default:
                 return null;
         }
@@ -133,6 +134,9 @@ internal sealed class RefusedTries(ProtocolOptions options, RelayedCopies copies
 
         /// <summary>Its last question is known to have carried a word.</summary>
         public bool IsByWord { get; set; }
+
+        /// <summary>That word. Another one may be of the master's next death.</summary>
+        public ReportId? Reason { get; set; }
 
         public Instant? AgainFrom { get; set; }
 

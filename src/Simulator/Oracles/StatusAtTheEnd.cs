@@ -78,6 +78,12 @@ internal sealed class StatusAtTheEnd(ProtocolOptions options) : IOracle
             {
                 return $"that {node.Id} is {health}";
             }
+
+            var registered = status.Book.Lives.GetValueOrDefault(node.Id)?.Current;
+            if (health == NodeHealth.Up && chronicle.Running(node.Id) is { Life: var life } && registered != life)
+            {
+                return $"that {node.Id} is in the life {registered?.ToString() ?? "that nobody knows"}, and it has long been in {life}";
+            }
         }
 
         return status.Links.FirstOrDefault(link => link.State == LinkState.Up && link.LossPermille > LossMax)

@@ -17,7 +17,7 @@ internal sealed class TrueLives : IOracle
 
     // What a process has been told by those whom it has let in: the log need not know yet who has booted again.
     private readonly RoadTable<Life> said = new();
-    private readonly ProcessTable<Dictionary<Life, TimeSpan>> told = new(static _ => []);
+    private readonly ProcessTable<Heard> told = new(static _ => new Heard());
 
     public string Name => "S6";
 
@@ -44,7 +44,8 @@ internal sealed class TrueLives : IOracle
                 said[sighting.Node, arrived.Link] = hello.Life;
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp up } }:
-                here?.TryAdd(said[sighting.Node, up.Link], sighting.At);
+                here?.Ever.TryAdd(said[sighting.Node, up.Link], sighting.At);
+                here?.Kept.TryAdd(said[sighting.Node, up.Link], sighting.At);
                 return null;
             case Sighting.Decided { Effect: Effect.MapTaken taken } when here is not null:
                 ForgetWhoIsLetGo(taken, here);
@@ -91,23 +92,29 @@ internal sealed class TrueLives : IOracle
     }
 
     // Of who is out of the map and linked no more a process keeps nothing but what the log has (protocol.md 13).
-    private void ForgetWhoIsLetGo(Effect.MapTaken taken, Dictionary<Life, TimeSpan> here)
+    private void ForgetWhoIsLetGo(Effect.MapTaken taken, Heard here)
     {
         foreach (var former in taken.Former.Where(former => !taken.Links.Any(link => link.Peer == former.Node)))
         {
-            boots.GetValueOrDefault(former.Node)?.ForEach(boot => here.Remove(boot.Life));
+            boots.GetValueOrDefault(former.Node)?.ForEach(boot => here.Kept.Remove(boot.Life));
         }
     }
 
     // Null: it did not end with that, or this process could not know of it. Of a word that its witness kept through a reboot nobody knows the age.
-    private Life? LifeOf(Words words, NodeId victim, Dictionary<Life, TimeSpan> here, Chronicle chronicle) =>
+    private Life? LifeOf(Words words, NodeId victim, Heard here, Chronicle chronicle) =>
         chronicle.Words.TryGetValue(words.Id, out var word)
         && chronicle.Running(word.Node)?.Life.Boot == words.Id.Boot
         && boots.GetValueOrDefault(victim)?.FindLast(boot => boot.At <= word.SaidAt).Life is { } life
         && dying.TryGetValue(life, out var since)
         && since <= word.SaidAt
         // What a life that nobody has registered has told is forgotten with the next one.
-        && (IsKnown(registered, life, since) || (life == boots[victim][^1].Life && IsKnown(here, life, since)))
+        && (
+            IsKnown(registered, life, since)
+            || (
+                life == boots[victim][^1].Life
+                && IsKnown(word.Report.Words.Tag == 0 ? here.Kept : here.Ever, life, since)
+            )
+        )
             ? life
             : null;
 
@@ -117,4 +124,14 @@ internal sealed class TrueLives : IOracle
     private bool IsEarlier(Life filed, Life life, NodeId victim) =>
         boots[victim].FindIndex(boot => boot.Life == filed) is >= 0 and var index
         && index < boots[victim].FindIndex(boot => boot.Life == life);
+
+    /// <summary>Since when a process has known each life.</summary>
+    private sealed class Heard
+    {
+        /// <summary>A tag tells its life also where the process has forgotten that.</summary>
+        public Dictionary<Life, TimeSpan> Ever { get; } = [];
+
+        /// <summary>Without the lives of those whom it has let go since.</summary>
+        public Dictionary<Life, TimeSpan> Kept { get; } = [];
+    }
 }

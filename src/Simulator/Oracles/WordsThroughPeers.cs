@@ -3,7 +3,8 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>L2, for words, where roads are cut: one that is caught leaves at once also for a voter to whom no road is up, through a peer that hears him.</summary>
+/// <summary>L2, for words, where roads are cut: one that is caught leaves at once also for a voter to whom no road is up, through a peer that hears him; and so
+/// does its answer for the witness.</summary>
 /// <remarks>A connection into a silent cut stays open for a quarter of an hour, and is no road.</remarks>
 internal sealed class WordsThroughPeers(ProtocolOptions options, OpenRoads roads, Hearing hearing) : IOracle
 {
@@ -13,7 +14,7 @@ internal sealed class WordsThroughPeers(ProtocolOptions options, OpenRoads roads
     // Over any rail, in the place of the first one.
     private readonly RoadTable<Instant> toldAt = new();
     private Instant before;
-    private readonly NodeTable<(ReportId Word, HashSet<NodeId> Awaited)> leaving = new();
+    private readonly NodeTable<List<(ReportId Word, NodeId To)>> leaving = new();
 
     public string Name => "L2";
 
@@ -36,56 +37,54 @@ internal sealed class WordsThroughPeers(ProtocolOptions options, OpenRoads roads
                     told = arrived.Frame.Message is Message.Heartbeat ? took.Now : told;
                 }
 
-                return leaving.Remove(took.Node, out var said) && said.Awaited.Count > 0
-                    ? $"{took.Node} has no road to {said.Awaited.Min()}, and gives {said.Word} to nobody who hears him"
+                return leaving.Remove(took.Node, out var said) && said is [var (word, to), ..]
+                    ? $"{took.Node} has no road to {to}, and gives {(word.Witness == took.Node ? "" : "the answer to ")}{word} to nobody who hears him"
                     : null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.FrameDropped dropped } }:
                 // Of a peer that is not let in: nobody has told anything.
                 toldAt[sighting.Node, dropped.Link.Peer, default] = before;
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.WordRaised raised } } decided:
-                leaving[decided.Node] = (raised.Words.Id, Unreached(decided, chronicle));
+                foreach (var (voter, _) in chronicle.Groups.Of(decided.Node))
+                {
+                    Await(decided, raised.Words.Id, voter);
+                }
+
                 return null;
-            case Sighting.Decided
-            {
-                Effect: Effect.Send { Frame.Message: Message.Relayed { Inner: Message.Reporting reporting } relayed }
-            } when leaving.TryGetValue(sighting.Node, out var word) && word.Word == reporting.Report.Id:
-                word.Awaited.Remove(relayed.Destination);
+            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.AnswerSent answer } } decided:
+                Await(decided, answer.Report, answer.Report.Witness);
+                return null;
+            case Sighting.Decided { Effect: Effect.Send { Frame.Message: Message.Relayed relayed } }
+                when leaving.TryGetValue(sighting.Node, out var awaited):
+                var about =
+                    (relayed.Inner as Message.Reporting)?.Report.Id ?? (relayed.Inner as Message.Answering)?.Report;
+                awaited.Remove((about ?? default, relayed.Destination));
                 return null;
             default:
                 return null;
         }
     }
 
-    /// <summary>Voters to whom no road is up, and whom somebody hears to whom one is.</summary>
-    private HashSet<NodeId> Unreached(Sighting.Decided decided, Chronicle chronicle)
+    private void Await(Sighting.Decided decided, ReportId word, NodeId to)
     {
-        var unreached = new HashSet<NodeId>();
-        if (hearing.Of(decided.Node) is not { } here)
+        if (IsOnlyBehindAPeer(decided, to))
         {
-            return unreached;
+            (leaving[decided.Node] = leaving.GetValueOrDefault(decided.Node) ?? []).Add((word, to));
         }
-
-        foreach (var (voter, _) in chronicle.Groups.Of(decided.Node))
-        {
-            if (
-                voter != decided.Node
-                && !roads.HasRoad(decided.Node, voter, decided.At)
-                && here.Told.All.Any(told =>
-                    told.Node != voter
-                    && here.Ran - told.Value.At <= fresh
-                    && decided.Now - toldAt[decided.Node, told.Node, default] <= fresh
-                    && roads.HasRoad(decided.Node, told.Node, decided.At)
-                    && Hears(told.Value.Vector, voter)
-                )
-            )
-            {
-                unreached.Add(voter);
-            }
-        }
-
-        return unreached;
     }
+
+    /// <summary>No road to it is up, and somebody hears it to whom one is.</summary>
+    private bool IsOnlyBehindAPeer(Sighting.Decided decided, NodeId node) =>
+        node != decided.Node
+        && !roads.HasRoad(decided.Node, node, decided.At)
+        && hearing.Of(decided.Node) is { } here
+        && here.Told.All.Any(told =>
+            told.Node != node
+            && here.Ran - told.Value.At <= fresh
+            && decided.Now - toldAt[decided.Node, told.Node, default] <= fresh
+            && roads.HasRoad(decided.Node, told.Node, decided.At)
+            && Hears(told.Value.Vector, node)
+        );
 
     private bool Hears(EquatableArray<Heard> vector, NodeId node) =>
         vector.Any(said => said.Node == node && said.AgoMs >= 0 && said.AgoMs <= options.SilentAfter.TotalMilliseconds);

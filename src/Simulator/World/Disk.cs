@@ -94,11 +94,17 @@ internal sealed class Disk(Cluster cluster, Host host, DiskId id, Prng chance)
         writer++;
     }
 
+    /// <summary>The tag of the last boot, as a ledger keeps it; 0: none has run on this disk.</summary>
+    public int LastTag { get; set; }
+
     /// <summary>Another, empty disk stands in its place; nothing runs on it.</summary>
     public void Replace()
     {
         Image = new DiskImage(new DiskId(chance.NextWide()));
         commitSeen = default;
+
+        // Kinder than the world: a life that goes on keeps its tag.
+        LastTag = host.Kernel is null ? 0 : LastTag;
         ledger?.Replace();
     }
 

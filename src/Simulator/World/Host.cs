@@ -12,7 +12,6 @@ internal sealed class Host
     private readonly Cluster cluster;
     private readonly Prng chance;
     private readonly MonotonicClock clock;
-    private int tag;
     private TimeSpan offAt;
 
     public Host(Cluster cluster, NodeId node, Prng chance)
@@ -20,7 +19,7 @@ internal sealed class Host
         (this.cluster, Node, this.chance) = (cluster, node, chance);
         clock = new MonotonicClock(cluster.Agenda);
         Disk = new Disk(cluster, this, new DiskId(chance.NextWide()), chance.Fork());
-        tag = DrawTag(chance);
+        Disk.LastTag = DrawTag(chance);
     }
 
     public NodeId Node { get; }
@@ -74,18 +73,20 @@ internal sealed class Host
             : off < BootTakes ? off
             : BootTakes;
         clock.Begin(uptime);
-        tag = (tag % Life.TagMax) + 1;
-        Life = new Life(new BootId(chance.NextWide()), tag);
+        Disk.LastTag = (Disk.LastTag % Life.TagMax) + 1;
+        Life = new Life(new BootId(chance.NextWide()), Disk.LastTag);
         Kernel = new HostKernel(cluster, this, chance.Fork());
         cluster.See(new Sighting.Booted(cluster.Now, Node, Life));
         StartAgentAfter(agentAfter);
     }
 
-    // Every fifth machine is about to count its boots from 1 again.
+    // Every fifth machine is about to count its boots from 1 again. As many have hardly begun: with another disk they have the same tags once more.
     private static int DrawTag(Prng chance)
     {
         var drawn = (int)chance.Below(Life.TagMax * 5 / 4);
-        return drawn < Life.TagMax ? drawn : Life.TagMax - 1 - (drawn % 3);
+        return drawn < Life.TagMax / 4 ? drawn % 2
+            : drawn < Life.TagMax ? drawn
+            : Life.TagMax - 1 - (drawn % 3);
     }
 
     /// <summary>The agent starts after a while, if the machine still runs then and nobody else started one.</summary>

@@ -76,6 +76,14 @@ internal sealed class NextSights(Chronicle chronicle)
                 : null
         );
 
+    /// <summary>Who sends a snapshot next, and where.</summary>
+    public NextSight<(NodeId From, LinkId Link)> Snapshot { get; } =
+        new(static sighting =>
+            sighting is Sighting.Decided { Effect: Effect.Send { Frame.Message: Message.InstallSnapshot } send }
+                ? (sighting.Node, send.Link)
+                : null
+        );
+
     public void See(Sighting sighting)
     {
         Seat.See(sighting);
@@ -86,6 +94,7 @@ internal sealed class NextSights(Chronicle chronicle)
         Admission.See(sighting);
         Loss.See(sighting);
         Messenger.See(sighting);
+        Snapshot.See(sighting);
     }
 
     public void Forget()
@@ -98,5 +107,6 @@ internal sealed class NextSights(Chronicle chronicle)
         Admission.Forget();
         Loss.Forget();
         Messenger.Forget();
+        Snapshot.Forget();
     }
 }

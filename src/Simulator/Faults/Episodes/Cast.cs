@@ -25,11 +25,18 @@ internal sealed class Cast(Dice dice)
     /// <summary>Without these followers there is a majority only with the victim.</summary>
     public IEnumerable<NodeId> OtherMinority => Followers.Skip(1).Take(dice.Shape.VoterCount / 2);
 
+    /// <summary>As many followers as can be that are no majority.</summary>
+    public NodeSet Minority =>
+        Followers.Take(dice.Shape.VoterCount / 2).Aggregate(default(NodeSet), static (some, voter) => some.With(voter));
+
     /// <summary>Some node has no seat.</summary>
     public bool HasSpare => dice.Shape.NodeCount > dice.Shape.VoterCount;
 
     /// <summary>Those without a seat, in the order in which they get one.</summary>
     public IEnumerable<NodeId> Spares => dice.All.Nodes().Except(voters);
+
+    /// <summary>The first of those; where there is none, the victim.</summary>
+    public NodeId Spare => Spares.Append(Victim).First();
 
     /// <summary>From the beginning; others still hear both.</summary>
     public static Fault.Cut Part(NodeId from, NodeId to, TimeSpan length) =>

@@ -55,9 +55,7 @@ internal static class DiskEpisodes
     private static Episode NewestLogWithoutASeat(Cast cast)
     {
         var lost = cast.Between(1_500, 3_000);
-        var left = cast
-            .Followers.Take(cast.Dice.Shape.VoterCount / 2)
-            .Aggregate(default(NodeSet), static (some, voter) => some.With(voter));
+        var left = cast.Minority;
         return new(
             "newest log without a seat",
             [

@@ -20,6 +20,7 @@ internal sealed record Episode(string Name, ImmutableArray<Fault> Faults)
         .. DiskEpisodes.All,
         .. LinkEpisodes.All,
         .. SuccessionEpisodes.All,
+        .. OperatorEpisodes.All,
     ];
 
     /// <summary>Null: any.</summary>

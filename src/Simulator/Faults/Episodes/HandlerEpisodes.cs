@@ -23,7 +23,37 @@ internal static class HandlerEpisodes
         SilenceOverBeforeItsCommit,
         DroppedWhileAway,
         OffBehindAReboot,
+        FormerLifeHeardLate,
     ];
+
+    // The next life is registered through a peer. Then the frames of the one before come, it says anew what it has, and a handler needs a sound machine (H1).
+    private static Episode FormerLifeHeardLate(Cast cast)
+    {
+        var held = cast.Between(2_400, 2_800);
+        var fence = Handler(cast, "fence", cast.Victim, EventKind.Panic);
+        return new(
+            "former life heard late",
+            [
+                Cast.Part(cast.Victim, cast.Master, held) with
+                {
+                    Holds = true,
+                    OneWay = true,
+                },
+                // Later, so that what is held acknowledges something; and the next boot must not end the connection.
+                Cast.Part(cast.Master, cast.Victim, held) with
+                {
+                    At = cast.Between(200, 240),
+                    OneWay = true,
+                },
+                new Fault.PowerCut(cast.Between(250, 400), cast.Victim, cast.Between(200, 300)),
+                new Fault.HandlersRestart(held, cast.Victim, cast.Between(10, 20)),
+                new Fault.Said(held + cast.Between(40, 80), cast.Master, cast.Master, EventKind.Panic, 6_000),
+            ]
+        )
+        {
+            Handlers = [fence, fence with { Node = cast.Master }],
+        };
+    }
 
     // Its shutdown hangs, and somebody has it switched off: the newest claim is not the one whose fence waits.
     private static Episode OffBehindAReboot(Cast cast)
@@ -91,6 +121,7 @@ internal static class HandlerEpisodes
     private static Episode RestartUnderAStart(Cast cast)
     {
         var ends = cast.Between(300, 600);
+        var fence = Handler(cast, "fence", cast.Witness, EventKind.Panic);
         return new(
             "restart under a start",
             [
@@ -101,7 +132,14 @@ internal static class HandlerEpisodes
             ]
         )
         {
-            Handlers = [Handler(cast, "fence", cast.Witness, EventKind.Panic)],
+            Handlers =
+            [
+                fence,
+                fence with
+                {
+                    Declaration = fence.Declaration with { Name = "drain", Idempotent = !fence.Declaration.Idempotent },
+                },
+            ],
         };
     }
 

@@ -3,7 +3,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Faults.Episodes;
 
-/// <summary>Episodes of words without a tag, which time alone puts to a life (F3).</summary>
+/// <summary>Episodes of words that no tag puts to a life, but time alone (F3), or whose tag more lives have.</summary>
 internal static class LifeEpisodes
 {
     public static readonly Func<Cast, Episode>[] All =
@@ -13,7 +13,44 @@ internal static class LifeEpisodes
         DeathWhileAgentsRestart,
         OldDeathOfAKeptWord,
         LateWordOverUvb,
+        TagsBeginAnew,
+        DeathOnANewDisk,
     ];
+
+    // Each new disk counts from 1: two lives in a row have one tag, and the second one panics, or lives on (S6, L3).
+    private static Episode TagsBeginAnew(Cast cast) =>
+        new(
+            "tags begin anew",
+            [
+                new Fault.LostDisk(default, cast.Spare, cast.Between(200, 500)),
+                new Fault.LostDisk(cast.Between(5_000, 6_000), cast.Spare, cast.Between(3_000, 4_000)),
+                cast.Dice.Chance.Chance(1, 2)
+                    ? new Fault.Panic(cast.Between(16_000, 20_000), cast.Spare, 2_000, cast.Between(1_000, 3_000))
+                    : new Fault.Local(cast.Between(16_000, 20_000), cast.Spare, EventKind.LinkChange, 0),
+            ]
+        )
+        {
+            Untagged = default(NodeSet),
+            Fits = cast.HasSpare,
+        };
+
+    // Its tag is 1, whatever the log knows of its machine.
+    private static Episode DeathOnANewDisk(Cast cast) =>
+        new(
+            "death on a new disk",
+            [
+                .. cast
+                    .Followers.Append(cast.Master)
+                    .Select(voter => new Fault.StalledDisk(default, voter, cast.Between(8_000, 9_000))),
+                new Fault.ProcessCrash(cast.Between(1, 100), cast.Master, cast.Between(20, 100), 0),
+                new Fault.LostDisk(default, cast.Spare, cast.Between(200, 1_000)),
+                new Fault.Panic(cast.Between(6_000, 7_500), cast.Spare, 10_000, cast.Between(4_000, 6_000)),
+            ]
+        )
+        {
+            Untagged = default(NodeSet),
+            Fits = cast.HasSpare,
+        };
 
     // A machine hangs for longer than a window before its watchdog has it panic.
     private static Episode PanicAfterAHang(Cast cast)

@@ -12,7 +12,51 @@ internal static class LinkEpisodes
         HelloOfAShortBoot,
         PresenceOfAShortBoot,
         OvertakenSnapshot,
+        RailCutUnderASnapshot,
+        CatchUpOutOfOrder,
     ];
+
+    // With so few entries to a frame each snapshot is a large one (L2).
+    private static Episode RailCutUnderASnapshot(Cast cast) =>
+        new(
+            "rail cut under a snapshot",
+            [
+                new Fault.ProcessCrash(default, cast.Victim, cast.Between(2_000, 3_000), 0),
+                new Fault.Storm(
+                    cast.Between(300, 500),
+                    cast.Between(800, 1_000),
+                    cast.Master,
+                    EventKind.LinkChange,
+                    30
+                ),
+                new Fault.CutUnderASnapshot(cast.Between(1_600, 1_900), cast.Between(2_000, 5_000)),
+            ]
+        )
+        {
+            Tables = TableLimits.OfBatches(2),
+            CompactsAlone = NodeSet.One(cast.Master),
+            Fits = cast.Dice.Shape.DieCount == 2,
+        };
+
+    // One entry to a frame, far behind, and reached through peers: most of what it is sent is refused (S12).
+    private static Episode CatchUpOutOfOrder(Cast cast)
+    {
+        var away = cast.Between(2_000, 2_500);
+        return new(
+            "catch-up out of order",
+            [
+                cast.Isolate(cast.Victim, default, away),
+                Cast.Part(cast.Master, cast.Victim, away * 3),
+                new Fault.Storm(default, cast.Between(1_500, 2_000), cast.Master, EventKind.LinkChange, 250),
+                new Fault.Noise(away, cast.Between(3_000, 4_000), cast.Dice.All, 0, 0, 300, cast.Between(50, 100)),
+            ]
+        )
+        {
+            Tables = TableLimits.OfBatches(1),
+            CompactsAlone = default(NodeSet),
+            Fits = cast.Dice.Shape.NodeCount == 5,
+        };
+    }
 
     // Nothing that it says in one boot comes before the next one is let in.
     private static Episode HelloOfAShortBoot(Cast cast)
