@@ -150,9 +150,11 @@ public class FoldingRuleTests
     {
         Joins(1, 10);
         Claimed(20, tag: 1);
+        var old = new IncidentId(new LogIndex(index));
         Joins(12, 30);
         Joins(13, 40);
-        Decide(Word(1), 900).ShouldBe(new FoldDecision.New(Victim, new Life(default, 1), 1));
+        Decide(Word(1), 1_000).ShouldBe(new FoldDecision.New(Victim, new Life(default, 1), 1));
+        Decide(Word(1), 900).ShouldBe(Into(old), "its victim has lived on since");
     }
 
     [Theory]

@@ -30,7 +30,16 @@ public sealed class ToldOracleTests
     [InlineData(1, true)]
     public void Node_ThatNamesTheFormerMaster_IsReportedUnlessTheNewOneHasJustBegun(double leadsFor, bool isReported)
     {
-        var trace = Founded().After(30).Agree(Entry(2, new EntryPayload.NoOp(), term: 2)).After(leadsFor);
+        var trace = Founded();
+        var book = IncidentBook.Empty.Apply(Founding, default);
+        foreach (var node in new[] { A, B, C })
+        {
+            var joined = Entry(2 + node.Value, new EntryPayload.Joined(node, LifeOf(node), DiskOf(node)));
+            trace.Agree(joined);
+            book = book.Apply(joined, default);
+        }
+
+        trace.After(30).Agree(Entry(5, new EntryPayload.NoOp(), term: 2)).After(leadsFor);
         foreach (var node in new[] { A, B, C })
         {
             var status = trace.StatusOf(node) with
@@ -40,6 +49,8 @@ public sealed class ToldOracleTests
                 Master = node == C ? A : B,
                 Term = new Term(node == C ? 1 : 2),
                 Health = [NodeHealth.Up, NodeHealth.Up, NodeHealth.Up],
+                CommitIndex = new LogIndex(4),
+                Book = book,
             };
             trace.Add(new Sighting.Told(trace.At, node, status));
         }

@@ -69,6 +69,7 @@ internal static class Folding
         var lived = livedAt(victim, life);
         // Drills are counted too: a claim is known by its life and its number.
         var number = LastClaim(book, victim, life, static _ => true)?.Claim + 1 ?? 0;
+        var isToCome = IsYetToRegister(life, lives, report, victim, livedAt);
         var claim = LastClaim(book, victim, life, IsOfIt);
         if (claim is null)
         {
@@ -88,7 +89,9 @@ internal static class Folding
             : null;
         return earlier is not null ? new FoldDecision.Into(earlier) : new FoldDecision.New(victim, life, number);
 
-        bool IsOfIt(Incident known) => IsAlike(known, words) && !IsOfAnEarlierCount(known, life, lives);
+        // Another disk may have given its tag before: what was over when the present life registered is not of a later one.
+        bool IsOfIt(Incident known) =>
+            IsAlike(known, words) && !(isToCome && known.ClosedAt?.Value <= lives?.CurrentIndex.Value);
     }
 
     /// <summary>The node that the words are about; null: not in this topology.</summary>
@@ -188,11 +191,19 @@ internal static class Folding
     // A drill is known to be false: a death in earnest that was put to it would be told to nobody.
     private static bool IsAlike(Incident known, Words words) => known.IsDrill == words.IsDrill;
 
-    // A life that is yet to register has nothing that was over when the present one did: another disk has given its tag once more.
-    private static bool IsOfAnEarlierCount(Incident known, Life life, NodeLives? lives) =>
+    // Its tag follows the present one, and the word is not known to be old.
+    private static bool IsYetToRegister(
+        Life life,
+        NodeLives? lives,
+        Report report,
+        NodeId victim,
+        Func<NodeId, Life, Instant?> livedAt
+    ) =>
         life.Boot == default
-        && lives?.Current.IsBefore(life) == true
-        && known.ClosedAt?.Value <= lives.CurrentIndex.Value;
+        && lives is not null
+        && lives.Current.IsBefore(life)
+        && !report.AgeIsAtLeast
+        && !HasLivedSince(report, livedAt(victim, lives.Current));
 
     private static Incident? LastClaim(IncidentBook book, NodeId victim, Life life, Func<Incident, bool> which)
     {
