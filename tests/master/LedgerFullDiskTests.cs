@@ -107,6 +107,37 @@ public sealed class LedgerFullDiskTests : IDisposable
         told.Persisted[^1].ShouldBe(writesBefore);
     }
 
+    [Theory]
+    [InlineData(1024)]
+    [InlineData(1)]
+    public void Ledger_EntryIsTakenBackWhileItStalls_NeverHasItOnDisk(int groupMax)
+    {
+        var told = new Told();
+        var ledger = Ledger
+            .Open(folder.Options with { GroupMax = groupMax, RetryEvery = TimeSpan.Zero }, WireCodec.Instance)
+            .Ledger;
+        using (var shell = Sqlite.SqliteConnection.Open(folder.Database, create: false, TimeSpan.Zero))
+        {
+            shell.Execute("BEGIN IMMEDIATE");
+            ledger.Enqueue(new(1), Samples.Append(Samples.Text(1, 1, "taken back")));
+            ledger.WriteWaiting(told.Signals with { Stalled = _ => TakeBack(shell) }).ShouldBeTrue();
+        }
+
+        // The process ends after the one transaction that the disk took.
+        ledger.Abandon();
+
+        var state = folder.Look().State;
+        state.Entries.ShouldBeEmpty();
+        told.Persisted.ShouldBe([3]);
+
+        void TakeBack(Sqlite.SqliteConnection shell)
+        {
+            ledger.Enqueue(new(2), Samples.State(2));
+            ledger.Enqueue(new(3), DiskWrite.Nothing with { TruncateFrom = new LogIndex(1) });
+            shell.Execute("ROLLBACK");
+        }
+    }
+
     [Fact]
     public void Ledger_DatabaseIsReplacedWhileInUse_Fails()
     {

@@ -107,7 +107,7 @@ public sealed class Ledger : IDisposable
         lock (gate)
         {
             EndGroup();
-            FillGroup();
+            FillGroup(options.GroupMax);
         }
 
         return group.Count > 0 && WriteGroup(listener);
@@ -220,7 +220,7 @@ public sealed class Ledger : IDisposable
             // Only what needs no fsync of its own: a durable write that comes soon takes it along.
             WaitUntil(options.ShowWithin, () => durableWaiting > 0);
 
-            FillGroup();
+            FillGroup(options.GroupMax);
             return group.Count > 0;
         }
     }
@@ -231,10 +231,10 @@ public sealed class Ledger : IDisposable
         group.Clear();
     }
 
-    private void FillGroup()
+    private void FillGroup(int weightMax)
     {
         var weight = 0;
-        while (waiting.TryPeek(out var next) && (group.Count == 0 || weight + next.Weight <= options.GroupMax))
+        while (waiting.TryPeek(out var next) && (group.Count == 0 || weight + next.Weight <= weightMax))
         {
             group.Add(waiting.Dequeue());
             weight += next.Weight;
@@ -243,18 +243,24 @@ public sealed class Ledger : IDisposable
     }
 
     /// <summary>Tries until the group is written.</summary>
+    /// <remarks>What comes while the disk refuses a group joins it: it may take back what the group holds, as with a recovery, and a disk
+    /// with room for the one alone would bring that into force at the next start. All of it joins, so only the queue bounds that transaction.</remarks>
     /// <returns>False: failed, or closing while the disk takes no writes.</returns>
     private bool WriteGroup(LedgerSignals listener)
     {
-        var isAwaited = group.Exists(work => work.IsDurable);
-        awaited = isAwaited ? group.OfType<LedgerWork.Write>().Last().Ticket : awaited;
+        bool isAwaited;
+        var isCommitted = false;
         string? stalledFor = null;
         while (true)
         {
+            isAwaited = group.Exists(work => work.IsDurable);
+            awaited = isAwaited ? group.OfType<LedgerWork.Write>().Last().Ticket : awaited;
             try
             {
                 if (writer.Commit(group))
                 {
+                    isCommitted = true;
+
                     // Told before it is marked, as nobody waits for the mark: it may be one write behind (B5).
                     Tell();
                 }
@@ -293,6 +299,12 @@ public sealed class Ledger : IDisposable
                 if (WaitUntil(options.RetryEvery, () => closing))
                 {
                     return false;
+                }
+
+                // Where only its mark was refused the group is not written again, and what joined it would be told and lost.
+                if (!isCommitted)
+                {
+                    FillGroup(int.MaxValue);
                 }
             }
         }

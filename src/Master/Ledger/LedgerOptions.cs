@@ -26,7 +26,7 @@ public sealed record LedgerOptions
     public int QueuedMax { get; init; } = 1024 * QueuedPerUnpersisted;
 
     /// <summary>Most work of one transaction, in entries plus writes; more than one entry per fsync, and less than a
-    /// second of it. Default 1,024.</summary>
+    /// second of it. One that the disk has refused takes all that waits. Default 1,024.</summary>
     public int GroupMax { get; init; } = 1024;
 
     /// <summary>Incidents kept for operators; the oldest closed ones go first. Default 100,000.</summary>

@@ -4,7 +4,8 @@ namespace ClusterRas.Master;
 
 /// <summary>Carries one group of work into the database and then the mark. Used by one thread at a time.</summary>
 /// <remarks>Throws what SQLite or the mark's file throw, and <see cref="LedgerException"/> for a broken rule. After any
-/// exception the same group may be given again, if <see cref="WriteTrouble"/> calls the exception passing.</remarks>
+/// exception the same group may be given again, if <see cref="WriteTrouble"/> calls the exception passing; with more behind
+/// it, unless it was committed.</remarks>
 internal sealed class LedgerWriter : IDisposable
 {
     /// <summary>How long an operator's shell may hold the database before that counts as a stall.</summary>
