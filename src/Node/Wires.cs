@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Net;
 using ClusterRas.Fabric;
@@ -54,9 +55,13 @@ internal sealed class Wires
     public void Follow(Effect.MapTaken taken)
     {
         Grpc.Follow(GrpcLinkAddress.AllOf(taken.Map, self, listening), taken.Links);
+        Urma?.Members = EidsOf(taken.Map);
         Urma?.Follow(UrmaLinkAddress.AllOf(taken.Map, self), taken.Links);
         uvb?.Follow(UvbLinkAddress.AllOf(taken.Map, self), taken.Links);
     }
+
+    private static FrozenSet<Eid> EidsOf(Topology map) =>
+        map.Nodes.SelectMany(node => node.Dies).Select(die => die.Eid).ToFrozenSet();
 
     private ITransport WireOf(TransportKind kind) =>
         kind switch
@@ -78,7 +83,10 @@ internal sealed class Wires
                 LibraryPath = options.UrmaLibrary ?? named.LibraryPath,
             },
             log
-        );
+        )
+        {
+            Members = EidsOf(map),
+        };
     }
 
     private UvbTransport NewUvb(NodeOptions options, Topology map, ILogger log)

@@ -125,7 +125,9 @@ internal sealed class UrmaRail(UrmaTransport transport, Die die, Eid local) : IU
     public void Arrived(UrmaPort port, int slot, int length, Eid from, uint fromJetty)
     {
         var bytes = port.Received(slot, length);
-        if (NodeMessageCodec.TryRead(bytes, out var message))
+        // A node that has just left the map keeps its links while it may lead or vote, and so long its death is news.
+        var isKnown = byPeer.TryGetValue(from, out var link) || transport.Members.Contains(from);
+        if (isKnown && NodeMessageCodec.TryRead(bytes, out var message))
         {
             ThreadPool.UnsafeQueueUserWorkItem(
                 static heard => heard.Rail.Hear(heard.From, heard.Message),
@@ -133,7 +135,7 @@ internal sealed class UrmaRail(UrmaTransport transport, Die die, Eid local) : IU
                 preferLocal: false
             );
         }
-        else if (!byPeer.TryGetValue(from, out var link))
+        else if (link is null)
         {
             NoteStranger("a message of nobody in the map", from, fromJetty);
         }

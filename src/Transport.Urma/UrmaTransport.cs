@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Sentry;
@@ -44,6 +45,13 @@ public sealed class UrmaTransport : INativeWire
 
     /// <summary>Told of what kernels say; null: nobody listens, and only heartbeats are answered. On the pool; set before the start.</summary>
     public Action<Die, Eid, NodeMessage>? NodeMessageHeard { get; set; }
+
+    /// <summary>Eids of the map, whose kernels are heard also where it plans no link to them. Default: none.</summary>
+    public FrozenSet<Eid> Members
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    } = FrozenSet<Eid>.Empty;
 
     internal NodeId Self { get; }
 

@@ -59,6 +59,25 @@ public sealed class StockKernelTests : IDisposable
     }
 
     [Fact]
+    public async Task Panic_OfAStrangerWithAMembersCna_IsNotTaken()
+    {
+        var cluster = NewCluster(daemons: 1);
+        var witness = cluster[1];
+        await cluster.StartAloneAsync(witness);
+        var eid = ClusterMap.EidOf(9, 0);
+        using var stranger = new StockKernel(eid);
+
+        stranger.Say(ClusterMap.EidOf(1, 0), Panic(2) with { Eid = eid });
+
+        await cluster.UntilAsync(
+            "it is heard",
+            () => Task.FromResult(witness.HasSaid("nobody in the map") || witness.HasSaid("word.raised"))
+        );
+        witness.HasSaid("word.raised").ShouldBeFalse();
+        (await witness.IncidentsAsync()).ShouldBeEmpty();
+    }
+
+    [Fact]
     public async Task Panic_WithoutAMajority_IsNotAcked()
     {
         var cluster = NewCluster(daemons: 3);
