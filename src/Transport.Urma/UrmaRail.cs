@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Diagnostics.CodeAnalysis;
 using ClusterRas.Fabric;
+using ClusterRas.Protocol;
 using ClusterRas.Sentry;
 using ClusterRas.Transport.Urma.Native;
 
@@ -130,8 +131,8 @@ internal sealed class UrmaRail(UrmaTransport transport, Die die, Eid local) : IU
         if (isKnown && NodeMessageCodec.TryRead(bytes, out var message))
         {
             ThreadPool.UnsafeQueueUserWorkItem(
-                static heard => heard.Rail.Hear(heard.From, heard.Message),
-                (Rail: this, From: from, Message: message),
+                static heard => heard.Rail.Hear(heard.From, heard.Message, heard.Since),
+                (Rail: this, From: from, Message: message, Since: port.EmptyAt),
                 preferLocal: false
             );
         }
@@ -283,7 +284,7 @@ internal sealed class UrmaRail(UrmaTransport transport, Die die, Eid local) : IU
         }
     }
 
-    private void Hear(Eid from, NodeMessage message)
+    private void Hear(Eid from, NodeMessage message, Instant since)
     {
         if (message.Type == NodeMessageType.Heartbeat && byPeer.TryGetValue(from, out var link))
         {
@@ -291,7 +292,7 @@ internal sealed class UrmaRail(UrmaTransport transport, Die die, Eid local) : IU
         }
         else
         {
-            transport.NodeMessageHeard?.Invoke(die, from, message);
+            transport.NodeMessageHeard?.Invoke(die, from, message, since);
         }
     }
 

@@ -78,6 +78,76 @@ public sealed class StockKernelTests : IDisposable
     }
 
     [Fact]
+    public async Task Panic_ThatEndedWhileItsWitnessStoodStill_IsReportedAndNotAcked()
+    {
+        var cluster = NewCluster(daemons: 1);
+        await cluster.StartAloneAsync(cluster[1]);
+        using var kernel = new StockKernel(ClusterMap.EidOf(2, 0));
+        cluster[1].Freeze();
+        await kernel.SayThroughItsWindowAsync(ClusterMap.EidOf(1, 0), Panic(2) with { TimeoutMs = 2000 });
+
+        cluster[1].Thaw();
+
+        await cluster.SameOnAllAsync("one panic of n2", list => list is [{ VictimNodeName: "n2" }]);
+        await cluster.UntilAsync(
+            "its word has ended",
+            () => Task.FromResult(cluster[1].HasSaid("window.over") || kernel.Acks.Count > 0)
+        );
+        kernel.Acks.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task Panic_ReadAfterItsVictimHasRebooted_IsOfTheLifeBefore()
+    {
+        var cluster = NewCluster(daemons: 3);
+        var (witness, victim) = (cluster[1], cluster[4]);
+        await cluster.StartAsync(cluster.Nodes);
+        await cluster.SaidAsync(cluster[2], "n4 joined with boot");
+        victim.Kill();
+        witness.Freeze();
+        using (var kernel = new StockKernel(ClusterMap.EidOf(4, 0)))
+        {
+            await kernel.SayThroughItsWindowAsync(ClusterMap.EidOf(1, 0), Panic(4) with { TimeoutMs = 2000 });
+        }
+
+        var mark = cluster[2].LogMark;
+        victim.NewBoot();
+        victim.Start();
+        await cluster.SaidAsync(cluster[2], "n4 joined with boot", mark);
+
+        witness.Thaw();
+
+        // Where the life was called silent meanwhile the word goes to that claim, else it is one that is closed at once.
+        await cluster.SaidAsync(witness, "incident.released");
+        witness.HasSaid("Late at n1").ShouldBeTrue();
+        await cluster.SameOnAllAsync(
+            "that a life of n4 is over, and no panic of the present one",
+            list =>
+                list.Any(one => one is { VictimNodeName: "n4", CloseReason: CloseReason.Rebooted })
+                && !list.Any(one => one is { Kind: EventKind.Panic, CloseReason: not CloseReason.Rebooted })
+        );
+    }
+
+    [Fact]
+    public async Task Panic_ThatGoesOnWhenItsWitnessResumes_IsAcked()
+    {
+        var cluster = NewCluster(daemons: 1);
+        await cluster.StartAloneAsync(cluster[1]);
+        using var kernel = new StockKernel(ClusterMap.EidOf(2, 0));
+        var panic = Panic(2) with { TimeoutMs = 2000 };
+        cluster[1].Freeze();
+        await kernel.SayThroughItsWindowAsync(ClusterMap.EidOf(1, 0), panic);
+
+        cluster[1].Thaw();
+        await kernel.SayUntilAckedAsync(ClusterMap.EidOf(1, 0), panic);
+
+        await cluster.SameOnAllAsync(
+            "a panic of n2, acked",
+            list => list.Any(one => one is { VictimNodeName: "n2", AckedCount: > 0 })
+        );
+    }
+
+    [Fact]
     public async Task Panic_WithoutAMajority_IsNotAcked()
     {
         var cluster = NewCluster(daemons: 3);

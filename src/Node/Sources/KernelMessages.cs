@@ -9,6 +9,8 @@ namespace ClusterRas.Node.Sources;
 /// A kernel says its event once a second until somebody answers, on each DIE by itself. The first copy is raised; the answer is sent
 /// when the cluster has given it, and again with each copy that comes later, for then it has not arrived. The messages have no number:
 /// the eid, the number that the sender's kernel drew when it started, and the instant of the first copy name the word.
+/// A message is dated by the earliest instant at which it may have come, so what a witness that stood still reads late is old. A copy that
+/// is read in time after it shows a kernel that dies now, perhaps in a later life than that date tells: it is a word of its own.
 /// </remarks>
 internal sealed class KernelMessages(
     int number,
@@ -24,6 +26,9 @@ internal sealed class KernelMessages(
 
     /// <summary>A kernel that goes on later than this after its window says something new.</summary>
     private static readonly TimeSpan CopiesEndWithin = TimeSpan.FromSeconds(2);
+
+    /// <summary>A kernel waits so long after each copy before it says the next or gives up.</summary>
+    private static readonly TimeSpan Round = TimeSpan.FromSeconds(1);
 
     private readonly Lock gate = new();
     private readonly OrderedDictionary<(EventKind Kind, Eid Eid), Held> held = [];
@@ -49,7 +54,8 @@ internal sealed class KernelMessages(
 
     /// <summary>A message of 40 bytes has come on a jetty of this node; from any thread.</summary>
     /// <param name="from">Whose it is by the adapter's word.</param>
-    public void Hear(Die die, Eid from, NodeMessage message)
+    /// <param name="since">It came then or later.</param>
+    public void Hear(Die die, Eid from, NodeMessage message, Instant since)
     {
         if (KindOf(message) is not { } kind)
         {
@@ -65,17 +71,22 @@ internal sealed class KernelMessages(
         lock (gate)
         {
             var now = clock();
-            if (held.TryGetValue((kind, from), out var known) && known.IsCopy(message, now))
+            var isLate = now - since > Round;
+            var known = held.GetValueOrDefault((kind, from)) is { } last && last.Message == message ? last : null;
+            if (known is null || known.IsOverAt(since))
             {
-                if (known.Answer is { } answer && now <= known.Report.WindowEnds)
-                {
-                    say(known.Die, from, answer);
-                    return;
-                }
+                known = Hold(kind, die, from, message, since, known) with { WasReadLate = isLate };
             }
-            else
+            else if (known.WasReadLate && !isLate)
             {
-                known = Hold(kind, die, from, message, now);
+                known = Renew(kind, die, known, since);
+            }
+
+            known = held[(kind, from)] = known.WithCopy(since, isLate);
+            if (known.Answer is { } answer && known.IsWaitedForAt(now))
+            {
+                say(known.Die, from, answer);
+                return;
             }
 
             into(new Input.Raised(known.Report, Device));
@@ -122,9 +133,10 @@ internal sealed class KernelMessages(
         }
 
         var (key, known) = held.GetAt(at);
-        if (clock() > known.Report.WindowEnds)
+        var now = clock();
+        if (!known.IsWaitedForAt(now))
         {
-            reason = "its window is over";
+            reason = now > known.Report.WindowEnds ? "its window is over" : "its window may be over";
             return ReleaseOutcome.Late;
         }
 
@@ -138,11 +150,24 @@ internal sealed class KernelMessages(
         return ReleaseOutcome.Acked;
     }
 
-    private Held Hold(EventKind kind, Die die, Eid from, NodeMessage message, Instant now)
+    // The window of the old word is kept where it leaves time to answer: by a later end the master would wait for handlers too long.
+    private Held Renew(EventKind kind, Die die, Held old, Instant since)
+    {
+        var made = Hold(kind, die, old.Message.Eid, old.Message, since, old);
+        return since + Round <= old.Report.AckBy
+            ? made with
+            {
+                Report = made.Report with { WindowEnds = old.Report.WindowEnds },
+            }
+            : made;
+    }
+
+    /// <param name="before">The word that was made of the same message; null: none.</param>
+    private Held Hold(EventKind kind, Die die, Eid from, NodeMessage message, Instant since, Held? before)
     {
         // As the driver would have numbered it: unlike any other of this boot of either kernel.
         var msgid = ((ulong)die.Value << 56) | ((ulong)message.Cna << 32) | message.RandomId;
-        var start = (ulong)now.Nanoseconds;
+        var start = (ulong)since.Nanoseconds;
         var cna = new Cna(message.Cna);
         DeviceRecord record =
             kind == EventKind.Panic
@@ -154,7 +179,7 @@ internal sealed class KernelMessages(
             held.RemoveAt(0);
         }
 
-        var made = new Held(witness.Report(record, now), die, message, null);
+        var made = new Held(witness.Report(record, since), die, message, null) { MayEndAt = before?.MayEndAt };
         held.Add((kind, from), made);
         return made;
     }
@@ -173,7 +198,30 @@ internal sealed class KernelMessages(
     /// <param name="Answer">Null: not given yet.</param>
     private sealed record Held(Report Report, Die Die, NodeMessage Message, NodeMessage? Answer)
     {
-        public bool IsCopy(NodeMessage message, Instant now) =>
-            message == Message && (Report.WindowEnds is not { } ends || now <= ends + CopiesEndWithin);
+        /// <summary>Its first copy may have lain here for more than a round.</summary>
+        public bool WasReadLate { get; init; }
+
+        /// <summary>The earliest end of the kernel's window, by copies that were read late; null: there were none.</summary>
+        public Instant? MayEndAt { get; init; }
+
+        private Instant LastCopyAt { get; init; }
+
+        public bool IsOverAt(Instant at) => at > Report.WindowEnds + CopiesEndWithin;
+
+        /// <summary>Beyond the earliest end only a copy shows that the kernel waits yet, and only for its round (S7).</summary>
+        public bool IsWaitedForAt(Instant now) =>
+            now <= Report.WindowEnds && (MayEndAt is not { } end || now <= end || now <= LastCopyAt + Round);
+
+        public Held WithCopy(Instant since, bool isLate) =>
+            this with
+            {
+                LastCopyAt = Instant.Max(LastCopyAt, since),
+                MayEndAt = isLate
+                    ? Instant.Min(
+                        MayEndAt ?? Instant.Never,
+                        since + TimeSpan.FromMilliseconds(Report.Words.WindowMs ?? 0)
+                    )
+                    : MayEndAt,
+            };
     }
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using ClusterRas.Fabric;
+using ClusterRas.Protocol;
 
 namespace ClusterRas.Transport.Urma.Native;
 
@@ -105,6 +106,10 @@ internal sealed unsafe partial class UrmaPort : IDisposable
 
     /// <summary>Most messages that may lie here unread.</summary>
     public int ReceiveSlots => receiveSlots;
+
+    /// <summary>When the queue of what was received was last found empty, by <see cref="MonotonicClock"/>; for the port's own thread.</summary>
+    /// <remarks>Records carry no time: all that is known of a message is that it came since.</remarks>
+    public Instant EmptyAt { get; private set; } = MonotonicClock.Now;
 
     /// <summary>Native memory of all ports of this process.</summary>
     public static long BytesHeld => Interlocked.Read(ref bytesHeld);
@@ -331,13 +336,19 @@ internal sealed unsafe partial class UrmaPort : IDisposable
             }
         }
 
+        // The clock is read before the look: this thread may stand still between the two.
+        var lookedAt = MonotonicClock.Now;
         while ((count = Poll(received!, records)) > 0)
         {
             for (var at = 0; at < count; at++)
             {
                 TakeReceived(records[at]);
             }
+
+            lookedAt = MonotonicClock.Now;
         }
+
+        EmptyAt = count == 0 ? lookedAt : EmptyAt;
     }
 
     private static int Poll(UrmaCompletionQueueHandle queue, UrmaRecord* records)

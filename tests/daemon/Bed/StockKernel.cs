@@ -53,6 +53,17 @@ internal sealed class StockKernel : IUrmaPortOwner, IDisposable
         heard.ShouldNotBeEmpty("no ack has come");
     }
 
+    /// <summary>Says a message once a round until its window is over, as a kernel does that nobody answers.</summary>
+    public async Task SayThroughItsWindowAsync(Eid to, NodeMessage message)
+    {
+        using var rounds = new PeriodicTimer(Round);
+        for (var round = 0; round <= message.TimeoutMs / 1000; round++)
+        {
+            Say(to, message);
+            await rounds.WaitForNextTickAsync();
+        }
+    }
+
     /// <summary>Says a message once; what is sent on a dead link looks successful.</summary>
     public void Say(Eid to, NodeMessage message)
     {

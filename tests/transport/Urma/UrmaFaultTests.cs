@@ -189,7 +189,7 @@ public sealed class UrmaFaultTests
             pair.Options
         )
         {
-            NodeMessageHeard = (die, from, message) => heard.Enqueue((die, from, message)),
+            NodeMessageHeard = (die, from, message, _) => heard.Enqueue((die, from, message)),
         };
         var sink = new RecordingSink();
         await a.StartAsync(sink, CancellationToken.None);

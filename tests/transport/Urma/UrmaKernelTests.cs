@@ -1,12 +1,11 @@
 using System.Collections.Concurrent;
 using ClusterRas.Fabric;
-using ClusterRas.Protocol;
 using ClusterRas.Sentry;
 using ClusterRas.Transport.Urma;
 
 namespace ClusterRas.Transport.Tests;
 
-/// <summary>Whose kernel is heard, and what is told with its word.</summary>
+/// <summary>Whose kernel is heard.</summary>
 public sealed class UrmaKernelTests
 {
     private static readonly Die Die0 = TransportPair.Die0;
@@ -47,7 +46,7 @@ public sealed class UrmaKernelTests
 
     private async Task StartAsync(UrmaPair pair, UrmaTransport a)
     {
-        a.NodeMessageHeard = (_, _, message) => heard.Enqueue(message);
+        a.NodeMessageHeard = (_, _, message, _) => heard.Enqueue(message);
         await a.StartAsync(new RecordingSink(), CancellationToken.None);
         await pair.StartBAsync();
     }
