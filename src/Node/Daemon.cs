@@ -75,7 +75,7 @@ internal sealed class Daemon : IAsyncDisposable
         var opening = Ledger.Open(new LedgerOptions { Folder = options.DataFolder }, LedgerWire.Codec);
         ledger = opening.Ledger;
         TellOpening(opening);
-        life = new Life(options.Boot, ledger.NextTag(options.Boot));
+        life = BootTag.Take(options.Boot, options.TagPath, ledger, log);
 
         var start = new RunStart(
             new NodeIdentity(

@@ -47,6 +47,9 @@ internal sealed record NodeOptions
     /// <summary>This boot.</summary>
     public required BootId Boot { get; init; }
 
+    /// <summary>The file that keeps this boot's tag, whatever becomes of the data folder.</summary>
+    public required string TagPath { get; init; }
+
     /// <summary>True: what is ordinary is logged, too.</summary>
     public bool IsVerbose { get; init; }
 

@@ -66,7 +66,7 @@ internal sealed class NodeOptionsReader
             problems.Add($"{raw.NameOf("--record")} {record}: there is such a file; expected the name of a new one");
         }
 
-        return topology is null || node is null || raw.Data is null
+        return topology is null || node is null || raw.Data is null || problems.Count > 0
             ? null
             : new NodeOptions
             {
@@ -82,6 +82,7 @@ internal sealed class NodeOptionsReader
                 Handlers = handlers,
                 Channels = channels,
                 Boot = boot,
+                TagPath = BootTag.PathOf(raw.BootIdPath, topology.Cluster, node.Name),
                 Protocol = TunedProtocol.Of(topology),
                 RecordPath = raw.Record,
                 Wires = wires,

@@ -110,6 +110,57 @@ public sealed class RestartTests : IDisposable
     }
 
     [Fact]
+    public async Task Node_WhoseDataIsEmptiedWithinABoot_KeepsItsLifeAndCountsOn()
+    {
+        var node = cluster[1];
+        await LifeOfAStartAsync(node);
+        node.NewBoot();
+        var before = await LifeOfAStartAsync(node);
+        before.Tag.ShouldBe(2u);
+
+        Directory.Delete(node.Data, recursive: true);
+
+        (await LifeOfAStartAsync(node)).ShouldBe(before);
+        node.NewBoot();
+        (await LifeOfAStartAsync(node)).Tag.ShouldBe(3u);
+    }
+
+    [Fact]
+    public async Task Node_RestoredFromACopyOfAnEarlierBoot_KeepsItsLife()
+    {
+        var node = cluster[1];
+        await LifeOfAStartAsync(node);
+        var copy = Path.Combine(cluster.Folder, "copy.db");
+        File.Copy(Path.Combine(node.Data, "ledger.db"), copy);
+        node.NewBoot();
+        await LifeOfAStartAsync(node);
+        node.NewBoot();
+        var before = await LifeOfAStartAsync(node);
+
+        Directory.Delete(node.Data, recursive: true);
+        (await Rasd.RunAsync([.. node.Arguments(), "--restore", copy])).Status.ShouldBe(0);
+
+        (await LifeOfAStartAsync(node)).ShouldBe(before);
+    }
+
+    [Fact]
+    public async Task Node_WhoseLedgerIsSetAsideUnread_KeepsItsLife()
+    {
+        var node = cluster[1];
+        await LifeOfAStartAsync(node);
+        node.NewBoot();
+        var before = await LifeOfAStartAsync(node);
+
+        foreach (var file in Directory.GetFiles(node.Data))
+        {
+            await File.WriteAllTextAsync(file, new string('x', 8192));
+        }
+
+        (await LifeOfAStartAsync(node)).ShouldBe(before);
+        Directory.GetDirectories(node.Data).ShouldHaveSingleItem("what was set aside");
+    }
+
+    [Fact]
     public async Task SecondDaemon_OnTheSameData_RefusesAndHarmsNothing()
     {
         await cluster.StartAsync(Control);
@@ -125,4 +176,12 @@ public sealed class RestartTests : IDisposable
     public void Dispose() => cluster.Dispose();
 
     private RealNode[] Control => [cluster[1], cluster[2], cluster[3]];
+
+    private async Task<LifeView> LifeOfAStartAsync(RealNode node)
+    {
+        node.Start();
+        var status = await cluster.UntilAsync("it answers", node.StatusAsync);
+        (await node.StopAsync()).ShouldBe(0);
+        return status.Life;
+    }
 }

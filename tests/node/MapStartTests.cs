@@ -77,6 +77,7 @@ public sealed class MapStartTests
             Listen = [.. file.Nodes[0].Dies.Select(die => die.Grpc)],
             Listening = new ListenPlan([], isInsecure: true),
             Boot = new BootId(1),
+            TagPath = "",
             Protocol = new ProtocolOptions(),
         };
         var places = MapStart.Listen(

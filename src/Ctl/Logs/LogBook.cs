@@ -328,6 +328,18 @@ internal static partial class LogBook
         new("storage.resumed", "Disk and ledger", "The disk takes writes again.", ""),
         new("ledger.note", "Disk and ledger", "SQLite has something to say about the ledger.", ""),
         new(
+            "tag.unread",
+            "Disk and ledger",
+            "The file that keeps this boot's tag is damaged or cannot be read. The ledger's tag is taken, and the file is written anew.",
+            "Nothing, unless it comes again: then see who else writes there."
+        ),
+        new(
+            "tag.not_kept",
+            "Disk and ledger",
+            "This boot's tag is in the data folder alone. If that is emptied or exchanged without a reboot, the cluster may take it for one.",
+            "Let rasd write in the folder that is named, and start it anew."
+        ),
+        new(
             "ledger.wiped",
             "Disk and ledger",
             "The ledger failed its checks and is treated as wiped; the old files are kept beside it. The node is filled by the others.",

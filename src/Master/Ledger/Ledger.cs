@@ -47,8 +47,11 @@ public sealed class Ledger : IDisposable
 
     /// <summary>The tag of this boot's life: the stored one for the boot that is stored, else the next, 1 to 999 and 1
     /// again. It is fsynced before it is returned. To be called before <see cref="Start"/>.</summary>
+    /// <param name="boot">This boot.</param>
+    /// <param name="given">The tag that this boot has already, maybe of another ledger: it goes before both, and the count
+    /// goes on from it. Null: none is known.</param>
     /// <exception cref="LedgerException">The disk did not take it; the process cannot go on without a life.</exception>
-    public int NextTag(BootId boot)
+    public int NextTag(BootId boot, int? given = null)
     {
         if (thread is not null)
         {
@@ -56,12 +59,12 @@ public sealed class Ledger : IDisposable
         }
 
         var at = writer.At;
-        if (at.Tag != 0 && at.Boot == boot)
+        if (at.Tag != 0 && at.Boot == boot && (given ?? at.Tag) == at.Tag)
         {
             return at.Tag;
         }
 
-        var next = at with { Boot = boot, Tag = TagAfter(at.Tag), Writes = at.Writes + 1 };
+        var next = at with { Boot = boot, Tag = given ?? TagAfter(at.Tag), Writes = at.Writes + 1 };
         try
         {
             writer.Take(next);

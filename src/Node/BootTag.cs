@@ -1,0 +1,93 @@
+using System.Globalization;
+using System.Text;
+using ClusterRas.Fabric;
+using ClusterRas.Master;
+using ClusterRas.Options;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node;
+
+/// <summary>Keeps a boot's tag outside the data folder, too: with another tag the cluster would take the same boot for a reboot.</summary>
+/// <remarks>One line, boot id and tag. It is of use within its boot only, so it needs no fsync.</remarks>
+internal static partial class BootTag
+{
+    private const string FolderDefault = "/run/clusterras";
+
+    /// <summary>Where it is kept. Who names a boot id of his own stands in for a machine, and the tag lies beside that.</summary>
+    public static string PathOf(string bootIdPath, string cluster, string node)
+    {
+        var named = Path.GetFullPath(bootIdPath);
+        var folder = named == NodeOption.Of("boot_id_file").Default ? null : Path.GetDirectoryName(named);
+        return Path.Combine(folder ?? FolderDefault, $"{cluster}.{node}.tag");
+    }
+
+    /// <summary>This boot's life, which the ledger has by then. Whatever is wrong with the file is told, and no more.</summary>
+    /// <exception cref="LedgerException">The ledger's disk did not take it.</exception>
+    public static Life Take(BootId boot, string path, Ledger ledger, ILogger log)
+    {
+        var kept = Read(boot, path, log);
+        var life = new Life(boot, ledger.NextTag(boot, kept));
+        if (kept is null)
+        {
+            Write(life, path, log);
+        }
+
+        return life;
+    }
+
+    /// <summary>Null: there is none of this boot.</summary>
+    private static int? Read(BootId boot, string path, ILogger log)
+    {
+        if (!File.Exists(path))
+        {
+            return null;
+        }
+
+        // A pipe has no length either, and would be waited for.
+        byte[] bytes = [];
+        var refusal = new FileInfo(path) is { Exists: true, Length: > 0 } ? InputFile.Refusal(path, out bytes) : null;
+        if (
+            Encoding.ASCII.GetString(bytes).Split(' ', '\n') is [{ Length: 32 } id, var number, ""]
+            && UInt128.TryParse(id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var its)
+            && int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var tag)
+            && tag is >= 1 and <= Life.TagMax
+        )
+        {
+            return its == boot.Value ? tag : null;
+        }
+
+        log.TagUnread(path, refusal ?? "it holds no boot id and tag");
+        return null;
+    }
+
+    private static void Write(Life life, string path, ILogger log)
+    {
+        try
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(path) ?? FolderDefault);
+
+            // Made anew, so that no link leads the write elsewhere. Half a line has no end, and is not believed.
+            File.Delete(path);
+            using var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write);
+            file.Write(Encoding.ASCII.GetBytes(FormattableString.Invariant($"{life.Boot.Value:x32} {life.Tag}\n")));
+        }
+        catch (Exception trouble) when (trouble is IOException or UnauthorizedAccessException)
+        {
+            log.TagNotKept(path, trouble.Message.TrimEnd('.'));
+        }
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        EventName = "tag.unread",
+        Message = "{Path} cannot be used: {Reason}; this boot's tag is the ledger's"
+    )]
+    private static partial void TagUnread(this ILogger log, string path, string reason);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        EventName = "tag.not_kept",
+        Message = "This boot's tag cannot be kept in {Path}: {Reason}; a start with another data folder may pass for a reboot"
+    )]
+    private static partial void TagNotKept(this ILogger log, string path, string reason);
+}
