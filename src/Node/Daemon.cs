@@ -106,7 +106,7 @@ internal sealed class Daemon : IAsyncDisposable
         var moments = new Moments(TimeProvider.System);
         telemetry = TelemetryExport.Create(options.Node, map, () => Feed!.ReadAsync(), Version, TimeProvider.System);
         wires = new Wires(options, map, listening, logs.CreateLogger("link"));
-        roster = new HandlerRoster(Post, TimeProvider.System);
+        roster = new HandlerRoster(Post, TimeProvider.System) { Signalled = stopped };
         clocks = new PeerClocks(options.Node.Id, TimeProvider.System);
         notifier = new Notifier(
             options.Channels,

@@ -36,6 +36,15 @@ public sealed class ExecutableHandlerTests : IDisposable
     }
 
     [Fact]
+    public async Task Program_ThatAloneIsToldToEnd_IsFailed()
+    {
+        await StartAsync("kill -TERM $$", 20_000);
+        (await Node.Programs.ReportAsync(Panic())).Verdict.ShouldBe(Verdict.Failed);
+        var incident = (await cluster.SameOnAllAsync("it", list => list is [{ AckedCount: 1 }])).Single();
+        incident.HandlerResults.Single().Message.ShouldBe("exit status 143");
+    }
+
+    [Fact]
     public async Task Program_ThatHangs_IsKilledAtItsDeadlineWithItsChildren()
     {
         await StartAsync("""sleep 1000 & echo $$ $! >"$1"; wait""", 1500);

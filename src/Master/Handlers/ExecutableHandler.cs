@@ -23,6 +23,9 @@ public sealed class ExecutableHandler(
     public HandlerDeclaration Declaration => declaration;
 
     /// <inheritdoc />
+    public bool SharesSignals => true;
+
+    /// <inheritdoc />
     public async Task<HandlerResult> RunAsync(HandlerCall call, CancellationToken stop)
     {
         // Where the system's own disk hangs, not even a shell may begin. That costs a thread of its own, and neither the caller's nor one of

@@ -10,10 +10,16 @@ public sealed class HandlerRoster(Action<Input> into, TimeProvider time)
     /// <summary>A program that has lost its connection is back in less, and its master asks nobody else while it takes it for connected here.</summary>
     private static readonly TimeSpan BackWithin = TimeSpan.FromSeconds(1);
 
+    /// <summary>A signal to all of a service may end a program before this process has heard it.</summary>
+    private static readonly TimeSpan SignalHeardWithin = TimeSpan.FromMilliseconds(250);
+
     private readonly Lock gate = new();
     private readonly SortedDictionary<string, List<IHandler>> present = new(StringComparer.Ordinal);
     private readonly HashSet<Task> running = [];
     private TaskCompletionSource added = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Ends when this process is told to end, which may be seconds before it does. Null: no signal comes.</summary>
+    public Task? Signalled { get; init; }
 
     /// <summary>A handler is here now. Disposing the result takes it away.</summary>
     /// <remarks>Two connections of one name are one handler: the newest gets the calls.</remarks>
@@ -112,11 +118,13 @@ public sealed class HandlerRoster(Action<Input> into, TimeProvider time)
         var started = time.GetTimestamp();
         using var timeout = new CancellationTokenSource(call.Deadline, time);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
+        IHandler? handler = null;
         HandlerResult result;
         try
         {
             // A handler that ignores its token is left to itself at its deadline.
-            result = await ConnectedAsync(call.Handler, deadline.Token).ConfigureAwait(false) is { } handler
+            handler = await ConnectedAsync(call.Handler, deadline.Token).ConfigureAwait(false);
+            result = handler is not null
                 ? await handler.RunAsync(call, deadline.Token).WaitAsync(deadline.Token).ConfigureAwait(false)
                 : Result(call, HandlerOutcome.Absent, "left before its start");
         }
@@ -132,10 +140,27 @@ public sealed class HandlerRoster(Action<Input> into, TimeProvider time)
             result = Result(call, HandlerOutcome.Failed, error.Message);
         }
 
+        // Whatever its status: one that catches the signal to tidy up ends as it likes.
+        if (result.Outcome == HandlerOutcome.Failed && handler is { SharesSignals: true })
+        {
+            await AwaitSignalAsync(call.Deadline - time.GetElapsedTime(started), stop).ConfigureAwait(false);
+        }
+
         // Whatever ends because this process does has said nothing of its work: the next process is asked anew.
-        if (result.Outcome == HandlerOutcome.Done || !stop.IsCancellationRequested)
+        var isEnding = stop.IsCancellationRequested || Signalled is { IsCompleted: true };
+        if (result.Outcome == HandlerOutcome.Done || !isEnding)
         {
             Answer(call, result);
+        }
+    }
+
+    /// <summary>For no more than half of what is left until the deadline: a failure is still heard in time.</summary>
+    private async Task AwaitSignalAsync(TimeSpan left, CancellationToken stop)
+    {
+        if (Signalled is not null && left > TimeSpan.Zero)
+        {
+            var within = left / 2 < SignalHeardWithin ? left / 2 : SignalHeardWithin;
+            await Signalled.WaitAsync(within, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

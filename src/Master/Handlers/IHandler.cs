@@ -8,6 +8,9 @@ public interface IHandler
     /// <summary>What the ledger knows of it.</summary>
     HandlerDeclaration Declaration { get; }
 
+    /// <summary>True: a signal to this process's group, or to its service, ends it too.</summary>
+    bool SharesSignals => false;
+
     /// <summary>Does the work of one incident, once. May throw; may ignore the token, and is then not waited for.</summary>
     /// <remarks>Called on the thread that decides for this node: returns at once, and does what can take long elsewhere.</remarks>
     /// <param name="call">What happened; its incident id is the key by which repeats are known.</param>

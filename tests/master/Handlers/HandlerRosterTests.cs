@@ -17,17 +17,7 @@ public sealed class HandlerRosterTests : IDisposable
     private readonly CancellationTokenSource stopping = new();
     private readonly HandlerRoster roster;
 
-    public HandlerRosterTests() =>
-        roster = new HandlerRoster(
-            input =>
-            {
-                if (input is Input.HandlerAnswered answered)
-                {
-                    answers.Enqueue(answered.Result);
-                }
-            },
-            TimeProvider.System
-        );
+    public HandlerRosterTests() => roster = new HandlerRoster(Hear, TimeProvider.System);
 
     [Fact]
     public async Task Start_OfAProgramThatDoesNotBegin_HoldsNobodyUpAndIsTimedOut()
@@ -54,6 +44,41 @@ public sealed class HandlerRosterTests : IDisposable
         await roster.DrainAsync();
 
         answers.ShouldBeEmpty("the next process is asked anew");
+    }
+
+    [Theory]
+    [InlineData("kill -TERM $$", 0)]
+    [InlineData("exit 0", 1)]
+    public async Task Start_OfAProgramThatEndsWhileTheDaemonLeaves_IsAnsweredOnlyIfDone(string script, int count)
+    {
+        var leaving = new HandlerRoster(Hear, TimeProvider.System) { Signalled = Task.CompletedTask };
+        leaving.Add(Program(["/bin/sh", "-c", script]));
+        leaving.Start(Call(TimeSpan.FromSeconds(30)), stopping.Token);
+        await leaving.DrainAsync();
+
+        answers.Count.ShouldBe(count);
+    }
+
+    [Theory]
+    [InlineData("kill -TERM $$", 30_000, 250)]
+    [InlineData("trap 'exit 1' TERM; kill -TERM $$", 30_000, 250)]
+    [InlineData("kill -TERM $$", 200, 100)]
+    public async Task Start_OfAProgramThatEndsBeforeTheDaemonHearsTheSignal_HasNoAnswer(
+        string script,
+        int deadlineMs,
+        int waitMs
+    )
+    {
+        var (signal, time) = (new TaskCompletionSource(), new StandingTime());
+        var leaving = new HandlerRoster(Hear, time) { Signalled = signal.Task };
+        leaving.Add(Program(["/bin/sh", "-c", script]));
+        leaving.Start(Call(TimeSpan.FromMilliseconds(deadlineMs)), stopping.Token);
+        Until.True(() => !answers.IsEmpty || time.Timers.Contains(TimeSpan.FromMilliseconds(waitMs)), "its end");
+
+        signal.SetResult();
+        await leaving.DrainAsync();
+
+        answers.ShouldBeEmpty();
     }
 
     // It had lost its connection, and its master did not know that yet.
@@ -228,6 +253,14 @@ public sealed class HandlerRosterTests : IDisposable
 
     public void Dispose() => stopping.Dispose();
 
+    private void Hear(Input input)
+    {
+        if (input is Input.HandlerAnswered answered)
+        {
+            answers.Enqueue(answered.Result);
+        }
+    }
+
     private static bool IsOpen(ulong pipe)
     {
         pipe.ShouldNotBe(0u);
@@ -248,6 +281,19 @@ public sealed class HandlerRosterTests : IDisposable
 
     private static HandlerCall Call(TimeSpan deadline, string handler = "fence") =>
         new(new IncidentId(new LogIndex(9)), handler, new NodeId(2), EventKind.Panic, null, deadline, new Term(5));
+
+    private sealed class StandingTime : TimeProvider
+    {
+        public ConcurrentQueue<TimeSpan> Timers { get; } = new();
+
+        public override long GetTimestamp() => 0;
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            Timers.Enqueue(dueTime);
+            return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        }
+    }
 
     private sealed class SlowHandler(string name) : IHandler
     {
