@@ -145,6 +145,7 @@ internal sealed class Daemon : IAsyncDisposable
             mapAtStart.Topology,
             map,
             MayBeginAnewAsync,
+            () => MonotonicClock.Now,
             (span, stop) => Task.Delay(span, TimeProvider.System, stop)
         );
         handover = new Handover(Feed, wishes, Post);
@@ -170,6 +171,9 @@ internal sealed class Daemon : IAsyncDisposable
 
     /// <summary>Ends when the map has other timing or limits than those that this core keeps for life: another one is to take its place.</summary>
     public Task OtherTiming { get; private set; } = Task.CompletedTask;
+
+    /// <summary>That has come well after the others have begun anew.</summary>
+    public bool IsLate => timing.IsLate;
 
     /// <summary>Listens, dials, reads; done when it does.</summary>
     public async Task StartAsync()
@@ -227,7 +231,7 @@ internal sealed class Daemon : IAsyncDisposable
     }
 
     /// <summary>Before a stop that is wanted: whoever is master sees to it that another one is, and the cluster misses nobody.</summary>
-    public async Task LeaveAsync()
+    public async Task LeaveAsync(string why)
     {
         var before = await Feed.ReadAsync().WaitAsync(LeaveWithin).ConfigureAwait(false);
         if (before.Role != RaftRole.Leader)
@@ -235,14 +239,9 @@ internal sealed class Daemon : IAsyncDisposable
             return;
         }
 
-        var name = options.Node.Name;
+        var warrant = new Warrant($"rasd on {options.Node.Name}", why, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
         var (refusal, after) = await handover
-            .LeaveAsync(
-                before.Term,
-                new Warrant($"rasd on {name}", "rasd is stopped", DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()),
-                LeaveWithin,
-                stopping.Token
-            )
+            .LeaveAsync(before.Term, warrant, LeaveWithin, stopping.Token)
             .ConfigureAwait(false);
         if (refusal.Length > 0)
         {

@@ -236,19 +236,15 @@ static async Task<(int Status, NodeOptions? Next)> RunOnceAsync(
         }
 
         await Task.WhenAny(stopped, daemon.Failure, daemon.OtherTiming).ConfigureAwait(false);
-        if (!daemon.Failure.IsCompleted && !stopped.IsCompleted)
-        {
-            // Nobody is asked to take over: all others do the same now.
-            log.TimingChanged();
-            ending.Change(TimeSpan.FromSeconds(10), Timeout.InfiniteTimeSpan);
-            return (0, options with { ListensAlready = daemon.Listening });
-        }
+        var beginsAnew = !stopped.IsCompleted;
 
-        if (!daemon.Failure.IsCompleted)
+        // Who begins anew in time asks nobody to take over: all others do the same now.
+        if (!daemon.Failure.IsCompleted && (!beginsAnew || daemon.IsLate))
         {
+            var why = beginsAnew ? "rasd begins anew with other timing" : "rasd is stopped";
             try
             {
-                await Task.WhenAny(daemon.LeaveAsync(), daemon.Failure).Unwrap().ConfigureAwait(false);
+                await Task.WhenAny(daemon.LeaveAsync(why), daemon.Failure).Unwrap().ConfigureAwait(false);
             }
             catch (Exception error) when (error is TimeoutException or OperationCanceledException)
             {
@@ -262,6 +258,13 @@ static async Task<(int Status, NodeOptions? Next)> RunOnceAsync(
             log.Failed(await daemon.Failure.ConfigureAwait(false));
             await daemon.EndRecordingAsync().ConfigureAwait(false);
             EndFailed(logs);
+        }
+
+        if (beginsAnew)
+        {
+            log.TimingChanged();
+            ending.Change(TimeSpan.FromSeconds(10), Timeout.InfiniteTimeSpan);
+            return (0, options with { ListensAlready = daemon.Listening });
         }
     }
 

@@ -7,12 +7,14 @@ namespace ClusterRas.Node;
 /// <param name="began">The map of that beginning.</param>
 /// <param name="map">The one in force.</param>
 /// <param name="isKept">The next start would begin with the map in force, and nothing is cut off by it.</param>
+/// <param name="now">The monotonic clock.</param>
 /// <param name="pause">Waits so long.</param>
 internal sealed class TimingWatch(
     NodeId self,
     Topology began,
     CurrentMap map,
     Func<CancellationToken, Task<bool>> isKept,
+    Func<Instant> now,
     Func<TimeSpan, CancellationToken, Task> pause
 )
 {
@@ -22,7 +24,13 @@ internal sealed class TimingWatch(
     /// <summary>By then whoever asked for the map has his answer, and all who are there know that it is committed.</summary>
     private static readonly TimeSpan SettlesWithin = TimeSpan.FromMilliseconds(500);
 
-    private readonly TaskCompletionSource seen = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    /// <summary>By then those whom nothing holds up have begun anew, and can take over.</summary>
+    private static readonly TimeSpan OthersBackWithin = SettlesWithin + TimeSpan.FromSeconds(1);
+
+    private readonly TaskCompletionSource<Instant> seen = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>This node is to begin anew, and well after the others.</summary>
+    public bool IsLate { get; private set; }
 
     private bool IsOther =>
         map.Topology.FindNode(self) is not null && TunedProtocol.Of(map.Topology) != TunedProtocol.Of(began);
@@ -32,7 +40,7 @@ internal sealed class TimingWatch(
     {
         if (IsOther)
         {
-            seen.TrySetResult();
+            seen.TrySetResult(now());
         }
     }
 
@@ -40,10 +48,12 @@ internal sealed class TimingWatch(
     public async Task ChangedAsync(CancellationToken stop)
     {
         await pause(RunsAtLeast, stop).ConfigureAwait(false);
-        await seen.Task.WaitAsync(stop).ConfigureAwait(false);
+        var seenAt = await seen.Task.WaitAsync(stop).ConfigureAwait(false);
         do
         {
             await pause(SettlesWithin, stop).ConfigureAwait(false);
         } while (!IsOther || !await isKept(stop).ConfigureAwait(false));
+
+        IsLate = now() - seenAt > OthersBackWithin;
     }
 }

@@ -82,6 +82,44 @@ public sealed class TimingTests
         cluster[3].Log().Count(line => line.Contains("timing.changed", StringComparison.Ordinal)).ShouldBe(1);
     }
 
+    [Fact]
+    public async Task Master_ThatItsHandlerHasHeldUp_HandsOverBeforeItBeginsAnew()
+    {
+        using var cluster = new RealCluster(nodeCount: 3);
+        var late = cluster[1];
+        late.Options.AddRange(["--handler", "slow:memory:12000=/bin/sleep 60"]);
+        await cluster.StartAsync();
+        await cluster.UntilAsync(
+            "the handler is there",
+            async () => (await late.StatusAsync())!.Handlers is [{ ConnectedAtNodes.Count: 1 }]
+        );
+        await MakeMasterAsync();
+        await late.Programs.ReportAsync(
+            new ReportRequest
+            {
+                Kind = Wire.V1.EventKind.MemoryFault,
+                NodeName = late.Name,
+                WindowMs = 30_000,
+            }
+        );
+
+        await ApplyAsync(cluster, Calm);
+        await cluster.SaidAsync(cluster[2], "timing.changed");
+        await cluster.SaidAsync(cluster[3], "timing.changed");
+        await MakeMasterAsync();
+
+        await cluster.SaidAsync(late, "timing.changed");
+        late.HasSaid("rasd.handed_over").ShouldBeTrue();
+
+        Task MakeMasterAsync() =>
+            cluster.UntilAsync(
+                $"{late.Name} is master",
+                async () =>
+                    await cluster.MasterAsync() == late
+                    || (await Rasctl.RunAsync(cluster.TopologyPath, "transfer", "--to", late.Name)).Status == 0
+            );
+    }
+
     private static string FileOf(RealNode node) => node.Data + ".record";
 
     private static ProtocolOptions TimingIn(string recording)

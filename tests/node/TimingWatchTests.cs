@@ -29,6 +29,22 @@ public sealed class TimingWatchTests
         pauses.ShouldBe([2, 0.5, 0.5, 0.5]);
     }
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(2, false)]
+    [InlineData(3, true)]
+    public async Task Node_HeldUpForMoreThanASecond_IsLate(int refusals, bool isLate)
+    {
+        keptAfter = refusals;
+        var watch = NewWatch();
+        var changed = watch.ChangedAsync(CancellationToken.None);
+
+        Take(watch, Map(TimingProfile.Calm.Tuning, 0, 1));
+        await changed;
+
+        watch.IsLate.ShouldBe(isLate);
+    }
+
     [Fact]
     public async Task Map_ThatIsTakenBackAtOnce_IsNotFollowed()
     {
@@ -62,6 +78,7 @@ public sealed class TimingWatchTests
             Began,
             map,
             _ => Task.FromResult(keptAfter-- <= 0),
+            () => default(Instant) + TimeSpan.FromSeconds(pauses.Sum()),
             (span, _) =>
             {
                 pauses.Add(span.TotalSeconds);
