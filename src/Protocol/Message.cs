@@ -38,6 +38,9 @@ public abstract record Message
 
         /// <summary>Version of the speaker's program, for people; empty: it is too old to tell.</summary>
         public string Version { get; init; } = "";
+
+        /// <summary>The speaker's; all zero: it is too old to tell.</summary>
+        public Rhythm Rhythm { get; init; }
     }
 
     /// <summary>The hello is not accepted; says why, for the other side's log.</summary>

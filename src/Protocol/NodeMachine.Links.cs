@@ -301,6 +301,7 @@ public sealed partial class NodeMachine
             Recoveries = raft.Recoveries,
             MapKin = map.Kin,
             Version = identity.Version,
+            Rhythm = options.Rhythm,
         };
         LinkTable.Emit(outlet.Now, link, hello, outlet);
     }
@@ -357,6 +358,7 @@ public sealed partial class NodeMachine
         }
 
         peers[hello.Node] = hello;
+        links.NoteRhythm(hello.Node, hello.Rhythm);
         processes.Note(outlet.Now, hello, sentAt);
         raft.NoteDisk(hello.Node, hello.Disk);
         if (!link.IsUsable)

@@ -159,4 +159,12 @@ public sealed partial class NodeMachine
 
     private bool HasSeat(NodeId node) =>
         raft.Voters.Any(voter => voter.Node == node) || raft.CommittedVoters.Any(voter => voter.Node == node);
+
+    private MapDesk NewMapDesk() =>
+        new(map, raft)
+        {
+            Book = () => book,
+            Appended = () => master.AppendedBook,
+            LeastRoundTrip = links.LeastRoundTrip,
+        };
 }

@@ -141,7 +141,7 @@ public sealed partial class NodeMachine
 
     private bool? IsThere(NodeId node) =>
         node == self
-        || outlet.Now - watch.SignOf(node) <= options.SilentAfter
+        || watch.HasSignOf(node)
         || links.IsHeardBySomebody(outlet.Now, node)
         || links.HealthOf(outlet.Now, node) == NodeHealth.AgentDown
             ? true
@@ -154,7 +154,7 @@ public sealed partial class NodeMachine
     private SilenceVerdict SilenceOf(NodeId node)
     {
         var now = outlet.Now;
-        if (now - watch.SignOf(node) <= options.SilentAfter || !watch.WasAskedInVain(node))
+        if (watch.HasSignOf(node) || !watch.WasAskedInVain(node))
         {
             return SilenceVerdict.Heard;
         }
@@ -169,9 +169,9 @@ public sealed partial class NodeMachine
                 continue;
             }
 
-            // Who is out of the map goes by an old one, with its rhythm: what it hears counts, and nobody waits for it to listen.
+            // Who is out of the map goes by an old one: what it hears counts, and nobody waits for it to listen.
             var isWaitedFor = map.Has(other);
-            if (!links.Vectors.TryGetValue(other, out var said) || now - said.At > options.HeartbeatEvery * 2)
+            if (links.FreshVector(now, other, node) is not { } vector)
             {
                 if (isWaitedFor)
                 {
@@ -183,13 +183,13 @@ public sealed partial class NodeMachine
             }
 
             var isLinked = false;
-            foreach (var heard in said.Vector)
+            foreach (var heard in vector)
             {
                 if (heard.Node == node)
                 {
                     isLinked = true;
                     refused |= heard.Refused && isWaitedFor;
-                    if (heard.AgoMs >= 0 && heard.AgoMs <= options.SilentAfter.TotalMilliseconds)
+                    if (heard.AgoMs >= 0 && heard.AgoMs <= links.RhythmOf(node).SilentAfter.TotalMilliseconds)
                     {
                         return SilenceVerdict.Heard;
                     }
@@ -197,7 +197,7 @@ public sealed partial class NodeMachine
             }
 
             var isYetToLink = !isLinked && now - links.AddedAt(node) < ReadsMapWithin;
-            if (isYetToLink || !links.HasListened(now, other))
+            if (isYetToLink || !links.HasListened(now, other, node))
             {
                 if (isWaitedFor)
                 {

@@ -106,7 +106,8 @@ public sealed partial class NodeMachine
             IsLinked = node => node == self.Node || links.IsLinked(node),
             ToOwnReporter = answer => reporter!.OnAnswer(answer),
             Silence = SilenceOf,
-            IsHeard = node => node == self.Node || outlet.Now - watch.SignOf(node) <= options.SilentAfter,
+            IsHeard = node => node == self.Node || watch.HasSignOf(node),
+            LongestSilence = node => links.LongestSilence(outlet.Now, node),
             EvidenceOf = EvidenceOf,
             LivedAt = LivedAt,
             SpokeAt = SpokeAt,
@@ -125,7 +126,7 @@ public sealed partial class NodeMachine
             IsSilentAt = (witness, node) => links.IsSilentAt(outlet.Now, witness, node),
         };
         master.OnStopWish = keeper.OnWish;
-        master.OnMapWish = new MapDesk(map, raft) { Book = () => book, Appended = () => master.AppendedBook }.OnWish;
+        master.OnMapWish = NewMapDesk().OnWish;
         reporter = new ReporterMachine(self.Node, self.Life, stored, options, outlet, now)
         {
             Targets = ReportTargets,

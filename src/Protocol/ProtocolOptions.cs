@@ -64,8 +64,11 @@ public sealed record ProtocolOptions
     public TimeSpan SuspectAfter => new(HeartbeatEvery.Ticks * HeartbeatsMissed);
 
     /// <summary>The silence time: nobody heard a node for this long on a rail.</summary>
-    public TimeSpan SilentAfter => SuspectAfter + ProbeWithin;
+    public TimeSpan SilentAfter => Rhythm.SilentAfter;
 
     /// <summary>One rail of a peer was not heard for this long: a beat more than the silence time, for its turn is every other one.</summary>
-    public TimeSpan RailSilentAfter => SilentAfter + HeartbeatEvery;
+    public TimeSpan RailSilentAfter => Rhythm.RailSilentAfter;
+
+    /// <summary>What peers must know of all this to judge this node's silence.</summary>
+    public Rhythm Rhythm => new(HeartbeatEvery, SuspectAfter, ProbeWithin);
 }

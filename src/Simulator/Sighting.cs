@@ -28,7 +28,8 @@ internal abstract record Sighting(TimeSpan At, NodeId Node, Topic Topic = Topic.
         NodeId Node,
         NodeIdentity Identity,
         StoredState State,
-        bool HasForeignMap = false
+        bool HasForeignMap = false,
+        TimeSpan SilentAfter = default
     ) : Sighting(At, Node);
 
     /// <summary>An agent is gone.</summary>

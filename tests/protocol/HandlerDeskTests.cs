@@ -64,6 +64,7 @@ public class HandlerDeskTests
             Find = id => incident?.Id == id ? incident : null,
             IsBack = _ => isBack,
             IsSilent = one => one.FellSilent,
+            LongestSilence = static _ => new ProtocolOptions().SilentAfter,
             IsCutShort = (_, _) => false,
             AckBy = (_, after) => ackBy > after ? ackBy : Instant.Never,
         };

@@ -135,14 +135,14 @@ public class LinkTableTests
     [InlineData(750.001, false)]
     public void Witness_HasListened_IfItHasSaidSoAllTheTime(double pauseMs, bool hasListened)
     {
-        links.HasListened(At(0), Other).ShouldBeFalse();
+        links.HasListened(At(0), Other, Peer).ShouldBeFalse();
         Says(Other, 0);
         Says(Other, 500);
         Says(Other, 500 + pauseMs);
-        links.HasListened(At(1_050), Other).ShouldBeFalse();
-        links.HasListened(At(1_300), Other).ShouldBe(hasListened);
+        links.HasListened(At(1_050), Other, Peer).ShouldBeFalse();
+        links.HasListened(At(1_300), Other, Peer).ShouldBe(hasListened);
         links.NoteListensAnew(Other);
-        links.HasListened(At(9_000), Other).ShouldBeFalse();
+        links.HasListened(At(9_000), Other, Peer).ShouldBeFalse();
     }
 
     [Theory]

@@ -16,6 +16,7 @@ public class MapDeskTests
         {
             Book = static () => IncidentBook.Empty,
             Appended = static () => IncidentBook.Empty,
+            LeastRoundTrip = static _ => null,
         };
         bed.IsElected();
         bed.Has(1, 6);

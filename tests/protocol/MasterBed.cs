@@ -56,6 +56,7 @@ internal sealed class MasterBed
             LivedAt = (_, _) => LivedAt,
             SpokeAt = (_, _) => LivedAt,
             ToldLife = _ => Told,
+            LongestSilence = _ => Options.SilentAfter,
             ToldDisk = node => Book.Lives.GetValueOrDefault(node)?.Disk ?? default,
         };
         Does(Options.ElectionTimeoutMax.TotalMilliseconds, () => Raft.Wake(isHeartbeat: false));

@@ -34,6 +34,9 @@ internal sealed class MiniCluster
 
     public ProtocolOptions Options { get; }
 
+    /// <summary>What a node goes by from its next start, where that is not what all do.</summary>
+    public Dictionary<int, ProtocolOptions> OwnOptions { get; } = [];
+
     /// <summary>The map of the first start.</summary>
     public Topology Topology { get; }
 
@@ -84,7 +87,7 @@ internal sealed class MiniCluster
                 (ulong)((node * 977) + Boot[node] + (starts[node]++ * 101))
             ),
             Files[node],
-            Options,
+            OwnOptions.GetValueOrDefault(node, Options),
             Disks[node].State,
             Now
         );

@@ -26,7 +26,7 @@ public sealed class TopicTests
     [Fact]
     public void Oracle_ThatLooksForSomething_AsksForATopicThatHasIt()
     {
-        var oracles = Judges.All(new ProtocolOptions());
+        IOracle[] oracles = [.. Judges.All(new ProtocolOptions()), .. Judges.OfAnyRhythm(new ProtocolOptions())];
         var registers = oracles.SelectMany(oracle => oracle.Reads).Distinct();
         oracles
             .SelectMany(oracle => NeverShown(oracle.GetType(), oracle.Sees))
@@ -43,6 +43,7 @@ public sealed class TopicTests
     public void Oracle_ThatIsWritten_IsSworn() =>
         Judges
             .All(new ProtocolOptions())
+            .UnionBy(Judges.OfAnyRhythm(new ProtocolOptions()), oracle => oracle.GetType())
             .Select(oracle => oracle.GetType())
             .ShouldBe(
                 typeof(IOracle).Assembly.GetTypes().Where(type => type.IsClass && type.IsAssignableTo(typeof(IOracle))),

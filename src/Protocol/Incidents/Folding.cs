@@ -50,6 +50,11 @@ internal static class Folding
             return new FoldDecision.UnknownVictim();
         }
 
+        if (EndedIn(book, victim, words) is { } full)
+        {
+            return new FoldDecision.Into(full);
+        }
+
         var lives = book.Lives.GetValueOrDefault(victim);
         if (lives is not null && !NamesLife(words, lives))
         {
@@ -122,6 +127,14 @@ internal static class Folding
     /// that time is about the life before only where the node has lived on since, or a fresh death would pass for an old one.</remarks>
     public static bool IsAboutLifeBefore(Report report, NodeLives lives, Instant? livedAt) =>
         (report.AgeIsAtLeast || report.RaisedAt < lives.JoinedAt) && HasLivedSince(report, livedAt);
+
+    // A full incident does not store the word, but how it ended. Its witness may have booted since, and know its age no more.
+    private static Incident? EndedIn(IncidentBook book, NodeId victim, Words words) =>
+        words.Kind.IsFatal()
+            ? book.Incidents.Values.FirstOrDefault(known =>
+                known.Victim == victim && known.IsFull && known.Releases.Exists(ended => ended.Report == words.Id)
+            )
+            : null;
 
     // Who says of itself that it reboots lives on for a moment.
     private static bool HasLivedSince(Report report, Instant? livedAt) => livedAt > report.RaisedAt + Slack;

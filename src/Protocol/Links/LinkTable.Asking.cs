@@ -61,7 +61,9 @@ internal sealed partial class LinkTable
     }
 
     private bool IsHeardBy(Instant now, NodeId peer, NodeId node) =>
-        vectors.TryGetValue(peer, out var said) && now - said.At <= options.SilentAfter && Hears(said.Vector, node);
+        vectors.TryGetValue(peer, out var said)
+        && now - said.At <= RhythmOf(peer).SilentAfter
+        && Hears(said.Vector, node);
 
     // Each peer carries a copy with a number of its own: a copy that is dropped as seen would not be answered that way.
     private void SendThrough(Instant now, NodeId peer, NodeId to, Message message, Outlet outlet)

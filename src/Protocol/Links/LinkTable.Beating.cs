@@ -37,7 +37,7 @@ internal sealed partial class LinkTable
     {
         if (Find(id) is { } link)
         {
-            link.Score.NoteBeat(now, options.HeartbeatEvery * (takesTurns ? byPeer[id.Peer].Count : 1));
+            link.Score.NoteBeat(now, RhythmOf(id.Peer).HeartbeatEvery * (takesTurns ? byPeer[id.Peer].Count : 1));
         }
     }
 
@@ -114,5 +114,6 @@ internal sealed partial class LinkTable
         return true;
     }
 
-    private bool IsHeardOn(Instant now, Link link) => link.HeardAt is { } at && now - at <= options.RailSilentAfter;
+    private bool IsHeardOn(Instant now, Link link) =>
+        link.HeardAt is { } at && now - at <= RhythmOf(link.Id.Peer).RailSilentAfter;
 }

@@ -89,6 +89,7 @@ internal sealed partial class LinkTable
             relayedAt.Remove(peer);
             listeningAt.Remove(peer);
             addedAt.Remove(peer);
+            slower.Remove(peer);
         }
     }
 }

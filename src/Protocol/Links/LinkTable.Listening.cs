@@ -8,58 +8,68 @@ internal sealed partial class LinkTable
     private readonly Dictionary<NodeId, Instant> relayedAt = [];
     private readonly Dictionary<NodeId, Instant> listeningAt = [];
     private readonly Dictionary<NodeId, Instant> addedAt = [];
+    private readonly Dictionary<NodeId, Rhythm> slower = [];
     private Instant listeningFrom;
+
+    /// <summary>By which a node is judged: its own where that is slower than ours, for it cannot be heard more often than it beats (S9).</summary>
+    public Rhythm RhythmOf(NodeId node) => slower.Count > 0 && slower.TryGetValue(node, out var its) ? its : rhythm;
+
+    /// <summary>A peer has told its rhythm.</summary>
+    public void NoteRhythm(NodeId peer, Rhythm told)
+    {
+        slower.Remove(peer);
+        if (rhythm.OrSlower(told) is var its && its != rhythm)
+        {
+            slower.Add(peer, its);
+        }
+    }
+
+    /// <summary>The longest silence time of a node and of those that are heard, whose word on it is waited for.</summary>
+    public TimeSpan LongestSilence(Instant now, NodeId node) =>
+        slower
+            .Where(peer => peer.Key == node || IsHeard(now, peer.Key))
+            .Aggregate(rhythm, static (slowest, peer) => slowest.OrSlower(peer.Value))
+            .SilentAfter;
 
     /// <summary>Since when there is a link to a node at all: before that nobody could hear it here.</summary>
     public Instant AddedAt(NodeId node) => addedAt.GetValueOrDefault(node);
 
     /// <summary>This node has listened for the whole silence time, and had no frame of that node, direct or relayed.</summary>
-    public bool IsSilentHere(Instant now, NodeId node)
-    {
-        var last = Instant.Max(listeningFrom, HeardAt(node) ?? AddedAt(node));
-        return now - Instant.Max(last, relayedAt.GetValueOrDefault(node)) > options.SilentAfter;
-    }
+    public bool IsSilentHere(Instant now, NodeId node) =>
+        now - Instant.Max(listeningFrom, LastFrameAt(node)) > RhythmOf(node).SilentAfter;
 
     /// <summary>This node has listened for the whole silence time.</summary>
     public bool HasListened(Instant now) => now - listeningFrom > options.SilentAfter;
 
-    /// <summary>That node's process has listened for the whole silence time: whom it has not heard has said nothing.</summary>
-    public bool HasListened(Instant now, NodeId witness) =>
-        listeningAt.TryGetValue(witness, out var since) && now - since > options.SilentAfter;
+    /// <summary>A witness's process has listened for the whole silence time of a node: if it has not heard that one, it has said nothing.</summary>
+    public bool HasListened(Instant now, NodeId witness, NodeId node) =>
+        listeningAt.TryGetValue(witness, out var since)
+        // Of a slower one that is known only up to its last beat.
+        && Instant.Min(now, vectors[witness].At + (rhythm.HeartbeatEvery * 2)) - since > RhythmOf(node).SilentAfter;
+
+    /// <summary>Whom a witness hears, to judge a node by; null: it has not said so within two of its beats, or, where these are slow, not since that node's last frame.</summary>
+    public EquatableArray<Heard>? FreshVector(Instant now, NodeId witness, NodeId node) =>
+        vectors.TryGetValue(witness, out var said)
+        && now - said.At <= RhythmOf(witness).HeartbeatEvery * 2
+        && (now - said.At <= rhythm.HeartbeatEvery * 2 || said.At > LastFrameAt(node))
+            ? said.Vector
+            : null;
 
     /// <summary>The same as <see cref="IsSilentHere"/>, of another node by its own vector, not older than two beats.</summary>
-    public bool IsSilentAt(Instant now, NodeId witness, NodeId node)
-    {
-        if (
-            !vectors.TryGetValue(witness, out var said)
-            || now - said.At > options.HeartbeatEvery * 2
-            || !HasListened(now, witness)
-        )
-        {
-            return false;
-        }
-
-        foreach (var heard in said.Vector)
-        {
-            if (heard.Node == node && heard.AgoMs >= 0 && heard.AgoMs <= options.SilentAfter.TotalMilliseconds)
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
+    public bool IsSilentAt(Instant now, NodeId witness, NodeId node) =>
+        FreshVector(now, witness, node) is { } vector && HasListened(now, witness, node) && !Hears(vector, node);
 
     /// <summary>Another process of a peer, or one with another map: it has listened for no time yet.</summary>
     public void NoteListensAnew(NodeId peer) => listeningAt.Remove(peer);
 
+    private Instant LastFrameAt(NodeId node) =>
+        Instant.Max(HeardAt(node) ?? AddedAt(node), relayedAt.GetValueOrDefault(node));
+
     // A peer that says nothing for two beats and the time of a probe may have been paused, and then it listened to nobody either.
     private void NoteListening(Instant now, NodeId peer)
     {
-        if (
-            !listeningAt.ContainsKey(peer)
-            || now - vectors[peer].At > (options.HeartbeatEvery * 2) + options.ProbeWithin
-        )
+        var its = RhythmOf(peer);
+        if (!listeningAt.ContainsKey(peer) || now - vectors[peer].At > (its.HeartbeatEvery * 2) + its.ProbeWithin)
         {
             listeningAt[peer] = now;
         }

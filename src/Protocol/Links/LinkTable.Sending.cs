@@ -53,7 +53,7 @@ internal sealed partial class LinkTable
         var sent = 0;
         foreach (var (peer, (vector, at)) in vectors)
         {
-            if (peer == to || now - at > options.SilentAfter || !Hears(vector, to))
+            if (peer == to || now - at > RhythmOf(peer).SilentAfter || !Hears(vector, to))
             {
                 continue;
             }

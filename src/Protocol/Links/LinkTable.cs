@@ -8,6 +8,7 @@ internal sealed partial class LinkTable
 {
     private readonly NodeId self;
     private readonly ProtocolOptions options;
+    private readonly Rhythm rhythm;
     private readonly SortedDictionary<LinkId, Link> links = [];
     private Link[] all = [];
     private readonly List<Link> owing = [];
@@ -20,6 +21,7 @@ internal sealed partial class LinkTable
     {
         this.self = self;
         this.options = options;
+        rhythm = options.Rhythm;
         relay = new Relay(self, prng.NextBits() >> 1);
         clock = new BeatClock(options.HeartbeatEvery, options.BeatsGather, now + prng.Below(options.HeartbeatEvery));
         listeningFrom = now;
@@ -103,9 +105,13 @@ internal sealed partial class LinkTable
     /// <summary>The same, by more than a hello.</summary>
     public Instant? SpokeAt(NodeId node) => byPeer.GetValueOrDefault(node)?.Max(static link => link.SpokeAt);
 
+    /// <summary>The shortest round trip to a node on any rail; null: none was measured.</summary>
+    public TimeSpan? LeastRoundTrip(NodeId node) =>
+        byPeer.GetValueOrDefault(node)?.Min(static link => link.Transit.LeastRoundTrip);
+
     /// <summary>Heard on some rail within the silence time.</summary>
     public bool IsHeard(Instant now, NodeId node) =>
-        node == self || (HeardAt(node) is { } at && now - at <= options.SilentAfter);
+        node == self || (HeardAt(node) is { } at && now - at <= RhythmOf(node).SilentAfter);
 
     /// <summary>A link on some rail is up: this node and that one have taken each other's hello.</summary>
     public bool IsLinked(NodeId node) =>
@@ -280,7 +286,7 @@ internal sealed partial class LinkTable
     {
         foreach (var heard in vector)
         {
-            if (heard.Node == node && heard.AgoMs >= 0 && heard.AgoMs <= options.SilentAfter.TotalMilliseconds)
+            if (heard.Node == node && heard.AgoMs >= 0 && heard.AgoMs <= RhythmOf(node).SilentAfter.TotalMilliseconds)
             {
                 return true;
             }

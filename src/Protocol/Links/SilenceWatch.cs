@@ -42,6 +42,9 @@ internal sealed class SilenceWatch(
         return answers.TryGetValue(node, out var answer) ? Instant.Max(heard, answer.At) : heard;
     }
 
+    /// <summary>A node has given a sign within its silence time.</summary>
+    public bool HasSignOf(NodeId node) => outlet.Now - SignOf(node) <= links.RhythmOf(node).SilentAfter;
+
     /// <summary>When the last probe that a node has answered in this life left: it lived after that; null: none.</summary>
     public Instant? AnswerOf(NodeId node, Life life) =>
         answers.TryGetValue(node, out var answer) && answer.Life == life ? answer.ProbedAt : null;
@@ -53,8 +56,8 @@ internal sealed class SilenceWatch(
     /// <summary>It was asked, had its time to answer, and what had come here by then has been taken.</summary>
     public bool WasAskedInVain(NodeId node) =>
         suspicions.TryGetValue(node, out var suspicion)
-        && RipeAt(suspicion) <= outlet.Now
-        && echo.TakenUpTo >= RipeAt(suspicion);
+        && suspicion.RipeAt <= outlet.Now
+        && echo.TakenUpTo >= suspicion.RipeAt;
 
     /// <summary>Suspects on whom the log has nothing yet and of whom only the others' word is missing.</summary>
     public NodeId[] Overdue()
@@ -134,7 +137,7 @@ internal sealed class SilenceWatch(
     {
         foreach (var suspicion in suspicions.Values)
         {
-            if (RipeAt(suspicion) > takenUpTo)
+            if (suspicion.RipeAt > takenUpTo)
             {
                 suspicion.AskedAt = Instant.Min(suspicion.AskedAt + pause, outlet.Now);
             }
@@ -146,40 +149,38 @@ internal sealed class SilenceWatch(
         }
     }
 
-    private Instant RipeAt(Suspicion suspicion) => suspicion.AskedAt + options.ProbeWithin;
-
     /// <returns>When to look again.</returns>
     private Instant Suspect(NodeId peer)
     {
-        var sign = SignOf(peer);
-        if (outlet.Now - sign <= options.SuspectAfter)
+        var (sign, rhythm) = (SignOf(peer), links.RhythmOf(peer));
+        if (outlet.Now - sign <= rhythm.SuspectAfter)
         {
             if (suspicions.Remove(peer))
             {
                 outlet.Note(new Fact.SuspicionRefuted(peer, null));
             }
 
-            return sign + options.SuspectAfter + TimeSpan.FromMicroseconds(1);
+            return sign + rhythm.SuspectAfter + TimeSpan.FromMicroseconds(1);
         }
 
         if (!suspicions.TryGetValue(peer, out var suspicion))
         {
-            suspicion = suspicions[peer] = new Suspicion();
+            suspicion = suspicions[peer] = new Suspicion(rhythm.ProbeWithin);
             Ask(peer, suspicion);
             outlet.Note(new Fact.NodeSuspected(peer, outlet.Now - sign, suspicion.Through));
         }
-        else if (outlet.Now - suspicion.AskedAt > options.SilentAfter && links.IsHeardBySomebody(outlet.Now, peer))
+        else if (outlet.Now - suspicion.AskedAt > rhythm.SilentAfter && links.IsHeardBySomebody(outlet.Now, peer))
         {
             // Somebody hears it. It may answer through that one, and else the old question is no proof once nobody does.
             Ask(peer, suspicion);
         }
 
-        if (outlet.Now < RipeAt(suspicion))
+        if (outlet.Now < suspicion.RipeAt)
         {
-            return RipeAt(suspicion);
+            return suspicion.RipeAt;
         }
 
-        if (echo.TakenUpTo < RipeAt(suspicion) && !echo.IsUnderway(RipeAt(suspicion)))
+        if (echo.TakenUpTo < suspicion.RipeAt && !echo.IsUnderway(suspicion.RipeAt))
         {
             BeatToSelf();
         }
@@ -203,7 +204,7 @@ internal sealed class SilenceWatch(
         }
 
         // Vectors count whole milliseconds.
-        var missedAt = heard + options.SilentAfter + TimeSpan.FromMilliseconds(1);
+        var missedAt = heard + links.RhythmOf(peer).SilentAfter + TimeSpan.FromMilliseconds(1);
         if (outlet.Now < missedAt)
         {
             missed.Remove(peer);
@@ -223,8 +224,11 @@ internal sealed class SilenceWatch(
     /// <param name="ProbedAt">When the probe left, by the clock.</param>
     private readonly record struct Answer(Instant At, Life Life, Instant ProbedAt);
 
-    private sealed class Suspicion
+    private sealed class Suspicion(TimeSpan probeWithin)
     {
+        /// <summary>When it has had its time to answer.</summary>
+        public Instant RipeAt => AskedAt + probeWithin;
+
         public ulong Number { get; set; }
 
         /// <summary>When it was asked last; moved by what this process has slept since, which is not charged to it.</summary>

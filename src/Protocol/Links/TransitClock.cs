@@ -18,13 +18,15 @@ internal sealed class TransitClock
     private Instant periodEnds;
     private BootId peerBoot;
     private TimeSpan last;
-    private TimeSpan? leastRoundTrip;
 
     /// <summary>How long the last frame was held; zero: none has come.</summary>
     public TimeSpan LastHeld { get; private set; }
 
+    /// <summary>The shortest that was measured with this boot of the peer; null: none was.</summary>
+    public TimeSpan? LeastRoundTrip { get; private set; }
+
     /// <summary>By so much longer it may have been: the quickest frame may itself have taken a whole round trip. Zero: none is known.</summary>
-    public TimeSpan Doubt => leastRoundTrip ?? TimeSpan.Zero;
+    public TimeSpan Doubt => LeastRoundTrip ?? TimeSpan.Zero;
 
     /// <summary>
     /// The peer has said in which boot it is. A machine that loses its power closes nothing: its next boot may come on what
@@ -36,7 +38,7 @@ internal sealed class TransitClock
         {
             peerBoot = boot;
             (least, leastBefore, periodEnds) = (null, null, default);
-            (LastHeld, leastRoundTrip) = (default, null);
+            (LastHeld, LeastRoundTrip) = (default, null);
         }
     }
 
@@ -50,7 +52,7 @@ internal sealed class TransitClock
         {
             // A peer may have been away for hours.
             (leastBefore, least) = (now < periodEnds + Period ? least : null, null);
-            leastRoundTrip = leastBefore is null ? null : leastRoundTrip;
+            LeastRoundTrip = leastBefore is null ? null : LeastRoundTrip;
             periodEnds = now + Period;
         }
 
@@ -66,7 +68,7 @@ internal sealed class TransitClock
     /// </summary>
     public void Bound(TimeSpan roundTrip)
     {
-        leastRoundTrip = Min(leastRoundTrip, roundTrip);
+        LeastRoundTrip = Min(LeastRoundTrip, roundTrip);
         if (LastHeld > roundTrip)
         {
             (least, leastBefore, LastHeld) = (last - roundTrip, null, roundTrip);

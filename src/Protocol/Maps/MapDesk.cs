@@ -12,6 +12,9 @@ internal sealed class MapDesk(MapInForce map, RaftMachine raft)
     /// <summary>The book with what this leader has appended.</summary>
     public required Func<IncidentBook> Appended { get; init; }
 
+    /// <summary>The shortest round trip to a node that was measured, on any rail; null: none was.</summary>
+    public required Func<NodeId, TimeSpan?> LeastRoundTrip { get; init; }
+
     /// <summary>A wish, for the first time or again. It holds the text, the parent as only ancestor, and the warrant.</summary>
     /// <returns>Why it is refused; empty: appended, or so already.</returns>
     public string OnWish(EntryPayload.MapChanged wish)
@@ -93,7 +96,24 @@ internal sealed class MapDesk(MapInForce map, RaftMachine raft)
             return $"it has {next.DieCount} DIEs a node, and the cluster runs with {now.DieCount}: stop all nodes for that, and start them with the new file and empty data folders";
         }
 
-        return WhyNotTheSame(next) ?? WhyNoSeatMayGo(next);
+        return WhyNotTheSame(next) ?? WhyNoSeatMayGo(next) ?? WhyTooQuick(next);
+    }
+
+    /// <summary>Under elections that the network cannot keep up with there is no master, and so nobody to take the map back.</summary>
+    private string? WhyTooQuick(Topology next)
+    {
+        var timeoutMs = next.Tuning[ClusterOption.ElectionMinMs];
+        var far = raft
+            .Voters.Where(raft.IsLive)
+            .Select(voter => (voter.Node, Ms: LeastRoundTrip(voter.Node)?.TotalMilliseconds))
+            .Where(voter => voter.Ms * 2 > timeoutMs)
+            .ToArray();
+        var nearCount = raft.Voters.Count(raft.IsLive) - far.Length;
+        var isQuicker = timeoutMs < map.Topology.Tuning[ClusterOption.ElectionMinMs];
+        return isQuicker && far.Length > 0 && nearCount <= raft.Voters.Count / 2
+            ? $"elections would begin after {timeoutMs} ms, and the quickest round trip to {map.Name(far[0].Node)} took {(int?)far[0].Ms} ms; "
+                + "a majority of the voters must answer in half of that time, or there would be no master to take this back: choose a slower timing"
+            : null;
     }
 
     /// <summary>Seats are not taken before all of the last change are. A map that takes none is no matter, whoever is on his way;

@@ -24,6 +24,9 @@ internal sealed class HandlerDesk(ProtocolOptions options, Outlet outlet, NodeId
     /// <summary>The log has it that the victim fell silent, and it has not been heard again since in that life.</summary>
     public required Func<Incident, bool> IsSilent { get; init; }
 
+    /// <summary>The silence time that counts for a victim.</summary>
+    public required Func<NodeId, TimeSpan> LongestSilence { get; init; }
+
     /// <summary>A handler may have ended just now with the master that it ran for, and is to be started again.</summary>
     public required Func<Incident, HandlerDeclaration, bool> IsCutShort { get; init; }
 
@@ -263,9 +266,9 @@ internal sealed class HandlerDesk(ProtocolOptions options, Outlet outlet, NodeId
         {
             // Also beyond AckBy: the witness is answered without it by then, and the dead machine is to be fenced all the same.
             // And a quick one is not given up before the silence can be known.
-            var known = calledAt + (options.SilentAfter * 2);
+            run.SilenceKnownBy = Instant.Max(run.SilenceKnownBy, calledAt + (LongestSilence(incident.Victim) * 2));
             run.Due = IsWaitedFor(incident, run)
-                ? Instant.Max(known, calledAt + run.Declaration.Deadline)
+                ? Instant.Max(run.SilenceKnownBy, calledAt + run.Declaration.Deadline)
                 : Instant.Never;
             if (outlet.Now >= run.Due)
             {

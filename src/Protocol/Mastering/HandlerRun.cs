@@ -10,6 +10,9 @@ internal sealed class HandlerRun(HandlerDeclaration declaration)
     /// <summary>Since when it is called for, and waits for silence where it needs that. Null: its kind has not come yet.</summary>
     public Instant? CalledAt { get; set; }
 
+    /// <summary>By when the silence of its victim can be known. It only grows: a slow witness is waited for until the moment at which it is missed.</summary>
+    public Instant SilenceKnownBy { get; set; }
+
     /// <summary>Since when a node is sought where it may start; it must be connected within a second of this. Null: it is not yet.</summary>
     public Instant? SoughtAt { get; set; }
 

@@ -19,6 +19,9 @@ internal sealed partial class MasterMachine
     /// <summary>A node has given a sign within the silence time; what this process slept is not counted.</summary>
     public required Func<NodeId, bool> IsHeard { get; init; }
 
+    /// <summary>The longest silence time by which a node, or a witness of its silence, goes.</summary>
+    public required Func<NodeId, TimeSpan> LongestSilence { get; init; }
+
     /// <summary>When a node last lived, by what has come of it in this life; null: nothing.</summary>
     public required Func<NodeId, Life, Instant?> LivedAt { get; init; }
 
@@ -184,7 +187,7 @@ internal sealed partial class MasterMachine
         && LivedAt(incident.Victim, told) is { } lived
         // Who has not been heard since the word is not back, however short ago that was.
         && (!IsHeard(incident.Victim) || lived <= incident.KindSaidAt + Folding.Slack)
-        && outlet.Now - lived <= options.SilentAfter + handler.Deadline + (options.ElectionTimeoutMax * 2);
+        && outlet.Now - lived <= LongestSilence(incident.Victim) + handler.Deadline + (options.ElectionTimeoutMax * 2);
 
     private void ReviewClaim(Incident incident)
     {

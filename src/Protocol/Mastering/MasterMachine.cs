@@ -37,6 +37,7 @@ internal sealed partial class MasterMachine
             Find = FindCommitted,
             IsBack = IsBack,
             IsSilent = IsSilent,
+            LongestSilence = node => LongestSilence!(node),
             IsCutShort = IsCutShort,
             AckBy = AckByOf,
         };

@@ -12,6 +12,9 @@ internal abstract partial record Fault
     {
         private static readonly TimeSpan StartsIn = TimeSpan.FromMilliseconds(100);
 
+        /// <summary>Nobody starts it anew when it is added again, though it has asked for that.</summary>
+        public bool RunsOn { get; init; }
+
         internal override string Kind => "apply";
 
         internal override TimeSpan Lasts => Act == MapAct.Remove ? For : default;
@@ -37,9 +40,14 @@ internal abstract partial record Fault
             return begun;
         }
 
-        private static void Restart(Host host, Topology map)
+        private void Restart(Host host, Topology map)
         {
             host.File = map;
+            if (RunsOn)
+            {
+                return;
+            }
+
             host.KillAgent("started with the map that has it again", closes: true);
             host.StartAgentAfter(StartsIn);
         }

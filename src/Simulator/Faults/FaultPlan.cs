@@ -63,20 +63,26 @@ internal sealed record FaultPlan(
     /// <remarks>Each node compacts a long log at other places, since commits come in batches. Short logs of one length would stay in step.</remarks>
     public NodeSet CompactsSoon { get; init; }
 
-    /// <summary>What every node of it goes by, but for <see cref="CompactsSoon"/>.</summary>
-    public ProtocolOptions Options
+    /// <summary>What every node of it goes by at first, but for <see cref="CompactsSoon"/>.</summary>
+    public ProtocolOptions Options => OptionsUnder(Profile.Tuning);
+
+    /// <summary>Its nodes may have two rhythms for a while.</summary>
+    public bool IsRetimed => Faults.Any(Retimes);
+
+    /// <summary>What a node goes by that begins with this map.</summary>
+    public ProtocolOptions OptionsOf(NodeId node, Topology map)
     {
-        get
-        {
-            var options = TunedProtocol.Of(Profile.Tuning) with { UvbEnabled = Shape.Uvb };
-            options = LogEntriesMax is { } entries ? options with { LogEntriesMax = entries } : options;
-            return Tables?.Apply(options) ?? options;
-        }
+        var options = TimingProfile.Of(map.Tuning) == TimingProfile.Default ? Options : OptionsUnder(map.Tuning);
+        return CompactsSoon.Contains(node)
+            ? options with
+            {
+                LogEntriesMax = Math.Min(2, options.LogEntriesMax),
+            }
+            : options;
     }
 
-    /// <summary>What one node goes by.</summary>
-    public ProtocolOptions OptionsOf(NodeId node) =>
-        CompactsSoon.Contains(node) ? Options with { LogEntriesMax = Math.Min(2, Options.LogEntriesMax) } : Options;
+    public static bool Retimes(Fault fault) =>
+        fault is Fault.Retime || (fault is Fault.Series series && series.Parts.Any(Retimes));
 
     /// <summary>Whether this seed's disks are real ledgers: those of multiples of 97 are.</summary>
     public static bool IsOnRealLedger(ulong seed) => seed % RealLedgerEvery == 0;
@@ -108,5 +114,12 @@ internal sealed record FaultPlan(
         }
 
         return text.ToString();
+    }
+
+    private ProtocolOptions OptionsUnder(Tuning tuning)
+    {
+        var options = TunedProtocol.Of(tuning) with { UvbEnabled = Shape.Uvb };
+        options = LogEntriesMax is { } entries ? options with { LogEntriesMax = entries } : options;
+        return Tables?.Apply(options) ?? options;
     }
 }

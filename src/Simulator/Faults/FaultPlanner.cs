@@ -28,6 +28,7 @@ internal sealed class FaultPlanner
     private const ulong LateCopySalt = 0x6c61_7465_c0b1_0001;
     private const ulong EpisodeSalt = 0x6570_6973_0de5_0001;
     private const ulong SlowMasterSalt = 0x736c_6f77_3a57_0001;
+    private const ulong RetimeSalt = 0x7265_7469_6d65_0001;
     private const ulong CompactsSalt = 0x636f_6d70_ac75_0001;
     private static readonly TimeSpan DueEvery = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan AfterMax = TimeSpan.FromMilliseconds(5);
@@ -92,7 +93,12 @@ internal sealed class FaultPlanner
         );
         var plan = Finish(seed, Calm + episode.Length, episode.Tables, null, episode.IsSlow);
         plan = episode.CompactsAlone is { } some ? plan with { LogEntriesMax = null, CompactsSoon = some } : plan;
-        return plan with { Handlers = episode.Handlers ?? plan.Handlers, Untagged = episode.Untagged ?? plan.Untagged };
+        return plan with
+        {
+            Handlers = episode.Handlers ?? plan.Handlers,
+            Untagged = episode.Untagged ?? plan.Untagged,
+            Profile = episode.Profile ?? plan.Profile,
+        };
     }
 
     private FaultPlan DrawMixed(ulong seed, long roughness, TimeSpan length, long due)
@@ -142,6 +148,7 @@ internal sealed class FaultPlanner
         new OutageStory(new Dice(new Prng(seed ^ OutageSalt), dice.Shape), faults).Draw(Calm, length);
         new LateCopyStory(new Dice(new Prng(seed ^ LateCopySalt), dice.Shape), faults).Draw(Calm, length);
         AddSlowMaster(new Prng(seed ^ SlowMasterSalt), length);
+        AddRetime(new Dice(new Prng(seed ^ RetimeSalt), dice.Shape), length);
         if ((tables ?? batches) is null)
         {
             new StormStory(new Dice(new Prng(seed ^ StormSalt), dice.Shape), faults).Draw(Calm, length);
@@ -157,7 +164,8 @@ internal sealed class FaultPlanner
         faults.Sort(static (left, right) => left.At.CompareTo(right.At));
         var lastEnds = faults.Max(fault => EndsBy(fault, faultsEnd)) + TimeSpan.FromSeconds(12);
         // Slow rhythms take their time to agree again: elections of seconds, doubled with each that fails.
-        var quietEnd = faultsEnd + TimeSpan.FromSeconds(profile == TimingProfile.Calm ? 120 : 20);
+        var isCalm = profile == TimingProfile.Calm || faults.Exists(FaultPlan.Retimes);
+        var quietEnd = faultsEnd + TimeSpan.FromSeconds(isCalm ? 120 : 20);
         var end = lastEnds > quietEnd ? lastEnds : quietEnd;
         var fast = chance.Chance(3, 4) && !isSlow;
         var waitsForHandler = faults.Exists(fault => fault.When?.Name == MomentName.HandlersRun);
@@ -260,6 +268,18 @@ internal sealed class FaultPlanner
         if (own.Chance(1, 10))
         {
             faults.Add(new Fault.SlowMaster(own.Chance(1, 2) ? Calm / 3 : Calm + own.Below(length), null));
+        }
+    }
+
+    // Seldom, as such a life has only the judges who know no rhythm.
+    private void AddRetime(Dice own, TimeSpan length)
+    {
+        if (own.Chance.Chance(1, 50))
+        {
+            var profile = own.Chance.Chance(1, 2) ? TimingProfile.Fast : TimingProfile.Calm;
+            faults.Add(
+                new Fault.Retime(Calm + own.Chance.Below(length), profile.Name, own.AnyNodes(), own.Between(0, 30_000))
+            );
         }
     }
 

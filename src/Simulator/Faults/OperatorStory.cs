@@ -110,7 +110,7 @@ internal sealed class OperatorStory(Dice dice, List<Fault> faults)
         {
             // For long enough to be let go; and in half of these its machine is off by then.
             var (at, node, away) = (from + dice.Between(0, 2_000), dice.SomeNode(), dice.Between(10_000, 14_000));
-            faults.Add(new Fault.Apply(at, node, MapAct.Remove, away));
+            faults.Add(new Fault.Apply(at, node, MapAct.Remove, away) { RunsOn = dice.Chance.Chance(1, 2) });
             if (dice.Chance.Chance(1, 2))
             {
                 faults.Add(new Fault.PowerCut(at + dice.Between(0, 1_500), node, away));

@@ -56,8 +56,8 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
         return null;
     }
 
-    // Also of whom somebody has told: there are handlers that begin only then.
-    private static NodeId? SilentBy(Entry entry, Chronicle chronicle) =>
+    /// <summary>Whom an entry calls silent; also one of whom somebody has told, for there are handlers that begin only then.</summary>
+    public static NodeId? SilentBy(Entry entry, Chronicle chronicle) =>
         entry.Payload switch
         {
             EntryPayload.Opened { Kind: EventKind.Silent } opened => opened.Victim,

@@ -33,6 +33,35 @@ internal sealed class Judges
     /// <param name="options">What the nodes go by.</param>
     public static Judges Sworn(Shape shape, ProtocolOptions options) => new(shape, All(options));
 
+    /// <summary>For a life in which the timing changes: those that are told no rhythm, and those that need only know the slowest.</summary>
+    public static IOracle[] OfAnyRhythm(ProtocolOptions slowest)
+    {
+        return
+        [
+            .. All(slowest).Where(static oracle => !IsToldRhythm(oracle)),
+            new SnapshotBook(slowest),
+            new ShortLog(slowest),
+            new LostDisks(slowest),
+            new OneViewAtTheEnd(slowest),
+            new StatusAtTheEnd(slowest),
+            new SeatsAtTheEnd(slowest),
+            new MapAtTheEnd(slowest),
+            new OutlivedAtTheEnd(slowest),
+            new SlowerPeers(new Hearing(slowest)),
+            // Its own silence time, that of a witness who begins anew just then, and the beats that tell so.
+            new PromptSilence(slowest.SilentAfter * 3),
+        ];
+
+        static bool IsToldRhythm(IOracle oracle) =>
+            oracle
+                .GetType()
+                .GetConstructors()
+                .SelectMany(static made => made.GetParameters())
+                .Any(static told =>
+                    told.ParameterType == typeof(ProtocolOptions) || told.ParameterType == typeof(Hearing)
+                );
+    }
+
     /// <summary>Each oracle that applies under these options, new.</summary>
     public static IOracle[] All(ProtocolOptions options)
     {

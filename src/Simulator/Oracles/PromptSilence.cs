@@ -6,14 +6,16 @@ namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>The other half of S9: a machine that is off is called silent within seconds, also where its death was told, while a master leads
 /// and nothing else is wrong.</summary>
-internal sealed class PromptSilence : IOracle
+/// <param name="within">The time that the master has.</param>
+internal sealed class PromptSilence(TimeSpan within) : IOracle
 {
-    // Over twice what the slowest of hundreds of silent deaths takes (--detection).
-    private static readonly TimeSpan Within = TimeSpan.FromSeconds(3);
-
-    private readonly DeathWatch watch = new(Within, TimeSpan.FromSeconds(1));
+    private readonly DeathWatch watch = new(within, TimeSpan.FromSeconds(1));
     private readonly Dictionary<NodeId, (Life Life, LogIndex At)> joined = [];
     private readonly HashSet<IncidentId> silent = [];
+
+    /// <summary>Under the default rhythms: over twice what the slowest of hundreds of silent deaths takes (--detection).</summary>
+    public PromptSilence()
+        : this(TimeSpan.FromSeconds(3)) { }
 
     public string Name => "S9";
 
@@ -52,7 +54,7 @@ internal sealed class PromptSilence : IOracle
 
     private string? Look(TimeSpan now, Chronicle chronicle)
     {
-        var since = now - Within;
+        var since = now - within;
         if (chronicle.Master is not { } master || !IsCalm(master, since, now, chronicle))
         {
             return null;

@@ -44,22 +44,35 @@ internal sealed class AgentProcess
         notices = NoticeSender.IsIn(cluster.Plan.Seed)
             ? new NoticeSender(cluster, host, this, new Prng(identity.Seed))
             : null;
-        runner = cluster.NewRunner?.Invoke(new RunnerWorld(cluster, host, this, hands));
         wake = new WakeUp(OnWake);
         timersFirst = identity.Seed % 2 == 0;
         inbox = new Inbox(cluster.Agenda, identity.Seed % 4 < 2 ? cluster.Options.BeatsGather : null, TakeWhatCame);
         var start = new RunStart(
             identity,
             host.Map,
-            cluster.Plan.OptionsOf(host.Node),
+            cluster.Plan.OptionsOf(host.Node, host.Map),
             stored,
             host.Clock,
             "simulated",
             RunStart.ThisCore
         );
-        machine = start.NewMachine();
+        if (cluster.Plan.IsRetimed)
+        {
+            // Which map counts is the core's to say.
+            start = start with
+            {
+                Options = cluster.Plan.OptionsOf(host.Node, start.NewMachine().Map.Topology),
+            };
+            new Retiming(cluster, host, this, chance.Fork()).Watch();
+        }
+
+        (machine, Options) = (start.NewMachine(), start.Options);
+        runner = cluster.NewRunner?.Invoke(new RunnerWorld(cluster, host, this, hands));
         recording = cluster.Plan.OnRealLedger ? RecordedLife.Begin(start) : null;
     }
+
+    /// <summary>What it goes by for life.</summary>
+    public ProtocolOptions Options { get; }
 
     public bool IsPaused => paused;
 
@@ -80,7 +93,9 @@ internal sealed class AgentProcess
     /// <param name="takes">So long it is there and does nothing.</param>
     public void Start(TimeSpan takes)
     {
-        cluster.See(new Sighting.Started(cluster.Now, host.Node, identity, stored, host.HasForeignMap));
+        cluster.See(
+            new Sighting.Started(cluster.Now, host.Node, identity, stored, host.HasForeignMap, Options.SilentAfter)
+        );
         if (takes > TimeSpan.Zero)
         {
             BeginPause(takes);
@@ -203,7 +218,7 @@ internal sealed class AgentProcess
             Effect.Send send => Freshness.DecidedAt(send.Frame.Message),
             _ => null,
         };
-        return decidedAt is { } at && host.Clock - at > cluster.Options.ElectionTimeoutMin;
+        return decidedAt is { } at && host.Clock - at > Options.ElectionTimeoutMin;
     }
 
     private void Drain()

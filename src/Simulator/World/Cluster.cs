@@ -35,7 +35,10 @@ internal sealed class Cluster : IDisposable
         chronicle = new Chronicle(plan.Shape);
 
         // What somebody watches ends with the step that broke a promise.
-        docket = new Docket(Judges.Sworn(plan.Shape, Options), transcript is null && watcher is null ? UnjudgedMax : 1);
+        var judges = plan.IsRetimed
+            ? new Judges(plan.Shape, Judges.OfAnyRhythm((plan with { Profile = TimingProfile.Calm }).Options))
+            : Judges.Sworn(plan.Shape, Options);
+        docket = new Docket(judges, transcript is null && watcher is null ? UnjudgedMax : 1);
         phases = new PhaseWatch(chronicle);
         triggers = new Triggers(this, phases);
         Next = new NextSights(chronicle);
@@ -186,7 +189,7 @@ internal sealed class Cluster : IDisposable
 
     private void CountSuccessions()
     {
-        if (Plan.Profile != TimingProfile.Default)
+        if (Plan.Profile != TimingProfile.Default || Plan.IsRetimed)
         {
             // L4 is about the default rhythms.
             return;

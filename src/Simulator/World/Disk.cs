@@ -12,6 +12,7 @@ internal sealed class Disk(Cluster cluster, Host host, DiskId id, Prng chance)
     private readonly List<Work> waiting = [];
     private List<Work> inFlight = [];
     private LogIndex commitSeen;
+    private LogIndex commitKept;
     private int writer;
     private Action? duringNextWrite;
 
@@ -71,6 +72,20 @@ internal sealed class Disk(Cluster cluster, Host host, DiskId id, Prng chance)
         }
     }
 
+    /// <summary>Whoever starts on it next is to know that this entry is committed.</summary>
+    /// <returns>False: the disk does not know so yet, or is full.</returns>
+    public bool Keep(LogIndex committed)
+    {
+        if (StalledUntil > cluster.Now || commitSeen.CompareTo(committed) < 0 || inFlight.Count > 0)
+        {
+            return false;
+        }
+
+        _ = WriteLedger();
+        commitKept = committed;
+        return true;
+    }
+
     /// <summary>The writer is gone: of all that was not fsynced any first part may be there.</summary>
     public void LoseWriter()
     {
@@ -101,7 +116,7 @@ internal sealed class Disk(Cluster cluster, Host host, DiskId id, Prng chance)
     public void Replace()
     {
         Image = new DiskImage(new DiskId(chance.NextWide()));
-        commitSeen = default;
+        (commitSeen, commitKept) = (default, default);
 
         // Kinder than the world: a life that goes on keeps its tag.
         LastTag = host.Kernel is null ? 0 : LastTag;
@@ -131,7 +146,7 @@ internal sealed class Disk(Cluster cluster, Host host, DiskId id, Prng chance)
         }
 
         var before = Image;
-        (Image, commitSeen) = (other, default);
+        (Image, commitSeen, commitKept) = (other, default, default);
         return before;
     }
 
@@ -155,7 +170,9 @@ internal sealed class Disk(Cluster cluster, Host host, DiskId id, Prng chance)
     /// <summary>What a process that starts now is given.</summary>
     public StoredState Read()
     {
-        var stored = DiskBytes.Reread(Image.Read(new LogIndex(chance.Below(commitSeen.Value + 1))));
+        var stored = DiskBytes.Reread(
+            Image.Read(new LogIndex(Math.Max(commitKept.Value, chance.Below(commitSeen.Value + 1))))
+        );
         if (ledger is null)
         {
             return stored;

@@ -160,7 +160,7 @@ internal sealed class EffectHands(Cluster cluster, Host host, AgentProcess proce
 
     private void Start(HandlerCall call)
     {
-        if (Answer(call) is not { } answer)
+        if (AnswerByDeadline(call) is not { } answer)
         {
             return;
         }
@@ -181,6 +181,15 @@ internal sealed class EffectHands(Cluster cluster, Host host, AgentProcess proce
         {
             cluster.Agenda.After(answer.After + chance.Below(answer.After), () => process.Give(input));
         }
+    }
+
+    // The product's roster ends a call at its deadline. Every other time it is late with that, and the master has to.
+    private (TimeSpan After, HandlerResult Result)? AnswerByDeadline(HandlerCall call)
+    {
+        var (answer, left) = (Answer(call), call.Deadline);
+        return answer?.After < left || chance.Chance(1, 2)
+            ? answer
+            : (left, new HandlerResult(call.Handler, HandlerOutcome.TimedOut, 0, ""));
     }
 
     private void AnswerAfter(TimeSpan atMost, Input input) =>

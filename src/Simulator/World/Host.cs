@@ -43,6 +43,9 @@ internal sealed class Host
     /// <summary>The agent is started with a map that is not the others'.</summary>
     public bool HasForeignMap { get; set; }
 
+    /// <summary>Handlers keep its agent from beginning anew until then.</summary>
+    public TimeSpan BusyUntil { get; set; }
+
     /// <summary>Fenced: nobody can switch it on, whatever was planned before.</summary>
     public bool IsDestroyed { get; set; }
 

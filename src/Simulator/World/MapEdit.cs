@@ -38,6 +38,10 @@ internal static class MapEdit
     /// <summary>The map with a node of the first map again.</summary>
     public static Topology WithAgain(Topology now, TopologyNode node) => With(now, [.. now.Nodes, node]);
 
+    /// <summary>The map with other rhythms.</summary>
+    public static Topology Retimed(Topology now, Tuning tuning) =>
+        Topology.Create(now.Cluster, now.Nodes, now.ControlGroup, now.Ub, tuning);
+
     /// <summary>As an operator's tool asks for it.</summary>
     public static EntryPayload.MapChanged Wish(Topology now, Topology next, ulong nonce) =>
         new(0, [now.Digest.ToString()], TopologyFile.Write(next), [], new Warrant("operator", "", (long)(nonce >>> 1)));
@@ -85,7 +89,7 @@ internal static class MapEdit
         Topology now,
         IReadOnlyCollection<TopologyNode> nodes,
         IReadOnlyCollection<NodeId>? control = null
-    ) => Topology.Create(now.Cluster, nodes, control, now.Ub);
+    ) => Topology.Create(now.Cluster, nodes, control, now.Ub, now.Tuning);
 
     private static TopologyNode Moved(TopologyNode node, Prng chance)
     {

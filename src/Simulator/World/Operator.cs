@@ -144,6 +144,19 @@ internal sealed partial class Operator(Cluster cluster, Prng chance)
         return true;
     }
 
+    /// <summary>Applies the map of some node with other rhythms.</summary>
+    /// <returns>False: nobody answers.</returns>
+    public bool Retime(Tuning tuning)
+    {
+        if (Asked() is not ({ } process, var now))
+        {
+            return false;
+        }
+
+        Apply(process, now.Topology, MapEdit.Retimed(now.Topology, tuning));
+        return true;
+    }
+
     /// <summary>Two people look at one map, think, and apply what each has made of it in one moment: at most one of them may have his way,
     /// and neither if somebody else was faster.</summary>
     /// <returns>False: nobody answers, or there is nothing to change.</returns>

@@ -9,7 +9,7 @@ internal sealed class RunnerWorld(Cluster cluster, Host host, AgentProcess proce
 {
     public Topology Topology => host.Map;
 
-    public ProtocolOptions Options => cluster.Options;
+    public ProtocolOptions Options => process.Options;
 
     public Agenda Agenda => cluster.Agenda;
 

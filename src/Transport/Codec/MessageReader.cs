@@ -248,6 +248,11 @@ internal static class MessageReader
             AnswersSentAt = FrameCodec.SentAt(wire.AnswersSentAtUs),
             MapKin = MapChanges.Digests(wire.MapKin, ref check),
             Version = check.Text(wire.Version, "version"),
+            Rhythm = new Rhythm(
+                TimeSpan.FromMilliseconds(check.DurationMs(wire.HeartbeatMs, "heartbeat")),
+                TimeSpan.FromMilliseconds(check.DurationMs(wire.SuspectAfterMs, "suspect after")),
+                TimeSpan.FromMilliseconds(check.DurationMs(wire.ProbeMs, "probe"))
+            ),
         };
 
     private static Message.Presence Presence(V1.Presence wire, ref FieldCheck check) =>

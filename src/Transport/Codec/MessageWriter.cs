@@ -285,6 +285,9 @@ internal static class MessageWriter
             WantsAnswer = hello.WantsAnswer,
             AnswersSentAtUs = (ulong)((hello.AnswersSentAt?.Nanoseconds ?? 0) / 1000),
             Version = hello.Version,
+            HeartbeatMs = (uint)hello.Rhythm.HeartbeatEvery.TotalMilliseconds,
+            SuspectAfterMs = (uint)hello.Rhythm.SuspectAfter.TotalMilliseconds,
+            ProbeMs = (uint)hello.Rhythm.ProbeWithin.TotalMilliseconds,
         };
         wire.Recoveries.AddRange(hello.Recoveries.Select(RecoveryMarks.Write));
         wire.MapKin.AddRange(hello.MapKin);

@@ -228,6 +228,7 @@ internal static class Samples
         {
             AnswersSentAt = new Instant(86_400_000_001_000),
             MapKin = [new string('b', 64), new string('d', 64)],
+            Rhythm = new ProtocolOptions().Rhythm,
             Version = "0.2.0-rc.1",
         },
         new Message.Heartbeat(Life, [])

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ClusterRas.Fabric;
 
 namespace ClusterRas.Simulator.Faults.Episodes;
 
@@ -21,10 +22,14 @@ internal sealed record Episode(string Name, ImmutableArray<Fault> Faults)
         .. LinkEpisodes.All,
         .. SuccessionEpisodes.All,
         .. OperatorEpisodes.All,
+        .. TimingEpisodes.All,
     ];
 
     /// <summary>Null: any.</summary>
     public ImmutableArray<HandlerPlan>? Handlers { get; init; }
+
+    /// <summary>With which it begins; null: any.</summary>
+    public TimingProfile? Profile { get; init; }
 
     /// <summary>Null: as in the product.</summary>
     public TableLimits? Tables { get; init; }

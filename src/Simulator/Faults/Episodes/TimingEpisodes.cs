@@ -1,0 +1,52 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Simulator.Faults.Episodes;
+
+/// <summary>Episodes in which some agents keep the rhythm that the map had before.</summary>
+internal static class TimingEpisodes
+{
+    public static readonly Func<Cast, Episode>[] All = [DeathBesideAnotherRhythm, SlowerNodeIsDeaf];
+
+    // Whoever has the quicker rhythm leads, and waits for what the others hear (S9).
+    private static Episode DeathBesideAnotherRhythm(Cast cast)
+    {
+        var (from, to) = cast.Dice.Chance.Below(3) switch
+        {
+            0 => (TimingProfile.Calm, TimingProfile.Fast),
+            1 => (TimingProfile.Default, TimingProfile.Fast),
+            _ => (TimingProfile.Default, TimingProfile.Calm),
+        };
+        return new(
+            "death beside another rhythm",
+            [
+                new Fault.Retime(default, to.Name, NodeSet.One(cast.Witness), cast.Between(27_000, 30_000)),
+                new Fault.PowerCut(cast.Between(8_000, 10_000), cast.Spare, cast.Between(17_000, 19_000)),
+            ]
+        )
+        {
+            Profile = from,
+            Length = TimeSpan.FromSeconds(35),
+        };
+    }
+
+    // It answers no probe, and its heartbeats come on time.
+    private static Episode SlowerNodeIsDeaf(Cast cast) =>
+        new(
+            "slower node is deaf",
+            [
+                new Fault.Retime(
+                    default,
+                    TimingProfile.Fast.Name,
+                    NodeSet.One(cast.Spare),
+                    cast.Between(15_000, 18_000)
+                ),
+                cast.Deafen(cast.Spare, cast.Between(1_000, 3_000)) with
+                {
+                    At = cast.Between(8_000, 10_000),
+                },
+            ]
+        )
+        {
+            Profile = cast.Dice.Chance.Chance(1, 2) ? TimingProfile.Calm : TimingProfile.Default,
+        };
+}
