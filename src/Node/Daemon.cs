@@ -353,6 +353,7 @@ internal sealed class Daemon : IAsyncDisposable
                 options.EventsOn,
                 witness,
                 () => MonotonicClock.Now,
+                TimeProvider.System,
                 urma.Answer,
                 logs.CreateLogger("source")
             );

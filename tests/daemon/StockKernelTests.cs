@@ -129,22 +129,38 @@ public sealed class StockKernelTests : IDisposable
     }
 
     [Fact]
-    public async Task Panic_ThatGoesOnWhenItsWitnessResumes_IsAcked()
+    public async Task Panic_ThatGoesOnWhenItsWitnessResumes_IsOneIncidentAndAcked()
     {
+        // Without CNAs: with them a claim takes words for 40 s more.
         var cluster = NewCluster(daemons: 1);
+        var map = cluster.Topology;
+        TopologyNode[] nodes = [.. map.Nodes.Select(node => new TopologyNode(node.Id, node.Name, null, node.Dies))];
+        await File.WriteAllTextAsync(
+            cluster.TopologyPath,
+            TopologyFile.Write(Topology.Create(map.Cluster, nodes, map.ControlGroup, map.Ub, map.Tuning))
+        );
         await cluster.StartAloneAsync(cluster[1]);
         using var kernel = new StockKernel(ClusterMap.EidOf(2, 0));
-        var panic = Panic(2) with { TimeoutMs = 2000 };
+        var panic = Panic(2) with { TimeoutMs = 3000 };
         cluster[1].Freeze();
+
+        // For so long that a claim of the standstill's beginning would take no word of its end.
         await kernel.SayThroughItsWindowAsync(ClusterMap.EidOf(1, 0), panic);
-
+        await kernel.SayThroughItsWindowAsync(ClusterMap.EidOf(1, 0), panic);
         cluster[1].Thaw();
-        await kernel.SayUntilAckedAsync(ClusterMap.EidOf(1, 0), panic);
 
-        await cluster.SameOnAllAsync(
-            "a panic of n2, acked",
-            list => list.Any(one => one is { VictimNodeName: "n2", AckedCount: > 0 })
+        // More often than a kernel does: a busy machine may make this test miss a round.
+        await cluster.UntilAsync(
+            "it is answered",
+            () =>
+            {
+                kernel.Say(ClusterMap.EidOf(1, 0), panic);
+                return Task.FromResult(kernel.Acks.Count > 0);
+            }
         );
+
+        var incidents = await cluster.SameOnAllAsync("the ack", list => list.Any(one => one.AckedCount > 0));
+        incidents.Where(one => one.Kind == EventKind.Panic).ShouldHaveSingleItem().AckedCount.ShouldBe(1u);
     }
 
     [Fact]

@@ -9,14 +9,16 @@ namespace ClusterRas.Node.Sources;
 /// A kernel says its event once a second until somebody answers, on each DIE by itself. The first copy is raised; the answer is sent
 /// when the cluster has given it, and again with each copy that comes later, for then it has not arrived. The messages have no number:
 /// the eid, the number that the sender's kernel drew when it started, and the instant of the first copy name the word.
-/// A message is dated by the earliest instant at which it may have come, so what a witness that stood still reads late is old. A copy that
-/// is read in time after it shows a kernel that dies now, perhaps in a later life than that date tells: it is a word of its own.
+/// A message is dated by the earliest instant at which it may have come, so what a witness that stood still reads late is old. But its
+/// kernel may die only now, perhaps in a later life than that date tells. So it is held back until a copy that is read in time has
+/// given it a fresh date, or none has come: two words that far apart would be two claims (S6).
 /// </remarks>
 internal sealed class KernelMessages(
     int number,
     IReadOnlySet<EventKind> kinds,
     Witness witness,
     Func<Instant> clock,
+    TimeProvider time,
     Func<Die, Eid, NodeMessage, bool> say,
     ILogger log
 ) : IEventSource
@@ -29,6 +31,9 @@ internal sealed class KernelMessages(
 
     /// <summary>A kernel waits so long after each copy before it says the next or gives up.</summary>
     private static readonly TimeSpan Round = TimeSpan.FromSeconds(1);
+
+    /// <summary>A kernel that waits yet has said another copy by then.</summary>
+    private static readonly TimeSpan NextCopyWithin = Round * 1.5;
 
     private readonly Lock gate = new();
     private readonly OrderedDictionary<(EventKind Kind, Eid Eid), Held> held = [];
@@ -73,23 +78,23 @@ internal sealed class KernelMessages(
             var now = clock();
             var isLate = now - since > Round;
             var known = held.GetValueOrDefault((kind, from)) is { } last && last.Message == message ? last : null;
-            if (known is null || known.IsOverAt(since))
+            if (known is null || known.IsOverAt(since) || (known.HeldBack is not null && !isLate))
             {
-                known = Hold(kind, die, from, message, since, known) with { WasReadLate = isLate };
-            }
-            else if (known.WasReadLate && !isLate)
-            {
-                known = Renew(kind, die, known, since);
+                known = Hold(kind, die, from, message, since, known) with
+                {
+                    HeldBack = isLate ? RaiseLater((kind, from)) : null,
+                };
             }
 
             known = held[(kind, from)] = known.WithCopy(since, isLate);
             if (known.Answer is { } answer && known.IsWaitedForAt(now))
             {
                 say(known.Die, from, answer);
-                return;
             }
-
-            into(new Input.Raised(known.Report, Device));
+            else if (known.HeldBack is null)
+            {
+                into(new Input.Raised(known.Report, Device));
+            }
         }
     }
 
@@ -108,10 +113,15 @@ internal sealed class KernelMessages(
         }
     }
 
-    /// <summary>Nothing more is handed on.</summary>
+    /// <summary>What is held back is raised, and then nothing more is handed on.</summary>
     public ValueTask DisposeAsync()
     {
-        Start(static _ => { });
+        lock (gate)
+        {
+            held.Keys.ToList().ForEach(RaiseHeldBack);
+            into = static _ => { };
+        }
+
         return ValueTask.CompletedTask;
     }
 
@@ -150,21 +160,52 @@ internal sealed class KernelMessages(
         return ReleaseOutcome.Acked;
     }
 
-    // The window of the old word is kept where it leaves time to answer: by a later end the master would wait for handlers too long.
-    private Held Renew(EventKind kind, Die die, Held old, Instant since)
+    private ITimer RaiseLater((EventKind, Eid) key)
     {
-        var made = Hold(kind, die, old.Message.Eid, old.Message, since, old);
-        return since + Round <= old.Report.AckBy
-            ? made with
+        ITimer? timer = null;
+        return timer = time.CreateTimer(_ => Raise(), null, NextCopyWithin, Timeout.InfiniteTimeSpan);
+
+        void Raise()
+        {
+            lock (gate)
             {
-                Report = made.Report with { WindowEnds = old.Report.WindowEnds },
+                if (held.GetValueOrDefault(key)?.HeldBack == timer)
+                {
+                    RaiseHeldBack(key);
+                }
             }
-            : made;
+        }
+    }
+
+    private void RaiseHeldBack((EventKind, Eid) key)
+    {
+        if (held.GetValueOrDefault(key) is { HeldBack: { } timer } known)
+        {
+            timer.Dispose();
+            held[key] = known with { HeldBack = null };
+            into(new Input.Raised(known.Report, Device));
+        }
+    }
+
+    private void MakeRoom((EventKind, Eid) key)
+    {
+        var gone = held.Count < HeldMax || held.ContainsKey(key) ? key : held.GetAt(0).Key;
+        RaiseHeldBack(gone);
+        held.Remove(gone);
     }
 
     /// <param name="before">The word that was made of the same message; null: none.</param>
     private Held Hold(EventKind kind, Die die, Eid from, NodeMessage message, Instant since, Held? before)
     {
+        // This word takes its place, so it is never raised if it was not yet.
+        if (before is not null)
+        {
+            before.HeldBack?.Dispose();
+            held.Remove((kind, from));
+        }
+
+        MakeRoom((kind, from));
+
         // As the driver would have numbered it: unlike any other of this boot of either kernel.
         var msgid = ((ulong)die.Value << 56) | ((ulong)message.Cna << 32) | message.RandomId;
         var start = (ulong)since.Nanoseconds;
@@ -173,15 +214,16 @@ internal sealed class KernelMessages(
             kind == EventKind.Panic
                 ? new DeviceRecord.Panic(msgid, start, message.TimeoutMs, cna, from)
                 : new DeviceRecord.KernelReboot(msgid, start, message.TimeoutMs, cna, from);
-        held.Remove((kind, from));
-        if (held.Count >= HeldMax)
+        var report = witness.Report(record, since);
+
+        // The kernel's window ends between the old date's and this one's. By the one a handler may have no time left, by the other
+        // the master may wait for it too long.
+        if (before is not null && before.Report.AckBy - since >= (report.AckBy - since) / 2)
         {
-            held.RemoveAt(0);
+            report = report with { WindowEnds = before.Report.WindowEnds };
         }
 
-        var made = new Held(witness.Report(record, since), die, message, null) { MayEndAt = before?.MayEndAt };
-        held.Add((kind, from), made);
-        return made;
+        return new Held(report, die, message, null) { MayEndAt = before?.MayEndAt };
     }
 
     // Told at 1, 2, 4, 8...: whoever floods us shall not flood the log.
@@ -198,8 +240,8 @@ internal sealed class KernelMessages(
     /// <param name="Answer">Null: not given yet.</param>
     private sealed record Held(Report Report, Die Die, NodeMessage Message, NodeMessage? Answer)
     {
-        /// <summary>Its first copy may have lain here for more than a round.</summary>
-        public bool WasReadLate { get; init; }
+        /// <summary>Raises it, unless a copy is read in time before; null: it is raised.</summary>
+        public ITimer? HeldBack { get; init; }
 
         /// <summary>The earliest end of the kernel's window, by copies that were read late; null: there were none.</summary>
         public Instant? MayEndAt { get; init; }

@@ -13,67 +13,108 @@ public sealed class KernelMessagesTests : IAsyncDisposable
 
     private readonly List<Input> inputs = [];
     private readonly List<NodeMessage> acks = [];
+    private readonly HandTimers timers = new();
     private readonly KernelMessages source;
     private Instant now = Now;
 
     public KernelMessagesTests()
     {
-        source = new KernelMessages(0, AllKinds, Here, () => now, Say, NullLogger.Instance);
+        source = new KernelMessages(0, AllKinds, Here, () => now, timers, Say, NullLogger.Instance);
         source.Start(inputs.Add);
     }
 
-    [Fact]
-    public void Word_ReadAfterItsWindow_IsRaisedOnceAsOldAndNotAcked()
-    {
-        var word = Hear(since: 0, readAt: 100);
+    private Report[] Words => [.. inputs.OfType<Input.Raised>().Select(raised => raised.Report).Distinct()];
 
+    [Fact]
+    public void Word_ReadAfterItsWindow_IsHeldBackThenRaisedOnceAsOldAndNotAcked()
+    {
+        Hear(since: 0, readAt: 100);
+        Hear(since: 0, readAt: 100);
+        Words.ShouldBeEmpty();
+
+        timers.Fire().ShouldBe([TimeSpan.FromSeconds(1.5)]);
+
+        var word = Words.ShouldHaveSingleItem();
         (word.RaisedAt, word.WindowEnds).ShouldBe((At(0), At(35)));
-        Hear(since: 0, readAt: 100).ShouldBe(word);
-        Release(word, at: 100).ShouldBe(ReleaseOutcome.Late);
+        Release(word, at: 101.5).ShouldBe(ReleaseOutcome.Late);
         acks.ShouldBeEmpty();
     }
 
     [Theory]
     [InlineData(35, ReleaseOutcome.Acked)]
     [InlineData(35.001, ReleaseOutcome.Late)]
-    public void Word_ReadLate_IsAckedOnlyWhileItsWindowSurelyRuns(double at, ReleaseOutcome outcome) =>
-        Release(Hear(since: 0, readAt: 20), at).ShouldBe(outcome);
+    public void Word_ReadLate_IsAckedOnlyWhileItsWindowSurelyRuns(double at, ReleaseOutcome outcome)
+    {
+        Hear(since: 0, readAt: 20);
+        timers.Fire();
+
+        Release(Words.Single(), at).ShouldBe(outcome);
+    }
 
     [Theory]
-    [InlineData(34)]
-    [InlineData(100)]
-    public void Kernel_ThatGoesOnAfterTheStandstill_IsRaisedAsFreshAndAcked(double resumed)
+    [InlineData(5, 35)]
+    [InlineData(16, 35)]
+    [InlineData(17, 52.5)]
+    [InlineData(31, 66.5)]
+    [InlineData(40, 75.5)]
+    public void Kernel_ThatGoesOnAfterTheStandstill_IsOneFreshWordWithHalfItsTimeAtLeast(double resumed, double ends)
     {
-        var old = Hear(since: 0, readAt: resumed);
+        Hear(since: 0, readAt: resumed);
 
-        var fresh = Hear(since: resumed + 0.5, readAt: resumed + 0.6);
+        Hear(since: resumed + 0.5, readAt: resumed + 0.6);
+        timers.Fire();
+        Hear(since: resumed + 1.5, readAt: resumed + 1.6);
 
-        fresh.Id.ShouldNotBe(old.Id);
-        (fresh.RaisedAt, fresh.WindowEnds).ShouldBe((At(resumed + 0.5), At(resumed + 35.5)));
-        Release(fresh, at: resumed + 1.4).ShouldBe(ReleaseOutcome.Acked);
+        var fresh = Words.ShouldHaveSingleItem();
+        (fresh.RaisedAt, fresh.WindowEnds).ShouldBe((At(resumed + 0.5), At(ends)));
+        Release(fresh, at: resumed + 2.4).ShouldBe(ReleaseOutcome.Acked);
         acks.ShouldHaveSingleItem();
     }
 
     [Fact]
-    public void Kernel_ThatGoesOnAfterAShortStandstill_GainsNoTime()
+    public void Copy_AfterTheOldWordIsRaised_IsNoOtherWord()
     {
-        Hear(since: 0, readAt: 5);
+        Hear(since: 0, readAt: 20);
+        timers.Fire();
 
-        var fresh = Hear(since: 5.5, readAt: 5.6);
+        Hear(since: 22, readAt: 22.1);
 
-        (fresh.RaisedAt, fresh.WindowEnds).ShouldBe((At(5.5), At(35)));
-        Hear(since: 6.5, readAt: 6.6).ShouldBe(fresh);
+        Words.ShouldHaveSingleItem().RaisedAt.ShouldBe(At(0));
+    }
+
+    [Fact]
+    public void Word_HeldBackWhenItsSenderSaysSomethingElse_IsRaised()
+    {
+        Hear(since: 0, readAt: 100);
+
+        source.Hear(new Die(0), VictimEid, Dying with { RandomId = 7 }, At(0));
+        Words.Length.ShouldBe(1);
+
+        timers.Fire();
+        Words.Length.ShouldBe(2);
+    }
+
+    [Fact]
+    public async Task Word_HeldBackWhenTheSourceEnds_IsRaised()
+    {
+        Hear(since: 0, readAt: 100);
+        Words.ShouldBeEmpty();
+
+        await source.DisposeAsync();
+
+        Words.ShouldHaveSingleItem().RaisedAt.ShouldBe(At(0));
     }
 
     [Fact]
     public void Kernel_WhoseWindowMayBeOver_IsAckedOnlyInTheRoundOfACopy()
     {
         Hear(since: 0, readAt: 100);
-        var fresh = Hear(since: 100.5, readAt: 100.6);
+        Hear(since: 100.5, readAt: 100.6);
+        var fresh = Words.Single();
 
         Release(fresh, at: 101.501).ShouldBe(ReleaseOutcome.Late);
         acks.ShouldBeEmpty();
-        Hear(since: 101.5, readAt: 101.6).ShouldBe(fresh);
+        Hear(since: 101.5, readAt: 101.6);
         Release(fresh, at: 101.6).ShouldBe(ReleaseOutcome.Acked);
 
         // The ack was lost, and the copy that says so lay here for long.
@@ -84,16 +125,21 @@ public sealed class KernelMessagesTests : IAsyncDisposable
     [Fact]
     public void OldCopy_ThatThePoolHandsOnAfterAFreshOne_LimitsTheAckAsWell()
     {
-        var fresh = Hear(since: 100, readAt: 100.1);
+        Hear(since: 100, readAt: 100.1);
 
-        Hear(since: 0, readAt: 100.1).ShouldBe(fresh);
+        Hear(since: 0, readAt: 100.1);
+        timers.Fire();
 
-        Release(fresh, at: 110).ShouldBe(ReleaseOutcome.Late);
+        Release(Words.ShouldHaveSingleItem(), at: 110).ShouldBe(ReleaseOutcome.Late);
     }
 
     [Fact]
-    public void Word_ReadInTime_IsAckedUntilItsWindowEndsWithoutAnotherCopy() =>
-        Release(Hear(since: 0, readAt: 0.1), at: 35).ShouldBe(ReleaseOutcome.Acked);
+    public void Word_ReadInTime_IsAckedUntilItsWindowEndsWithoutAnotherCopy()
+    {
+        Hear(since: 0, readAt: 0.1);
+
+        Release(Words.Single(), at: 35).ShouldBe(ReleaseOutcome.Acked);
+    }
 
     public ValueTask DisposeAsync() => source.DisposeAsync();
 
@@ -105,11 +151,10 @@ public sealed class KernelMessagesTests : IAsyncDisposable
         return true;
     }
 
-    private Report Hear(double since, double readAt)
+    private void Hear(double since, double readAt)
     {
         now = At(readAt);
         source.Hear(new Die(0), VictimEid, Dying, At(since));
-        return inputs.OfType<Input.Raised>().Last().Report;
     }
 
     private ReleaseOutcome Release(Report word, double at)
@@ -117,5 +162,23 @@ public sealed class KernelMessagesTests : IAsyncDisposable
         now = At(at);
         source.Release(new Effect.Release(word.Id, null, null, Verdict.Recorded, 0, new Decision(new Term(1), now)));
         return inputs.OfType<Input.Released>().Last().Outcome;
+    }
+
+    private sealed class HandTimers : TimeProvider
+    {
+        private readonly List<(TimeSpan Due, Action Fire)> set = [];
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            set.Add((dueTime, () => callback(state)));
+            return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        }
+
+        /// <summary>Also those that are disposed: a real one may be under way by then.</summary>
+        public TimeSpan[] Fire()
+        {
+            set.ForEach(timer => timer.Fire());
+            return [.. set.Select(timer => timer.Due)];
+        }
     }
 }
