@@ -141,13 +141,14 @@ public sealed class HandlerRoster(Action<Input> into, TimeProvider time)
         }
 
         // Whatever its status: one that catches the signal to tidy up ends as it likes.
-        if (result.Outcome == HandlerOutcome.Failed && handler is { SharesSignals: true })
+        var sharesSignals = handler is { SharesSignals: true };
+        if (result.Outcome == HandlerOutcome.Failed && sharesSignals)
         {
             await AwaitSignalAsync(call.Deadline - time.GetElapsedTime(started), stop).ConfigureAwait(false);
         }
 
         // Whatever ends because this process does has said nothing of its work: the next process is asked anew.
-        var isEnding = stop.IsCancellationRequested || Signalled is { IsCompleted: true };
+        var isEnding = stop.IsCancellationRequested || (sharesSignals && Signalled is { IsCompleted: true });
         if (result.Outcome == HandlerOutcome.Done || !isEnding)
         {
             Answer(call, result);

@@ -81,6 +81,22 @@ public sealed class HandlerRosterTests : IDisposable
         answers.ShouldBeEmpty();
     }
 
+    [Theory]
+    [InlineData(HandlerOutcome.Failed)]
+    [InlineData(HandlerOutcome.Absent)]
+    public async Task Start_OfASubscriberThatFailsWhileTheDaemonLeaves_IsAnswered(HandlerOutcome outcome)
+    {
+        var leaving = new HandlerRoster(Hear, TimeProvider.System) { Signalled = Task.CompletedTask };
+        var subscriber = new SlowHandler("fence");
+        leaving.Add(subscriber);
+        leaving.Start(Call(TimeSpan.FromSeconds(30)), stopping.Token);
+
+        subscriber.End(outcome);
+        await leaving.DrainAsync();
+
+        answers.ShouldHaveSingleItem().Outcome.ShouldBe(outcome);
+    }
+
     // It had lost its connection, and its master did not know that yet.
     [Theory]
     [InlineData(true, HandlerOutcome.Done)]
@@ -302,7 +318,8 @@ public sealed class HandlerRosterTests : IDisposable
         public HandlerDeclaration Declaration { get; } =
             new(name, [EventKind.Panic], TimeSpan.FromSeconds(30), true, true, false);
 
-        public void End() => end.SetResult(new HandlerResult(name, HandlerOutcome.Done, 0, ""));
+        public void End(HandlerOutcome outcome = HandlerOutcome.Done) =>
+            end.SetResult(new HandlerResult(name, outcome, 0, ""));
 
         public Task<HandlerResult> RunAsync(HandlerCall call, CancellationToken stop) => end.Task;
     }
