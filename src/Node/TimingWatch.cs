@@ -27,7 +27,7 @@ internal sealed class TimingWatch(
     /// <summary>By then those whom nothing holds up have begun anew, and can take over.</summary>
     private static readonly TimeSpan OthersBackWithin = SettlesWithin + TimeSpan.FromSeconds(1);
 
-    private readonly TaskCompletionSource<Instant> seen = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource seen = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>This node is to begin anew, and well after the others.</summary>
     public bool IsLate { get; private set; }
@@ -40,7 +40,7 @@ internal sealed class TimingWatch(
     {
         if (IsOther)
         {
-            seen.TrySetResult(now());
+            seen.TrySetResult();
         }
     }
 
@@ -48,12 +48,18 @@ internal sealed class TimingWatch(
     public async Task ChangedAsync(CancellationToken stop)
     {
         await pause(RunsAtLeast, stop).ConfigureAwait(false);
-        var seenAt = await seen.Task.WaitAsync(stop).ConfigureAwait(false);
+        await seen.Task.WaitAsync(stop).ConfigureAwait(false);
+
+        // Only what holds up this node alone makes it late: all run their least time, and all wait while a map is taken back.
+        var dueSince = now();
+        bool isOther;
         do
         {
             await pause(SettlesWithin, stop).ConfigureAwait(false);
-        } while (!IsOther || !await isKept(stop).ConfigureAwait(false));
+            isOther = IsOther;
+            dueSince = isOther ? dueSince : now();
+        } while (!isOther || !await isKept(stop).ConfigureAwait(false));
 
-        IsLate = now() - seenAt > OthersBackWithin;
+        IsLate = now() - dueSince > OthersBackWithin;
     }
 }

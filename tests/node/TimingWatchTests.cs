@@ -46,6 +46,35 @@ public sealed class TimingWatchTests
     }
 
     [Fact]
+    public async Task Node_ThatSeesTheMapAsItBegins_IsNotLate()
+    {
+        var watch = NewWatch();
+        Take(watch, Map(TimingProfile.Calm.Tuning, 0, 1));
+
+        await watch.ChangedAsync(CancellationToken.None);
+
+        watch.IsLate.ShouldBeFalse();
+    }
+
+    [Fact]
+    public async Task Node_ThatFollowsAMapLongAfterOneWasTakenBack_IsNotLate()
+    {
+        var watch = NewWatch();
+        var calm = Map(TimingProfile.Calm.Tuning, 0, 1);
+        meanwhile.Enqueue(() => Take(watch, calm));
+        for (var turn = 0; turn < 10; turn++)
+        {
+            meanwhile.Enqueue(() => Take(watch, Began));
+        }
+
+        meanwhile.Enqueue(() => Take(watch, calm));
+
+        await watch.ChangedAsync(CancellationToken.None);
+
+        watch.IsLate.ShouldBeFalse();
+    }
+
+    [Fact]
     public async Task Map_ThatIsTakenBackAtOnce_IsNotFollowed()
     {
         var watch = NewWatch();

@@ -371,11 +371,16 @@ internal static partial class LogBook
             "rasd ends by itself, since to go on would be wrong (a failed fsync, an entry that cannot be).",
             "Keep the line; the supervisor starts it again, and the ledger is checked then."
         ),
-        new("rasd.handed_over", "rasd itself", "A master that is stopped has given its office to another first.", ""),
+        new(
+            "rasd.handed_over",
+            "rasd itself",
+            "A master that is stopped, or begins anew with other timing later than the others, has given its office to another first.",
+            ""
+        ),
         new(
             "rasd.not_handed_over",
             "rasd itself",
-            "A master stops without a successor; the cluster elects one within 2 s.",
+            "A master stops, or begins anew late with other timing, without a successor; the cluster elects one within 2 s.",
             "If it happens always: is there another live voter?"
         ),
         new(
