@@ -87,7 +87,18 @@ public sealed class TimingTests
     {
         using var cluster = new RealCluster(nodeCount: 3);
         var late = cluster[1];
-        late.Options.AddRange(["--handler", "slow:memory:12000=/bin/sleep 60"]);
+        var (hold, program) = (Path.Combine(cluster.Folder, "hold"), Path.Combine(cluster.Folder, "slow"));
+        await File.WriteAllTextAsync(
+            program,
+            """
+            #!/bin/sh
+            : >"$1"
+            while [ -e "$1" ]; do sleep 0.1; done
+
+            """
+        );
+        File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        late.Options.AddRange(["--handler", $"slow:memory:120000={program} {hold}"]);
         await cluster.StartAsync();
         await cluster.UntilAsync(
             "the handler is there",
@@ -99,14 +110,19 @@ public sealed class TimingTests
             {
                 Kind = Wire.V1.EventKind.MemoryFault,
                 NodeName = late.Name,
-                WindowMs = 30_000,
+                WindowMs = 150_000,
             }
         );
+        await cluster.UntilAsync("the handler runs", () => Task.FromResult(File.Exists(hold)));
 
+        // From here on the daemon waits for it for 30 s at most. Being late is a matter of time alone: 1.5 s, after its first two.
         await ApplyAsync(cluster, Calm);
+        var isLate = Task.Delay(TimeSpan.FromSeconds(4));
         await cluster.SaidAsync(cluster[2], "timing.changed");
         await cluster.SaidAsync(cluster[3], "timing.changed");
+        await isLate;
         await MakeMasterAsync();
+        File.Delete(hold);
 
         await cluster.SaidAsync(late, "timing.changed");
         late.HasSaid("rasd.handed_over").ShouldBeTrue();
