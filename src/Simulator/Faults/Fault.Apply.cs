@@ -15,6 +15,9 @@ internal abstract partial record Fault
         /// <summary>Nobody starts it anew when it is added again, though it has asked for that.</summary>
         public bool RunsOn { get; init; }
 
+        /// <summary>One person applies it, at this node; null: as above.</summary>
+        public NodeId? AskedAt { get; init; }
+
         internal override string Kind => "apply";
 
         internal override TimeSpan Lasts => Act == MapAct.Remove ? For : default;
@@ -26,9 +29,9 @@ internal abstract partial record Fault
         {
             var newest = cluster.Operator.NewestMap;
             var begun =
-                Act == MapAct.Move
+                Act == MapAct.Move && AskedAt is null
                     ? cluster.Operator.ApplyTwice(host.Node, Act, cluster.EndOf(cluster.Now + For))
-                    : cluster.Operator.Apply(host.Node, Act);
+                    : cluster.Operator.Apply(host.Node, Act, AskedAt);
             if (Act == MapAct.Remove)
             {
                 cluster.Agenda.At(

@@ -21,6 +21,24 @@ internal abstract partial record Fault
         }
     }
 
+    /// <summary>A virtual machine is stopped or moved, and its clock goes on where it was: it cannot know that it stood still.</summary>
+    /// <remarks>Only its agent stands still here, so its kernel must have nothing to do.</remarks>
+    internal sealed record FrozenMachine(TimeSpan At, NodeId? Node, TimeSpan For) : OfNode(At, Node)
+    {
+        internal override string Kind => "frozen machine";
+
+        internal override TimeSpan Lasts => For;
+
+        internal override Unrest Unrest => UnrestUntilBack(default, For);
+
+        protected override bool Begin(Cluster cluster, Host host)
+        {
+            cluster.Agenda.After(For, () => host.LoseTime(For));
+            cluster.BeginNow(new Pause(default, host.Node, For, BeforeEffects: false));
+            return host.Process is not null;
+        }
+    }
+
     /// <summary>Somebody sets a node's wall clock. Our instants are CLOCK_MONOTONIC, so nobody may notice.</summary>
     internal sealed record WallClockJump(TimeSpan At, NodeId? Node, TimeSpan By) : OfNode(At, Node)
     {

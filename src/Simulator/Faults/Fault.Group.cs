@@ -149,6 +149,29 @@ internal abstract partial record Fault
         }
     }
 
+    /// <summary>Whom the master hands over to next does not hear of it. Right then a machine says that it reboots, and is off before its disk has that.</summary>
+    internal sealed record LastWordAtAHandover(TimeSpan At, NodeId Victim, TimeSpan For) : Fault(At)
+    {
+        internal override string Kind => "last word at a handover";
+
+        internal override TimeSpan Lasts => For;
+
+        // As with an unlucky seat.
+        internal override Unrest Unrest => Unrest.None;
+
+        internal override bool Begin(Cluster cluster)
+        {
+            cluster.Next.Heir.Await(heir =>
+            {
+                cluster.BeginNow(Cut.Isolate(cluster.Plan.Shape, heir, Ms(400)));
+                cluster.BeginNow(new SlowDisk(default, Victim, Ms(100), Ms(100)));
+                cluster.BeginAfter(Ms(10), new Said(default, Victim, Victim, EventKind.KernelReboot, 6_000));
+                cluster.BeginAfter(Ms(50), new PowerCut(default, Victim, For));
+            });
+            return true;
+        }
+    }
+
     /// <summary>An operator has the master give up its seat, and takes his word back. Unlike a <see cref="PlannedStop"/> it excuses nobody.</summary>
     internal sealed record DrainedMaster(TimeSpan At, TimeSpan For) : Fault(At)
     {

@@ -20,6 +20,30 @@ internal abstract partial record Fault
         }
     }
 
+    /// <summary>All voters but some are destroyed, and operators recover those, whatever their logs lack. Nodes without a seat are named as lost, too.</summary>
+    /// <remarks>What was committed may be gone, so that few promises hold in such a life.</remarks>
+    internal sealed record LossyRecovery(TimeSpan At, NodeSet Left) : Fault(At)
+    {
+        private static readonly TimeSpan GivesUpAfter = TimeSpan.FromSeconds(12);
+
+        internal override string Kind => "lossy recovery";
+
+        internal override TimeSpan Lasts => GivesUpAfter;
+
+        internal override bool Begin(Cluster cluster)
+        {
+            foreach (var voter in cluster.Voters.Where(voter => !Left.Contains(voter.Node)))
+            {
+                cluster.Host(voter.Node).PowerOff("destroyed", null);
+                cluster.Host(voter.Node).IsDestroyed = true;
+            }
+
+            var lost = NodeSet.All(cluster.Plan.Shape.NodeCount).Without(Left);
+            cluster.Operator.Recover([.. lost.Nodes()], cluster.Now + GivesUpAfter, static () => { });
+            return true;
+        }
+    }
+
     /// <summary>A majority of the voters is destroyed, and operators recover the rest. The machines get new disks; one comes back with its
     /// old disk first, and is refused.</summary>
     /// <remarks>Struck only where what is committed is on a disk that is left: only then must every promise hold.</remarks>

@@ -67,7 +67,7 @@ internal sealed record FaultPlan(
     public ProtocolOptions Options => OptionsUnder(Profile.Tuning);
 
     /// <summary>Its nodes may have two rhythms for a while.</summary>
-    public bool IsRetimed => Faults.Any(Retimes);
+    public bool IsRetimed => Has<Fault.Retime>(Faults);
 
     /// <summary>What a node goes by that begins with this map.</summary>
     public ProtocolOptions OptionsOf(NodeId node, Topology map)
@@ -81,8 +81,10 @@ internal sealed record FaultPlan(
             : options;
     }
 
-    public static bool Retimes(Fault fault) =>
-        fault is Fault.Retime || (fault is Fault.Series series && series.Parts.Any(Retimes));
+    /// <summary>One of these faults, or of their parts, is such.</summary>
+    public static bool Has<T>(IEnumerable<Fault> faults)
+        where T : Fault =>
+        faults.Any(static fault => fault is T || (fault is Fault.Series series && Has<T>(series.Parts)));
 
     /// <summary>Whether this seed's disks are real ledgers: those of multiples of 97 are.</summary>
     public static bool IsOnRealLedger(ulong seed) => seed % RealLedgerEvery == 0;

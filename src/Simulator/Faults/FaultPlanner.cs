@@ -164,7 +164,7 @@ internal sealed class FaultPlanner
         faults.Sort(static (left, right) => left.At.CompareTo(right.At));
         var lastEnds = faults.Max(fault => EndsBy(fault, faultsEnd)) + TimeSpan.FromSeconds(12);
         // Slow rhythms take their time to agree again: elections of seconds, doubled with each that fails.
-        var isCalm = profile == TimingProfile.Calm || faults.Exists(FaultPlan.Retimes);
+        var isCalm = profile == TimingProfile.Calm || FaultPlan.Has<Fault.Retime>(faults);
         var quietEnd = faultsEnd + TimeSpan.FromSeconds(isCalm ? 120 : 20);
         var end = lastEnds > quietEnd ? lastEnds : quietEnd;
         var fast = chance.Chance(3, 4) && !isSlow;

@@ -3,7 +3,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>L4, what it is for: a new master appends the words on deaths that it has heard before in the very step in which it begins.</summary>
+/// <summary>L4, what it is for: a new master appends the words on deaths that it has heard before in the very step in which it begins; and none is left out by the end.</summary>
 /// <remarks>Mostly their witnesses say them again half a second later. One that has died since does not.</remarks>
 internal sealed class HeldWords(ProtocolOptions options) : IOracle
 {
@@ -18,6 +18,11 @@ internal sealed class HeldWords(ProtocolOptions options) : IOracle
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
+        if (sighting is Sighting.Settled)
+        {
+            return AtTheEnd(sighting.At, chronicle);
+        }
+
         if (voters.See(sighting) is not { } voter)
         {
             return null;
@@ -27,7 +32,9 @@ internal sealed class HeldWords(ProtocolOptions options) : IOracle
         {
             case Sighting.Took took:
                 var left =
-                    voter.BeginsToLead && !voter.WasFull ? voter.Forgotten(took.At - HeldFor, chronicle.Log) : null;
+                    voter.BeginsToLead && !voter.WasFull
+                        ? voter.Forgotten(took.At - HeldFor, took.At, chronicle.Log)
+                        : null;
                 voter.BeginsToLead = false;
                 voter.Hear(took, chronicle.Shape);
                 return left is { } word
@@ -37,7 +44,8 @@ internal sealed class HeldWords(ProtocolOptions options) : IOracle
                 voter.Unhear(sighting.At);
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged changed } }:
-                voter.BeginsToLead = changed.Role == RaftRole.Leader && chronicle.Maps.Newest is null;
+                voter.Leads = changed.Role == RaftRole.Leader;
+                voter.BeginsToLead = voter.Leads && chronicle.Maps.Newest is null;
                 voter.WasFull = false;
                 return null;
             case Sighting.Decided { Effect: Effect.Persist persist }:
@@ -58,6 +66,14 @@ internal sealed class HeldWords(ProtocolOptions options) : IOracle
         }
     }
 
+    // Its log may have taken nothing when the word came.
+    private string? AtTheEnd(TimeSpan end, Chronicle chronicle) =>
+        chronicle is { Master: { } master, Maps.Newest: null }
+        && voters.Of(master) is { Leads: true } voter
+        && voter.Forgotten(end - HeldFor, end - Settling.Lately(options), chronicle.Log) is { } word
+            ? $"{master} leads at the end, and has never appended {word}, which it has heard"
+            : null;
+
     private sealed class Voter
     {
         private readonly Dictionary<ReportId, TimeSpan> heard = [];
@@ -72,6 +88,8 @@ internal sealed class HeldWords(ProtocolOptions options) : IOracle
             Fsynced = state.Entries.Count > 0 ? state.Entries[^1].Index : default;
             Write((state.Snapshot?.Entries ?? []).Concat(state.Entries));
         }
+
+        public bool Leads { get; set; }
 
         public bool BeginsToLead { get; set; }
 
@@ -122,13 +140,14 @@ internal sealed class HeldWords(ProtocolOptions options) : IOracle
 
         /// <summary>A word that is not in the log, while no incident is full; null: none.</summary>
         /// <param name="log">What it has forgotten is in no snapshot: who had it sent to him never wrote the word.</param>
-        public ReportId? Forgotten(TimeSpan since, CommittedLog log)
+        public ReportId? Forgotten(TimeSpan since, TimeSpan to, CommittedLog log)
         {
             foreach (var (word, at) in heard)
             {
                 var isForgotten = log.Find(word) is { } place && log.IsForgotten(place.Incident);
                 if (
                     at > since
+                    && at <= to
                     && !isForgotten
                     && !written.Contains(word)
                     && !stored.CountBy(pair => pair.Incident).Any(words => words.Value >= Incident.EvidenceMax)

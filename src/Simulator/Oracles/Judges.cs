@@ -1,5 +1,7 @@
 using System.Numerics;
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Simulator.Faults;
 
 namespace ClusterRas.Simulator.Oracles;
 
@@ -32,6 +34,13 @@ internal sealed class Judges
     /// <summary>One of each.</summary>
     /// <param name="options">What the nodes go by.</param>
     public static Judges Sworn(Shape shape, ProtocolOptions options) => new(shape, All(options));
+
+    /// <summary>Those whose promises hold in a life.</summary>
+    public static Judges Sworn(FaultPlan plan) =>
+        FaultPlan.Has<Fault.LossyRecovery>(plan.Faults)
+            ? new(plan.Shape, new DriverRules(), new SoundRecovery(), new OwedRecovery(), new UnkeptCommits())
+        : plan.IsRetimed ? new(plan.Shape, OfAnyRhythm((plan with { Profile = TimingProfile.Calm }).Options))
+        : Sworn(plan.Shape, plan.Options);
 
     /// <summary>For a life in which the timing changes: those that are told no rhythm, and those that need only know the slowest.</summary>
     public static IOracle[] OfAnyRhythm(ProtocolOptions slowest)
@@ -231,6 +240,10 @@ internal sealed class Judges
             new AwaitedReturns(),
             new KeptPreVotes(copies),
             new AskedVoters(roads),
+            new NobodysWords(),
+            new InheritedRecords(),
+            new LeavingVoters(),
+            new UnkeptCommits(),
         ];
     }
 

@@ -35,10 +35,7 @@ internal sealed class Cluster : IDisposable
         chronicle = new Chronicle(plan.Shape);
 
         // What somebody watches ends with the step that broke a promise.
-        var judges = plan.IsRetimed
-            ? new Judges(plan.Shape, Judges.OfAnyRhythm((plan with { Profile = TimingProfile.Calm }).Options))
-            : Judges.Sworn(plan.Shape, Options);
-        docket = new Docket(judges, transcript is null && watcher is null ? UnjudgedMax : 1);
+        docket = new Docket(Judges.Sworn(plan), transcript is null && watcher is null ? UnjudgedMax : 1);
         phases = new PhaseWatch(chronicle);
         triggers = new Triggers(this, phases);
         Next = new NextSights(chronicle);

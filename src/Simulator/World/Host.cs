@@ -61,6 +61,9 @@ internal sealed class Host
     /// <summary>From now on the clock gains so many microseconds per second.</summary>
     public void Drift(int ppm) => clock.Drift(ppm);
 
+    /// <summary>The clock has stood still for so long, until now.</summary>
+    public void LoseTime(TimeSpan lost) => clock.Lose(lost);
+
     /// <summary>On, in a new life; the agent starts a little later.</summary>
     public void Boot(TimeSpan agentAfter)
     {

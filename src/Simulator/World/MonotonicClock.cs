@@ -21,6 +21,9 @@ internal sealed class MonotonicClock(Agenda agenda)
     /// <summary>It never jumps; only from now on it runs at this rate.</summary>
     public void Drift(int newPpm) => (zeroNs, since, ppm) = (Now.Nanoseconds, agenda.Now, newPpm);
 
+    /// <summary>It has stood still for so long, until now.</summary>
+    public void Lose(TimeSpan lost) => zeroNs -= lost.Ticks * NsPerTick;
+
     /// <summary>The first time at which it has reached the instant.</summary>
     public TimeSpan TimeOf(Instant instant)
     {

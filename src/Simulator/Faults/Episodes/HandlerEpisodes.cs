@@ -24,7 +24,42 @@ internal static class HandlerEpisodes
         DroppedWhileAway,
         OffBehindAReboot,
         FormerLifeHeardLate,
+        VerdictOfAFirstReign,
     ];
+
+    // What the master appends alone gives way; its successor's call hangs, and then it leads again (H3).
+    private static Episode VerdictOfAFirstReign(Cast cast)
+    {
+        var drain = new HandlerDeclaration(
+            "drain",
+            [EventKind.KernelReboot],
+            TimeSpan.FromSeconds(8),
+            true,
+            true,
+            false
+        );
+        return new(
+            "verdict of a first reign",
+            [
+                new Fault.Said(default, cast.Master, cast.Spare, EventKind.KernelReboot, 20_000),
+                cast.Isolate(cast.Master, cast.Between(60, 80), cast.Between(1_500, 1_700)),
+                new Fault.Handlers(cast.Between(200, 300), cast.Between(1_700, 1_800), HandlerTrouble.Hung),
+                new Fault.Handover(cast.Between(2_500, 3_000), cast.Master),
+            ]
+        )
+        {
+            Handlers =
+            [
+                .. new[] { cast.Master, cast.Witness }.Select(node => new HandlerPlan(
+                    drain,
+                    node,
+                    TimeSpan.FromMilliseconds(500),
+                    0,
+                    0
+                )),
+            ],
+        };
+    }
 
     // The next life is registered through a peer. Then the frames of the one before come, it says anew what it has, and a handler needs a sound machine (H1).
     private static Episode FormerLifeHeardLate(Cast cast)

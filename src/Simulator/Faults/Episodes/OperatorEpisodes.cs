@@ -5,7 +5,90 @@ namespace ClusterRas.Simulator.Faults.Episodes;
 /// <summary>Episodes of recoveries and maps that an operator orders.</summary>
 internal static class OperatorEpisodes
 {
-    public static readonly Func<Cast, Episode>[] All = [HasteWithoutTheMaster, LeaverRestarts];
+    public static readonly Func<Cast, Episode>[] All =
+    [
+        HasteWithoutTheMaster,
+        LeaverRestarts,
+        MapAskedOfTwoMasters,
+        SeatBehindAMap,
+        WordOnAFormerNode,
+        RecoveryThatLoses,
+    ];
+
+    // The voters that are left were cut off, and are until after the recovery: who has no seat has read more (R5).
+    private static Episode RecoveryThatLoses(Cast cast)
+    {
+        var left = cast.Minority;
+        var others = cast.Dice.All.Without(left);
+        return new(
+            "recovery that loses",
+            [
+                new Fault.Cut(default, cast.Between(10_000, 12_000), left, others, Fault.Cut.BothRails, false, false),
+                new Fault.Local(cast.Between(10, 300), cast.Master, EventKind.MemoryFault, 0),
+                new Fault.LossyRecovery(cast.Between(1_000, 2_000), left),
+            ]
+        )
+        {
+            Fits = cast.HasSpare,
+        };
+    }
+
+    // The asker hears of the next master, and cannot tell it what its log lacks (S10).
+    private static Episode MapAskedOfTwoMasters(Cast cast) =>
+        new(
+            "map asked of two masters",
+            [
+                cast.Deafen(cast.Victim, cast.Between(250, 300)),
+                new Fault.StalledDisk(default, cast.Victim, cast.Between(1_500, 2_500)),
+                new Fault.Apply(cast.Between(1, 10), cast.Witness, MapAct.Move, default) { AskedAt = cast.Victim },
+                new Fault.Handover(cast.Between(100, 150), cast.Witness),
+            ]
+        );
+
+    // Neither entry is committed when the master reads them from its disk (M3).
+    private static Episode SeatBehindAMap(Cast cast)
+    {
+        var stalls = cast.Between(5_000, 6_000);
+        return new(
+            "seat behind a map",
+            [
+                .. cast.Spares.Select(spare => new Fault.ProcessCrash(
+                    default,
+                    spare,
+                    stalls + cast.Between(100, 300),
+                    0
+                )),
+                new Fault.Panic(cast.Between(1_000, 1_500), cast.Victim, 2_000, cast.Between(12_000, 15_000)),
+                .. cast.StallFollowers(stalls, 3_500, 4_500),
+                new Fault.Apply(stalls, cast.Witness, MapAct.Move, default) { AskedAt = cast.Master },
+                new Fault.ProcessCrash(stalls + cast.Between(1_500, 2_500), cast.Master, cast.Between(50, 300), 0),
+            ]
+        )
+        {
+            Fits = cast.HasSpare,
+        };
+    }
+
+    // Every voter holds the word yet when its victim is in the map again, and one of them begins to lead (F5).
+    private static Episode WordOnAFormerNode(Cast cast) =>
+        new(
+            "word on a former node",
+            [
+                new Fault.Apply(default, cast.Spare, MapAct.Remove, cast.Between(6_000, 7_000)),
+                new Fault.ForgedRecord(
+                    cast.Between(2_000, 3_000),
+                    cast.Witness,
+                    cast.Spare,
+                    EventKind.Panic,
+                    2_000,
+                    true
+                ),
+                new Fault.Handover(cast.Between(11_000, 13_000), cast.Victim),
+            ]
+        )
+        {
+            Fits = cast.HasSpare,
+        };
 
     // Who has no vote still names the master when links have missed it (R1).
     private static Episode HasteWithoutTheMaster(Cast cast) =>

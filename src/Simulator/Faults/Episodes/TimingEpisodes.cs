@@ -2,10 +2,14 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Simulator.Faults.Episodes;
 
-/// <summary>Episodes in which some agents keep the rhythm that the map had before.</summary>
+/// <summary>Episodes in which some agents keep the rhythm that the map had before, or have lost time.</summary>
 internal static class TimingEpisodes
 {
-    public static readonly Func<Cast, Episode>[] All = [DeathBesideAnotherRhythm, SlowerNodeIsDeaf];
+    public static readonly Func<Cast, Episode>[] All = [DeathBesideAnotherRhythm, SlowerNodeIsDeaf, FrozenMachine];
+
+    // By its clock all that it sends from then on was held for as long as it stood still (S9, L3).
+    private static Episode FrozenMachine(Cast cast) =>
+        new("frozen machine", [new Fault.FrozenMachine(default, cast.Victim, cast.Between(3_000, 8_000))]);
 
     // Whoever has the quicker rhythm leads, and waits for what the others hear (S9).
     private static Episode DeathBesideAnotherRhythm(Cast cast)

@@ -364,7 +364,7 @@ internal static class VoterEpisodes
             Fits = cast.Dice.Shape.DieCount == 2,
         };
 
-    // Its seat cannot be taken for long, as too few of the others write.
+    // Its seat cannot be taken for long, as too few of the others write. Who starts anew meanwhile has no link to it by the map.
     private static Episode RemovedVoterIsNeeded(Cast cast) =>
         new(
             "removed voter is needed",
@@ -375,6 +375,14 @@ internal static class VoterEpisodes
                     cast.Between(12_000, 16_000)
                 )),
                 new Fault.Apply(cast.Between(100, 1_000), cast.Victim, MapAct.Remove, cast.Between(18_000, 20_000)),
+                .. Enumerable
+                    .Range(1, (int)cast.Dice.Chance.Below(2) * 4)
+                    .Select(turn => new Fault.ProcessCrash(
+                        TimeSpan.FromSeconds(2.5 * turn),
+                        cast.Master,
+                        cast.Between(50, 300),
+                        0
+                    )),
             ]
         );
 }

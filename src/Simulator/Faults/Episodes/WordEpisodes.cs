@@ -17,7 +17,21 @@ internal static class WordEpisodes
         ForgottenWhileAway,
         DeathAfterAFalseWord,
         UnderRepair,
+        LastWordAtAFailedHandover,
     ];
+
+    // The master takes no entries just then, goes on after all, and nobody says the word again (L5).
+    private static Episode LastWordAtAFailedHandover(Cast cast) =>
+        new(
+            "last word at a failed handover",
+            [
+                new Fault.LastWordAtAHandover(default, cast.Victim, cast.Between(8_000, 12_000)),
+                new Fault.Handover(cast.Between(1, 5), cast.Witness),
+            ]
+        )
+        {
+            Fits = cast.Dice.Shape.VoterCount == 5,
+        };
 
     // An operator closes the silence of a machine that stays off, and a later death would push that out of the books (S6).
     private static Episode UnderRepair(Cast cast)

@@ -1,0 +1,36 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Simulator.Oracles;
+
+/// <summary>D3 across a restart: a record that the process before has read, and may have acked, is not acked while the copy that such an ack leaves behind may be what was read.</summary>
+/// <remarks>The harm needs a crash between an ack and an unread copy, which hardly a life has.</remarks>
+internal sealed class InheritedRecords : IOracle
+{
+    private static readonly TimeSpan ShownEvery = TimeSpan.FromSeconds(1);
+
+    private readonly Dictionary<ReportId, (int Run, Instant? InheritedAt)> read = [];
+
+    public string Name => "S4";
+
+    public Topic Sees => Topic.InputTaken | Topic.Act;
+
+    public string? See(Sighting sighting, Chronicle chronicle)
+    {
+        switch (sighting)
+        {
+            case Sighting.Took { Input: Input.Raised { Device: not null, Report.Id: var word } } took:
+                var run = chronicle.Run(took.Node);
+                if (!read.TryAdd(word, (run, null)) && read[word].Run != run)
+                {
+                    read[word] = (run, took.Now);
+                }
+
+                return null;
+            case Sighting.Decided { Effect: Effect.Release { Device: not null } release } decided
+                when decided.Now - read.GetValueOrDefault(release.Report).InheritedAt < ShownEvery:
+                return $"{decided.Node} acks {release.Report} within a second of reading it, though the process before may have acked it (D3)";
+            default:
+                return null;
+        }
+    }
+}
