@@ -212,7 +212,9 @@ public class ReclaimEdgeTests
         var task = Task(ageMs: ageMs, device: Device with { KeepsCopies = keepsCopies });
         Takes(task).ShouldBeTrue();
         Calls().Length.ShouldBe(calls);
-        Takes(task);
+        Takes(task, 1_400);
+        Calls().ShouldBeEmpty("one may have been unread at an ack of the process before, and this one left behind it");
+        Takes(task, 0.001);
         Calls().Length.ShouldBe(2 - calls, "and only once");
     }
 

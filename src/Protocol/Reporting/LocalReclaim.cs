@@ -9,7 +9,7 @@ internal sealed class LocalReclaim(Outlet outlet, Instant startedAt, ulong proce
     private readonly SortedDictionary<long, Reclaim> open = [];
     private readonly Dictionary<ReportId, Reclaim> answered = [];
     private readonly Queue<ReportId> answeredOrder = new();
-    private readonly HashSet<ReportId> withheld = [];
+    private readonly OlderRecords older = new(startedAt);
 
     // Negative: these calls have no incident yet, and must not be taken for one. Handlers know a repeated call by its number, so
     // each process begins with one of its own.
@@ -82,11 +82,7 @@ internal sealed class LocalReclaim(Outlet outlet, Instant startedAt, ulong proce
             return false;
         }
 
-        var isWithheld =
-            raised.Device is { KeepsCopies: true }
-            && raised.Report.RaisedAt < startedAt
-            && withheld.Add(raised.Report.Id);
-        if (isWithheld)
+        if (older.IsWithheld(outlet.Now, raised.Report, raised.Device))
         {
             return true;
         }
@@ -231,6 +227,7 @@ internal sealed class LocalReclaim(Outlet outlet, Instant startedAt, ulong proce
     /// <summary>This process stood still: what it reads now, the kernel may have shown at any time since its last step (D3).</summary>
     public void OnPaused(TimeSpan sinceLastStep)
     {
+        older.OnPaused(sinceLastStep);
         foreach (var reclaim in answered.Values)
         {
             reclaim.AckedAt += sinceLastStep;

@@ -18,9 +18,8 @@ internal sealed partial class ReporterMachine
     private readonly Dictionary<ReportId, ReportCase> cases = [];
     private readonly Queue<ReportCase> done = new();
     private readonly LastRead lastRead = new();
-    private readonly Dictionary<ReportId, Instant> withheldUntil = [];
     private readonly RepeatPace pace;
-    private readonly Instant startedAt;
+    private readonly OlderRecords older;
     private long order;
 
     public ReporterMachine(
@@ -36,7 +35,7 @@ internal sealed partial class ReporterMachine
         this.options = options;
         this.outlet = outlet;
         pace = new RepeatPace(options.ResendEvery);
-        startedAt = now;
+        older = new OlderRecords(now);
         foreach (var kept in stored.Outbox)
         {
             // The descriptor that it came from is gone with the old process, and with another boot so is the window (D1).
@@ -107,10 +106,7 @@ internal sealed partial class ReporterMachine
             known.ReleasingSince += sinceLastStep;
         }
 
-        foreach (var (report, until) in withheldUntil.ToArray())
-        {
-            withheldUntil[report] = until + sinceLastStep;
-        }
+        older.OnPaused(sinceLastStep);
     }
 
     public void OnRaised(Report report, DeviceRef? device)
@@ -120,7 +116,7 @@ internal sealed partial class ReporterMachine
             lastRead.Note(at, report.Id);
         }
 
-        var isWithheld = device is { KeepsCopies: true } && report.RaisedAt < startedAt && IsWithheld(report.Id);
+        var isWithheld = older.IsWithheld(outlet.Now, report, device);
         if (cases.TryGetValue(report.Id, out var known))
         {
             known.ReadFrom = device?.Source ?? known.ReadFrom;
@@ -273,19 +269,6 @@ internal sealed partial class ReporterMachine
         {
             SendInTurn(crowded);
         }
-    }
-
-    /// <summary>The process before may have acked this very record, and what its kernel had shown by then, or leaves behind, is read here.</summary>
-    /// <remarks>To ack that would release a later event (D3). The word is taken; a kernel that waits yet shows another copy.</remarks>
-    private bool IsWithheld(ReportId report)
-    {
-        if (withheldUntil.TryGetValue(report, out var until))
-        {
-            return outlet.Now <= until;
-        }
-
-        withheldUntil.Add(report, outlet.Now + CopyWithin);
-        return true;
     }
 
     private void OnCopy(ReportCase known, DeviceRef? device)

@@ -292,7 +292,15 @@ internal sealed class Connections
             return;
         }
 
-        EndOf(attempt.From, attempt.To, attempt.Die).Dialling = false;
+        var end = EndOf(attempt.From, attempt.To, attempt.Die);
+        end.Dialling = false;
+        if (!end.IsListed)
+        {
+            // A link that leaves the map ends its dial, too.
+            Reset(attempt.To, attempt.From, attempt.Die, connection);
+            return;
+        }
+
         Open(attempt.Process, attempt.From, attempt.To, attempt.Die, connection);
     }
 
