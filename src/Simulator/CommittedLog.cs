@@ -26,6 +26,9 @@ internal sealed class IncidentStory(Entry entry, EntryPayload.Opened opened)
     /// <summary>The committed verdict of the handlers; null: none.</summary>
     public EntryPayload.Answered? Answered { get; set; }
 
+    /// <summary>The life that has registered since with the tag that it is about; null: none has.</summary>
+    public Life? Adopted { get; set; }
+
     /// <summary>Why and where it ended; null: open.</summary>
     public (CloseReason Reason, LogIndex Index)? Closed { get; set; }
 
@@ -350,9 +353,13 @@ internal sealed class CommittedLog
     {
         foreach (var story in incidents.Values.Where(s => s.Closed is null && s.Opened.Victim == joined.Node))
         {
-            var life = story.Opened.Life;
+            var life = story.Adopted ?? story.Opened.Life;
             var isThis = life == joined.Life || (life.Boot == default && life.Tag != 0 && life.Tag == joined.Life.Tag);
-            if (!isThis)
+            if (isThis)
+            {
+                story.Adopted = joined.Life;
+            }
+            else
             {
                 story.Closed = (CloseReason.Rebooted, index);
             }

@@ -58,6 +58,18 @@ internal static class Folding
         var lives = book.Lives.GetValueOrDefault(victim);
         if (lives is not null && !NamesLife(words, lives))
         {
+            // A tag of another disk cannot be told from the fraction of a timeout, unless the word is old and that tag has a claim.
+            if (
+                words.Tag != 0
+                && words.Kind.IsFatal()
+                && report.AgeIsAtLeast
+                && IsAboutLifeBefore(report, lives, livedAt(victim, lives.Current))
+                && LastClaim(book, victim, new Life(default, words.Tag), known => IsAlike(known, words)) is { } old
+            )
+            {
+                return new FoldDecision.Into(old);
+            }
+
             words = words with { Tag = 0 };
             report = report with { Words = words };
         }

@@ -244,6 +244,7 @@ internal sealed class Judges
             new InheritedRecords(),
             new LeavingVoters(),
             new UnkeptCommits(),
+            new LossesToldOnce(),
         ];
     }
 

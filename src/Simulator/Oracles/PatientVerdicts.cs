@@ -11,12 +11,19 @@ internal sealed class PatientVerdicts(ProtocolOptions options) : IOracle
 
     private readonly Dictionary<(IncidentId Incident, string Handler, Term Term), TimeSpan> due = [];
     private readonly HashSet<(IncidentId Incident, string Handler, HandlerOutcome Outcome)> said = [];
+    private readonly HashSet<(IncidentId Incident, string Handler, Term Term)> started = [];
     private readonly Dictionary<(LogIndex Index, Term Term), TimeSpan> appendedAt = [];
 
     public string Name => "H";
 
     public Topic Sees =>
-        Topic.FrameTaken | Topic.InputTaken | Topic.FrameDecided | Topic.Persist | Topic.Commit | Topic.Act;
+        Topic.FrameTaken
+        | Topic.InputTaken
+        | Topic.FrameDecided
+        | Topic.Persist
+        | Topic.Commit
+        | Topic.Act
+        | Topic.Done;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -33,6 +40,9 @@ internal sealed class PatientVerdicts(ProtocolOptions options) : IOracle
                 // One that is made anew may have less time, by a window that has come since.
                 var (run, ends) = ((call.Incident, call.Handler, call.Term), decided.At + call.Deadline);
                 due[run] = due.TryGetValue(run, out var before) && before < ends ? before : ends;
+                return null;
+            case Sighting.Done { Effect: Effect.StartHandler { Call: var made } }:
+                started.Add((made.Incident, made.Handler, made.Term));
                 return null;
             case Sighting.Decided { Effect: Effect.Persist persist }:
                 foreach (
@@ -79,7 +89,11 @@ internal sealed class PatientVerdicts(ProtocolOptions options) : IOracle
                     && due.GetValueOrDefault((story.Id, handler.Name, entry.Term)) > at + Blur,
                 // A local event is over as it begins.
                 HandlerOutcome.Absent => story.Opened.Kind.IsFatal()
-                    && log.LastAt(at - soughtFor + Blur).CompareTo(story.Id.Index) < 0,
+                    && (
+                        log.LastAt(at - soughtFor + Blur).CompareTo(story.Id.Index) < 0
+                        // One that may run twice is sought anew when its node is lost.
+                        || (!handler.Idempotent && started.Contains((story.Id, handler.Name, entry.Term)))
+                    ),
                 _ => false,
             };
             if (isHasty)

@@ -59,7 +59,7 @@ internal sealed class SeatsWanted(ProtocolOptions options) : IOracle
         var live = chronicle.Shape.Topology.Nodes.Count(node => MayLive(node.Id, master.At, chronicle));
 
         // G8: a node of a control list that was applied is seated beside who yields to it then.
-        var most = SeatsAtTheEnd.Wanted(live) + (chronicle.Maps.VersionAt(master.Node) > 0 ? 1 : 0);
+        var most = SeatsAtTheEnd.Wanted(live) + (IsListed(master.Node, change.Changed.Node, chronicle) ? 1 : 0);
 
         // G5: where dead voters keep their seats, whoever is to stop can go only when one more has a seat in its place. From an odd number to an even one.
         // Whoever was seated so may die in turn, and keeps his seat too.
@@ -69,6 +69,10 @@ internal sealed class SeatsWanted(ProtocolOptions options) : IOracle
             && (kept <= SeatsMax || AreTooFewWithoutOne(master, change, chronicle));
         return kept > most && !isInPlace ? $"G6: {master.Node} makes a group of {kept}, and {live} nodes live" : null;
     }
+
+    private static bool IsListed(NodeId master, NodeId node, Chronicle chronicle) =>
+        chronicle.Maps.Find(chronicle.Maps.VersionAt(master)) is { } applied
+        && MapHistory.Read(applied.Text)?.IsControl(node) == true;
 
     // Of the group as it was, less the one who is to go, those who answer are no majority.
     private bool AreTooFewWithoutOne(Sighting master, EntryPayload.GroupChanged change, Chronicle chronicle)

@@ -9,7 +9,7 @@ internal sealed class TrueResults : IOracle
 {
     public string Name => "S5";
 
-    public Topic Sees => Topic.Note | Topic.Done;
+    public Topic Sees => Topic.Note | Topic.Done | Topic.Commit;
 
     public string? See(Sighting sighting, Chronicle chronicle) =>
         sighting switch
@@ -33,8 +33,23 @@ internal sealed class TrueResults : IOracle
                 Effect: Effect.Note { Fact: Fact.AnswerSent { Verdict: Verdict.Recorded, Incident: { } incident } sent }
             } when HasReadVerdict(sighting.Node, incident, chronicle) =>
                 $"{sent.Report} is answered without the verdict on incident {incident}, which {sighting.Node} has read",
+            Sighting.Decided { Effect: Effect.Committed } => Vetoed(chronicle.Log),
             _ => null,
         };
+
+    // Who has asked first was let go at once.
+    private static string? Vetoed(CommittedLog log) =>
+        log
+            .Fresh.Select(static entry => entry.Payload)
+            .OfType<EntryPayload.Answered>()
+            .FirstOrDefault(answered =>
+                answered.Result != 0
+                && log.Find(answered.Incident) is { Kinds: [(EventKind.PowerOff, _)] } story
+                && !story.Opened.Handlers.Any(static handler => handler.Required)
+            )
+            is { } veto
+            ? $"the power-off of incident {veto.Incident} is vetoed, and needs nobody's consent"
+            : null;
 
     private static bool HasReadVerdict(NodeId master, IncidentId incident, Chronicle chronicle) =>
         chronicle.Log.Find(incident)?.Answered is { Verdict: not Verdict.Recorded } answered

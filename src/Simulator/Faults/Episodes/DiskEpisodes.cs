@@ -15,7 +15,40 @@ internal static class DiskEpisodes
         ElectionBesideALostDisk,
         EmptyBesideForeign,
         RestartWithATail,
+        LongerLogOfOneSurvivor,
+        LossThatWaits,
     ];
+
+    // The master is heard all the while, and cannot commit that the disk is lost (S12).
+    private static Episode LossThatWaits(Cast cast) =>
+        new(
+            "loss that waits",
+            [
+                .. cast.OtherMinority.Select(voter => new Fault.StalledDisk(
+                    default,
+                    voter,
+                    cast.Between(3_000, 5_000)
+                )),
+                new Fault.BitFlip(cast.Between(1, 50), cast.Victim, cast.Between(200, 500)),
+            ]
+        );
+
+    // Both know as much to be committed (R1).
+    private static Episode LongerLogOfOneSurvivor(Cast cast) =>
+        new(
+            "longer log of one survivor",
+            [
+                cast.Isolate(cast.Victim, default, cast.Between(1_200, 1_500)),
+                .. cast
+                    .Followers.Skip(2)
+                    .Select(voter => new Fault.StalledDisk(default, voter, cast.Between(1_200, 1_500))),
+                new Fault.Local(cast.Between(10, 300), cast.Master, EventKind.MemoryFault, 0),
+                new Fault.LostMajority(cast.Between(700, 900), cast.Dice.Chance.NextBits()) { Spared = cast.Minority },
+            ]
+        )
+        {
+            Fits = cast.Dice.Shape.NodeCount == 5,
+        };
 
     // The master that knew what it had leads on, and then has no majority without it (B5).
     private static Episode DiskGoesBack(Cast cast) =>

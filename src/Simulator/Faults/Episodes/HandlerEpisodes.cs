@@ -25,7 +25,44 @@ internal static class HandlerEpisodes
         OffBehindAReboot,
         FormerLifeHeardLate,
         VerdictOfAFirstReign,
+        AnswerWithoutAMaster,
+        HandlerBehindAPeer,
     ];
+
+    // Its node has begun to ask for votes when it ends, and the same master asks again (H3).
+    private static Episode AnswerWithoutAMaster(Cast cast)
+    {
+        var drain = Handler(cast, "drain", cast.Witness, EventKind.KernelReboot);
+        drain = drain with { Declaration = drain.Declaration with { Deadline = TimeSpan.FromSeconds(6) } };
+        return new(
+            "answer without a master",
+            [
+                new Fault.Said(default, cast.Master, cast.Spare, EventKind.KernelReboot, 20_000),
+                cast.Isolate(cast.Witness, cast.Between(80, 100), cast.Between(2_000, 2_200)),
+            ]
+        )
+        {
+            Handlers = [drain with { AnswersWithin = TimeSpan.FromSeconds(2) }],
+        };
+    }
+
+    // Its process has never had a connection to the master (H1).
+    private static Episode HandlerBehindAPeer(Cast cast) =>
+        new(
+            "handler behind a peer",
+            [
+                new Fault.ProcessCrash(default, cast.Witness, cast.Between(300, 500), 0),
+                Cast.Part(cast.Master, cast.Witness, cast.Between(12_000, 14_000)) with
+                {
+                    At = cast.Between(150, 200),
+                },
+                new Fault.Said(cast.Between(5_000, 7_000), cast.Master, cast.Spare, EventKind.KernelReboot, 8_000),
+            ]
+        )
+        {
+            Handlers = [Handler(cast, "drain", cast.Witness, EventKind.KernelReboot)],
+            Fits = cast.HasSpare,
+        };
 
     // What the master appends alone gives way; its successor's call hangs, and then it leads again (H3).
     private static Episode VerdictOfAFirstReign(Cast cast)

@@ -13,7 +13,21 @@ internal static class OperatorEpisodes
         SeatBehindAMap,
         WordOnAFormerNode,
         RecoveryThatLoses,
+        ControlNodeThatIsOff,
     ];
+
+    // Nobody else is to be seated in its place, for he would have to yield again (G8).
+    private static Episode ControlNodeThatIsOff(Cast cast) =>
+        new(
+            "control node that is off",
+            [
+                new Fault.PowerCut(default, cast.Spare, cast.Between(10_000, 14_000)),
+                new Fault.Apply(cast.Between(2_000, 3_000), cast.Spare, MapAct.Seat, default),
+            ]
+        )
+        {
+            Fits = cast.Spares.Count() > 1,
+        };
 
     // The voters that are left were cut off, and are until after the recovery: who has no seat has read more (R5).
     private static Episode RecoveryThatLoses(Cast cast)
