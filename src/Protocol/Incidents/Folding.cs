@@ -56,22 +56,17 @@ internal static class Folding
         }
 
         var lives = book.Lives.GetValueOrDefault(victim);
-        if (lives is not null && !NamesLife(words, lives))
+        if (words.Tag != 0 && lives is not null && !NamesLife(words, lives))
         {
-            // A tag of another disk cannot be told from the fraction of a timeout, unless the word is old and that tag has a claim.
-            if (
-                words.Tag != 0
-                && words.Kind.IsFatal()
+            // A tag of another disk cannot be told from the fraction of a timeout. But an old word that is only one more goes where its tag has a claim.
+            var untagged = Decide(book, report with { Words = words with { Tag = 0 } }, topology, options, livedAt);
+            return
+                untagged is FoldDecision.Into
                 && report.AgeIsAtLeast
                 && IsAboutLifeBefore(report, lives, livedAt(victim, lives.Current))
-                && LastClaim(book, victim, new Life(default, words.Tag), known => IsAlike(known, words)) is { } old
-            )
-            {
-                return new FoldDecision.Into(old);
-            }
-
-            words = words with { Tag = 0 };
-            report = report with { Words = words };
+                && LastClaim(book, victim, new Life(default, words.Tag), IsUnrefuted) is { } old
+                ? new FoldDecision.Into(old)
+                : untagged;
         }
 
         if (!words.Kind.IsFatal())
@@ -105,6 +100,8 @@ internal static class Folding
             ? LastClaim(book, victim, life, known => IsOfIt(known) && !IsSurvived(known, lived))
             : null;
         return earlier is not null ? new FoldDecision.Into(earlier) : new FoldDecision.New(victim, life, number);
+
+        bool IsUnrefuted(Incident known) => IsAlike(known, words) && !IsSurvived(known, livedAt(victim, known.Life));
 
         // Another disk may have given its tag before: what was over when the present life registered is not of a later one.
         bool IsOfIt(Incident known) =>

@@ -1,3 +1,4 @@
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
@@ -5,7 +6,7 @@ namespace ClusterRas.Simulator.Oracles;
 /// <summary>S12: a master appends the loss of a disk once, however long that waits for its commit.</summary>
 internal sealed class LossesToldOnce : IOracle
 {
-    private readonly Dictionary<(Term Term, DiskId Disk), LogIndex> told = [];
+    private readonly Dictionary<(Term Term, NodeId Node, DiskId Disk), LogIndex> told = [];
 
     public string Name => "S12";
 
@@ -22,8 +23,8 @@ internal sealed class LossesToldOnce : IOracle
         {
             if (
                 entry.Payload is EntryPayload.DiskLost lost
-                && !told.TryAdd((entry.Term, lost.Old), entry.Index)
-                && told[(entry.Term, lost.Old)] is var first
+                && !told.TryAdd((entry.Term, lost.Node, lost.Old), entry.Index)
+                && told[(entry.Term, lost.Node, lost.Old)] is var first
                 && first != entry.Index
                 && chronicle.Log.Find(first)?.Term != entry.Term
             )
