@@ -39,6 +39,20 @@ internal sealed class EveryWordEnds : IOracle
                 ended.Add(release.Report);
                 NoteUnstored(release.Report, release.Incident, release.Verdict, chronicle);
                 return null;
+            // The task that waited was let go by its own node, so nobody is told this answer.
+            case Sighting.Decided
+            {
+                Effect: Effect.Note
+                {
+                    Fact: Fact.ReleaseDone
+                    {
+                        Verdict: Verdict.UnknownVictim,
+                        Report: { Kind: EventKind.OutOfMemory } word
+                    }
+                }
+            } when chronicle.WasNobodys(word):
+                unstored.Add(word);
+                return null;
             case Sighting.Decided { Effect: Effect.WindowOver over }:
                 ended.Add(over.Report);
                 return null;
