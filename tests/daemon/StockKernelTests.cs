@@ -1,3 +1,4 @@
+using System.Globalization;
 using ClusterRas.Fabric;
 using ClusterRas.Sentry;
 
@@ -119,12 +120,15 @@ public sealed class StockKernelTests : IDisposable
 
         // Where the life was called silent meanwhile the word goes to that claim, else it is one that is closed at once.
         await cluster.SaidAsync(witness, "incident.released");
-        witness.HasSaid("Late at n1").ShouldBeTrue();
+        var line = witness.Log().First(said => said.Contains("Late at n1", StringComparison.Ordinal));
+        var id = ulong.Parse(line.Split("Incident ")[1].Split(':')[0], CultureInfo.InvariantCulture);
+
+        // By its number, since lists leave a silence out.
+        var incident = await cluster.UntilAsync("its incident is shown", () => witness.IncidentAsync(id));
+        (incident.VictimNodeName, incident.CloseReason).ShouldBe(("n4", CloseReason.Rebooted));
         await cluster.SameOnAllAsync(
-            "that a life of n4 is over, and no panic of the present one",
-            list =>
-                list.Any(one => one is { VictimNodeName: "n4", CloseReason: CloseReason.Rebooted })
-                && !list.Any(one => one is { Kind: EventKind.Panic, CloseReason: not CloseReason.Rebooted })
+            "no panic of the present life",
+            list => list.All(one => one.CloseReason == CloseReason.Rebooted)
         );
     }
 
