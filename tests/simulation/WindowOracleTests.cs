@@ -59,8 +59,9 @@ public sealed class WindowOracleTests
     {
         var words = WordsOf(B, C, kind);
         var opened = Opened(words, C, Handler("drain") with { Required = isRequired });
+        var answered = new EntryPayload.Answered(Second, Verdict.Handled, isRequired ? 7ul : 0, []);
         Founded()
-            .Agree(Entry(2, opened), Entry(3, new EntryPayload.Answered(Second, Verdict.Handled, 7, [])))
+            .Agree(Entry(2, opened), Entry(3, answered))
             .Do(B, new Effect.Delivered(words.Id, Second, verdict, result, false))
             .Reports(new TrueResults(), "which incident 2 does not have")
             .ShouldBe(isReported);
