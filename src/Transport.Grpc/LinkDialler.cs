@@ -18,6 +18,7 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
     private readonly Lock gate = new();
     private Instant wishedAt;
     private LinkConnection? wishedBeside;
+    private bool isWishUnread;
     private bool isDiallingBeside;
 
     /// <summary>Dials whenever the link has no connection, until the link ends.</summary>
@@ -51,13 +52,8 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
             wishedAt = link.Now;
             // Also while dialling: the connection that has come meanwhile may be the one that is doubted now.
             wishedBeside = link.Newest;
-            if (isDiallingBeside || wishedBeside is null)
-            {
-                return;
-            }
-
-            isDiallingBeside = true;
-            transport.Running.Add(Task.Run(DialBesideAsync));
+            isWishUnread = true;
+            BeginDialBeside();
         }
     }
 
@@ -102,6 +98,15 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
         return !connection.Ended.IsCompleted;
     }
 
+    private void BeginDialBeside()
+    {
+        if (!isDiallingBeside && wishedBeside is not null)
+        {
+            isDiallingBeside = true;
+            transport.Running.Add(Task.Run(DialBesideAsync));
+        }
+    }
+
     private async Task DialBesideAsync()
     {
         try
@@ -119,6 +124,11 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
             lock (gate)
             {
                 isDiallingBeside = false;
+                // A wish that came after the last attempt began has been left to this task.
+                if (isWishUnread && !link.Ending.IsCancellationRequested)
+                {
+                    BeginDialBeside();
+                }
             }
         }
     }
@@ -127,6 +137,7 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
     {
         lock (gate)
         {
+            isWishUnread = false;
             if (link.Now - wishedAt > WishFor || link.Newest != wishedBeside)
             {
                 return true;

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Transport.Grpc;
@@ -20,6 +21,8 @@ public sealed class GrpcRelinkTests
     {
         Clock = static () => default,
         FreshFor = TimeSpan.MaxValue,
+        // The first connection is A's, also after a slow start: its cable is the one that is frozen or held.
+        StandInAfter = TimeSpan.FromHours(1),
     };
 
     [Theory]
@@ -186,6 +189,37 @@ public sealed class GrpcRelinkTests
                     && pair.TransportB.ConnectionCount(pair.ToA(Die0)) == 1;
             });
         }
+
+        NeverClosed(pair);
+    }
+
+    // Without a pause, so that each wish comes while the dialler is still putting away the last one.
+    [Fact]
+    public async Task Relink_AsSoonAsTheLastOneHasItsConnection_IsNotLost()
+    {
+        await using var pair = new GrpcPair { Options = OnlyRelinks };
+        await pair.StartAsync();
+        var link = pair.ToB(Die0);
+
+        await Task.Factory.StartNew(
+            () =>
+            {
+                for (var times = 0; times < 40; times++)
+                {
+                    var before = Newest(pair.A, link);
+                    pair.A.Relink(link);
+                    var began = Stopwatch.GetTimestamp();
+                    while (Newest(pair.A, link) == before)
+                    {
+                        Stopwatch.GetElapsedTime(began).ShouldBeLessThan(Until.Patience, "the wish is lost");
+                        Thread.Yield();
+                    }
+                }
+            },
+            TestContext.Current.CancellationToken,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
 
         NeverClosed(pair);
     }
