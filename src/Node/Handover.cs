@@ -8,7 +8,7 @@ namespace ClusterRas.Node;
 internal sealed class Handover(StatusFeed feed, WishDesk wishes, Action<Input> post)
 {
     /// <summary>As <see cref="MoveAsync"/>, at a master that is to end. One whose own death was told a moment before hands over already and refuses
-    /// the wish: that transfer is waited for instead.</summary>
+    /// the wish, and so does one that is deposed meanwhile: that transfer is waited for instead.</summary>
     public async Task<(string Refusal, NodeStatus After)> LeaveAsync(
         Term term,
         Warrant warrant,
@@ -16,8 +16,8 @@ internal sealed class Handover(StatusFeed feed, WishDesk wishes, Action<Input> p
         CancellationToken stop
     )
     {
-        var (refusal, after) = await MoveAsync(null, warrant, within, stop).ConfigureAwait(false);
-        if (refusal.Length > 0 && after.Book.OpenFatal(after.Node) is not null)
+        var (refusal, after) = await AskAsync(new(null, warrant), term, within, stop).ConfigureAwait(false);
+        if (refusal.Length > 0 && (after.Term != term || after.Book.OpenFatal(after.Node) is not null))
         {
             after = await AwaitTransferAsync(term, after, within, stop).ConfigureAwait(false);
         }
@@ -29,20 +29,28 @@ internal sealed class Handover(StatusFeed feed, WishDesk wishes, Action<Input> p
     /// <param name="to">Who is to be master; null: whoever can.</param>
     /// <param name="within">For all of it; then the wish is taken back.</param>
     /// <returns>Why it was refused, empty if it was not; and how things stand here afterwards.</returns>
-    public async Task<(string Refusal, NodeStatus After)> MoveAsync(
+    public Task<(string Refusal, NodeStatus After)> MoveAsync(
         NodeId? to,
         Warrant warrant,
+        TimeSpan within,
+        CancellationToken stop
+    ) => AskAsync(new(to, warrant), onlyIn: default, within, stop);
+
+    private async Task<(string Refusal, NodeStatus After)> AskAsync(
+        EntryPayload.HandoverAsked wish,
+        Term onlyIn,
         TimeSpan within,
         CancellationToken stop
     )
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
         over.CancelAfter(within);
-        var wish = new EntryPayload.HandoverAsked(to, warrant);
         string? refusal = null;
         try
         {
-            refusal = await wishes.AskAsync(wish, post, over.Token).ConfigureAwait(false);
+            refusal = await wishes
+                .AskAsync(nonce => new Input.Asked(nonce, wish) { OnlyIn = onlyIn }, post, over.Token)
+                .ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

@@ -244,7 +244,11 @@ static async Task<(int Status, NodeOptions? Next)> RunOnceAsync(
             var why = beginsAnew ? "rasd begins anew with other timing" : "rasd is stopped";
             try
             {
-                await Task.WhenAny(daemon.LeaveAsync(why), daemon.Failure).Unwrap().ConfigureAwait(false);
+                // Its own limits are kept by the loop, which may hang; and nobody else times a new beginning.
+                await Task.WhenAny(daemon.LeaveAsync(why), daemon.Failure)
+                    .Unwrap()
+                    .WaitAsync(TimeSpan.FromSeconds(10))
+                    .ConfigureAwait(false);
             }
             catch (Exception error) when (error is TimeoutException or OperationCanceledException)
             {

@@ -66,7 +66,11 @@ public abstract record Input
 
     /// <summary>An operator or program wishes an entry; answered by <see cref="Effect.Granted"/>.</summary>
     /// <param name="Nonce">A new one for each try: a master that has refused one refuses it again.</param>
-    public sealed record Asked(ulong Nonce, EntryPayload Wish) : Input;
+    public sealed record Asked(ulong Nonce, EntryPayload Wish) : Input
+    {
+        /// <summary>It is meant for the master of this term, and refused in any other. Default: for whoever is master.</summary>
+        public Term OnlyIn { get; init; }
+    }
 
     /// <summary>An operator has this node recover a cluster whose majority is lost; answered by <see cref="Effect.Granted"/>.</summary>
     public sealed record RecoveryOrdered(ulong Nonce, RecoveryOrder Order) : Input;

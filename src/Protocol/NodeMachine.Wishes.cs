@@ -13,6 +13,8 @@ public sealed partial class NodeMachine
     {
         public EntryPayload Wish => wish;
 
+        public Term OnlyIn { get; init; }
+
         public Instant RepeatAt { get; set; }
 
         /// <summary>The term of the master that was asked last.</summary>
@@ -21,7 +23,7 @@ public sealed partial class NodeMachine
 
     private void OnAsked(Input.Asked asked)
     {
-        AskPending(asked.Nonce, wishes[asked.Nonce] = new PendingWish(asked.Wish));
+        AskPending(asked.Nonce, wishes[asked.Nonce] = new PendingWish(asked.Wish) { OnlyIn = asked.OnlyIn });
         GrantCommitted();
     }
 
@@ -34,9 +36,14 @@ public sealed partial class NodeMachine
         }
     }
 
-    /// <returns>Why this node, as master, refuses it; empty: it does not, or is not the master.</returns>
+    /// <returns>Why this node refuses it; empty: it does not, or that is another master's to say.</returns>
     private string Ask(ulong wishNonce, PendingWish pending)
     {
+        if (pending.OnlyIn != default && pending.OnlyIn != raft.Term)
+        {
+            return $"the master of term {pending.OnlyIn} leads no more";
+        }
+
         if (raft.IsReady)
         {
             pending.AskedIn = raft.Term;

@@ -77,6 +77,24 @@ public class HandoverTests
         (cluster.Master, cluster.Status(master).Term).ShouldBe((master, term));
     }
 
+    // A master that is stopped asks for itself, and may be deposed before the wish is read.
+    [Fact]
+    public void Handover_MeantForAMasterThatIsFollowed_LeavesItsSuccessorAlone()
+    {
+        var cluster = Joined();
+        var old = cluster.Master;
+        var led = cluster.Status(old).Term;
+        cluster.Give(old, new Input.Asked(Nonce, To(null)) { OnlyIn = led });
+        cluster.RunUntil(() => Answer(cluster) == "", 2).ShouldBeTrue();
+        var (master, term) = (cluster.Master, cluster.Status(cluster.Master).Term);
+
+        cluster.Give(old, new Input.Asked(22, To(null, "rasd is stopped")) { OnlyIn = led });
+        cluster.Run(3);
+
+        (cluster.Master, cluster.Status(master).Term).ShouldBe((master, term));
+        Answer(cluster, 22).ShouldBe($"the master of term {led} leads no more");
+    }
+
     [Fact]
     public void Handover_OfAMasterThatHasHandedOverBefore_MovesItAgain()
     {

@@ -94,7 +94,7 @@ internal static class StepReader
                 };
             case V1.RecordedStep.InputOneofCase.Asked:
                 return EntryCodec.TryDecodePayload(wire.Asked.Wish.Span, out var wish, out var refusal)
-                    ? new Input.Asked(wire.Asked.Nonce, wish)
+                    ? new Input.Asked(wire.Asked.Nonce, wish) { OnlyIn = check.Term(wire.Asked.Term) }
                     : throw Bad(refusal);
             case V1.RecordedStep.InputOneofCase.FoundingOrdered:
                 return FoundingRecord.Read(wire.FoundingOrdered, ref check);

@@ -102,6 +102,7 @@ internal static class StepWriter
                 {
                     Nonce = asked.Nonce,
                     Wish = LogWriter.Bytes(EntryCodec.EncodePayload(asked.Wish)),
+                    Term = (ulong)asked.OnlyIn.Value,
                 };
                 break;
             case Input.FoundingOrdered ordered:

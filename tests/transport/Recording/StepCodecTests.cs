@@ -29,6 +29,7 @@ public sealed class StepCodecTests
             new Input.HandlerAnswered(default, Samples.Result),
             new Input.HandlerAnswered(Samples.Incident, Samples.Result) { Term = new Term(7) },
             new Input.Asked(9, new EntryPayload.HandlerDeclared(Samples.Handler)),
+            new Input.Asked(9, new EntryPayload.HandlerDeclared(Samples.Handler)) { OnlyIn = new Term(4) },
             new Input.Withdrawn(9),
             new Input.FoundingOrdered(9, [new NodeId(2), new NodeId(4)], new Warrant("anna", "no power supply", 5)),
             new Input.RecoveryOrdered(9, Order),
