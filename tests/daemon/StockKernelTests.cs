@@ -158,7 +158,7 @@ public sealed class StockKernelTests : IDisposable
             "it is answered",
             () =>
             {
-                kernel.Say(ClusterMap.EidOf(1, 0), panic);
+                kernel.TrySay(ClusterMap.EidOf(1, 0), panic);
                 return Task.FromResult(kernel.Acks.Count > 0);
             }
         );

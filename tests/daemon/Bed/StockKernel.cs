@@ -65,13 +65,22 @@ internal sealed class StockKernel : IUrmaPortOwner, IDisposable
     }
 
     /// <summary>Says a message once; what is sent on a dead link looks successful.</summary>
-    public void Say(Eid to, NodeMessage message)
+    public void Say(Eid to, NodeMessage message) => TrySay(to, message).ShouldBeTrue("no send slot is free");
+
+    /// <returns>False: all send slots are taken by what nobody has read yet.</returns>
+    public bool TrySay(Eid to, NodeMessage message)
     {
         using var target = port.TryImport(to, ClusterMap.Jetty, out var errno);
         target.ShouldNotBeNull($"errno {errno}");
         var slot = port.TakeSlot();
+        if (slot < 0)
+        {
+            return false;
+        }
+
         NodeMessageCodec.Write(message, port.Sending(slot));
         port.Post(slot, NodeMessageCodec.Size, target, this, 0).ShouldBeTrue();
+        return true;
     }
 
     public void Arrived(UrmaPort port, int slot, int length, Eid from, uint fromJetty)

@@ -23,6 +23,7 @@ public sealed class GrpcRelinkTests
         FreshFor = TimeSpan.MaxValue,
         // The first connection is A's, also after a slow start: its cable is the one that is frozen or held.
         StandInAfter = TimeSpan.FromHours(1),
+        OpenWithin = TimeSpan.FromHours(1),
     };
 
     [Theory]
@@ -98,12 +99,11 @@ public sealed class GrpcRelinkTests
         {
             var before = ends.Select(end => Newest(end.Node, end.Link)).ToArray();
             relinks.Node.Relink(relinks.Link);
-            await Until.SoAsync(() =>
-            {
-                Array.ForEach(ends, end => end.Node.Send(end.Link, Said.Beat(1)));
-                return !ends.Any(end => before.Contains(Newest(end.Node, end.Link)))
-                    && ends.All(end => ((GrpcNode)end.Node).Transport.ConnectionCount(end.Link) <= 2);
-            });
+            await Until.SoAsync(() => !ends.Any(end => before.Contains(Newest(end.Node, end.Link))));
+
+            // Only now, and once: a write to the old one would pass for stuck on a slow machine, and all bytes are counted below.
+            Array.ForEach(ends, end => end.Node.Send(end.Link, Said.Beat(1)));
+            await Until.SoAsync(() => ends.All(end => ((GrpcNode)end.Node).Transport.ConnectionCount(end.Link) <= 2));
         }
 
         old.ShouldAllBe(connection => !connection.IsOver);
