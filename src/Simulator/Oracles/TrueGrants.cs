@@ -6,7 +6,7 @@ namespace ClusterRas.Simulator.Oracles;
 /// <summary>S3 for people: who is told that a wish is granted finds it in the committed log; and whoever may be stopped has no seat any more.</summary>
 internal sealed class TrueGrants : IOracle
 {
-    private readonly Dictionary<(NodeId Node, ulong Nonce), EntryPayload> asked = [];
+    private readonly Dictionary<(NodeId Node, ulong Nonce), (EntryPayload Wish, LogIndex Committed)> asked = [];
     private readonly Dictionary<NodeId, Term> terms = [];
 
     public string Name => "S3";
@@ -18,11 +18,12 @@ internal sealed class TrueGrants : IOracle
         switch (sighting)
         {
             case Sighting.Took { Input: Input.Asked ask }:
-                asked[(sighting.Node, ask.Nonce)] = ask.Wish;
+                asked[(sighting.Node, ask.Nonce)] = (ask.Wish, chronicle.Log.Last);
                 return null;
             case Sighting.Decided { Effect: Effect.Granted granted }
-                when asked.Remove((sighting.Node, granted.Nonce), out var wish) && granted.Refusal.Length == 0:
-                return !IsCommitted(wish, sighting.Node, chronicle)
+                when asked.Remove((sighting.Node, granted.Nonce), out var then) && granted.Refusal.Length == 0:
+                var wish = then.Wish;
+                return !IsCommitted(wish, sighting.Node, chronicle) && !WasSo(wish, then.Committed, chronicle)
                         ? $"{sighting.Node} says that {wish.GetType().Name} is done, which is not committed"
                     : wish is EntryPayload.StopPlanned { IsOff: false } stop && HasSeat(stop.Node, sighting, chronicle)
                         ? $"{sighting.Node} says that {stop.Node} may be stopped, which has a seat by the log of {sighting.Node}"
@@ -62,6 +63,10 @@ internal sealed class TrueGrants : IOracle
                 .Any(entry => entry.Payload == wish && terms.GetValueOrDefault(node).CompareTo(entry.Term) > 0),
             _ => Has<EntryPayload>(chronicle, said => said == wish),
         };
+
+    // The grant may be on its way while somebody else declares the handler: the drop was first then.
+    private static bool WasSo(EntryPayload wish, LogIndex whenAsked, Chronicle chronicle) =>
+        wish is EntryPayload.HandlerDropped dropped && !chronicle.Log.HandlersAt(whenAsked).ContainsKey(dropped.Name);
 
     // Committed, or given back by an undo that is only appended.
     private static bool HasSeat(NodeId node, Sighting granted, Chronicle chronicle) =>
