@@ -23,13 +23,15 @@ internal abstract record Sighting(TimeSpan At, NodeId Node, Topic Topic = Topic.
 
     /// <summary>An agent starts on what its disk gave back.</summary>
     /// <param name="HasForeignMap">Its topology is not the others'.</param>
+    /// <param name="Map">With which it runs; null: not told.</param>
     internal sealed record Started(
         TimeSpan At,
         NodeId Node,
         NodeIdentity Identity,
         StoredState State,
         bool HasForeignMap = false,
-        TimeSpan SilentAfter = default
+        TimeSpan SilentAfter = default,
+        Topology? Map = null
     ) : Sighting(At, Node);
 
     /// <summary>An agent is gone.</summary>

@@ -20,11 +20,22 @@ internal abstract partial record Fault
         }
     }
 
+    private static void Destroy(Host host)
+    {
+        host.PowerOff("destroyed", null);
+        host.IsDestroyed = true;
+    }
+
     /// <summary>All voters but some are destroyed, and operators recover those, whatever their logs lack. Nodes without a seat are named as lost, too.</summary>
     /// <remarks>What was committed may be gone, so that few promises hold in such a life.</remarks>
     internal sealed record LossyRecovery(TimeSpan At, NodeSet Left) : Fault(At)
     {
         private static readonly TimeSpan GivesUpAfter = TimeSpan.FromSeconds(12);
+        private static readonly TimeSpan LooksEvery = TimeSpan.FromMilliseconds(1);
+        private static readonly TimeSpan DeafFor = TimeSpan.FromMilliseconds(100);
+
+        /// <summary>Who goes on is destroyed, too, when another survivor has its hello and not yet its entries; and operators look again.</summary>
+        public bool LosesItsChosen { get; init; }
 
         internal override string Kind => "lossy recovery";
 
@@ -34,13 +45,53 @@ internal abstract partial record Fault
         {
             foreach (var voter in cluster.Voters.Where(voter => !Left.Contains(voter.Node)))
             {
-                cluster.Host(voter.Node).PowerOff("destroyed", null);
-                cluster.Host(voter.Node).IsDestroyed = true;
+                Destroy(cluster.Host(voter.Node));
             }
 
             var lost = NodeSet.All(cluster.Plan.Shape.NodeCount).Without(Left);
-            cluster.Operator.Recover([.. lost.Nodes()], cluster.Now + GivesUpAfter, static () => { });
+            var until = cluster.Now + GivesUpAfter;
+            cluster.Operator.Recover([.. lost.Nodes()], until, static () => { });
+            if (LosesItsChosen)
+            {
+                LoseTheChosen(cluster, lost, until);
+            }
+
             return true;
+        }
+
+        private void LoseTheChosen(Cluster cluster, NodeSet lost, TimeSpan until)
+        {
+            var said = Left.Nodes().Select(node => cluster.Host(node).Process?.Survivor).OfType<SurvivorState>();
+            if (said.FirstOrDefault(static state => state.Epoch > 0) is not { } chosen)
+            {
+                if (cluster.Now < until)
+                {
+                    cluster.Agenda.After(LooksEvery, () => LoseTheChosen(cluster, lost, until));
+                }
+
+                return;
+            }
+
+            // Entries follow on an answer, and a hello needs none.
+            cluster.BeginNow(
+                new Cut(
+                    default,
+                    DeafFor,
+                    Left.Without(NodeSet.One(chosen.Node)),
+                    NodeSet.One(chosen.Node),
+                    Cut.BothRails,
+                    OneWay: true,
+                    Holds: false
+                )
+            );
+            cluster.Agenda.After(
+                DeafFor,
+                () =>
+                {
+                    Destroy(cluster.Host(chosen.Node));
+                    cluster.Operator.Recover([.. lost.With(chosen.Node).Nodes()], until, static () => { });
+                }
+            );
         }
     }
 
@@ -86,8 +137,7 @@ internal abstract partial record Fault
 
             foreach (var node in lost)
             {
-                cluster.Host(node).PowerOff("destroyed", null);
-                cluster.Host(node).IsDestroyed = true;
+                Destroy(cluster.Host(node));
             }
 
             cluster.Operator.Recover(new([.. lost]), cluster.Now + GivesUpAfter, () => ComeBack(cluster, lost, chance));

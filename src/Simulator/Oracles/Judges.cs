@@ -38,7 +38,14 @@ internal sealed class Judges
     /// <summary>Those whose promises hold in a life.</summary>
     public static Judges Sworn(FaultPlan plan) =>
         FaultPlan.Has<Fault.LossyRecovery>(plan.Faults)
-            ? new(plan.Shape, new DriverRules(), new SoundRecovery(), new OwedRecovery(), new UnkeptCommits())
+            ? new(
+                plan.Shape,
+                new DriverRules(),
+                new SoundRecovery(),
+                new OrderedRecovery(),
+                new OwedRecovery(),
+                new UnkeptCommits()
+            )
         : plan.IsRetimed ? new(plan.Shape, OfAnyRhythm((plan with { Profile = TimingProfile.Calm }).Options))
         : Sworn(plan.Shape, plan.Options);
 

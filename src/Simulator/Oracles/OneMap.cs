@@ -19,6 +19,8 @@ internal sealed class OneMap : IOracle
     {
         switch (sighting)
         {
+            case Sighting.Started started:
+                return Started(started, chronicle);
             case Sighting.Stopped:
                 restored.Remove(sighting.Node);
                 return null;
@@ -48,6 +50,15 @@ internal sealed class OneMap : IOracle
                 return null;
         }
     }
+
+    // Who has a seat may become master, also after the map has let it go.
+    private static string? Started(Sighting.Started started, Chronicle chronicle) =>
+        started.Map is { } runs
+        && MapHistory.Of(started.State) is { } known
+        && chronicle.Groups.Of(started.Node).Any(voter => voter.Node == started.Node)
+        && DigestOf(known.Text) != runs.Digest.ToString()
+            ? $"{started.Node} has a seat, and starts with another map than version {known.Version} of its ledger"
+            : null;
 
     private string? Committed(NodeId node, Effect.Committed committed, Chronicle chronicle) =>
         committed

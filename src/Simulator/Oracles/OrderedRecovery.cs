@@ -77,6 +77,11 @@ internal sealed class OrderedRecovery : IOracle
             return $"the log of {newer.Node} is newer (R1)";
         }
 
+        if (order.Said.FirstOrDefault(state => state.EpochHeard > own.Epoch) is { } told)
+        {
+            return $"{told.Node} has heard of a recovery that this log lacks (R1)";
+        }
+
         // Others hear also one that stays alone of two, and leads nobody by its own word.
         NodeId? harmless = own.Master is null ? node : null;
         if (order.Said.FirstOrDefault(state => state.Master is not null && state.Master != harmless) is { } follower)

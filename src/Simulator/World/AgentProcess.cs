@@ -93,9 +93,8 @@ internal sealed class AgentProcess
     /// <param name="takes">So long it is there and does nothing.</param>
     public void Start(TimeSpan takes)
     {
-        cluster.See(
-            new Sighting.Started(cluster.Now, host.Node, identity, stored, host.HasForeignMap, Options.SilentAfter)
-        );
+        var (isForeign, silentAfter, map) = (host.HasForeignMap, Options.SilentAfter, machine.Map.Topology);
+        cluster.See(new Sighting.Started(cluster.Now, host.Node, identity, stored, isForeign, silentAfter, map));
         if (takes > TimeSpan.Zero)
         {
             BeginPause(takes);

@@ -27,7 +27,34 @@ internal static class HandlerEpisodes
         VerdictOfAFirstReign,
         AnswerWithoutAMaster,
         HandlerBehindAPeer,
+        HandlerThatMoves,
     ];
+
+    // It has left its node when the start comes, and is at the master's when that is heard there, once on each rail (H3).
+    private static Episode HandlerThatMoves(Cast cast)
+    {
+        var fence = Handler(cast, "fence", cast.Witness, EventKind.Panic);
+        fence = fence with { Declaration = fence.Declaration with { Idempotent = false } };
+        var leaves = cast.Between(500, 1_000);
+        return new(
+            "handler that moves",
+            [
+                new Fault.HandlersRestart(default, cast.Master, leaves + cast.Between(150, 200)),
+                cast.Isolate(cast.Witness, leaves, cast.Between(60, 90)) with
+                {
+                    OneWay = true,
+                    Holds = true,
+                },
+                new Fault.HandlersRestart(leaves + cast.Between(1, 5), cast.Witness, cast.Between(3_000, 5_000)),
+                new Fault.Said(leaves + cast.Between(5, 20), cast.Master, cast.Spare, EventKind.Panic, 8_000),
+            ]
+        )
+        {
+            Handlers = [fence, fence with { Node = cast.Master }],
+            // With a quicker one what is held is missed, and the answer takes one road through peers.
+            Profile = TimingProfile.Calm,
+        };
+    }
 
     // Its node has begun to ask for votes when it ends, and the same master asks again (H3).
     private static Episode AnswerWithoutAMaster(Cast cast)

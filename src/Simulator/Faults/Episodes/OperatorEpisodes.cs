@@ -14,7 +14,15 @@ internal static class OperatorEpisodes
         WordOnAFormerNode,
         RecoveryThatLoses,
         ControlNodeThatIsOff,
+        RecoveryOnlyHeardOf,
     ];
+
+    // A second recovery would have the number of the first, and who has heard of that would never agree with the others (R1).
+    private static Episode RecoveryOnlyHeardOf(Cast cast) =>
+        new("recovery only heard of", [new Fault.LossyRecovery(default, cast.Minority) { LosesItsChosen = true }])
+        {
+            Fits = cast.Minority.Count > 1,
+        };
 
     // Nobody else is to be seated in its place, for he would have to yield again (G8).
     private static Episode ControlNodeThatIsOff(Cast cast) =>

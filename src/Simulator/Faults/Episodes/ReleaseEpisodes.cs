@@ -12,7 +12,23 @@ internal static class ReleaseEpisodes
         ForgottenBeforeItsAnswer,
         ForgottenBeforeItsEnding,
         AskedAgainTooLate,
+        RestartUnderAPowerOff,
     ];
+
+    // The first answer is for a device that was closed since, and the machine goes off by the answer to a later copy (D1, D3).
+    private static Episode RestartUnderAPowerOff(Cast cast) =>
+        new(
+            "restart under a power-off",
+            [
+                .. cast.StallFollowers(default, 300, 400),
+                new Fault.Local(cast.Between(1, 50), cast.Spare, EventKind.PowerOff, 8_000),
+                new Fault.ProcessCrash(cast.Between(100, 200), cast.Spare, cast.Between(20, 100), 0),
+                new Fault.PowerCut(cast.Between(4_000, 4_500), cast.Spare, cast.Between(7_000, 9_000)),
+            ]
+        )
+        {
+            Handlers = [],
+        };
 
     // The word has left the outbox, and the copy that its ack leaves behind is read seconds later (D3).
     private static Episode PauseBeforeTheLastCopy(Cast cast) =>
