@@ -20,7 +20,7 @@ internal sealed class Chronicle
     private readonly Dictionary<Voter, DiskImage> lostDisks = [];
     private readonly HashSet<DiskId> wentBack = [];
     private readonly NodeIdentity?[] running;
-    private readonly NodeTable<Sighting.Booted> boots = new();
+    private readonly NodeTable<List<Sighting.Booted>> boots = new();
     private readonly List<Fault> faults = [];
     private readonly Dictionary<ReportId, CaughtWord> words = [];
     private readonly HashSet<ReportId> shed = [];
@@ -84,7 +84,10 @@ internal sealed class Chronicle
     public NodeIdentity? Running(NodeId node) => running[node.Value];
 
     /// <summary>When a machine came on last, and in which life; null: it never did.</summary>
-    public Sighting.Booted? LastBoot(NodeId node) => boots.GetValueOrDefault(node);
+    public Sighting.Booted? LastBoot(NodeId node) => boots.GetValueOrDefault(node)?[^1];
+
+    /// <summary>Each time that a machine came on, in their order.</summary>
+    public IReadOnlyList<Sighting.Booted> Boots(NodeId node) => boots.GetValueOrDefault(node) ?? [];
 
     /// <summary>When a word was said at the latest, for all its witness knows: of one that it kept through a reboot, only that it is older than that boot.</summary>
     public TimeSpan LatestSaidAt(CaughtWord word) =>
@@ -180,7 +183,7 @@ internal sealed class Chronicle
                 Take(stored);
                 break;
             case Sighting.Booted booted:
-                boots[booted.Node] = booted;
+                boots[booted.Node] = [.. Boots(booted.Node), booted];
                 break;
             case Sighting.Started started:
                 Take(started);

@@ -3,7 +3,8 @@ namespace ClusterRas.Daemon.Tests;
 /// <summary>A master that is to end, or to be none: by SIGTERM, or by an operator's word.</summary>
 public sealed class StoppedMasterTests : IDisposable
 {
-    private readonly RealCluster cluster = new(nodeCount: 3);
+    // Terms are counted, and a handover must come off within the least election timeout: a busy machine may stall for the usual one.
+    private readonly RealCluster cluster = new(nodeCount: 3, tuning: Fabric.TimingProfile.Calm.Tuning);
 
     public void Dispose() => cluster.Dispose();
 

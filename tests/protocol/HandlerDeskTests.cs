@@ -233,6 +233,18 @@ public class HandlerDeskTests
         effects.OfType<Effect.Send>().Select(send => send.Link.Peer.Value).ShouldBe([0, 2]);
     }
 
+    // Life 1036000000120069.
+    [Theory]
+    [InlineData(2_000, true)]
+    [InlineData(50, false)]
+    public void Presence_ThatANewerOneHasOvertaken_TakesNoHandlersAway(int heldMs, bool isStillThere)
+    {
+        var node = new NodeId(2);
+        places.Note(node, 8, ["away"]);
+        places.Note(node, 8, [], TimeSpan.FromMilliseconds(heldMs));
+        places.ProcessWith(node, "away").ShouldBe(isStillThere ? 8ul : null);
+    }
+
     // The node is heard through peers alone, so no hello says which process is the later.
     [Fact]
     public void Presence_OfAProcessThatWasReplaced_TakesNoHandlersAway()

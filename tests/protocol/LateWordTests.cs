@@ -163,6 +163,51 @@ public class LateWordTests
         Incident? Incident() => cluster.Status(witness).Book.FindByReport(panic.Id);
     }
 
+    // Life 1033000000144750. Here the disk was put back, and gives a lower tag under its own id.
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Claim_ThatAMasterReadsAtItsStart_StartsNoHandlerWhileItsVictimIsHeardWithAnEarlierTag(bool livesOn)
+    {
+        const int Victim = 3;
+        int[] voters = [0, 1, 2];
+        var cluster = new MiniCluster(4, 3);
+        cluster.Stop(Victim);
+        cluster.Boot[Victim] = 5;
+        cluster.Start(Victim);
+        cluster.RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 4)).ShouldBeTrue();
+        var fence = new HandlerDeclaration("fence", [EventKind.Panic], TimeSpan.FromSeconds(20), false, true, false);
+        cluster.Give(0, new Input.Asked(1, new EntryPayload.HandlerDeclared(fence)));
+        cluster.Run(1);
+        cluster.Stop(Victim);
+        cluster.Give(0, new Input.Raised(cluster.Panic(Victim, 0, tag: 6), new DeviceRef(0, 1)));
+        cluster.Run(0.1);
+        Array.ForEach(voters, node => cluster.Stop(node));
+
+        cluster.Boot[Victim] = 4;
+        var back = cluster.LifeOf(Victim);
+        cluster.MoreDelay = said =>
+            TimeSpan.FromSeconds(
+                (said is Message.Relayed relayed ? relayed.Inner : said) is Message.Presence { Life: var life }
+                && life == back
+                    ? 60
+                    : 0
+            );
+        cluster.Start(Victim);
+        Array.ForEach(voters, cluster.Start);
+        Array.ForEach(voters, node => cluster.Give(node, new Input.HandlersPresent(["fence"])));
+        cluster.RunUntil(() => voters.Any(node => cluster.Status(node).IsReady)).ShouldBeTrue();
+        if (!livesOn)
+        {
+            cluster.Stop(Victim);
+        }
+
+        cluster.Run(0.5);
+        cluster.Of<Effect.StartHandler>().ShouldBeEmpty();
+        cluster.Run(livesOn ? 10 : (cluster.Options.SilentAfter + cluster.Options.HeartbeatEvery).TotalSeconds);
+        cluster.Of<Effect.StartHandler>().Count().ShouldBe(livesOn ? 0 : 1);
+    }
+
     // It panics before anybody has heard its new life: what was heard last is the life before, and that is nobody who is back.
     [Fact]
     public void Word_OnALifeThatNobodyHasHeard_StartsItsHandlersAtOnce()

@@ -101,7 +101,8 @@ public class ProgressTests
     {
         var (first, second) = (new DiskId(1), new DiskId(2));
         peer.NoteProbe(1, At(1), default);
-        peer.TakeDisk(first);
+        peer.TakeDisk(first, lastProbe: 1);
+        peer.LastProbeOfFormerDisk.ShouldBeNull("it has replaced none");
         peer.TakeProbe(1).ShouldNotBeNull("the first answer tells which disk it is");
         (peer.Match, peer.WentBack) = (new LogIndex(4), true);
         RefusesTwice();
@@ -109,8 +110,9 @@ public class ProgressTests
         peer.NoteSnapshot(1, At(1), Snapshot(20, 0));
         peer.NoteProbe(2, At(2), default);
 
-        peer.TakeDisk(second);
+        peer.TakeDisk(second, lastProbe: 2);
 
+        peer.LastProbeOfFormerDisk.ShouldBe(2ul);
         (peer.Disk, peer.Match, peer.Refused, peer.HasRoom).ShouldBe((second, default, null, true));
         (peer.SnapshotUntil, peer.IsFilled, peer.AnsweredBeatOf).ShouldBe((default, true, null));
         peer.TakeProbe(2).ShouldBeNull();

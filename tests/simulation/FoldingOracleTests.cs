@@ -76,6 +76,29 @@ public sealed class FoldingOracleTests
         Says(reason, "cannot be repeating itself").ShouldBe(isReported, reason);
     }
 
+    // The queue of A holds a frame a quarter of a second longer with every second.
+    [Theory]
+    [InlineData(false, 13, true)]
+    [InlineData(true, 13, false)]
+    [InlineData(true, 14.5, true)]
+    public void FreshDeath_OnARoadThatWasNeverQuick_MayCountAsOlderByItsFirstRoundTrip(
+        bool isRoadNew,
+        double after,
+        bool isReported
+    )
+    {
+        var trace = Founded().Agree(Entry(2, new EntryPayload.Joined(C, LifeOf(C), DiskOf(C))));
+        (isRoadNew ? trace : trace.LinkUp(A, B))
+            .Store(A, Entry(3, Opened(Untagged(A), C)))
+            .FillQueue(A, seconds: 20)
+            .After(8)
+            .LinkUp(A, B)
+            .After(after - 8)
+            .Store(A, Entry(4, new EntryPayload.Reported(new IncidentId(new LogIndex(3)), Untagged(B), 0, null)))
+            .Reports(new FreshDeaths(), "cannot be repeating itself")
+            .ShouldBe(isReported);
+    }
+
     // The word is held for 3 s. If the frame before it was held as long, nobody can tell.
     [Theory]
     [InlineData(0, 0, true)]

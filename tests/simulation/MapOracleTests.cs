@@ -49,6 +49,31 @@ public sealed class MapOracleTests
             .Reports(new LeaversLetGo(Options, new Hearing(Options)), words ?? "")
             .ShouldBe(words is not null);
 
+    [Theory]
+    [InlineData(true, 1ul, 7, false)]
+    [InlineData(false, 1ul, 7, true)]
+    [InlineData(true, 0ul, 7, true)]
+    [InlineData(true, 1ul, 1, true)]
+    public void Link_OfWhoOnlySaysHello_IsReportedUnlessItGoesOnAnsweringAndMayHaveANewerMap(
+        bool knowsOurMap,
+        ulong answers,
+        int greetsForSeconds,
+        bool isReported
+    )
+    {
+        var hello = new Message.Hello(C, LifeOf(C), DiskOf(C), new ClusterId(1), "other", 9, answers, true)
+        {
+            MapKin = knowsOurMap ? [Three.Topology.Digest.ToString()] : [],
+        };
+        var trace = StaysLinked(WithoutSeatOfC(), A, 0, isHeard: false);
+        for (var step = 0; step < 40; step++)
+        {
+            (step < greetsForSeconds * 5 ? trace.Hear(A, C, hello) : trace).Runs(A);
+        }
+
+        trace.Reports(new LeaversLetGo(Options, new Hearing(Options)), "#0 keeps its links to #2").ShouldBe(isReported);
+    }
+
     [Fact]
     public void Link_OfWhoHasYetToReadANewerMap_IsNotReported()
     {

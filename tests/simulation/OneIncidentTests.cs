@@ -18,6 +18,25 @@ public sealed class OneIncidentTests
             .Judge(new OneIncident())
             .ShouldBe($"incidents 2 and 3 are both about the life {LifeOf(C)} of #2");
 
+    [Theory]
+    [InlineData(7, true, false)]
+    [InlineData(7, false, true)]
+    [InlineData(8, true, true)]
+    public void OneIncident_SecondWithTheSameTag_IsReportedUnlessALaterBootHadItWhenTheWordWasSaid(
+        int tagOfBoot,
+        bool hasBootedBefore,
+        bool isReported
+    )
+    {
+        var later = new Life(new BootId(999), tagOfBoot);
+        var trace = Opening().After(1);
+        (hasBootedBefore ? trace : trace.Raise(OfA)).After(1).Add(new Sighting.Booted(trace.At, C, later)).After(1);
+        (hasBootedBefore ? trace.Raise(OfA) : trace)
+            .Agree(Entry(3, Opened(OfA, C) with { Life = new Life(default, OfA.Tag) }))
+            .Reports(new OneIncident(), "incidents 2 and 3 are both about the life")
+            .ShouldBe(isReported);
+    }
+
     [Fact]
     public void OneIncident_SecondAfterTheFirstWasSurvived_IsFine() =>
         Opening()

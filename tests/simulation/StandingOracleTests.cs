@@ -302,6 +302,46 @@ public sealed class StandingOracleTests
         Matches(trace.Judge(new CausedHandovers(Options)), says);
     }
 
+    [Theory]
+    [InlineData(false, null)]
+    [InlineData(true, "there is no cause")]
+    public void Master_WhoseStopWasTakenBack_HandsOverOnlyUntilItHasReadThat(bool hasRead, string? says)
+    {
+        var stop = new EntryPayload.StopPlanned(A, LifeOf(A), false, new Warrant("anna", "", 0));
+        var takenBack = Entry(3, stop with { IsOff = true }, term: 2);
+        var trace = Founded().Agree(Entry(2, stop)).Store(B, takenBack).Store(C, takenBack).Commit(B, takenBack);
+        (hasRead ? trace.Store(A, takenBack).Commit(A, takenBack) : trace).Send(
+            A,
+            B,
+            new Message.TimeoutNow(new Term(1), trace.Now)
+        );
+        Matches(trace.Judge(new CausedHandovers(Options)), says);
+    }
+
+    // Its beats are late from 2 s on, and it is to be followed 2.9 s after that can be seen.
+    [Theory]
+    [InlineData(false, 4.8, false)]
+    [InlineData(false, 5, true)]
+    [InlineData(true, 5.8, false)]
+    [InlineData(true, 6, true)]
+    public void Master_WhoseQueueFills_IsReportedLaterOnARoadThatIsYoungerThanThat(
+        bool isRoadNew,
+        double leadsFor,
+        bool isReported
+    )
+    {
+        var beat = new Message.AppendEntries(new Term(1), DiskOf(A), new LogIndex(1), new Term(1), default, 5, []);
+        var trace = Founded().Send(A, B, beat);
+        (isRoadNew ? trace : trace.LinkUp(B, A))
+            .FillQueue(A, seconds: 10)
+            .After(1)
+            .LinkUp(B, A)
+            .After(leadsFor - 1)
+            .Send(A, B, beat)
+            .Reports(new TimelyMaster(Options), "none of its beats has come in time")
+            .ShouldBe(isReported);
+    }
+
     private static Trace Beaten()
     {
         var beat = new Message.AppendEntries(new Term(1), DiskOf(A), new LogIndex(1), new Term(1), default, 5, []);

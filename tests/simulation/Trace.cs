@@ -1,6 +1,7 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Simulator;
+using ClusterRas.Simulator.Faults;
 using ClusterRas.Simulator.Kernel;
 using ClusterRas.Simulator.Moments;
 using ClusterRas.Simulator.Oracles;
@@ -133,6 +134,17 @@ internal sealed class Trace
 
     public Trace Hear(NodeId node, NodeId from, Message message) =>
         Take(node, new Input.Arrived(new LinkId(from, new Die(0), TransportKind.Grpc), new Frame(1, 0, 0, message)));
+
+    public Trace LinkUp(NodeId node, NodeId peer) =>
+        Decide(node, new Effect.Note(new Fact.LinkUp(new LinkId(peer, new Die(0), TransportKind.Grpc))));
+
+    /// <summary>From now on its frames take a quarter of a second longer with every second.</summary>
+    public Trace FillQueue(NodeId node, double seconds)
+    {
+        var lasts = TimeSpan.FromSeconds(seconds);
+        var queue = new Fault.Noise(At, lasts, NodeSet.All(3), 0, 0, 0, lasts / 4) { QueueOf = node };
+        return Add(new Sighting.FaultBegan(At, node, queue));
+    }
 
     /// <summary>It is awake for a fifth of a second, whenever its timers want it.</summary>
     public Trace Runs(NodeId node)

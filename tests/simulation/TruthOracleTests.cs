@@ -202,6 +202,19 @@ public sealed class TruthOracleTests
             .ShouldBe(stands);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Drop_GrantedBesideADeclaration_IsReportedIfThatCameBeforeTheWish(bool cameBefore)
+    {
+        var declared = Entry(2, new EntryPayload.HandlerDeclared(Handler("drain")));
+        var wish = new Input.Asked(7, new EntryPayload.HandlerDropped("drain"));
+        (cameBefore ? Founded().Agree(declared).Take(A, wish) : Founded().Take(A, wish).Agree(declared))
+            .Decide(A, new Effect.Granted(7, ""))
+            .Reports(new TrueGrants(), "HandlerDropped")
+            .ShouldBe(cameBefore);
+    }
+
     [Fact]
     public void Handlers_HandledThoughOneFailed_IsReported() =>
         Founded()

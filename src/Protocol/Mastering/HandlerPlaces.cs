@@ -8,6 +8,7 @@ internal sealed class HandlerPlaces(ProtocolOptions options, Outlet outlet, Node
     private static readonly TimeSpan PresenceLasts = TimeSpan.FromSeconds(6);
 
     private readonly SortedDictionary<NodeId, (ulong Process, EquatableArray<string> Names, Instant At)> present = [];
+    private readonly Dictionary<NodeId, Instant> saidAt = [];
     private readonly Seen<ulong> replaced = new(256);
 
     /// <summary>The log has it that this node is ending, or has fallen silent; or it is not heard, or in the map no more.</summary>
@@ -23,7 +24,8 @@ internal sealed class HandlerPlaces(ProtocolOptions options, Outlet outlet, Node
     public required Func<NodeId, ulong?> ProcessOf { get; init; }
 
     /// <summary>A node's process says what is connected to it.</summary>
-    public void Note(NodeId node, ulong process, EquatableArray<string> names)
+    /// <param name="held">For how long that was on its way.</param>
+    public void Note(NodeId node, ulong process, EquatableArray<string> names, TimeSpan held = default)
     {
         if (present.TryGetValue(node, out var there) && there.Process != process)
         {
@@ -42,6 +44,13 @@ internal sealed class HandlerPlaces(ProtocolOptions options, Outlet outlet, Node
             replaced.IsNew(there.Process);
         }
 
+        // Overtaken by what it has said since. Roads differ a little, and that tells no order.
+        if (there.Process == process && outlet.Now - held + options.BeatEvery < saidAt.GetValueOrDefault(node))
+        {
+            return;
+        }
+
+        saidAt[node] = outlet.Now - held;
         present[node] = (process, names, outlet.Now);
     }
 

@@ -20,7 +20,7 @@ internal sealed partial class MasterMachine
         }
 
         presences[node] = (presence.Life, Instant.Max(saidAt, PresentAt(node, presence.Life) ?? saidAt));
-        places.Note(node, presence.Process, presence.Handlers);
+        places.Note(node, presence.Process, presence.Handlers, outlet.Now - saidAt);
         // Who is in the map again joins anew, be it in the same life: that ends no claim, and the ledger's tables need not know it.
         var isBack = appended.IsYetToReturn(node) && !appended.Open.ContainsKey(node);
         if (lives?.Current != presence.Life || isBack)
@@ -83,6 +83,19 @@ internal sealed partial class MasterMachine
                 Words = report.Words with { VictimBoot = told.Boot, Tag = told.Tag },
             }
             : report;
+
+    /// <summary>The victim of another master's claim is heard in a life that is yet to register, and whose tag lies before the claim's.</summary>
+    /// <remarks>Tags may begin anew, and this process dates such a claim by when it read it. Soon it knows which came first:
+    /// a later life is heard beyond <see cref="Folding.Slack" />, and an earlier one falls silent.</remarks>
+    private bool MayBeFollowed(Incident incident) =>
+        incident.IsOpen
+        && incident.OpenedIn != raft.Term
+        && ToldLife(incident.Victim) is { } told
+        && !incident.Life.Means(told)
+        && Book().Lives.GetValueOrDefault(incident.Victim) is var lives
+        && told != lives?.Current
+        && told != lives?.Previous
+        && outlet.Now - LivedAt(incident.Victim, told) <= LongestSilence(incident.Victim);
 
     /// <summary>Committed entries, for the first time in this process.</summary>
     public void NoteLives(IEnumerable<Entry> committed)

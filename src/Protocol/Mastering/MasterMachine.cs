@@ -328,6 +328,7 @@ internal sealed partial class MasterMachine
         && ToldLife(incident.Victim) is { } told
         && Book().IsFollowed(incident, told, ToldDisk(incident.Victim), LivedAt(incident.Victim, told))
             ? IsThere(incident.Victim)
+        : MayBeFollowed(incident) ? null
         : false;
 
     // Where the disks are slow, or the master has changed, the silence may be over before the log says so.

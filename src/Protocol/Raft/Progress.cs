@@ -17,6 +17,9 @@ internal sealed class Progress
     /// <summary>The disk that the counts below are about; another disk starts from nothing.</summary>
     public DiskId Disk { get; set; }
 
+    /// <summary>The last request that had left when that disk was seen to have replaced another: the former one may have answered it. Null: it has not.</summary>
+    public ulong? LastProbeOfFormerDisk { get; private set; }
+
     /// <summary>Fsynced there and equal to ours up to here.</summary>
     public LogIndex Match { get; set; }
 
@@ -67,10 +70,11 @@ internal sealed class Progress
     public bool Holds(Voter seat) => Disk == seat.Disk && !WentBack;
 
     /// <summary>Another disk has acknowledged nothing, whatever the old one had.</summary>
-    public void TakeDisk(DiskId disk)
+    public void TakeDisk(DiskId disk, ulong lastProbe)
     {
         if (Disk != default)
         {
+            LastProbeOfFormerDisk = lastProbe;
             AnsweredBeatOf = null;
             probes.Clear();
         }

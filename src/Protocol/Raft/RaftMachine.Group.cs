@@ -134,7 +134,7 @@ internal sealed partial class RaftMachine
     {
         if (progress.TryGetValue(node, out var peer) && peer.Disk != default && peer.Disk != now)
         {
-            peer.TakeDisk(now);
+            peer.TakeDisk(now, probe);
         }
     }
 

@@ -222,7 +222,13 @@ internal sealed partial class RaftMachine
 
         if (peer.Disk != reply.Disk)
         {
-            peer.TakeDisk(reply.Disk);
+            if (reply.Probe <= peer.LastProbeOfFormerDisk)
+            {
+                // Held on its way: taken, it would have all sent again, a snapshot too.
+                return;
+            }
+
+            peer.TakeDisk(reply.Disk, probe);
         }
 
         peer.RepliedAt = outlet.Now;

@@ -106,7 +106,8 @@ internal sealed class CausedHandovers(ProtocolOptions options) : IOracle
             !(at - master.LeftAt < LeavesEvery - Blur)
             && (
                 stops.HasPlan(node)
-                || IsTakenBackUnread(node, chronicle)
+                // One that stood still or was cut off has read neither of its successor nor that it is to stay.
+                || stops.HadPlanAt(node, chronicle.CommitIndex(node))
                 || chronicle.Maps.IsOut(node)
                 || IsLost(node, chronicle)
                 || chronicle.Maps.IsToYield(node)
@@ -133,16 +134,6 @@ internal sealed class CausedHandovers(ProtocolOptions options) : IOracle
         || newest.Index.CompareTo(chronicle.CommitIndex(node)) > 0
         || voters.Count(voter => master.Matched.GetValueOrDefault(voter.Node).CompareTo(master.Appended) >= 0)
             > voters.Count / 2;
-
-    // It has stood still, and knows of neither its successor nor that it is to stay.
-    private static bool IsTakenBackUnread(NodeId node, Chronicle chronicle) =>
-        chronicle.Log.From(default).LastOrDefault(entry => IsStopOf(node, entry)) is { } last
-        && last.Index.CompareTo(chronicle.CommitIndex(node)) > 0
-        && chronicle.Log.UpTo(chronicle.CommitIndex(node)).LastOrDefault(entry => IsStopOf(node, entry))?.Payload
-            is EntryPayload.StopPlanned { IsOff: false };
-
-    private static bool IsStopOf(NodeId node, Entry entry) =>
-        entry.Payload is EntryPayload.StopPlanned stop && stop.Node == node;
 
     private static bool IsLost(NodeId node, Chronicle chronicle) =>
         chronicle.Disk(node) is { } disk && chronicle.Log.IsLost(new Voter(node, disk.Disk));

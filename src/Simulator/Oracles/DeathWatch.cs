@@ -14,6 +14,7 @@ internal sealed class DeathWatch(TimeSpan within, TimeSpan every)
 
     private readonly Dictionary<NodeId, Life> lives = [];
     private readonly Dictionary<NodeId, (Life Life, TimeSpan At)> off = [];
+    private readonly Dictionary<NodeId, TimeSpan> withoutAgent = [];
     private (Term Term, TimeSpan Since, TimeSpan BeatAt) led;
     private TimeSpan nextLook = TimeSpan.MaxValue;
 
@@ -29,6 +30,12 @@ internal sealed class DeathWatch(TimeSpan within, TimeSpan every)
                 lives[booted.Node] = booted.Life;
                 off.Remove(booted.Node);
                 return false;
+            case Sighting.Stopped:
+                withoutAgent[sighting.Node] = sighting.At;
+                return false;
+            case Sighting.Started:
+                withoutAgent.Remove(sighting.Node);
+                return false;
             case Sighting.Off when lives.TryGetValue(sighting.Node, out var life):
                 off[sighting.Node] = (life, sighting.At);
                 nextLook = nextLook < sighting.At + within ? nextLook : sighting.At + within;
@@ -43,11 +50,12 @@ internal sealed class DeathWatch(TimeSpan within, TimeSpan every)
         }
     }
 
-    /// <summary>Nothing is wrong but that some machines have been off all the time.</summary>
+    /// <summary>Nothing is wrong but that some machines have been off, or without their agents, all the time.</summary>
     public bool IsCalm(TimeSpan since, TimeSpan to, Chronicle chronicle) =>
         !chronicle.Faults.OfType<Fault.Cut>().Any(cut => cut.At < to && cut.At + cut.For > since)
         && chronicle.Shape.Topology.Nodes.All(node =>
             (off.TryGetValue(node.Id, out var dead) && dead.At < since)
+            || (withoutAgent.TryGetValue(node.Id, out var stoppedAt) && stoppedAt < since)
             || !Calm.IsDisturbed(chronicle.Faults, node.Id, since, to)
         );
 

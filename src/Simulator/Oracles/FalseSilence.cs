@@ -41,7 +41,7 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
                 SilentBy(entry, chronicle) is { } victim
                 && (
                     WhoHears(here, victim, chronicle)
-                    ?? WhoIsUnasked(here, victim, sighting.Node, chronicle)
+                    ?? WhoIsUnasked(here, victim, sighting.Node, entry.Index, chronicle)
                     ?? WhoHasJustStarted(sighting.Node, here, victim, sighting.At, chronicle)
                     ?? WhoRefuses(sighting.Node, victim, chronicle)
                     ?? WhoLeft(sighting.Node, entry, victim, chronicle)
@@ -194,7 +194,7 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
     }
 
     // Whoever is heard may hear it, and a majority has to say that it does not.
-    private string? WhoIsUnasked(Hearing.Ears here, NodeId victim, NodeId master, Chronicle chronicle)
+    private string? WhoIsUnasked(Hearing.Ears here, NodeId victim, NodeId master, LogIndex index, Chronicle chronicle)
     {
         foreach (var (other, (at, _)) in here.Told.All)
         {
@@ -211,7 +211,11 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
             }
         }
 
-        var voters = chronicle.Groups.Of(master);
+        // A change of the group may stand behind it in the same write.
+        var voters = chronicle
+            .Groups.ViewOf(master)
+            .LastOrDefault(view => view.Entry.Index.CompareTo(index) < 0)
+            .Voters;
         var count = voters.Count(voter =>
             voter.Node == master
             || (

@@ -1,4 +1,6 @@
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Simulator.Faults;
 
 namespace ClusterRas.Simulator.Oracles;
 
@@ -9,6 +11,7 @@ internal sealed class FreshDeaths : IOracle
     private static readonly TimeSpan Slack = TimeSpan.FromSeconds(2) + Hearing.Blur;
     private static readonly TimeSpan UvbSlack = TimeSpan.FromSeconds(40);
 
+    private readonly FirstContacts contacts = new();
     private readonly HashSet<Life> registered = [];
     private readonly HashSet<(LogIndex Index, Term Term)> judged = [];
     private readonly Dictionary<
@@ -18,10 +21,11 @@ internal sealed class FreshDeaths : IOracle
 
     public string Name => "S6";
 
-    public Topic Sees => Topic.Persist | Topic.Commit;
+    public Topic Sees => Topic.Persist | Topic.Commit | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
+        contacts.Take(sighting, chronicle);
         if (sighting is Sighting.Decided { Effect: Effect.Committed })
         {
             foreach (var entry in chronicle.Log.Fresh)
@@ -75,10 +79,17 @@ internal sealed class FreshDeaths : IOracle
             && words.Tag == 0
             && words.VictimBoot == default
             && claims.TryGetValue((incident, entry.Term), out var claim)
-            && saidAt > claim.EndsAt
+            && saidAt > claim.EndsAt + Doubt(appends, words.Id.Witness, chronicle)
             && chronicle.LastBoot(claim.Opened.Victim)?.Life == claim.Opened.Life
             && chronicle.LastBoot(words.Id.Witness)?.Life.Boot == words.Id.Boot
             ? $"{appends.Node} puts {words.Id} to incident {incident}, whose victim cannot be repeating itself any more"
             : null;
     }
+
+    // Where the master's queue has held every round trip to the witness, a word counts as older by the shortest of them (F3).
+    private TimeSpan Doubt(Sighting appends, NodeId witness, Chronicle chronicle) =>
+        chronicle.Faults.OfType<Fault.Noise>().LastOrDefault(noise => noise.QueueOf == appends.Node) is { } queue
+        && appends.At <= queue.At + queue.For + queue.DelayMax
+            ? queue.DelayMax * (contacts.FilledFor(queue, node => node == witness) / queue.For)
+            : TimeSpan.Zero;
 }

@@ -12,7 +12,7 @@ internal sealed class InheritedRecords : IOracle
 
     public string Name => "S4";
 
-    public Topic Sees => Topic.InputTaken | Topic.Act;
+    public Topic Sees => Topic.InputTaken | Topic.Act | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -23,6 +23,14 @@ internal sealed class InheritedRecords : IOracle
                 if (!read.TryAdd(word, (run, null)) && read[word].Run != run)
                 {
                     read[word] = (run, took.Now);
+                }
+
+                return null;
+            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.Paused paused } } woke:
+                // What it reads now may have been shown before it stood still.
+                foreach (var (known, (by, at)) in read.Where(one => one.Key.Witness == woke.Node).ToArray())
+                {
+                    read[known] = (by, at < woke.Now ? at + paused.For : at);
                 }
 
                 return null;

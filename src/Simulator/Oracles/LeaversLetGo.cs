@@ -44,6 +44,11 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
                     here.AlikeSince.Remove(hello.Node);
                 }
 
+                if (!here.IsLastAlike && hello.Answers != 0 && hello.MapKin.Contains(here.Digest!))
+                {
+                    here.GreetedAt[hello.Node] = hearing.Of(sighting.Node)!.Ran;
+                }
+
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp up } } when here.IsLastAlike:
                 here.AlikeSince.TryAdd(up.Link.Peer, hearing.Of(sighting.Node)!.Ran);
@@ -79,7 +84,7 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
             {
                 since[leaver] = ears.Ran;
             }
-            else if (ears.Ran - from > within && (leaver == node || !IsHeard(leaver, ears)))
+            else if (ears.Ran - from > within && (leaver == node || !IsHeard(leaver, ears, here)))
             {
                 return leaver == node
                     ? $"M3: {node} is out of the map and has no seat, and keeps its links"
@@ -102,8 +107,10 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
     private static bool WaitsForMap(NodeId node, Chronicle chronicle) =>
         chronicle.Maps.Newest?.Version > chronicle.Maps.VersionAt(node);
 
-    private bool IsHeard(NodeId leaver, Hearing.Ears ears) =>
-        ears.HeardAgo(leaver) < within || ears.SpokeAgo(leaver) < within;
+    private bool IsHeard(NodeId leaver, Hearing.Ears ears, Peers here) =>
+        ears.HeardAgo(leaver) < within
+        || ears.SpokeAgo(leaver) < within
+        || (here.GreetedAt.TryGetValue(leaver, out var greeted) && ears.Ran - greeted < within);
 
     // In any group from the newest back to the one that it knows to be committed.
     private static bool HasSeat(
@@ -137,5 +144,8 @@ internal sealed class LeaversLetGo(ProtocolOptions options, Hearing hearing) : I
         public bool IsLastAlike { get; set; }
 
         public Dictionary<NodeId, TimeSpan> AlikeSince { get; } = [];
+
+        /// <summary>When a peer that may have a newer map (M8) last answered a hello. Where frames are lost, that may be all that is heard of it.</summary>
+        public Dictionary<NodeId, TimeSpan> GreetedAt { get; } = [];
     }
 }

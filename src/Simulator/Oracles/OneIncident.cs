@@ -17,7 +17,6 @@ internal sealed class OneIncident : IOracle
     private readonly HashSet<IncidentId> alarmed = [];
     private readonly Dictionary<(NodeId Victim, Life Life, int Claim), LogIndex> claims = [];
     private readonly Dictionary<NodeId, TimeSpan> startedAt = [];
-    private readonly List<Sighting.Booted> boots = [];
 
     public string Name => "S6";
 
@@ -36,7 +35,6 @@ internal sealed class OneIncident : IOracle
                 answered
             ),
             Sighting.Started => Start(sighting),
-            Sighting.Booted booted => Boot(booted),
             _ => null,
         };
 
@@ -49,12 +47,6 @@ internal sealed class OneIncident : IOracle
     private string? Start(Sighting started)
     {
         startedAt[started.Node] = started.At;
-        return null;
-    }
-
-    private string? Boot(Sighting.Booted booted)
-    {
-        boots.Add(booted);
         return null;
     }
 
@@ -181,7 +173,7 @@ internal sealed class OneIncident : IOracle
         return isSecond ? $"{word} stands in the log twice, at {first.Index} and {index}" : null;
     }
 
-    private string? SecondOf(Entry entry, EntryPayload.Opened opened, Chronicle chronicle)
+    private static string? SecondOf(Entry entry, EntryPayload.Opened opened, Chronicle chronicle)
     {
         if (!opened.Kind.IsFatal())
         {
@@ -238,12 +230,13 @@ internal sealed class OneIncident : IOracle
                 .FirstOrDefault();
 
     // Another disk has given the tag once more, and the word was said in that life, which no master has heard.
-    private bool IsOfLaterBoot(IncidentStory first, EntryPayload.Opened second, Chronicle chronicle) =>
+    private static bool IsOfLaterBoot(IncidentStory first, EntryPayload.Opened second, Chronicle chronicle) =>
         second is { Life.Boot: var boot, Words: { } words }
         && boot == default
         && chronicle.Words.TryGetValue(words.Id, out var caught)
-        && boots
-            .Where(booted => booted.Node == second.Victim && booted.At <= caught.SaidAt)
+        && chronicle
+            .Boots(second.Victim)
+            .Where(booted => booted.At <= caught.SaidAt)
             .SkipWhile(booted => booted.Life != first.Opened.Life)
             .Skip(1)
             .Any(booted => booted.Life.Tag == second.Life.Tag);

@@ -8,6 +8,7 @@ internal sealed class PlannedStops
 {
     private readonly Dictionary<NodeId, Life> stopping = [];
     private readonly HashSet<NodeId> stayed = [];
+    private readonly List<(LogIndex Index, EntryPayload.StopPlanned Plan)> plans = [];
 
     /// <summary>Nodes that were to stop and then were not.</summary>
     public int TakenBack => stayed.Count;
@@ -15,17 +16,18 @@ internal sealed class PlannedStops
     /// <summary>Takes what was committed last.</summary>
     public void Take(Chronicle chronicle)
     {
-        foreach (var payload in chronicle.Log.Fresh.Select(entry => entry.Payload))
+        foreach (var entry in chronicle.Log.Fresh)
         {
-            if (payload is EntryPayload.StopPlanned plan)
+            if (entry.Payload is EntryPayload.StopPlanned plan)
             {
+                plans.Add((entry.Index, plan));
                 stopping[plan.Node] = plan.IsOff ? default : plan.Life;
                 if (plan.IsOff)
                 {
                     stayed.Add(plan.Node);
                 }
             }
-            else if (payload is EntryPayload.Joined joined && HasPlan(joined.Node))
+            else if (entry.Payload is EntryPayload.Joined joined && HasPlan(joined.Node))
             {
                 // A new life voids the plan, and that may be before its seat was taken.
                 stayed.Add(joined.Node);
@@ -35,6 +37,10 @@ internal sealed class PlannedStops
 
     /// <summary>In whatever life: one that has just begun is not in the log at once.</summary>
     public bool HasPlan(NodeId node) => stopping.GetValueOrDefault(node) != default;
+
+    /// <summary>As <see cref="HasPlan"/>, for who has read the log up to a place only.</summary>
+    public bool HadPlanAt(NodeId node, LogIndex upTo) =>
+        plans.FindLast(said => said.Plan.Node == node && said.Index.CompareTo(upTo) <= 0).Plan is { IsOff: false };
 
     /// <summary>Seats of those who have no such plan, and are in the map.</summary>
     public int SeatsKept(EquatableArray<Voter> voters, Chronicle chronicle) =>

@@ -3,7 +3,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>The kinds: for a task that waits for memory its node asks at once each handler that it has for that, no other, and none for longer than
-/// the task waits.</summary>
+/// the task waits. An answer that comes when the task was let go lets nobody go again (S7).</summary>
 internal sealed class ReclaimCalls : IOracle
 {
     private readonly ProcessTable<Node> nodes = new(static _ => new Node());
@@ -44,6 +44,11 @@ internal sealed class ReclaimCalls : IOracle
                     : node.AckBy.TryGetValue(words.Id, out var by) && decided.Now + call.Deadline > by
                         ? $"H5: {call.Handler} is given {call.Deadline.TotalMilliseconds} ms to free memory, and the task waits for {(by - decided.Now).TotalMilliseconds}"
                     : null;
+            case Sighting.Decided { Effect: Effect.Release { Incident: null, Report: var word } }
+                when node.AckBy.ContainsKey(word):
+                return node.LetGo.Add(word) || !node.TakesAnswer
+                    ? null
+                    : $"{sighting.Node} lets the task of {word} go again, as a handler has answered late";
             default:
                 return null;
         }
@@ -62,8 +67,14 @@ internal sealed class ReclaimCalls : IOracle
         /// <summary>Who is to be asked in this step.</summary>
         public HashSet<string> Owed { get; } = [];
 
+        public HashSet<ReportId> LetGo { get; } = [];
+
+        /// <summary>This step is for the answer of a handler.</summary>
+        public bool TakesAnswer { get; private set; }
+
         public void Take(Sighting.Took took)
         {
+            TakesAnswer = took.Input is Input.HandlerAnswered;
             runsSince ??= took.Now;
             if (took.Input is Input.HandlersPresent now)
             {

@@ -11,14 +11,16 @@ internal sealed class TimelyMaster(ProtocolOptions options) : IOracle
 
     // The last beat in time is on its way, then it is missed, and one election may be in vain.
     private readonly TimeSpan within = options.ElectionTimeoutMin + (options.ElectionTimeoutMax * 3);
+    private readonly FirstContacts contacts = new();
     private (Fault.Noise Queue, Term Term, TimeSpan Due)? slow;
 
     public string Name => "L4";
 
-    public Topic Sees => Topic.LeadSent;
+    public Topic Sees => Topic.LeadSent | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
+        contacts.Take(sighting, chronicle);
         if (sighting is Sighting.FaultBegan { Fault: Fault.Noise { QueueOf: { } node } queue })
         {
             var tooLateFrom = queue.At + (queue.For * (options.ElectionTimeoutMin / queue.DelayMax));
@@ -30,6 +32,13 @@ internal sealed class TimelyMaster(ProtocolOptions options) : IOracle
             || sighting.At <= known.Due
             || sighting is not Sighting.Done { Effect: Effect.Send { Frame.Message: Message.AppendEntries } }
         )
+        {
+            return null;
+        }
+
+        // On a road that is younger than the queue, beats are seen to be late so much later.
+        var unseenFor = contacts.FilledFor(known.Queue, node => chronicle.Log.Voters.Any(voter => voter.Node == node));
+        if (sighting.At <= known.Due + unseenFor)
         {
             return null;
         }

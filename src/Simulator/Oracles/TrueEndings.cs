@@ -9,7 +9,6 @@ internal sealed class TrueEndings : IOracle
     private readonly HashSet<ReportId> acked = [];
     private readonly HashSet<Fact.ReleaseDone> told = [];
     private readonly HashSet<(ReportId Report, int Run)> toldAcked = [];
-    private readonly Dictionary<NodeId, List<Life>> boots = [];
     private readonly Dictionary<NodeId, int> joined = [];
     private readonly Dictionary<ReportId, (LogIndex Index, IncidentId Incident, ReleaseOutcome Outcome)> ends = [];
 
@@ -21,14 +20,6 @@ internal sealed class TrueEndings : IOracle
     {
         switch (sighting)
         {
-            case Sighting.Booted booted:
-                if (!boots.TryGetValue(booted.Node, out var known))
-                {
-                    boots.Add(booted.Node, known = []);
-                }
-
-                known.Add(booted.Life);
-                return null;
             case Sighting.Took { Input: Input.Released { Outcome: ReleaseOutcome.Acked } released }:
                 acked.Add(released.Report);
                 return null;
@@ -66,7 +57,8 @@ internal sealed class TrueEndings : IOracle
         {
             case EntryPayload.Released released:
                 return EndedBefore(entry.Index, released, chronicle) ?? Untrue(entry.Index, released);
-            case EntryPayload.Joined now when boots.TryGetValue(now.Node, out var lives):
+            case EntryPayload.Joined now:
+                var lives = chronicle.Boots(now.Node).Select(static booted => booted.Life).ToList();
                 var place = lives.IndexOf(now.Life);
                 var before = joined.GetValueOrDefault(now.Node, -1);
                 joined[now.Node] = Math.Max(before, place);

@@ -435,7 +435,7 @@ internal static class HandlerEpisodes
         };
     }
 
-    private static HandlerPlan Handler(Cast cast, string name, NodeId node, EventKind kind) =>
+    public static HandlerPlan Handler(Cast cast, string name, NodeId node, EventKind kind) =>
         new(
             new HandlerDeclaration(name, [kind], TimeSpan.FromSeconds(3), true, cast.Dice.Chance.Chance(1, 2), false),
             node,

@@ -15,7 +15,44 @@ internal static class LifeEpisodes
         LateWordOverUvb,
         TagsBeginAnew,
         DeathOnANewDisk,
+        BackOnANewDisk,
     ];
+
+    // It has registered with tag 1, dies unregistered with tag 2, and has 1 again when all voters start anew and read that claim.
+    private static Episode BackOnANewDisk(Cast cast)
+    {
+        var fence = HandlerEpisodes.Handler(cast, "fence", cast.Master, EventKind.Panic);
+        var (voters, stall) = (cast.Followers.Append(cast.Master).ToArray(), cast.Between(4_000, 4_100));
+        return new(
+            "back on a new disk",
+            [
+                new Fault.LostDisk(default, cast.Spare, cast.Between(200, 500)),
+                .. voters.Select(voter => new Fault.StalledDisk(stall, voter, cast.Between(4_500, 5_000))),
+                new Fault.PowerCut(stall, cast.Spare, cast.Between(200, 500)),
+                new Fault.ProcessCrash(stall + cast.Between(1, 100), cast.Master, cast.Between(20, 100), 0),
+                new Fault.Panic(cast.Between(7_500, 8_000), cast.Spare, 10_000, cast.Between(4_000, 6_000)),
+                .. voters.Select(voter => new Fault.ProcessCrash(
+                    cast.Between(11_500, 11_600),
+                    voter,
+                    cast.Between(3_000, 3_200),
+                    0
+                )),
+                new Fault.LostDisk(cast.Between(11_700, 11_800), cast.Spare, cast.Between(200, 500)),
+            ]
+        )
+        {
+            Handlers =
+            [
+                fence with
+                {
+                    Declaration = fence.Declaration with { Deadline = TimeSpan.FromSeconds(15), Idempotent = true },
+                    SilentPermille = 1_000,
+                },
+            ],
+            Untagged = default(NodeSet),
+            Fits = cast.HasSpare,
+        };
+    }
 
     // Each new disk counts from 1: two lives in a row have one tag, and the second one panics, or lives on (S6, L3).
     private static Episode TagsBeginAnew(Cast cast) =>

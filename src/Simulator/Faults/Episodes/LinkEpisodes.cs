@@ -1,3 +1,4 @@
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Faults.Episodes;
@@ -14,7 +15,27 @@ internal static class LinkEpisodes
         OvertakenSnapshot,
         RailCutUnderASnapshot,
         CatchUpOutOfOrder,
+        DeathBesideAStoppedAgent,
     ];
+
+    // One machine refuses every connection, and another one answers none.
+    private static Episode DeathBesideAStoppedAgent(Cast cast) =>
+        new(
+            "death beside a stopped agent",
+            [
+                new Fault.ProcessCrash(
+                    default,
+                    cast.HasSpare ? cast.Spare : cast.Witness,
+                    cast.Between(12_000, 15_000),
+                    0
+                ),
+                new Fault.PowerCut(cast.Between(1_000, 3_000), cast.Victim, cast.Between(7_000, 9_000)),
+            ]
+        )
+        {
+            Profile = TimingProfile.Default,
+            Fits = cast.HasSpare || cast.Dice.Shape.VoterCount >= 5,
+        };
 
     // With so few entries to a frame each snapshot is a large one (L2).
     private static Episode RailCutUnderASnapshot(Cast cast) =>

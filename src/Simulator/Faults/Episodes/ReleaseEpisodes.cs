@@ -13,7 +13,40 @@ internal static class ReleaseEpisodes
         ForgottenBeforeItsEnding,
         AskedAgainTooLate,
         RestartUnderAPowerOff,
+        PauseBehindARestart,
+        MemoryFreedTooLate,
     ];
+
+    // The next process has read one copy of an older record when it stands still, and finds more behind that (D3).
+    private static Episode PauseBehindARestart(Cast cast) =>
+        new(
+            "pause behind a restart",
+            [
+                .. cast.StallFollowers(default, 400, 500),
+                new Fault.ForgedRecord(cast.Between(1, 50), cast.Witness, cast.Victim, EventKind.Panic, 10_000, true),
+                new Fault.ProcessCrash(cast.Between(100, 200), cast.Witness, cast.Between(20, 100), 0),
+                new Fault.Pause(cast.Between(1_100, 1_300), cast.Witness, cast.Between(1_200, 3_000), false),
+            ]
+        )
+        {
+            Handlers = [],
+        };
+
+    // Each task is let go by the clock, and its handler answers after that, or is given up.
+    private static Episode MemoryFreedTooLate(Cast cast) =>
+        new(
+            "memory freed too late",
+            [.. Enumerable.Range(0, 8).Select(nth => new Fault.WaitingTask(TimeSpan.FromSeconds(2.5 * nth), 2_000))]
+        )
+        {
+            Handlers =
+            [
+                HandlerEpisodes.Handler(cast, "drain", cast.Witness, EventKind.OutOfMemory) with
+                {
+                    AnswersWithin = TimeSpan.FromSeconds(1.9),
+                },
+            ],
+        };
 
     // The first answer is for a device that was closed since, and the machine goes off by the answer to a later copy (D1, D3).
     private static Episode RestartUnderAPowerOff(Cast cast) =>

@@ -18,7 +18,25 @@ internal static class WordEpisodes
         DeathAfterAFalseWord,
         UnderRepair,
         LastWordAtAFailedHandover,
+        WordsForTheNextMaster,
     ];
+
+    // One master has called it silent, and the word that calls for its fence comes to the next one (H2, H3).
+    private static Episode WordsForTheNextMaster(Cast cast)
+    {
+        var fence = HandlerEpisodes.Handler(cast, "fence", cast.Witness, EventKind.Panic);
+        return new(
+            "words for the next master",
+            [
+                new Fault.PowerCut(default, cast.Victim, cast.Between(16_000, 20_000)),
+                new Fault.Handover(cast.Between(6_000, 7_000), cast.Witness),
+                new Fault.Said(cast.Between(9_000, 10_000), cast.Witness, cast.Victim, EventKind.Panic, 10_000),
+            ]
+        )
+        {
+            Handlers = [fence with { Declaration = fence.Declaration with { Idempotent = false } }],
+        };
+    }
 
     // The master takes no entries just then, goes on after all, and nobody says the word again (L5).
     private static Episode LastWordAtAFailedHandover(Cast cast) =>
