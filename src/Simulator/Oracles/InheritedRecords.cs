@@ -27,18 +27,22 @@ internal sealed class InheritedRecords : IOracle
 
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.Paused paused } } woke:
-                // What it reads now may have been shown before it stood still.
-                foreach (var (known, (by, at)) in read.Where(one => one.Key.Witness == woke.Node).ToArray())
-                {
-                    read[known] = (by, at < woke.Now ? at + paused.For : at);
-                }
-
+                StandStill(woke, paused.For);
                 return null;
             case Sighting.Decided { Effect: Effect.Release { Device: not null } release } decided
                 when decided.Now - read.GetValueOrDefault(release.Report).InheritedAt < ShownEvery:
                 return $"{decided.Node} acks {release.Report} within a second of reading it, though the process before may have acked it (D3)";
             default:
                 return null;
+        }
+    }
+
+    // What it reads now may have been shown before it stood still.
+    private void StandStill(Sighting.Decided woke, TimeSpan pause)
+    {
+        foreach (var (word, (run, at)) in read.Where(one => one.Key.Witness == woke.Node).ToArray())
+        {
+            read[word] = (run, at < woke.Now ? at + pause : at);
         }
     }
 }

@@ -36,9 +36,7 @@ internal sealed class TimelyMaster(ProtocolOptions options) : IOracle
             return null;
         }
 
-        // On a road that is younger than the queue, beats are seen to be late so much later.
-        var unseenFor = contacts.FilledFor(known.Queue, node => chronicle.Log.Voters.Any(voter => voter.Node == node));
-        if (sighting.At <= known.Due + unseenFor)
+        if (sighting.At <= known.Due + UnseenFor(known.Queue, chronicle))
         {
             return null;
         }
@@ -48,6 +46,10 @@ internal sealed class TimelyMaster(ProtocolOptions options) : IOracle
             ? $"{known.Queue.QueueOf} leads on in term {known.Term}, and none of its beats has come in time for {within.TotalSeconds} s"
             : null;
     }
+
+    // On a road that is younger than the queue, beats are seen to be late so much later.
+    private TimeSpan UnseenFor(Fault.Noise queue, Chronicle chronicle) =>
+        contacts.FilledFor(queue, node => chronicle.Log.Voters.Any(voter => voter.Node == node));
 
     private bool CouldBeReplaced(Fault.Noise queue, TimeSpan now, Chronicle chronicle)
     {
