@@ -139,6 +139,17 @@ public sealed class ReportTests : IAsyncLifetime
         shortNonce.Nonce = ByteString.CopyFrom(1, 2, 3);
         (await RefusedAsync(shortNonce)).ShouldBe(StatusCode.InvalidArgument);
 
+        // Either would be answered here at once, like a task of this node that waits for memory.
+        var waits = new ReportRequest
+        {
+            Kind = EventKind.PowerOff,
+            WindowMs = 20_000,
+            OutOfMemory = new() { Sync = true },
+        };
+        (await RefusedAsync(waits)).ShouldBe(StatusCode.InvalidArgument);
+        (waits.Kind, waits.NodeName) = (EventKind.OutOfMemory, "n4");
+        (await RefusedAsync(waits)).ShouldBe(StatusCode.InvalidArgument);
+
         // An address may be another cluster's: it is answered, and is nobody's incident.
         var stranger = new ReportRequest
         {

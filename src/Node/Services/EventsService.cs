@@ -51,6 +51,16 @@ internal sealed class EventsService(
         }
 
         var (node, eid, cna) = Victim(request);
+        var detail = Detail(request, kind);
+        var victim =
+            node ?? (eid is { } known ? map.Topology.FindDie(known)?.Node : map.Topology.FindNode(cna!.Value))?.Id;
+        if (detail is EventDetail.OutOfMemory { Sync: true } && victim != self)
+        {
+            throw Refused(
+                "out_of_memory.sync is said of another node; expected this one, whose handlers would free the memory: say it where the task waits"
+            );
+        }
+
         UInt128? nonce =
             request.Nonce.Length == 0
                 ? null
@@ -64,7 +74,7 @@ internal sealed class EventsService(
                 cna,
                 windowMs,
                 nonce,
-                DetailView.Read(request),
+                detail,
                 context.CancellationToken
             )
             .ConfigureAwait(false);
@@ -122,6 +132,22 @@ internal sealed class EventsService(
                         + "answered already, over its deadline, or never made by this node"
                 )
             );
+    }
+
+    // The core goes by the detail: with that of a waiting task a power-off would be let go here, without a majority and its handlers (S2).
+    private static EventDetail? Detail(V1.ReportRequest request, EventKind kind)
+    {
+        var detail = DetailView.Read(request);
+        var its = detail switch
+        {
+            EventDetail.OutOfMemory => EventKind.OutOfMemory,
+            EventDetail.MemoryFault => EventKind.MemoryFault,
+            EventDetail.LinkChange => EventKind.LinkChange,
+            _ => kind,
+        };
+        return its == kind
+            ? detail
+            : throw Refused($"kind {kind} has the detail of {its}; expected its own, a text, or none");
     }
 
     private static V1.ReportReply Reply(WordEnding ending)
