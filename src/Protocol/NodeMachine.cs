@@ -219,6 +219,7 @@ public sealed partial class NodeMachine
                 OnRaised(raised);
                 break;
             case Input.DeviceReopened reopened:
+                copiesUntil = outlet.Now + ReporterMachine.CopyWithin;
                 reporter.OnDeviceReopened(reopened.Device);
                 reclaim.OnDeviceReopened(reopened.Device);
                 break;

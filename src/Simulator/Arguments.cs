@@ -20,6 +20,10 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
 
     private const int CountDefault = 3000;
     private const int DeathsDefault = 1000;
+    private const int KindLivesDefault = 30;
+
+    /// <summary>As <see cref="SweepOrder.KindLivesMin"/>; 0 where it was said how many lives, for how long, or which.</summary>
+    public int KindLivesMin { get; init; }
 
     /// <summary>DIEs of each node; null: drawn by seed.</summary>
     public int? DieCount { get; init; }
@@ -139,6 +143,11 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
                 : parsed.For is not null ? int.MaxValue
                 : parsed.Detection ? DeathsDefault
                 : CountDefault,
+
+            // Coverage is a rate among seeds as they come.
+            KindLivesMin = parsed is { Count: 0, For: null, With.Count: 0, Coverage: false, Succession: false }
+                ? KindLivesDefault
+                : 0,
         };
     }
 

@@ -89,6 +89,15 @@ internal sealed class Chronicle
     /// <summary>Each time that a machine came on, in their order.</summary>
     public IReadOnlyList<Sighting.Booted> Boots(NodeId node) => boots.GetValueOrDefault(node) ?? [];
 
+    /// <summary>The life that an incident names. By its tag alone, that is the last that had it when the first word was said; null: none had.</summary>
+    public Life? TrueLifeOf(EntryPayload.Opened opened) =>
+        opened.Life.Boot != default ? opened.Life
+        : opened.Words is { } first && words.TryGetValue(first.Id, out var caught)
+            ? Boots(opened.Victim)
+                .LastOrDefault(boot => boot.At <= caught.SaidAt && boot.Life.Tag == opened.Life.Tag)
+                ?.Life
+        : null;
+
     /// <summary>When a word was said at the latest, for all its witness knows: of one that it kept through a reboot, only that it is older than that boot.</summary>
     public TimeSpan LatestSaidAt(CaughtWord word) =>
         LastBoot(word.Node) is { } boot && boot.At > word.SaidAt ? boot.At : word.SaidAt;

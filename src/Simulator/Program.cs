@@ -101,6 +101,7 @@ static int SweepAll(Arguments arguments)
         For = arguments.For,
         Stop = stop.Token,
         With = arguments.With,
+        KindLivesMin = arguments.KindLivesMin,
     };
     if (order.WhyEmpty() is { } why)
     {

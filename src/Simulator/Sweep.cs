@@ -9,11 +9,17 @@ namespace ClusterRas.Simulator;
 
 /// <summary>Which lives a sweep plays.</summary>
 /// <param name="First">The first seed; the others follow it.</param>
-/// <param name="Count">At most so many.</param>
+/// <param name="Count">At most so many, but for <see cref="KindLivesMin"/>.</param>
 /// <param name="Plan">What a seed stands for.</param>
 internal sealed record SweepOrder(ulong First, int Count, Func<ulong, FaultPlan> Plan)
 {
     private const int PlansTried = 20_000;
+
+    // An episode is in one plan of some 700: this many have twice as many of each as are wanted.
+    private const int PlansPerRareLife = 1_500;
+
+    /// <summary>After <see cref="Count"/> lives it goes on with those seeds alone that have a kind of fault which fewer lives have had.</summary>
+    public int KindLivesMin { get; init; }
 
     /// <summary>Kinds of fault: seeds whose plan lacks one are passed over, and not counted.</summary>
     public EquatableArray<string> With { get; init; }
@@ -34,7 +40,23 @@ internal sealed record SweepOrder(ulong First, int Count, Func<ulong, FaultPlan>
     public static SweepOrder Of(ulong first, int count, int? nodeCount, int? dieCount = null) =>
         new(first, count, seed => FaultPlanner.Draw(seed, nodeCount, dieCount));
 
-    public bool Wants(FaultPlan plan) =>
+    /// <summary>Its lives, in the order of their seeds.</summary>
+    public IEnumerable<FaultPlan> Plans()
+    {
+        var rare = new RareKinds(KindLivesMin);
+        var (counted, beyond) = (0, 0);
+        for (var seed = First; counted < Count || beyond++ < KindLivesMin * PlansPerRareLife; seed++)
+        {
+            if (Plan(seed) is var plan && Wants(plan) && (counted < Count || rare.AreIn(plan)))
+            {
+                counted++;
+                rare.NotePlayed(plan);
+                yield return plan;
+            }
+        }
+    }
+
+    private bool Wants(FaultPlan plan) =>
         With.All(kind =>
             plan.Faults.Any(fault => fault.Kind == kind || fault.Kind.StartsWith(kind + ':', StringComparison.Ordinal))
         );
@@ -73,7 +95,8 @@ internal sealed record Sweep(int LifeCount, TimeSpan Simulated, IReadOnlyList<Cl
         var gate = new Lock();
         var broken = new SortedDictionary<ulong, ClusterLife>();
         var (simulated, took) = (TimeSpan.Zero, TimeSpan.Zero);
-        var (begun, played, seed) = (0, 0, order.First);
+        var played = 0;
+        using var plans = order.Plans().GetEnumerator();
         var tally = new Tally();
         var nodeHours = new Dictionary<TimingProfile, double>();
         var watch = Stopwatch.StartNew();
@@ -103,21 +126,11 @@ internal sealed record Sweep(int LifeCount, TimeSpan Simulated, IReadOnlyList<Cl
             lock (gate)
             {
                 var goesOn =
-                    begun < order.Count
-                    && broken.Count < order.BrokenMax
+                    broken.Count < order.BrokenMax
                     && !(watch.Elapsed >= order.For)
                     && !order.Stop.IsCancellationRequested
                     && (order.BrokenMax == int.MaxValue || tally.Successions.WhyTooSlow is null);
-                while (goesOn)
-                {
-                    if (order.Plan(seed++) is var plan && order.Wants(plan))
-                    {
-                        begun++;
-                        return plan;
-                    }
-                }
-
-                return null;
+                return goesOn && plans.MoveNext() ? plans.Current : null;
             }
         }
 

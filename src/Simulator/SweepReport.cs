@@ -18,7 +18,9 @@ internal sealed class SweepReport(TextWriter output, Arguments arguments)
     {
         var what = arguments.For is { } time ? Say($"for {time}") : Say($"{arguments.Count} lives");
         var only = string.Concat(arguments.With.Select(kind => $", only with {kind}"));
-        output.WriteLine(Say($"sweeping {what} from seed {first}{only}"));
+        var more =
+            arguments.KindLivesMin > 0 ? Say($", then rare faults until each has had {arguments.KindLivesMin}") : "";
+        output.WriteLine(Say($"sweeping {what} from seed {first}{only}{more}"));
         processorBefore = Environment.CpuUsage.TotalTime;
         watch.Start();
     }

@@ -167,6 +167,21 @@ public class FoldingRuleTests
         Decide(Word(1), at).ShouldBe(new FoldDecision.New(Victim, new Life(new BootId((UInt128)(uint)boot), 1), 0));
     }
 
+    [Fact]
+    public void Tag_OfAnUnregisteredLifeThatIsOver_IsTheNextDisksForAFreshWordOnly()
+    {
+        Joins(1, 10);
+        Take(new EntryPayload.Opened(Victim, new Life(default, 2), 0, EventKind.Panic, Word(2), 0, null, []), 20);
+        var old = new IncidentId(new LogIndex(index));
+        Take(new EntryPayload.Joined(Victim, new Life(new BootId(77), 1), new DiskId(2)), 30);
+        Decide(Word(2, boot: 2), 1_000).ShouldBe(New(2, claim: 1), "it is heard, and not registered");
+        Decide(Word(2, boot: 2), 900).ShouldBe(Into(old), "the registered life has gone on since");
+        Joins(2, 40);
+        Decide(Word(2), 1_000).ShouldBe(New(2, claim: 1));
+        Decide(Word(2), 20).ShouldBe(Into(old), "it was said before");
+        Decide(Word(2), 1_000, isAtLeast: true).ShouldBe(Into(old), "nobody knows its age");
+    }
+
     // The last life on the old disk never registered, and its word comes late.
     [Fact]
     public void Tag_NearThatOfTheLifeBefore_NamesALife()

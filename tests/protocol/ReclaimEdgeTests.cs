@@ -283,6 +283,33 @@ public class ReclaimEdgeTests
     }
 
     [Fact]
+    public void Copy_BehindAnAck_IsTheKernelsOwnAlsoTwoOpeningsLater()
+    {
+        var task = Answered() with { Device = new DeviceRef(0, 3) };
+        After(0, () => reclaim.OnReleased(task.Report.Id, ReleaseOutcome.Acked));
+        After(2_000, () => reclaim.OnDeviceReopened(new DeviceRef(0, 2)));
+        After(2_000, () => reclaim.OnDeviceReopened(new DeviceRef(0, 3)));
+        Takes(task, 1_400);
+        Releases().ShouldBeEmpty();
+        Takes(task, 0.001);
+        Releases().ShouldHaveSingleItem().Device.ShouldBe(task.Device);
+    }
+
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(1, 2)]
+    public void Record_FromBeforeThisProcess_WaitsAnewWhenItsDeviceWasClosed(int source, int calls)
+    {
+        var task = Task(ageMs: 1);
+        Takes(task);
+        After(2_000, () => reclaim.OnDeviceReopened(new DeviceRef(source, 2)));
+        Takes(task, 1_400);
+        Calls().Length.ShouldBe(calls);
+        Takes(task, 0.001);
+        Calls().Length.ShouldBe(2 - calls);
+    }
+
+    [Fact]
     public void TimeInWhichThisProcessStoodStill_IsNotTheKernels()
     {
         var task = Answered();

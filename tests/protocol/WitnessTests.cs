@@ -152,6 +152,27 @@ public class WitnessTests
         cluster.Of<Effect.Release>(Witness).Count().ShouldBe(releases);
     }
 
+    [Theory]
+    [InlineData(0, 0.1, 1)]
+    [InlineData(0, 1.5, 2)]
+    [InlineData(1, 0.1, 2)]
+    public void Copy_ThatWaitedInAClosedDevice_IsSwallowedRightBehindItsReopening(
+        int source,
+        double later,
+        int releases
+    )
+    {
+        var cluster = Joined();
+        var raised = Acked(cluster);
+        var reopened = new DeviceRef(source, 2);
+        cluster.Run(3);
+        cluster.Give(Witness, new Input.DeviceReopened(reopened));
+        cluster.Run(later);
+        cluster.Give(Witness, source == 0 ? raised with { Device = reopened } : raised);
+        cluster.Run(0.1);
+        cluster.Of<Effect.Release>(Witness).Count().ShouldBe(releases);
+    }
+
     // The kernel showed it in time, but the process stood still and read it later. Life 917134925274 of five nodes.
     [Theory]
     [InlineData(0.9, 0.4, 0, 1)]

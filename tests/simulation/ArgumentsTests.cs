@@ -5,7 +5,15 @@ namespace ClusterRas.Simulation.Tests;
 public sealed class ArgumentsTests
 {
     [Fact]
-    public void Arguments_Nothing_Sweeps() => Parse("").ShouldBe(new Arguments(null, null, 3000, null, false));
+    public void Arguments_Nothing_Sweeps() =>
+        Parse("").ShouldBe(new Arguments(null, null, 3000, null, false) { KindLivesMin = 30 });
+
+    [Theory]
+    [InlineData("--count 3000")]
+    [InlineData("--with pause")]
+    [InlineData("--coverage")]
+    [InlineData("--succession")]
+    public void Arguments_ThatSayWhichLives_GetNoOthers(string line) => Parse(line)!.KindLivesMin.ShouldBe(0);
 
     [Fact]
     public void Arguments_Everything_IsTaken() =>
@@ -14,7 +22,14 @@ public sealed class ArgumentsTests
     [Fact]
     public void Arguments_DiesAndCores_AreTaken() =>
         Parse("--dies 1 --cores 3")
-            .ShouldBe(new Arguments(null, null, 3000, null, false) { DieCount = 1, CoreCount = 3 });
+            .ShouldBe(
+                new Arguments(null, null, 3000, null, false)
+                {
+                    DieCount = 1,
+                    CoreCount = 3,
+                    KindLivesMin = 30,
+                }
+            );
 
     [Fact]
     public void Arguments_Duration_LiftsTheCount() =>

@@ -37,6 +37,25 @@ public sealed class OneIncidentTests
             .ShouldBe(isReported);
     }
 
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void OneIncident_SecondOnTheNamesakeOfAnUnregisteredLife_IsReportedIfTheWordIsOlderThanThat(
+        bool hasBootedBefore,
+        bool isReported
+    )
+    {
+        var (first, later) = (WordsOf(B, C), new Life(new BootId(999), OfA.Tag));
+        var trace = Founded()
+            .Raise(first)
+            .Agree(Entry(2, Opened(first, C) with { Life = new Life(default, first.Tag) }));
+        (hasBootedBefore ? trace : trace.Raise(OfA)).After(1).Add(new Sighting.Booted(trace.At, C, later)).After(1);
+        (hasBootedBefore ? trace.Raise(OfA) : trace)
+            .Agree(Entry(3, Opened(OfA, C) with { Life = later }))
+            .Reports(new OneIncident(), "incidents 2 and 3 are both about the life")
+            .ShouldBe(isReported);
+    }
+
     [Fact]
     public void OneIncident_SecondAfterTheFirstWasSurvived_IsFine() =>
         Opening()

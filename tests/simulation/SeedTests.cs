@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterRas.Simulator;
+using ClusterRas.Simulator.Faults.Episodes;
 
 namespace ClusterRas.Simulation.Tests;
 
@@ -52,6 +53,30 @@ public sealed class SeedTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void Sweep_ByDefault_GoesOnUntilEachEpisodeHasHadThirtyLives()
+    {
+        var told = Arguments.Parse([])!;
+        var order = new SweepOrder(1, told.Count, told.PlanOf) { KindLivesMin = told.KindLivesMin };
+        var plans = order.Plans().ToArray();
+        var lives = plans.SelectMany(plan => plan.Faults).CountBy(fault => fault.Kind).ToDictionary();
+
+        plans.Take(3000).Select(plan => (int)plan.Seed).ShouldBe(Enumerable.Range(1, 3000));
+        Episode.Names.ShouldBeUnique();
+        Episode.Names.ShouldAllBe(name => lives["episode: " + name] == 30);
+    }
+
+    [Fact]
+    public void Episode_ThatIsNew_TakesItsShareOfTheSeedsAndMovesNoOther()
+    {
+        string[] before = ["one", "two", "three"];
+        string[] after = ["three", "new", "one", "two"];
+        var moved = Enumerable.Range(0, 1000).Where(lot => Drawn(before, lot) != Drawn(after, lot)).ToArray();
+
+        moved.ShouldAllBe(lot => Drawn(after, lot) == "new");
+        moved.Length.ShouldBeInRange(200, 300);
+    }
+
+    [Fact]
     public void Sweep_WithAKindThatNoPlanHas_SaysWhichThereAre() =>
         (SweepOrder.Of(first: 1, count: 3, nodeCount: 3) with { With = ["meteor"] })
             .WhyEmpty()
@@ -77,6 +102,8 @@ public sealed class SeedTests(ITestOutputHelper output)
         };
         Sweep.Play(lives, static _ => { }).LifeCount.ShouldBe(3);
     }
+
+    private static string Drawn(string[] names, int lot) => names[new EpisodeLots(names).Draw((ulong)lot)];
 
     private static string TranscriptOf(ulong seed)
     {

@@ -105,7 +105,9 @@ internal static class Folding
 
         // Another disk may have given its tag before: what was over when the present life registered is not of a later one.
         bool IsOfIt(Incident known) =>
-            IsAlike(known, words) && !(isToCome && known.ClosedAt?.Value <= lives?.CurrentIndex.Value);
+            IsAlike(known, words)
+            && !(isToCome && known.ClosedAt?.Value <= lives?.CurrentIndex.Value)
+            && !IsOfANamesake(known, life, report, lives, livedAt);
     }
 
     /// <summary>The node that the words are about; null: not in this topology.</summary>
@@ -226,6 +228,33 @@ internal static class Folding
         && lives.Current.IsBefore(life)
         && !report.AgeIsAtLeast
         && !HasLivedSince(report, livedAt(victim, lives.Current));
+
+    // A life that registers adopts what is open under its tag. What was over under that tag is of another disk's life, and takes only words
+    // that are old, or of unknown age.
+    private static bool IsOfANamesake(
+        Incident claim,
+        Life life,
+        Report report,
+        NodeLives? lives,
+        Func<NodeId, Life, Instant?> livedAt
+    )
+    {
+        if (claim.Life.Boot != default || claim.Closed != CloseReason.Rebooted || report.AgeIsAtLeast || lives is null)
+        {
+            return false;
+        }
+
+        var lived = livedAt(claim.Victim, life);
+        return life == lives.Current || life == lives.Previous
+            ? !IsAboutLifeBefore(report, lives, lived)
+            : IsHeardLater(life, lives, lived)
+                && claim.ClosedAt?.Value <= lives.CurrentIndex.Value
+                && !HasLivedSince(report, livedAt(claim.Victim, lives.Current));
+    }
+
+    // By time, or by its tag: a process that has just started sees the present life registered only now.
+    private static bool IsHeardLater(Life life, NodeLives lives, Instant? livedAt) =>
+        livedAt is { } at && (at > lives.JoinedAt || lives.Current.IsBefore(life));
 
     private static Incident? LastClaim(IncidentBook book, NodeId victim, Life life, Func<Incident, bool> which)
     {

@@ -29,6 +29,9 @@ public sealed record NodeLives(
     /// <remarks>Without it a snapshot may have an older one just there, which was without this node and is kept for another's sake.</remarks>
     public LogIndex? JoinedUnder { get; private init; }
 
+    /// <summary>Both lives have this tag, each from another disk.</summary>
+    internal bool ShareTag(int tag) => Current.Tag == tag && Previous?.Tag == tag;
+
     /// <summary>These lives of a node, once it has said under this map that it is there.</summary>
     public NodeLives Under(MapRecord map, NodeId node) =>
         this with

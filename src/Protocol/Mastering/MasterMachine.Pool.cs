@@ -63,7 +63,8 @@ internal sealed partial class MasterMachine
             return report.Words.VictimBoot == lives.Current.Boot || report.Words.VictimBoot == told.Boot;
         }
 
-        return Folding.NamesLife(report.Words, lives)
+        // Where two disks in a row have given its tag, time tells, as when it is folded.
+        return Folding.NamesLife(report.Words, lives) && !lives.ShareTag(report.Words.Tag)
             ? report.Words.Tag == lives.Current.Tag || report.Words.Tag == told.Tag
             : !Folding.IsAboutLifeBefore(report, lives, PresentAt(node, lives.Current));
     }

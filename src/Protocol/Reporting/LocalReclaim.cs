@@ -28,11 +28,12 @@ internal sealed class LocalReclaim(Outlet outlet, Instant startedAt, ulong proce
 
         public void ReadAgain(DeviceRef? at) => (Device, LostDevice) = (at, false);
 
-        public void Reopened(DeviceRef now)
+        public void Reopened(Instant now, DeviceRef at)
         {
-            if (Device is { } from && from.Source == now.Source && from.Epoch != now.Epoch)
+            if (Device is { } from && from.Source == at.Source && from.Epoch != at.Epoch)
             {
-                (Device, LostDevice) = (null, true);
+                LostDevice = true;
+                AckedAt = at.KeepsCopies && AckedAt is not null ? now : AckedAt;
             }
         }
 
@@ -156,12 +157,13 @@ internal sealed class LocalReclaim(Outlet outlet, Instant startedAt, ulong proce
         return true;
     }
 
-    /// <summary>A source is at another opening (D1).</summary>
+    /// <summary>A source is at another opening (D1), where the copy that an ack has left behind may be read yet (D3).</summary>
     public void OnDeviceReopened(DeviceRef device)
     {
+        older.OnDeviceReopened(outlet.Now, device);
         foreach (var reclaim in open.Values.Concat(answered.Values))
         {
-            reclaim.Reopened(device);
+            reclaim.Reopened(outlet.Now, device);
         }
     }
 

@@ -141,13 +141,16 @@ internal sealed partial class ReporterMachine
         Send(raised);
     }
 
+    /// <summary>Nothing is written to the former opening (D1), and the copy that an ack has left behind may have waited for this one (D3).</summary>
     public void OnDeviceReopened(DeviceRef device)
     {
-        foreach (var known in open.Values)
+        older.OnDeviceReopened(outlet.Now, device);
+        foreach (var known in cases.Values)
         {
             if (known.Device is { } from && from.Source == device.Source && from.Epoch != device.Epoch)
             {
                 known.LostDevice = true;
+                known.AckedAt = device.KeepsCopies && known.AckedAt is not null ? outlet.Now : known.AckedAt;
             }
         }
     }

@@ -20,6 +20,20 @@ internal abstract partial record Fault
         }
     }
 
+    /// <summary>A read of the device fails, and it is opened again; the driver keeps all that it has.</summary>
+    internal sealed record FailedRead(TimeSpan At, NodeId? Node) : OfNode(At, Node)
+    {
+        internal override string Kind => "failed read";
+
+        internal override Unrest Unrest => Unrest.None;
+
+        protected override bool Begin(Cluster cluster, Host host)
+        {
+            host.Kernel?.Driver.FailRead();
+            return host.Kernel is { Runs: true };
+        }
+    }
+
     /// <summary>Whoever catches the next word has its driver loaded anew before the answer comes.</summary>
     internal sealed record ReloadBeforeTheAnswer(TimeSpan At, TimeSpan After) : Fault(At)
     {

@@ -17,6 +17,9 @@ internal abstract partial record Fault
         private static readonly TimeSpan EmptiedAfter = TimeSpan.FromSeconds(6);
         private static readonly TimeSpan SettlesWithin = TimeSpan.FromSeconds(12);
 
+        /// <summary>Nobody empties it.</summary>
+        public bool IsKept { get; init; }
+
         internal override string Kind => "forgetful disk";
 
         internal override TimeSpan Lasts => For + EmptiedAfter + (DiskChangeTakes * 2);
@@ -39,7 +42,7 @@ internal abstract partial record Fault
 
         private void Forget(Cluster cluster, Host host)
         {
-            if (host.Kernel is null && cluster.IsKeptByOthers(host.Node) && host.Disk.Forget(EntryCount))
+            if (host.Kernel is null && cluster.IsKeptByOthers(host.Node) && host.Disk.Forget(EntryCount) && !IsKept)
             {
                 cluster.Agenda.After(EmptiedAfter, () => Empty(cluster, host));
             }

@@ -27,7 +27,7 @@ internal sealed class DeviceReader(Cluster cluster, Host host, AgentProcess proc
     public void Notice() =>
         ReadAfter(chance.Chance(1, 12) ? chance.Below(KickEvery) : chance.Below(TimeSpan.FromMilliseconds(1)));
 
-    /// <summary>The driver was unloaded; what it still has nobody reads.</summary>
+    /// <summary>This opening is over: nothing is read until the next.</summary>
     public void NoticeGone()
     {
         isGone = true;
@@ -50,7 +50,7 @@ internal sealed class DeviceReader(Cluster cluster, Host host, AgentProcess proc
     public void Read()
     {
         reads = false;
-        while (!process.IsPaused && !process.HasEnded && driver.Read() is var (record, queuedAt))
+        while (!isGone && !process.IsPaused && !process.HasEnded && driver.Read() is var (record, queuedAt))
         {
             lastRead[record.Msgid] = record;
             cluster.See(new Sighting.Shown(cluster.Now, host.Node, host.Clock, record) { QueuedAt = queuedAt });
@@ -63,15 +63,20 @@ internal sealed class DeviceReader(Cluster cluster, Host host, AgentProcess proc
     {
         var last = lastRead.GetValueOrDefault(report.High);
         var outcome =
-            device != opened || last is null || IdOf(last) != report ? ReleaseOutcome.Overtaken
+            (isGone && !driver.IsUnloaded) || device != opened || last is null || IdOf(last) != report
+                ? ReleaseOutcome.Overtaken
             : last.TimeoutMs is null ? ReleaseOutcome.NobodyWaits
             : last.IsOver(host.Clock) ? ReleaseOutcome.Late
             // A driver may refuse a write for reasons of its own: whoever waits goes on doing so.
-            : chance.Chance(1, 40) ? ReleaseOutcome.Failed
+            : chance.Chance(1, 40) ? Refusal(report)
             : driver.Ack(report.High, result);
         cluster.See(new Sighting.AckWritten(cluster.Now, host.Node, host.Clock, report, last, outcome));
         return outcome;
     }
+
+    // By the number, and not by chance, so that a seed stays what it is. Not of a power-off: one that its kernel has forgotten is over, and this one waits on.
+    private static ReleaseOutcome Refusal(ReportId report) =>
+        report.Kind.IsFatal() && report.High % 2 == 0 ? ReleaseOutcome.NoSuchMessage : ReleaseOutcome.Failed;
 
     private void OpenAgain()
     {

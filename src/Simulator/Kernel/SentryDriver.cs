@@ -30,6 +30,12 @@ internal sealed class SentryDriver(Host host)
     {
         IsUnloaded = true;
         queue.Clear();
+        FailRead();
+    }
+
+    /// <summary>Its reader gets an error, and opens the device again. Who waits goes on doing so, under the same number.</summary>
+    public void FailRead()
+    {
         reader?.NoticeGone();
         reader = null;
     }

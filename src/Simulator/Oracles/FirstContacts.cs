@@ -23,14 +23,10 @@ internal sealed class FirstContacts
         }
     }
 
-    /// <summary>For how long a node's queue had been filling when the newest of its roads to these peers was first up; zero: all are older.</summary>
-    public TimeSpan FilledFor(Fault.Noise queue, Func<NodeId, bool> isPeer) =>
+    /// <summary>For how long a queue had been filling when the present process of a node first had its newest road to a peer; zero: all are older.</summary>
+    public TimeSpan FilledFor(Fault.Noise queue, NodeId node, NodeId peer, Chronicle chronicle) =>
         roads
-            .Where(road =>
-                road.Key.Node == queue.QueueOf
-                    ? isPeer(road.Key.Link.Peer)
-                    : road.Key.Link.Peer == queue.QueueOf && isPeer(road.Key.Node)
-            )
+            .Where(road => road.Key.Node == node && road.Key.Link.Peer == peer && road.Value.Run == chronicle.Run(node))
             .Select(road => road.Value.At - queue.At)
             .Where(after => after <= queue.For)
             .Append(TimeSpan.Zero)

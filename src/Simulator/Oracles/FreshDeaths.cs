@@ -90,6 +90,6 @@ internal sealed class FreshDeaths : IOracle
     private TimeSpan Doubt(Sighting appends, NodeId witness, Chronicle chronicle) =>
         chronicle.Faults.OfType<Fault.Noise>().LastOrDefault(noise => noise.QueueOf == appends.Node) is { } queue
         && appends.At <= queue.At + queue.For + queue.DelayMax
-            ? queue.DelayMax * (contacts.FilledFor(queue, node => node == witness) / queue.For)
+            ? queue.DelayMax * (contacts.FilledFor(queue, appends.Node, witness, chronicle) / queue.For)
             : TimeSpan.Zero;
 }

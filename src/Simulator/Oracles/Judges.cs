@@ -252,6 +252,8 @@ internal sealed class Judges
             new LeavingVoters(),
             new UnkeptCommits(),
             new LossesToldOnce(),
+            new ConfirmedUnknowns(),
+            new DueTimers(),
         ];
     }
 

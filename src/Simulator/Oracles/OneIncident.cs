@@ -194,7 +194,7 @@ internal sealed class OneIncident : IOracle
                 continue;
             }
 
-            if (IsSecond(other, entry.Index, opened, chronicle) && !IsOfLaterBoot(other, opened, chronicle))
+            if (IsSecond(other, entry.Index, opened, chronicle) && !IsOfAnotherBoot(other, opened, chronicle))
             {
                 return $"incidents {other.Id} and {entry.Index} are both about the life {opened.Life} of {opened.Victim}";
             }
@@ -229,17 +229,18 @@ internal sealed class OneIncident : IOracle
                 )
                 .FirstOrDefault();
 
-    // Another disk has given the tag once more, and the word was said in that life, which no master has heard.
-    private static bool IsOfLaterBoot(IncidentStory first, EntryPayload.Opened second, Chronicle chronicle) =>
-        second is { Life.Boot: var boot, Words: { } words }
-        && boot == default
-        && chronicle.Words.TryGetValue(words.Id, out var caught)
-        && chronicle
-            .Boots(second.Victim)
-            .Where(booted => booted.At <= caught.SaidAt)
-            .SkipWhile(booted => booted.Life != first.Opened.Life)
-            .Skip(1)
-            .Any(booted => booted.Life.Tag == second.Life.Tag);
+    // Another disk has given the tag once more, and had done so when the word was said.
+    private static bool IsOfAnotherBoot(IncidentStory first, EntryPayload.Opened second, Chronicle chronicle) =>
+        chronicle.TrueLifeOf(first.Opened) is { } one
+        && chronicle.TrueLifeOf(second) is { } other
+        && one != other
+        && (
+            second.Words is not { } words
+            || (
+                chronicle.Words.TryGetValue(words.Id, out var caught)
+                && chronicle.Boots(second.Victim).Any(boot => boot.Life == other && boot.At <= caught.SaidAt)
+            )
+        );
 
     private static bool IsSecond(
         IncidentStory first,

@@ -85,6 +85,8 @@ internal sealed class SeatsAtTheEnd(ProtocolOptions options) : IOracle
 
         var live = running.Count(node =>
             !stops.IsStopping(node, chronicle)
+            // A disk that went back has no seat until somebody empties it (B5).
+            && !chronicle.Log.IsLost(new Voter(node, chronicle.Disk(node)!.Disk))
             && (voters.Any(voter => voter.Node == node) || !MayBeToldToDie(node, longCommitted, chronicle))
         );
         var wanted = Wanted(live);

@@ -33,7 +33,7 @@ internal sealed class SoundPlaces(ProtocolOptions options, OpenRoads roads, Hear
             case Sighting.Took { Input: Input.HandlersPresent now }:
                 connected[sighting.Node] = (now.Names, sighting.At);
                 return null;
-            case Sighting.Took { Input: Input.Arrived arrived }
+            case Sighting.Took { Input: Input.Arrived arrived, IsVoid: false }
                 when master.IsReady && arrived.HeardBy(sighting.Node) is (Message.Presence presence, var from):
                 master.Said[from] = (presence.Handlers, sighting.At);
                 return null;

@@ -49,7 +49,10 @@ internal sealed class TimelyMaster(ProtocolOptions options) : IOracle
 
     // On a road that is younger than the queue, beats are seen to be late so much later.
     private TimeSpan UnseenFor(Fault.Noise queue, Chronicle chronicle) =>
-        contacts.FilledFor(queue, node => chronicle.Log.Voters.Any(voter => voter.Node == node));
+        chronicle
+            .Log.Voters.Select(voter => contacts.FilledFor(queue, voter.Node, queue.QueueOf!.Value, chronicle))
+            .DefaultIfEmpty()
+            .Max();
 
     private bool CouldBeReplaced(Fault.Noise queue, TimeSpan now, Chronicle chronicle)
     {

@@ -78,7 +78,7 @@ internal sealed class TrueLives : IOracle
                         && incident is not null
                         && appended.Add((entry.Index, entry.Term))
                         && LifeOf(words, incident.Victim, here, chronicle) is { } life
-                        && IsEarlier(incident.Life, life, incident.Victim)
+                        && IsEarlier(chronicle.TrueLifeOf(incident), life, incident.Victim)
                     )
                     {
                         return $"{sighting.Node} puts {words.Id}, with which life {life} of {incident.Victim} ends, to its life {incident.Life}";
@@ -121,7 +121,7 @@ internal sealed class TrueLives : IOracle
     private static bool IsKnown(Dictionary<Life, TimeSpan> lives, Life life, TimeSpan since) =>
         lives.TryGetValue(life, out var at) && at < since - Slack;
 
-    private bool IsEarlier(Life filed, Life life, NodeId victim) =>
+    private bool IsEarlier(Life? filed, Life life, NodeId victim) =>
         boots[victim].FindIndex(boot => boot.Life == filed) is >= 0 and var index
         && index < boots[victim].FindIndex(boot => boot.Life == life);
 

@@ -344,8 +344,17 @@ internal sealed class Cluster : IDisposable
             .Skip(lost.Length)
             .Any(voter => Host(voter.Node).Disk.Image is var image && image.Disk == voter.Disk && image.Holds(last));
         isKept |= spared.Count > 0 && hosts.Any(host => !lost.Contains(host.Node) && host.Disk.Image.Holds(last));
-        return isKept && !lost.Any(node => MayFoundAnew(node, lost)) ? lost : null;
+        return isKept && !lost.Any(node => MayFoundAnew(node, lost) || MayCommitYet(node, lost)) ? lost : null;
     }
+
+    // Answers outlive those who gave them: a master that is left may commit by them what its own disk never gets.
+    private bool MayCommitYet(NodeId node, NodeId[] lost) =>
+        chronicle.Master is { } master
+        && !lost.Contains(master)
+        && Host(node).Disk.Image is var image
+        && image.Find(image.LastIndex) is { } last
+        && last.Term == chronicle.MasterTerm
+        && !hosts.Any(host => !lost.Contains(host.Node) && host.Disk.Image.Holds(last));
 
     // Where every control node of its map is empty, a node cannot tell that from a first start (B3): two clusters, and no rule against it.
     private bool MayFoundAnew(NodeId node, NodeId[] lost) =>

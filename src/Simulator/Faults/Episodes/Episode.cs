@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ClusterRas.Fabric;
+using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Faults.Episodes;
 
@@ -23,7 +24,14 @@ internal sealed record Episode(string Name, ImmutableArray<Fault> Faults)
         .. SuccessionEpisodes.All,
         .. OperatorEpisodes.All,
         .. TimingEpisodes.All,
+        .. RetryEpisodes.All,
     ];
+
+    private static readonly EpisodeLots Lots = new(Names);
+
+    /// <summary>Of all that there are.</summary>
+    public static IEnumerable<string> Names =>
+        All.Select(static write => write(new Cast(new Dice(new Prng(0), new Shape(7, 5, 2, Uvb: false)))).Name);
 
     /// <summary>Null: any.</summary>
     public ImmutableArray<HandlerPlan>? Handlers { get; init; }
@@ -52,7 +60,7 @@ internal sealed record Episode(string Name, ImmutableArray<Fault> Faults)
     /// <summary>Each as often as any other, in a shape that it fits, unless a sweep allows no such shape.</summary>
     public static (Cast Cast, Episode Episode) Draw(Dice dice, Func<Dice> ofAnotherShape)
     {
-        var write = All[dice.Chance.Below(All.Length)];
+        var write = All[Lots.Draw(dice.Chance.NextBits())];
         for (var tried = 1; ; tried++, dice = ofAnotherShape())
         {
             var cast = new Cast(dice);

@@ -16,7 +16,38 @@ internal static class LifeEpisodes
         TagsBeginAnew,
         DeathOnANewDisk,
         BackOnANewDisk,
+        DeathOfANamesake,
     ];
+
+    // Its second life on one disk dies before its agent has spoken. The second on the next disk dies, too: registered, or only heard (F2).
+    private static Episode DeathOfANamesake(Cast cast)
+    {
+        var (first, second) = (cast.Between(3_000, 3_500), cast.Between(13_000, 13_500));
+        var off = cast.Between(200, 500);
+        Fault[] withoutMaster =
+        [
+            .. cast
+                .Followers.Append(cast.Master)
+                .Select(voter => new Fault.StalledDisk(second, voter, cast.Between(6_000, 7_000))),
+            new Fault.ProcessCrash(second + cast.Between(1, 100), cast.Master, cast.Between(20, 100), 0),
+        ];
+        return new(
+            "death of a namesake",
+            [
+                new Fault.LostDisk(default, cast.Spare, off),
+                new Fault.PowerCut(first, cast.Spare, off),
+                new Fault.Panic(first + off + cast.Between(1, 5), cast.Spare, 2_000, off),
+                new Fault.LostDisk(cast.Between(9_500, 10_000), cast.Spare, off),
+                new Fault.PowerCut(second, cast.Spare, off),
+                .. cast.Dice.Chance.Chance(1, 2) ? withoutMaster : [],
+                new Fault.Panic(second + cast.Between(4_500, 5_500), cast.Spare, 10_000, cast.Between(4_000, 6_000)),
+            ]
+        )
+        {
+            Untagged = default(NodeSet),
+            Fits = cast.HasSpare,
+        };
+    }
 
     // It has registered with tag 1, dies unregistered with tag 2, and has 1 again when all voters start anew and read that claim.
     private static Episode BackOnANewDisk(Cast cast)

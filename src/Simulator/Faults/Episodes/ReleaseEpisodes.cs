@@ -15,7 +15,29 @@ internal static class ReleaseEpisodes
         RestartUnderAPowerOff,
         PauseBehindARestart,
         MemoryFreedTooLate,
+        ReopenedUnderAWord,
     ];
+
+    // The same record is read at two openings: once before it is answered (D1), and then between its ack and the copy behind that (D3).
+    private static Episode ReopenedUnderAWord(Cast cast)
+    {
+        var second = cast.Between(6_000, 7_000);
+        return new(
+            "reopened under a word",
+            [
+                .. cast.StallFollowers(default, 400, 1_500),
+                new Fault.ForgedRecord(cast.Between(1, 50), cast.Witness, cast.Victim, EventKind.Panic, 10_000, true),
+                new Fault.FailedRead(cast.Between(100, 400), cast.Witness),
+                new Fault.Panic(second, cast.Victim, 10_000, cast.Between(4_000, 6_000)),
+                .. cast.Survivors.Select(voter => new Fault.FailedRead(second + cast.Between(600, 1_000), voter)),
+                new Fault.Local(second * 2, cast.Witness, EventKind.OutOfMemory, 8_000),
+                new Fault.FailedRead((second * 2) + cast.Between(0, 3), cast.Witness),
+            ]
+        )
+        {
+            Handlers = [],
+        };
+    }
 
     // The next process has read one copy of an older record when it stands still, and finds more behind that (D3).
     private static Episode PauseBehindARestart(Cast cast) =>

@@ -28,7 +28,22 @@ internal static class VoterEpisodes
         RemovedBeforeItsSeat,
         DrainsInDoubt,
         LetGoAsOneOfTwo,
+        DeathAmidAnExchange,
     ];
+
+    // All seem sound when a node of the new control list is seated, and one is missed when another would yield (G8).
+    private static Episode DeathAmidAnExchange(Cast cast) =>
+        new(
+            "death amid an exchange",
+            [
+                new Fault.StuckAtASeat(default, cast.Between(280, 380)),
+                new Fault.Apply(default, cast.Spare, MapAct.Seat, default) { AskedAt = cast.Master },
+                new Fault.PowerCut(cast.Between(60, 150), cast.Victim, cast.Between(5_000, 8_000)),
+            ]
+        )
+        {
+            Fits = cast.HasSpare,
+        };
 
     // The first is taken back by an entry that waits for disks. The removal for the second takes so long that it is undone. The third finds it done (G5).
     private static Episode DrainsInDoubt(Cast cast)

@@ -1,0 +1,39 @@
+using ClusterRas.Protocol;
+using ClusterRas.Simulator.Oracles;
+using static ClusterRas.Simulation.Tests.Trace;
+
+namespace ClusterRas.Simulation.Tests;
+
+/// <summary>The oracles of what must wait, and of what must not wait again.</summary>
+public sealed class WaitOracleTests
+{
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void UnknownVictim_IsReportedUnlessAVoterHasAnsweredSinceTheWord(bool answersAfter, bool isReported)
+    {
+        var words = WordsOf(B, C);
+        var reply = new Message.AppendEntriesReply(new Term(1), DiskOf(B), true, new LogIndex(1), 1);
+        var trace = Founded().Hear(A, B, reply).After(0.1);
+        trace.Hear(A, B, new Message.Reporting(new Report(words, trace.Now, null))).After(0.1);
+        (answersAfter ? trace.Hear(A, B, reply) : trace)
+            .Decide(A, new Effect.Note(new Fact.AnswerSent(words.Id, null, Verdict.UnknownVictim)))
+            .Reports(new ConfirmedUnknowns(), "no majority has answered it")
+            .ShouldBe(isReported);
+    }
+
+    // Each step of a trace asks to be woken a millisecond later.
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void Timers_PutOffByEachInput_AreReportedUnlessTheyRunBetween(bool run, bool isReported)
+    {
+        var trace = Founded();
+        for (var input = 0; input < 4; input++)
+        {
+            (run ? trace.Take(A, new Input.Woke()) : trace).After(0.0005).Hear(A, B, new Message.LinkAck());
+        }
+
+        trace.Reports(new DueTimers(), "puts its timers off").ShouldBe(isReported);
+    }
+}
