@@ -254,6 +254,16 @@ internal sealed class OneIncident : IOracle
             return false;
         }
 
+        // Taken for an earlier life and closed at once (protocol.md 13), it has registered all the same: it lives, and its death is news yet.
+        if (
+            first.Closed?.Index == first.Entry.Index
+            && LifeOf(first, secondIndex, chronicle.Log) != first.Opened.Life
+            && IsSaidAfter(first, second, chronicle)
+        )
+        {
+            return false;
+        }
+
         if (second.Words is null || second.Words.Tag != 0 || second.Words.VictimBoot != default)
         {
             var life = LifeOf(first, secondIndex, chronicle.Log);
@@ -282,6 +292,13 @@ internal sealed class OneIncident : IOracle
                     + TimeSpan.FromMilliseconds(windowMs)
                     + (chronicle.Shape.Uvb ? UvbSlack : TimeSpan.Zero);
     }
+
+    private static bool IsSaidAfter(IncidentStory first, EntryPayload.Opened second, Chronicle chronicle) =>
+        second.Words is not { } words
+        || (
+            chronicle.Words.TryGetValue(words.Id, out var caught)
+            && chronicle.Log.LastAt(caught.SaidAt).CompareTo(first.Entry.Index) >= 0
+        );
 
     // Another disk gives a tag once more. A life that is known by its tag alone is the next that registers with it (F2).
     private static Life LifeOf(IncidentStory story, LogIndex before, CommittedLog log) =>
