@@ -100,6 +100,19 @@ public class LinkTests
         link.AckDeadline(Least).ShouldBe(Instant.Never);
     }
 
+    // One that left later does answer this process, and then its sender's clock has stood still.
+    [Theory]
+    [InlineData(100, 5_000)]
+    [InlineData(101, 10)]
+    public void Ack_ThatHadLeftWithThePeersFirstHello_DoesNotMakeItsFrameFresh(int sentAt, int heldMs)
+    {
+        link.Transit.Note(At(0), At(100));
+        Sends(4_990, Word(1));
+        link.Transit.Note(At(5_000), At(sentAt));
+        link.NoteAcks(At(5_000), 1, 0);
+        link.Transit.LastHeld.ShouldBe(TimeSpan.FromMilliseconds(heldMs));
+    }
+
     [Fact]
     public void Frame_BehindManyOthers_IsWaitedForAsTheFirstOnes()
     {

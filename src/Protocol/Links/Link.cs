@@ -249,7 +249,12 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
             {
                 any = true;
                 Score.NoteRoundTrip(now - pending[at].SentAt);
-                Transit.Bound(now - pending[at].LeftAt);
+
+                // Our former process gave the same numbers: by an answer to that one, a frame of a dead machine would look fresh.
+                if (!Transit.IsLastFromBefore)
+                {
+                    Transit.Bound(now - pending[at].LeftAt);
+                }
             }
 
             // Too far back to be told of: it may have come or not, and says nothing about the round trip.

@@ -18,6 +18,10 @@ internal sealed class TransitClock
     private Instant periodEnds;
     private BootId peerBoot;
     private TimeSpan last;
+    private Instant? firstSentAt;
+
+    /// <summary>The last frame had left by the time of the first, the hello with which the peer answered this process: it was meant for the one before.</summary>
+    public bool IsLastFromBefore { get; private set; }
 
     /// <summary>How long the last frame was held; zero: none has come.</summary>
     public TimeSpan LastHeld { get; private set; }
@@ -36,7 +40,7 @@ internal sealed class TransitClock
     {
         if (peerBoot != boot)
         {
-            peerBoot = boot;
+            (peerBoot, firstSentAt) = (boot, null);
             (least, leastBefore, periodEnds) = (null, null, default);
             (LastHeld, LeastRoundTrip) = (default, null);
         }
@@ -47,6 +51,8 @@ internal sealed class TransitClock
     /// <returns>How much longer than the quickest one it has been on its way.</returns>
     public TimeSpan Note(Instant now, Instant sentAt)
     {
+        IsLastFromBefore = sentAt <= firstSentAt;
+        firstSentAt ??= sentAt;
         var difference = now - sentAt;
         if (now >= periodEnds)
         {
