@@ -22,7 +22,7 @@ public sealed record GrpcTransportOptions
     /// <summary>Longest pause between two attempts. Default 1 s.</summary>
     public TimeSpan RedialMax { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>A connection lost sooner counts as a failed attempt: its peer may refuse us. Default 1 s.</summary>
+    /// <summary>A connection lost sooner counts as a failed attempt: its peer may refuse us. The pause behind it is <see cref="StandInAfter"/> at most. Default 1 s.</summary>
     public TimeSpan LivesFor { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>After so long without a connection the higher of two nodes dials too: so late it is told that nobody listens any more. Default 0.5 s.</summary>

@@ -14,7 +14,7 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
 
     // One attempt at a time, so that a later one is a newer one at the peer too.
     private readonly SemaphoreSlim dialling = new(1);
-    private readonly ResiliencePipeline<bool> redial = Redial(transport.Options);
+    private readonly ResiliencePipeline<Attempt> redial = Redial(transport.Options);
     private readonly Lock gate = new();
     private Instant wishedAt;
     private LinkConnection? wishedBeside;
@@ -57,20 +57,35 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
         }
     }
 
-    private static ResiliencePipeline<bool> Redial(GrpcTransportOptions options) =>
-        new ResiliencePipelineBuilder<bool>()
+    private static ResiliencePipeline<Attempt> Redial(GrpcTransportOptions options) =>
+        new ResiliencePipelineBuilder<Attempt>()
             .AddRetry(
-                new RetryStrategyOptions<bool>
+                new RetryStrategyOptions<Attempt>
                 {
-                    ShouldHandle = static attempt => new(attempt.Outcome is { Exception: null, Result: false }),
+                    ShouldHandle = static attempt => new(attempt.Outcome is { Exception: null, Result.IsDone: false }),
                     MaxRetryAttempts = int.MaxValue,
                     BackoffType = DelayBackoffType.Exponential,
                     Delay = options.RedialFirst,
                     MaxDelay = options.RedialMax,
                     UseJitter = true,
+                    DelayGenerator = attempt =>
+                        new(
+                            attempt.Outcome.Result.WasShortLived
+                                ? PauseAfterALoss(options, attempt.AttemptNumber)
+                                : null
+                        ),
                 }
             )
             .Build();
+
+    // That peer was heard a moment ago, and its silence is being counted: if its agent has ended, the refusal has to come first.
+    private static TimeSpan PauseAfterALoss(GrpcTransportOptions options, int attemptNumber) =>
+        TimeSpan.FromSeconds(
+            Math.Min(
+                Math.ScaleB(options.RedialFirst.TotalSeconds, attemptNumber),
+                Math.Min(options.RedialMax.TotalSeconds, options.StandInAfter.TotalSeconds)
+            )
+        );
 
     /// <summary>True: the peer, whose turn it is, does not reach us.</summary>
     private async Task<bool> StandsInAsync(CancellationToken stop)
@@ -81,21 +96,21 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
         return first != up && !link.IsOpen;
     }
 
-    private async ValueTask<bool> AttemptAsync(CancellationToken stop)
+    private async ValueTask<Attempt> AttemptAsync(CancellationToken stop)
     {
         if (link.IsOpen)
         {
-            return true;
+            return Attempt.Done;
         }
 
         if (await DialAsync(stop).ConfigureAwait(false) is not { } connection)
         {
-            return link.IsOpen;
+            return link.IsOpen ? Attempt.Done : Attempt.Failed;
         }
 
         // A peer that lets us in and throws us out again is not dialled at full speed.
         await Task.WhenAny(connection.Ended, Task.Delay(transport.Options.LivesFor, stop)).ConfigureAwait(false);
-        return !connection.Ended.IsCompleted;
+        return connection.Ended.IsCompleted ? Attempt.ShortLived : Attempt.Done;
     }
 
     private void BeginDialBeside()
@@ -133,18 +148,18 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
         }
     }
 
-    private async ValueTask<bool> AttemptBesideAsync(CancellationToken stop)
+    private async ValueTask<Attempt> AttemptBesideAsync(CancellationToken stop)
     {
         lock (gate)
         {
             isWishUnread = false;
             if (link.Now - wishedAt > WishFor || link.Newest != wishedBeside)
             {
-                return true;
+                return Attempt.Done;
             }
         }
 
-        return await DialAsync(stop).ConfigureAwait(false) is not null;
+        return await DialAsync(stop).ConfigureAwait(false) is null ? Attempt.Failed : Attempt.Done;
     }
 
     private async Task<DialledConnection?> DialAsync(CancellationToken stop)
@@ -175,5 +190,15 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
         {
             dialling.Release();
         }
+    }
+
+    // No enum: Polly keeps all members of its result type, and those of an enum cannot be compiled ahead.
+    private readonly record struct Attempt(bool IsDone, bool WasShortLived)
+    {
+        public static Attempt Done => new(true, false);
+
+        public static Attempt Failed => default;
+
+        public static Attempt ShortLived => new(false, true);
     }
 }

@@ -143,6 +143,14 @@ public sealed class WireChoice : ITransport
         return wire is INativeWire { IsSimulated: true } ? $"{word} (simulated)" : word;
     }
 
+    private void GiveUpIfRefused(LinkId link)
+    {
+        foreach (var place in RoadOf(link).GiveUpIfRefused(Sink))
+        {
+            wires[place].Close(NameOn(place, link), "its machine says that no agent listens any more");
+        }
+    }
+
     private LinkId NameOn(int place, LinkId link) => link with { Transport = wires[place].Kind };
 
     private WireRoad RoadOf(LinkId link) =>
@@ -174,8 +182,16 @@ public sealed class WireChoice : ITransport
     {
         public void Opened(LinkId link) => choice.RoadOf(link).Opened(place, choice.Sink, choice.clock());
 
-        public void Closed(LinkId link, LinkLoss loss) =>
+        public void Closed(LinkId link, LinkLoss loss)
+        {
             choice.RoadOf(link).Closed(place, loss, choice.Sink, choice.clock());
+
+            // Wires call this under their own locks: the last may close the others, and none another.
+            if (place == choice.wires.Length - 1)
+            {
+                choice.GiveUpIfRefused(link);
+            }
+        }
 
         public void ClosedByPeer(LinkId link) => choice.RoadOf(link).ClosedByPeer(choice.clock());
 

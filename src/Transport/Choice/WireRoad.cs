@@ -9,6 +9,7 @@ namespace ClusterRas.Transport;
 /// The link is open as long as any wire is. A wire that is lost takes nothing with it but what was under way on it, and that is the
 /// core's to miss and send again. A close is of all wires, here and at the peer, though they end one after the other and may be dialled
 /// again meanwhile: it is told, once, when the last of those that were open has ended, and so has delivered what was sent before.
+/// Only the last wire can tell that a living machine has no agent, and it says so once: that is kept until the link ends (ADR 60).
 /// </remarks>
 /// <param name="brought">Called with each message that goes over all wires, and the one that brought it first; null: nobody asks.</param>
 [SuppressMessage("Reliability", "CA1001", Justification = "The semaphores hold no handle: nobody asks them for one.")]
@@ -23,6 +24,9 @@ internal sealed class WireRoad(LinkId id, int wireCount, Action<LinkId, int, Mes
 
     // Wires that were open when the link was closed, here or by the peer, and have not ended yet.
     private readonly bool[] closing = new bool[wireCount];
+
+    // Wires that count as ended, and have yet to say so.
+    private readonly bool[] givenUp = new bool[wireCount];
     private readonly SemaphoreSlim arriving = new(1);
     private readonly SemaphoreSlim bulkArriving = new(1);
     private readonly CopyMemory copies = new();
@@ -31,6 +35,10 @@ internal sealed class WireRoad(LinkId id, int wireCount, Action<LinkId, int, Mes
     private Instant closedBefore;
     private bool isToldOpen;
     private int inUse = -1;
+
+    // The last wire's last word is that nobody listens there; and it has been open since it said so before.
+    private bool isRefused;
+    private bool wasListening;
 
     /// <summary>It is being closed by this node, and takes nothing.</summary>
     public bool IsClosingHere
@@ -75,6 +83,31 @@ internal sealed class WireRoad(LinkId id, int wireCount, Action<LinkId, int, Mes
         }
     }
 
+    /// <summary>Ends the link at once where an agent has listened and does no more: a native wire may need longer than silence takes to find out.</summary>
+    /// <remarks>Once only, so that a firewall which refuses the last wire alone does not take the others, too.</remarks>
+    /// <returns>The wires that were open yet, and are to be closed.</returns>
+    public int[] GiveUpIfRefused(ITransportSink sink)
+    {
+        lock (gate)
+        {
+            var isGone = isRefused && wasListening;
+            wasListening &= !isRefused;
+            if (!isGone || !IsAnyOpen)
+            {
+                return [];
+            }
+
+            var left = Enumerable.Range(0, open.Length).Where(place => open[place]).ToArray();
+            foreach (var place in left)
+            {
+                (open[place], givenUp[place]) = (false, true);
+            }
+
+            Lose(LinkLoss.Refused, sink);
+            return left;
+        }
+    }
+
     /// <returns>False: it is closed, or being closed.</returns>
     public bool BeginClose()
     {
@@ -110,6 +143,11 @@ internal sealed class WireRoad(LinkId id, int wireCount, Action<LinkId, int, Mes
         lock (gate)
         {
             open[place] = true;
+            if (IsLast(place))
+            {
+                (isRefused, wasListening) = (false, true);
+            }
+
             doubtedUntil[place] = Instant.Zero;
             inUse = Best(now);
             if (!isToldOpen)
@@ -124,15 +162,25 @@ internal sealed class WireRoad(LinkId id, int wireCount, Action<LinkId, int, Mes
     {
         lock (gate)
         {
-            var wasClosing = closing[place];
-            open[place] = closing[place] = false;
+            var (wasClosing, wasGivenUp) = (closing[place], givenUp[place]);
+            open[place] = closing[place] = givenUp[place] = false;
+            if (IsLast(place))
+            {
+                isRefused = loss == LinkLoss.Refused;
+            }
+
             inUse = Best(now);
             if (!isToldOpen)
             {
-                if (place == open.Length - 1)
+                if (IsLast(place))
                 {
                     // That nobody is there is for the wire to say that every machine has.
                     sink.Closed(id, loss);
+                }
+                else if (wasGivenUp && isRefused)
+                {
+                    // Once more: a hello that was being handed up just then has opened the link again for the core.
+                    sink.Closed(id, LinkLoss.Refused);
                 }
 
                 return;
@@ -148,7 +196,7 @@ internal sealed class WireRoad(LinkId id, int wireCount, Action<LinkId, int, Mes
             var isLastClosing = wasClosing && !Array.Exists(closing, isClosing => isClosing);
             if (isLastClosing || (!IsAnyOpen && !isClosingHere))
             {
-                Lose(loss, sink);
+                Lose(isRefused ? LinkLoss.Refused : loss, sink);
             }
         }
     }
@@ -161,6 +209,11 @@ internal sealed class WireRoad(LinkId id, int wireCount, Action<LinkId, int, Mes
         await turn.WaitAsync(stop).ConfigureAwait(false);
         try
         {
+            if (Volatile.Read(ref givenUp[place]))
+            {
+                return;
+            }
+
             var isCopied = CopyMemory.GoesOverAll(frame.Message);
             if (!isCopied || copies.IsNew(frame))
             {
@@ -179,6 +232,8 @@ internal sealed class WireRoad(LinkId id, int wireCount, Action<LinkId, int, Mes
     }
 
     public void Dropped(string reason, ITransportSink sink) => sink.Dropped(id, reason);
+
+    private bool IsLast(int place) => place == open.Length - 1;
 
     private void Lose(LinkLoss loss, ITransportSink sink)
     {

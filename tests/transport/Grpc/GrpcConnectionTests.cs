@@ -36,6 +36,33 @@ public sealed class GrpcConnectionTests
         losses.Count(closed => closed.Loss == LinkLoss.Refused).ShouldBeLessThanOrEqualTo(2);
     }
 
+    /// <remarks>An agent that ends right after its start must be known as down before it is called silent, however long it was away before.</remarks>
+    [Fact]
+    public async Task Peer_LostRightAfterItCame_IsDialledWithoutTheLongPause()
+    {
+        var never = TimeSpan.FromHours(1);
+        await using var pair = new GrpcPair
+        {
+            Options = AsShipped with
+            {
+                RedialFirst = never,
+                RedialMax = never,
+                LivesFor = never,
+                ConnectWithin = never,
+                OpenWithin = never,
+            },
+        };
+        await pair.StartBAsync();
+        await pair.StartAAsync();
+        await pair.OpenAsync();
+
+        pair.Break(Die0);
+
+        await pair.AtA.WaitAsync(all =>
+            all.Any(one => one is Noted.Closed { Loss: not LinkLoss.Closed } && one.Link == pair.ToB(Die0))
+        );
+    }
+
     [Fact]
     public async Task Peer_ThatAnswersNothing_IsUnreachable()
     {

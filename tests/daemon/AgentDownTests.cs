@@ -1,0 +1,51 @@
+namespace ClusterRas.Daemon.Tests;
+
+/// <summary>An agent is gone and its machine is not: whoever calls that silence has a living machine fenced (S9).</summary>
+public sealed class AgentDownTests
+{
+    // Three times what silence takes.
+    private const ulong UnheardMs = 3_200;
+
+    // The lower node of two dials first, and so is refused while its native wire is open yet.
+    [Theory]
+    [InlineData("grpc", 3)]
+    [InlineData("urma,grpc", 3)]
+    [InlineData("uvb,grpc", 3)]
+    [InlineData("urma,uvb,grpc", 1)]
+    public async Task Agent_KilledWhateverTheWires_IsDownAndNotSilent(string wires, int number)
+    {
+        using var cluster = new RealCluster(nodeCount: 3, control: 3);
+        foreach (var node in cluster.Nodes)
+        {
+            node.Wires = NativeWires.Named(wires, cluster.Folder, node);
+        }
+
+        await cluster.StartAsync(cluster.Nodes);
+        var killed = cluster[number];
+        var peers = cluster.Nodes.Where(node => node != killed).ToArray();
+        await cluster.UntilAsync(
+            "all its wires are open",
+            async () =>
+                (await killed.StatusAsync())?.Links.All(link =>
+                    link.Condition == LinkCondition.Up
+                    && (link.Wire.Length == 0 || link.Wire.Replace(" (simulated)", "").Replace(" + ", ",") == wires)
+                ) == true
+        );
+        var marks = peers.ToDictionary(peer => peer, peer => peer.LogMark);
+
+        killed.Kill();
+
+        foreach (var peer in peers)
+        {
+            var seen = await cluster.UntilAsync(
+                $"{peer.Name} has long not heard it",
+                async () =>
+                    (await peer.StatusAsync())?.Members[number - 1] is { Rails: [{ HeardAgoMs: > UnheardMs }] } member
+                        ? member
+                        : null
+            );
+            peer.HasSaid($"Silent of {killed.Name}", marks[peer]).ShouldBeFalse(cluster.LastWords());
+            seen.Health.ShouldBe(Health.AgentDown, peer.Name);
+        }
+    }
+}

@@ -1,0 +1,80 @@
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Transport.Tests;
+
+/// <summary>What a link makes of a refusal on its last wire while a native one is open.</summary>
+public sealed class WireRoadTests
+{
+    private const int Native = 0;
+    private const int Last = 1;
+
+    private static readonly LinkId Link = new(new NodeId(1), new Die(0), TransportKind.Grpc);
+    private static readonly Noted Opened = new Noted.Opened(Link);
+    private static readonly Noted Refused = new Noted.Closed(Link, LinkLoss.Refused);
+
+    private readonly RecordingSink sink = new();
+    private readonly WireRoad road = new(Link, 2);
+
+    [Fact]
+    public async Task Refusal_WhereAnAgentHasListened_EndsTheLinkAtOnce()
+    {
+        Open(Native, Last);
+        Close(Last, LinkLoss.Closed).ShouldBeEmpty();
+
+        Close(Last, LinkLoss.Refused).ShouldBe([Native]);
+
+        await road.ArrivedAsync(Native, Said.EmptyAppend(1), sink, TestContext.Current.CancellationToken);
+        sink.All.ShouldBe([Opened, Refused]);
+    }
+
+    [Fact]
+    public async Task Refusal_OfAFirewall_EndsTheNativeWireOnlyOnce()
+    {
+        Open(Native, Last);
+        Close(Last, LinkLoss.Refused);
+        Close(Native, LinkLoss.Closed);
+        Open(Native);
+
+        Close(Last, LinkLoss.Unreachable).ShouldBeEmpty();
+        Close(Last, LinkLoss.Refused).ShouldBeEmpty();
+
+        var frame = Said.EmptyAppend(1);
+        await road.ArrivedAsync(Native, frame, sink, TestContext.Current.CancellationToken);
+        sink.All.ShouldBe([Opened, Refused, Refused, Opened, new Noted.Arrived(Link, frame)]);
+    }
+
+    [Theory]
+    [InlineData(LinkLoss.Refused, LinkLoss.Refused)]
+    [InlineData(LinkLoss.Unreachable, LinkLoss.Closed)]
+    public void Native_EndedBeforeTheLastWireOpened_IsToldWithARefusalThatStands(LinkLoss saidLast, LinkLoss told)
+    {
+        Close(Last, LinkLoss.Refused);
+        Open(Native);
+        Close(Last, saidLast);
+
+        Close(Native, LinkLoss.Closed);
+
+        sink.All.ShouldBe([Refused, Opened, new Noted.Closed(Link, told)]);
+    }
+
+    [Fact]
+    public void Native_GivenUpAndEndedBehindTheNextAgent_IsNoEndOfTheLink()
+    {
+        Open(Native, Last);
+        Close(Last, LinkLoss.Refused);
+        Open(Last);
+
+        Close(Native, LinkLoss.Closed);
+
+        sink.All.ShouldBe([Opened, Refused, Opened]);
+    }
+
+    private void Open(params int[] places) => Array.ForEach(places, place => road.Opened(place, sink, Instant.Zero));
+
+    private int[] Close(int place, LinkLoss loss)
+    {
+        road.Closed(place, loss, sink, Instant.Zero);
+        return road.GiveUpIfRefused(sink);
+    }
+}
