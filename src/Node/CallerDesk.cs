@@ -33,17 +33,18 @@ internal sealed class CallerDesk
     }
 
     /// <summary>Gives all callers of a word its answer.</summary>
-    /// <returns>False: nobody is there any more.</returns>
-    public bool Answer(ReportId report, CallerAnswer answer)
+    /// <param name="found">Told whether anybody was there, before another can come. The core drops a copy of a word while it waits to hear that,
+    /// and who had said that copy would never be answered.</param>
+    public void Answer(ReportId report, CallerAnswer answer, Action<bool>? found = null)
     {
         List<Caller>? callers;
         lock (gate)
         {
             waiting.Remove(report, out callers);
+            found?.Invoke(callers is not null);
         }
 
         callers?.ForEach(caller => caller.Take(answer));
-        return callers is not null;
     }
 
     private void Leave(ReportId report, Caller caller)

@@ -153,11 +153,11 @@ internal sealed class EffectRunner(
             return;
         }
 
-        var isThere = callers.Answer(
+        callers.Answer(
             release.Report,
-            new CallerAnswer(release.Incident, release.Verdict, release.Result, false)
+            new CallerAnswer(release.Incident, release.Verdict, release.Result, false),
+            isThere => Post(new Input.Released(release.Report, isThere ? ReleaseOutcome.Acked : ReleaseOutcome.Failed))
         );
-        Post(new Input.Released(release.Report, isThere ? ReleaseOutcome.Acked : ReleaseOutcome.Failed));
     }
 
     private string Name(NodeId node) => map.Name(node);
