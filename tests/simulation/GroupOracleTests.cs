@@ -221,7 +221,7 @@ public sealed class GroupOracleTests
         ];
         var reason = trace
             .Store(A, Entry(2, new EntryPayload.GroupChanged(four, four[^1], GroupCause.Seated, null)))
-            .Judge(new SeatsWanted(new ProtocolOptions()), new Shape(5, 3, 1, false));
+            .Judge(new SeatsWanted(new ProtocolOptions(), new FollowerAnswers()), new Shape(5, 3, 1, false));
         (reason?.Contains("makes a group of 4, and 4 nodes live", StringComparison.Ordinal) ?? false).ShouldBe(
             isReported
         );
@@ -243,7 +243,7 @@ public sealed class GroupOracleTests
             .Start(new NodeId(5))
             .Agree(Entry(2, stop))
             .Store(A, Entry(3, seated))
-            .Judge(new SeatsWanted(new ProtocolOptions()), new Shape(6, 3, 1, false))
+            .Judge(new SeatsWanted(new ProtocolOptions(), new FollowerAnswers()), new Shape(6, 3, 1, false))
             .ShouldBe(says is null ? null : $"G6: {A} {says}");
     }
 
@@ -268,7 +268,7 @@ public sealed class GroupOracleTests
 
         trace
             .Store(A, Entry(3, new EntryPayload.GroupChanged(eight, eight[^1], GroupCause.Seated, null)))
-            .Judge(new SeatsWanted(new ProtocolOptions()), new Shape(8, 3, 1, false))
+            .Judge(new SeatsWanted(new ProtocolOptions(), new FollowerAnswers()), new Shape(8, 3, 1, false))
             .ShouldBe(says);
     }
 

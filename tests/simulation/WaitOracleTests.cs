@@ -18,7 +18,7 @@ public sealed class WaitOracleTests
         trace.Hear(A, B, new Message.Reporting(new Report(words, trace.Now, null))).After(0.1);
         (answersAfter ? trace.Hear(A, B, reply) : trace)
             .Decide(A, new Effect.Note(new Fact.AnswerSent(words.Id, null, Verdict.UnknownVictim)))
-            .Reports(new ConfirmedUnknowns(), "no majority has answered it")
+            .Reports(new ConfirmedUnknowns(new FollowerAnswers()), "no majority has answered it")
             .ShouldBe(isReported);
     }
 

@@ -33,6 +33,9 @@ internal abstract partial record Fault
     /// <param name="For">Beyond the end of the window; where that is far, from now on.</param>
     internal sealed record HeldRelease(TimeSpan At, TimeSpan For) : Fault(At)
     {
+        /// <summary>It counts from now on, however near the end of the window is.</summary>
+        public bool IsFromNow { get; init; }
+
         internal override string Kind => "held release";
 
         // Whom it strikes is known by then only: that is a pause, which brings its own.
@@ -45,7 +48,7 @@ internal abstract partial record Fault
                     new Pause(
                         default,
                         next.Node,
-                        next.Left < NextWord.WindowMax ? next.Left + For : For,
+                        next.Left < NextWord.WindowMax && !IsFromNow ? next.Left + For : For,
                         BeforeEffects: true
                     )
                 )

@@ -10,6 +10,9 @@ internal abstract partial record Fault
     /// <param name="Back">How long its power is off; null: it stays on.</param>
     internal sealed record PlannedStop(TimeSpan At, NodeId? Node, TimeSpan Waits, TimeSpan? Back) : OfNode(At, Node)
     {
+        /// <summary>Null: at any node.</summary>
+        public NodeId? AskedAt { get; init; }
+
         internal override string Kind => "planned stop";
 
         internal override TimeSpan Lasts => Waits + (Back ?? default);
@@ -19,7 +22,7 @@ internal abstract partial record Fault
         protected override bool Begin(Cluster cluster, Host host)
         {
             var ran = host.Kernel is { Runs: true };
-            cluster.Operator.Stop(host.Node, isOff: false);
+            cluster.Operator.Stop(host.Node, isOff: false, AskedAt);
             cluster.Agenda.After(Waits, () => End(cluster, host));
             return ran;
         }
@@ -32,7 +35,7 @@ internal abstract partial record Fault
             }
             else
             {
-                cluster.Operator.Stop(host.Node, isOff: true);
+                cluster.Operator.Stop(host.Node, isOff: true, AskedAt);
             }
         }
     }

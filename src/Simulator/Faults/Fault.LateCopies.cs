@@ -43,6 +43,25 @@ internal abstract partial record Fault
             });
     }
 
+    /// <summary>The next question for pre-votes that goes through a peer is held before it gets there, with all that its asker says.</summary>
+    internal sealed record HeldPreVote(TimeSpan At, TimeSpan For) : Fault(At)
+    {
+        internal override string Kind => "held pre-vote";
+
+        internal override TimeSpan Lasts => For;
+
+        // The cut is seen when it begins.
+        internal override Unrest Unrest => Unrest.None;
+
+        internal override bool Begin(Cluster cluster)
+        {
+            cluster.Next.RelayedPreVote.Await(asker =>
+                cluster.BeginNow(Cut.Isolate(cluster.Plan.Shape, asker, For, holds: true) with { OneWay = true })
+            );
+            return true;
+        }
+    }
+
     /// <summary>The next presence that a peer passes on is held, with all that this peer says; and a machine, which is meant to be the one that said it,
     /// boots again meanwhile.</summary>
     internal sealed record HeldPresence(TimeSpan At, NodeId Node, TimeSpan Off, TimeSpan For) : Fault(At)

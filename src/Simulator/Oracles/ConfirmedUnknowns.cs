@@ -1,63 +1,52 @@
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>S2, F5: no entry says that a victim is unknown, so a master says it only when voters have answered it since the word came.</summary>
 /// <remarks>Else one that is deposed lets a kernel go by its old map, and that death is lost.</remarks>
-internal sealed class ConfirmedUnknowns : IOracle
+internal sealed class ConfirmedUnknowns(FollowerAnswers answers) : IOracle
 {
-    private readonly ProcessTable<Listener> listeners = new(static _ => new Listener());
+    // Not a process's own words, nor those that came with a vote.
+    private readonly ProcessTable<Dictionary<ReportId, Instant>> words = new(static _ => []);
 
     public string Name => "S2";
 
-    public Topic Sees => Topic.ReplyTaken | Topic.FrameTaken | Topic.Note;
+    public IReadOnlyList<IRegister> Reads { get; } = [answers];
+
+    public Topic Sees => Topic.FrameTaken | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
-        if (listeners.See(sighting) is not { } here)
+        if (words.See(sighting) is not { } firstHeardAt)
         {
             return null;
         }
 
         switch (sighting)
         {
-            case Sighting.Took { Input: Input.Arrived arrived }:
-                here.Hear(sighting, arrived);
+            case Sighting.Took { Input: Input.Arrived arrived } took
+                when arrived.HeardBy(took.Node) is (Message.Reporting reporting, _):
+                firstHeardAt.TryAdd(reporting.Report.Id, took.Now);
                 return null;
             case Sighting.Decided
             {
                 Effect: Effect.Note { Fact: Fact.AnswerSent { Verdict: Verdict.UnknownVictim } answer }
-            }:
-                // One less of an even group, which may have lost a seat in this very step.
-                var othersMin = (chronicle.Groups.Of(sighting.Node).Count - 1) / 2;
-                return here.AnswersSince(answer.Report) < othersMin
-                    ? $"{sighting.Node} calls the victim of {answer.Report} unknown, and no majority has answered it since that came"
-                    : null;
+            }
+                when firstHeardAt.TryGetValue(answer.Report, out var came)
+                    && !IsConfirmed(sighting.Node, came, chronicle):
+                return $"{sighting.Node} calls the victim of {answer.Report} unknown, and no majority has answered it since that came";
             default:
                 return null;
         }
     }
 
-    private sealed class Listener
-    {
-        private readonly Dictionary<ReportId, TimeSpan> firstHeardAt = [];
-        private readonly TimeSpan[] answeredAt = new TimeSpan[Fabric.Limits.NodeCountMax];
-
-        public void Hear(Sighting took, Input.Arrived arrived)
-        {
-            var (message, from) = arrived.HeardBy(took.Node);
-            if (message is Message.AppendEntriesReply)
-            {
-                answeredAt[from.Value] = took.At;
-            }
-            else if (message is Message.Reporting reporting)
-            {
-                firstHeardAt.TryAdd(reporting.Report.Id, took.At);
-            }
-        }
-
-        /// <summary>How many nodes; null: the word is its own, or came with a vote.</summary>
-        public int? AnswersSince(ReportId word) =>
-            firstHeardAt.TryGetValue(word, out var came) ? answeredAt.Count(at => at >= came) : null;
-    }
+    // By the group before, too, and with one less of an even one: a seat may have come or gone in this very step.
+    private bool IsConfirmed(NodeId master, Instant since, Chronicle chronicle) =>
+        chronicle
+            .Groups.ViewOf(master)
+            .TakeLast(2)
+            .Any(group =>
+                group.Voters.Count(voter => answers.LastOf(master, voter.Node) >= since) >= (group.Voters.Count - 1) / 2
+            );
 }

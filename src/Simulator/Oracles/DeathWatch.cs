@@ -51,8 +51,9 @@ internal sealed class DeathWatch(TimeSpan within, TimeSpan every)
     }
 
     /// <summary>Nothing is wrong but that some machines have been off, or without their agents, all the time.</summary>
-    public bool IsCalm(TimeSpan since, TimeSpan to, Chronicle chronicle) =>
-        !chronicle.Faults.OfType<Fault.Cut>().Any(cut => cut.At < to && cut.At + cut.For > since)
+    /// <param name="borne">A cut that does not count.</param>
+    public bool IsCalm(TimeSpan since, TimeSpan to, Chronicle chronicle, Fault.Cut? borne = null) =>
+        !chronicle.Faults.OfType<Fault.Cut>().Any(cut => cut != borne && cut.At < to && cut.At + cut.For > since)
         && chronicle.Shape.Topology.Nodes.All(node =>
             (off.TryGetValue(node.Id, out var dead) && dead.At < since)
             || (withoutAgent.TryGetValue(node.Id, out var stoppedAt) && stoppedAt < since)

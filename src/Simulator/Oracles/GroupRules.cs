@@ -108,7 +108,11 @@ internal sealed class GroupRules(ProtocolOptions options) : IOracle
                     return $"G4: {node} is seated with {disk.LastIndex} on its disk, where {reached} has long been committed";
                 }
 
-                return chronicle.Log.Incidents.FirstOrDefault(story => IsEnd(story, node)) is { } open
+                return
+                    chronicle.Log.Incidents.FirstOrDefault(story =>
+                        IsEnd(story, node) || AsksToGo(story, node, chronicle)
+                    )
+                        is { } open
                     ? $"G4: {node} is seated while incident {open.Id} about it is open"
                     : null;
             default:
@@ -121,6 +125,14 @@ internal sealed class GroupRules(ProtocolOptions options) : IOracle
         && story.Opened.Victim == node
         && !story.IsDrill
         && story.Opened.Kind is EventKind.Panic or EventKind.KernelReboot;
+
+    // A power-off of its present life, of which nothing has come yet.
+    private static bool AsksToGo(IncidentStory story, NodeId node, Chronicle chronicle) =>
+        story is { Closed: null, Answered: null, IsDrill: false, Opened.Kind: EventKind.PowerOff }
+        && story.Opened.Life == chronicle.Running(node)?.Life
+        && !chronicle
+            .Log.From(story.Entry.Index)
+            .Any(entry => (entry.Payload as EntryPayload.Released)?.Incident == story.Id);
 
     private string? Lives(Sighting.Decided decided, EntryPayload.GroupChanged change, Chronicle chronicle)
     {

@@ -44,7 +44,8 @@ internal sealed class Judges
                 new SoundRecovery(),
                 new OrderedRecovery(),
                 new OwedRecovery(),
-                new UnkeptCommits()
+                new UnkeptCommits(),
+                new RetiredNodes()
             )
         : plan.IsRetimed ? new(plan.Shape, OfAnyRhythm((plan with { Profile = TimingProfile.Calm }).Options))
         : Sworn(plan.Shape, plan.Options);
@@ -86,6 +87,7 @@ internal sealed class Judges
         var windows = new ToldWindows();
         var backlogs = new Backlogs();
         var copies = new RelayedCopies();
+        var answers = new FollowerAnswers();
 
         // L1 and L4 promise times under the default rhythms only.
         var isDefault = options.BeatEvery == new ProtocolOptions().BeatEvery;
@@ -120,7 +122,7 @@ internal sealed class Judges
             new ConfirmedLog(),
             new LogMatching(),
             new GroupRules(options),
-            new SeatsWanted(options),
+            new SeatsWanted(options, answers),
             new OverdueChange(options),
             new DeadVoters(options, hearing),
             new StoppedVoters(),
@@ -236,7 +238,7 @@ internal sealed class Judges
             new OwedReleases(),
             new OwedRecovery(),
             new BoundedBackoff(options),
-            new AnsweringMajority(options),
+            new AnsweringMajority(options, answers),
             new AskedThroughPeers(options, roads),
             new GraverWords(),
             new StartsTakenAgain(),
@@ -252,8 +254,11 @@ internal sealed class Judges
             new LeavingVoters(),
             new UnkeptCommits(),
             new LossesToldOnce(),
-            new ConfirmedUnknowns(),
+            new ConfirmedUnknowns(answers),
             new DueTimers(),
+            new MapsOnDisk(),
+            new RetiredNodes(),
+            new KeptWords(),
         ];
     }
 

@@ -42,6 +42,9 @@ internal sealed class PlannedStops
     public bool HadPlanAt(NodeId node, LogIndex upTo) =>
         plans.FindLast(said => said.Plan.Node == node && said.Index.CompareTo(upTo) <= 0).Plan is { IsOff: false };
 
+    /// <summary>Be it taken back, or void by now.</summary>
+    public bool EverHadPlan(NodeId node) => stopping.ContainsKey(node);
+
     /// <summary>Seats of those who have no such plan, and are in the map.</summary>
     public int SeatsKept(EquatableArray<Voter> voters, Chronicle chronicle) =>
         voters.Count(voter => !HasPlan(voter.Node) && !chronicle.Maps.IsOut(voter.Node));

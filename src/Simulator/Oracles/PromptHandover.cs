@@ -15,6 +15,9 @@ internal sealed class PromptHandover(ProtocolOptions options) : IOracle
     // To be asked to take over is less than to do so.
     private static readonly TimeSpan ReachedFor = TimeSpan.FromSeconds(2);
 
+    // The slowest round trip with its fsync, and the time between two looks of the master.
+    private static readonly TimeSpan CatchesUpWithin = TimeSpan.FromMilliseconds(100);
+
     // So long the master itself waits for it.
     private readonly TimeSpan within = options.ElectionTimeoutMin;
     private (NodeId From, NodeId To, Term Term, TimeSpan At)? asked;
@@ -24,9 +27,12 @@ internal sealed class PromptHandover(ProtocolOptions options) : IOracle
     // A master that is to stop looks with its heartbeats whether somebody can take over.
     private readonly TimeSpan leavesWithin = (options.HeartbeatEvery * 3) + options.ElectionTimeoutMin;
 
+    // When the master has last appended a word of a death, and since when it has done so without a gap in which a voter could catch up.
+    private (TimeSpan Since, TimeSpan Last) deathsCome;
+
     public string Name => "L4";
 
-    public Topic Sees => Topic.FrameDecided | Topic.Commit | Topic.LeadSent;
+    public Topic Sees => Topic.FrameDecided | Topic.Persist | Topic.Commit | Topic.LeadSent;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -51,6 +57,23 @@ internal sealed class PromptHandover(ProtocolOptions options) : IOracle
                             ? (sighting.Node, null, sighting.At, leavesWithin)
                             : null;
                     }
+                }
+
+                return null;
+            case Sighting.Decided { Effect: Effect.Persist persist }
+                when chronicle.IsMaster(sighting.Node) && persist.Write.Append.Any(IsOfADeath):
+                deathsCome = (
+                    sighting.At - deathsCome.Last < CatchesUpWithin ? deathsCome.Since : sighting.At,
+                    sighting.At
+                );
+
+                // Those are never held back for a handover, which is refused if they leave it no time (ADR 48).
+                if (
+                    deathsCome.Since < wished?.At + CatchesUpWithin
+                    && sighting.At > wished?.At + within - CatchesUpWithin
+                )
+                {
+                    wished = null;
                 }
 
                 return null;
@@ -82,6 +105,14 @@ internal sealed class PromptHandover(ProtocolOptions options) : IOracle
                 return null;
         }
     }
+
+    private static bool IsOfADeath(Entry entry) =>
+        entry.Payload switch
+        {
+            EntryPayload.Opened opened => opened.Kind.IsFatal(),
+            EntryPayload.Reported reported => reported.Words.Kind.IsFatal(),
+            _ => false,
+        };
 
     private static bool HasHeir(NodeId master, NodeId? to, TimeSpan from, TimeSpan until, Chronicle chronicle) =>
         chronicle

@@ -64,11 +64,18 @@ internal sealed class PromptRemoval : IOracle
     private string? Look(TimeSpan now, Chronicle chronicle)
     {
         var since = now - Within;
+
+        // Two that have long been parted cost one voter at most.
+        var parted = chronicle
+            .Faults.OfType<Fault.Cut>()
+            .FirstOrDefault(cut =>
+                cut is { From.Count: 1, To.Count: 1, Holds: false } && cut.At < since - Within && cut.At + cut.For > now
+            );
         if (
             changedAt > since
             || chronicle.Master is not { } master
             || since < Calm.Founded
-            || !watch.IsCalm(since, now, chronicle)
+            || !watch.IsCalm(since, now, chronicle, parted)
         )
         {
             return null;
@@ -89,7 +96,7 @@ internal sealed class PromptRemoval : IOracle
         var live = voters.Count(voter =>
             !watch.Off.ContainsKey(voter.Node) && chronicle.Disk(voter.Node)?.Disk == voter.Disk
         );
-        return live > (voters.Count - 1) / 2
+        return live - (parted is null ? 0 : 1) > (voters.Count - 1) / 2
             ? voters
                 .Where(voter => IsToldDead(voter.Node, master, since, chronicle))
                 .Select(voter => $"G3: {voter.Node} is dead, as was told, and {master} has not taken its seat")

@@ -5,7 +5,7 @@ namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>G6: nobody is given a seat beyond five, nor beyond the largest odd number of live nodes, but for who takes the place of another.</summary>
 /// <remarks>Four voters bear no more losses than three, and a word needs one answer more.</remarks>
-internal sealed class SeatsWanted(ProtocolOptions options) : IOracle
+internal sealed class SeatsWanted(ProtocolOptions options, FollowerAnswers answers) : IOracle
 {
     private const int SeatsMax = 5;
 
@@ -14,12 +14,11 @@ internal sealed class SeatsWanted(ProtocolOptions options) : IOracle
     private readonly PlannedStops stops = new();
     private readonly Dictionary<NodeId, TimeSpan> stoppedAt = [];
 
-    // Over any rail, in the place of the first one.
-    private readonly RoadTable<TimeSpan> answeredAt = new();
-
     public string Name => "G";
 
-    public Topic Sees => Topic.ReplyTaken | Topic.FrameTaken | Topic.Persist | Topic.Commit;
+    public IReadOnlyList<IRegister> Reads { get; } = [answers];
+
+    public Topic Sees => Topic.Persist | Topic.Commit;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -28,19 +27,15 @@ internal sealed class SeatsWanted(ProtocolOptions options) : IOracle
             case Sighting.Stopped:
                 stoppedAt[sighting.Node] = sighting.At;
                 return null;
-            case Sighting.Took { Input: Input.Arrived arrived }
-                when arrived.HeardBy(sighting.Node) is (Message.AppendEntriesReply, var from):
-                answeredAt[sighting.Node, from, default] = sighting.At;
-                return null;
             case Sighting.Decided { Effect: Effect.Committed }:
                 stops.Take(chronicle);
                 return null;
-            case Sighting.Decided { Effect: Effect.Persist }:
+            case Sighting.Decided { Effect: Effect.Persist } decided:
                 foreach (var entry in chronicle.Groups.Fresh)
                 {
                     if (
                         entry.Payload is EntryPayload.GroupChanged { Cause: GroupCause.Seated } change
-                        && IsTooMany(sighting, change, chronicle) is { } reason
+                        && IsTooMany(decided, change, chronicle) is { } reason
                     )
                     {
                         return reason;
@@ -53,7 +48,7 @@ internal sealed class SeatsWanted(ProtocolOptions options) : IOracle
         }
     }
 
-    private string? IsTooMany(Sighting master, EntryPayload.GroupChanged change, Chronicle chronicle)
+    private string? IsTooMany(Sighting.Decided master, EntryPayload.GroupChanged change, Chronicle chronicle)
     {
         var kept = stops.SeatsKept(change.Voters, chronicle);
         var live = chronicle.Shape.Topology.Nodes.Count(node => MayLive(node.Id, master.At, chronicle));
@@ -75,17 +70,16 @@ internal sealed class SeatsWanted(ProtocolOptions options) : IOracle
         && MapHistory.Read(applied.Text)?.IsControl(node) == true;
 
     // Of the group as it was, less the one who is to go, those who answer are no majority.
-    private bool AreTooFewWithoutOne(Sighting master, EntryPayload.GroupChanged change, Chronicle chronicle)
+    private bool AreTooFewWithoutOne(Sighting.Decided master, EntryPayload.GroupChanged change, Chronicle chronicle)
     {
         var left = change.Voters.Count - 2;
         var answering = change.Voters.Count(voter =>
-            voter != change.Changed && chronicle.Running(voter.Node) is not null && !IsMissed(master, voter.Node)
+            voter != change.Changed
+            && chronicle.Running(voter.Node) is not null
+            && answers.HasAnswered(master, voter.Node, options.BeatEvery * 2)
         );
         return answering - 1 <= left / 2;
     }
-
-    private bool IsMissed(Sighting master, NodeId voter) =>
-        voter != master.Node && master.At - answeredAt[master.Node, voter, default] > options.BeatEvery * 2;
 
     private bool MayLive(NodeId node, TimeSpan at, Chronicle chronicle) =>
         chronicle.Running(node) is not null

@@ -8,6 +8,10 @@ namespace ClusterRas.Simulator.Oracles;
 /// <remarks>It could still commit by their disks, so no promise of seconds sees it until one of them is missing.</remarks>
 internal sealed class StuckMaster(ProtocolOptions options) : IOracle
 {
+    // Entries that far apart are at the others for most of the time, and so at one of a dozen looks.
+    private const int TrickleTakes = 4;
+    private static readonly TimeSpan TrickleGapMin = TimeSpan.FromMilliseconds(280);
+
     // It looks each least election timeout; the first time may have been too early for the others.
     private readonly TimeSpan within = (options.ElectionTimeoutMin * 3) + (options.BeatEvery * 2);
     private readonly TimeSpan wellFor = TimeSpan.FromSeconds(5) + options.ElectionTimeoutMax;
@@ -25,10 +29,19 @@ internal sealed class StuckMaster(ProtocolOptions options) : IOracle
                 backlogs.Remove(sighting.Node);
                 return null;
             case Sighting.Decided { Effect: Effect.Persist { Write.Append: { Count: > 0 } appended } }:
-                backlogs[sighting.Node] = new Backlog(appended[^1], sighting.At);
+                backlogs[sighting.Node] = new Backlog(appended[^1], sighting.At)
+                {
+                    TricklesSince =
+                        backlogs.TryGetValue(sighting.Node, out var before)
+                        && before.Last.Term == appended[^1].Term
+                        && sighting.At - before.Since >= TrickleGapMin
+                        && chronicle.Disk(sighting.Node)?.Holds(before.Last) == false
+                            ? before.TricklesSince
+                            : sighting.At,
+                };
                 return null;
             case Sighting.Stored { Write.Append.Count: > 0 } when backlogs.TryGetValue(sighting.Node, out var backlog):
-                backlog.Since = sighting.At;
+                backlog.Since = backlog.TricklesSince = sighting.At;
                 return null;
             case Sighting.Done { Effect: Effect.Send { Frame.Message: Message.TimeoutNow } }:
                 backlogs.Remove(sighting.Node);
@@ -36,7 +49,10 @@ internal sealed class StuckMaster(ProtocolOptions options) : IOracle
             case Sighting.Done { Effect: Effect.Send { Frame.Message: Message.AppendEntries beat } }
                 when beat.Term == chronicle.MasterTerm
                     && backlogs.TryGetValue(sighting.Node, out var backlog)
-                    && sighting.At - backlog.Since > within
+                    && (
+                        sighting.At - backlog.Since > within
+                        || sighting.At - backlog.TricklesSince > within * TrickleTakes
+                    )
                     && chronicle.Disk(sighting.Node)?.Holds(backlog.Last) == false:
                 return Judge(sighting, backlog, chronicle);
             default:
@@ -56,7 +72,7 @@ internal sealed class StuckMaster(ProtocolOptions options) : IOracle
             heirs.Length > voters.Count / 2
             && heirs.All(node => IsWell(node, since, beat.At, chronicle))
             && !chronicle.Faults.Any(fault => fault is Fault.Cut cut && cut.At + cut.For > since)
-            ? $"{beat.Node} leads on in term {chronicle.MasterTerm}, its disk has taken nothing for {(beat.At - backlog.Since).TotalMilliseconds} ms, and {string.Join(' ', heirs)} have all"
+            ? $"{beat.Node} leads on in term {chronicle.MasterTerm}, its disk has taken nothing for {(beat.At - backlog.TricklesSince).TotalMilliseconds} ms, and {string.Join(' ', heirs)} have all"
             : null;
     }
 
@@ -72,7 +88,10 @@ internal sealed class StuckMaster(ProtocolOptions options) : IOracle
         /// <summary>The newest entry that was appended.</summary>
         public Entry Last => last;
 
-        /// <summary>Nothing was written since.</summary>
+        /// <summary>Nothing was written since, or appended.</summary>
         public TimeSpan Since { get; set; } = since;
+
+        /// <summary>Nothing was written since, and entries were appended now and then only.</summary>
+        public TimeSpan TricklesSince { get; set; }
     }
 }

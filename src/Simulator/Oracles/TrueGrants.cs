@@ -27,6 +27,9 @@ internal sealed class TrueGrants : IOracle
                         ? $"{sighting.Node} says that {wish.GetType().Name} is done, which is not committed"
                     : wish is EntryPayload.StopPlanned { IsOff: false } stop && HasSeat(stop.Node, sighting, chronicle)
                         ? $"{sighting.Node} says that {stop.Node} may be stopped, which has a seat by the log of {sighting.Node}"
+                    : wish is EntryPayload.StopPlanned { IsOff: false } plan
+                    && IsTakenBack(plan.Node, sighting.Node, chronicle)
+                        ? $"{sighting.Node} says that {plan.Node} may be stopped, and has appended that this is taken back"
                     : null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged changed } }:
                 terms[sighting.Node] = changed.Term;
@@ -76,6 +79,19 @@ internal sealed class TrueGrants : IOracle
             .Select(GroupHistory.VotersOf)
             .LastOrDefault(voters => voters is not null)
             ?.Any(voter => voter.Node == node) == true;
+
+    // A master's own entries stay in its log, whatever its disk is yet to write. The next one may commit them, and give a seat to who is being switched off.
+    private bool IsTakenBack(NodeId node, NodeId master, Chronicle chronicle) =>
+        chronicle.IsMaster(master)
+        && terms.GetValueOrDefault(master) == chronicle.MasterTerm
+        && chronicle.Disk(master) is { } disk
+        && disk.Read(default)
+            .Entries.Any(entry =>
+                entry.Term == chronicle.MasterTerm
+                && entry.Index.CompareTo(chronicle.CommitIndex(master)) > 0
+                && entry.Payload is EntryPayload.StopPlanned { IsOff: true } back
+                && back.Node == node
+            );
 
     private static bool Has<T>(Chronicle chronicle, Func<T, bool> isIt)
         where T : EntryPayload => chronicle.Log.From(default).Any(entry => entry.Payload is T said && isIt(said));

@@ -9,7 +9,6 @@ internal sealed class TrueLives : IOracle
     // Clocks and roads, as the master reckons with them.
     private static readonly TimeSpan Slack = TimeSpan.FromSeconds(2);
 
-    private readonly Dictionary<NodeId, List<(TimeSpan At, Life Life)>> boots = [];
     private readonly Dictionary<Life, TimeSpan> dying = [];
     private readonly HashSet<(LogIndex Index, Term Term)> appended = [];
 
@@ -28,17 +27,9 @@ internal sealed class TrueLives : IOracle
         var here = told.See(sighting);
         switch (sighting)
         {
-            case Sighting.Booted booted:
-                if (!boots.TryGetValue(booted.Node, out var lives))
-                {
-                    boots[booted.Node] = lives = [];
-                }
-
-                lives.Add((booted.At, booted.Life));
-                return null;
             // Of a healthy node it is only said.
-            case Sighting.Stopped { Why: "panic" } when boots.TryGetValue(sighting.Node, out var lived):
-                dying.TryAdd(lived[^1].Life, sighting.At);
+            case Sighting.Stopped { Why: "panic" } when chronicle.LastBoot(sighting.Node) is { } boot:
+                dying.TryAdd(boot.Life, sighting.At);
                 return null;
             case Sighting.Took { Input: Input.Arrived { Frame.Message: Message.Hello hello } arrived }:
                 said[sighting.Node, arrived.Link] = hello.Life;
@@ -48,7 +39,7 @@ internal sealed class TrueLives : IOracle
                 here?.Kept.TryAdd(said[sighting.Node, up.Link], sighting.At);
                 return null;
             case Sighting.Decided { Effect: Effect.MapTaken taken } when here is not null:
-                ForgetWhoIsLetGo(taken, here);
+                ForgetWhoIsLetGo(taken, here, chronicle);
                 return null;
             case Sighting.Decided { Effect: Effect.Committed }:
                 foreach (var entry in chronicle.Log.Fresh)
@@ -78,7 +69,7 @@ internal sealed class TrueLives : IOracle
                         && incident is not null
                         && appended.Add((entry.Index, entry.Term))
                         && LifeOf(words, incident.Victim, here, chronicle) is { } life
-                        && IsEarlier(chronicle.TrueLifeOf(incident), life, incident.Victim)
+                        && IsEarlier(chronicle.TrueLifeOf(incident), life, chronicle.Boots(incident.Victim))
                     )
                     {
                         return $"{sighting.Node} puts {words.Id}, with which life {life} of {incident.Victim} ends, to its life {incident.Life}";
@@ -92,11 +83,14 @@ internal sealed class TrueLives : IOracle
     }
 
     // Of who is out of the map and linked no more a process keeps nothing but what the log has (protocol.md 13).
-    private void ForgetWhoIsLetGo(Effect.MapTaken taken, Heard here)
+    private static void ForgetWhoIsLetGo(Effect.MapTaken taken, Heard here, Chronicle chronicle)
     {
         foreach (var former in taken.Former.Where(former => !taken.Links.Any(link => link.Peer == former.Node)))
         {
-            boots.GetValueOrDefault(former.Node)?.ForEach(boot => here.Kept.Remove(boot.Life));
+            foreach (var boot in chronicle.Boots(former.Node))
+            {
+                here.Kept.Remove(boot.Life);
+            }
         }
     }
 
@@ -104,14 +98,14 @@ internal sealed class TrueLives : IOracle
     private Life? LifeOf(Words words, NodeId victim, Heard here, Chronicle chronicle) =>
         chronicle.Words.TryGetValue(words.Id, out var word)
         && chronicle.Running(word.Node)?.Life.Boot == words.Id.Boot
-        && boots.GetValueOrDefault(victim)?.FindLast(boot => boot.At <= word.SaidAt).Life is { } life
+        && chronicle.Boots(victim).LastOrDefault(boot => boot.At <= word.SaidAt)?.Life is { } life
         && dying.TryGetValue(life, out var since)
         && since <= word.SaidAt
         // What a life that nobody has registered has told is forgotten with the next one.
         && (
             IsKnown(registered, life, since)
             || (
-                life == boots[victim][^1].Life
+                life == chronicle.LastBoot(victim)?.Life
                 && IsKnown(word.Report.Words.Tag == 0 ? here.Kept : here.Ever, life, since)
             )
         )
@@ -121,9 +115,8 @@ internal sealed class TrueLives : IOracle
     private static bool IsKnown(Dictionary<Life, TimeSpan> lives, Life life, TimeSpan since) =>
         lives.TryGetValue(life, out var at) && at < since - Slack;
 
-    private bool IsEarlier(Life? filed, Life life, NodeId victim) =>
-        boots[victim].FindIndex(boot => boot.Life == filed) is >= 0 and var index
-        && index < boots[victim].FindIndex(boot => boot.Life == life);
+    private static bool IsEarlier(Life? filed, Life life, IEnumerable<Sighting.Booted> boots) =>
+        boots.TakeWhile(boot => boot.Life != life).Any(boot => boot.Life == filed);
 
     /// <summary>Since when a process has known each life.</summary>
     private sealed class Heard

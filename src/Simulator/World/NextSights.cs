@@ -76,6 +76,18 @@ internal sealed class NextSights(Chronicle chronicle)
                 : null
         );
 
+    /// <summary>Who asks for pre-votes through a peer next.</summary>
+    public NextSight<NodeId> RelayedPreVote { get; } =
+        new(static sighting =>
+            sighting
+                is Sighting.Decided
+                {
+                    Effect: Effect.Send { Frame.Message: Message.Relayed { Inner: Message.PreVote } passed }
+                }
+                ? passed.Origin
+                : null
+        );
+
     /// <summary>Who sends a snapshot next, and where.</summary>
     public NextSight<(NodeId From, LinkId Link)> Snapshot { get; } =
         new(static sighting =>
@@ -94,6 +106,7 @@ internal sealed class NextSights(Chronicle chronicle)
         Admission.See(sighting);
         Loss.See(sighting);
         Messenger.See(sighting);
+        RelayedPreVote.See(sighting);
         Snapshot.See(sighting);
     }
 
@@ -107,6 +120,7 @@ internal sealed class NextSights(Chronicle chronicle)
         Admission.Forget();
         Loss.Forget();
         Messenger.Forget();
+        RelayedPreVote.Forget();
         Snapshot.Forget();
     }
 }

@@ -35,11 +35,12 @@ internal sealed partial class Operator(Cluster cluster, Prng chance)
     }
 
     /// <summary>Wishes that a node in its present life give up its seat, or keep it after all.</summary>
-    public void Stop(NodeId node, bool isOff)
+    /// <param name="at">Whom he asks; null: somebody.</param>
+    public void Stop(NodeId node, bool isOff, NodeId? at = null)
     {
         var nonce = chance.NextBits();
         open.Add(nonce, new EntryPayload.StopPlanned(node, cluster.Host(node).Life, isOff, Signed(nonce)));
-        AskOnce(nonce);
+        AskOnce(nonce, at);
     }
 
     /// <summary>Has another node made master.</summary>

@@ -17,7 +17,25 @@ internal static class DiskEpisodes
         RestartWithATail,
         LongerLogOfOneSurvivor,
         LossThatWaits,
+        StuckUnderATrickle,
     ];
+
+    // No entry is the newest for as long as a disk may be stuck.
+    private static Episode StuckUnderATrickle(Cast cast) =>
+        new(
+            "stuck under a trickle",
+            [
+                new Fault.SlowDisk(default, cast.Master, cast.Between(1_000, 2_000), cast.Between(9_000, 10_000)),
+                .. Enumerable
+                    .Range(0, 25)
+                    .Select(nth => new Fault.Local(
+                        TimeSpan.FromMilliseconds(380 * nth) + cast.Between(1, 60),
+                        cast.Master,
+                        EventKind.LinkChange,
+                        0
+                    )),
+            ]
+        );
 
     // The master is heard all the while, and cannot commit that the disk is lost (S12).
     private static Episode LossThatWaits(Cast cast) =>

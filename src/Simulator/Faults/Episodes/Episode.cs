@@ -25,6 +25,7 @@ internal sealed record Episode(string Name, ImmutableArray<Fault> Faults)
         .. OperatorEpisodes.All,
         .. TimingEpisodes.All,
         .. RetryEpisodes.All,
+        .. SeatEpisodes.All,
     ];
 
     private static readonly EpisodeLots Lots = new(Names);

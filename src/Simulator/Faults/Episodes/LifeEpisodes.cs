@@ -17,7 +17,25 @@ internal static class LifeEpisodes
         DeathOnANewDisk,
         BackOnANewDisk,
         DeathOfANamesake,
+        KeptWordBesideAClaim,
     ];
+
+    // Two witnesses tell of a reboot that takes its time. One boots before it is heard, and the victim is heard long after that.
+    private static Episode KeptWordBesideAClaim(Cast cast) =>
+        new(
+            "kept word beside a claim",
+            [
+                cast.Isolate(cast.Witness, default, cast.Between(5_000, 7_000)),
+                .. new[] { cast.Witness, cast.Master }.Select(witness =>
+                    Untagged(cast, cast.Between(10, 200), witness) with
+                    {
+                        Word = EventKind.KernelReboot,
+                        WindowMs = 10_000,
+                    }
+                ),
+                new Fault.PowerCut(cast.Between(600, 800), cast.Witness, cast.Between(200, 500)),
+            ]
+        );
 
     // Its second life on one disk dies before its agent has spoken. The second on the next disk dies, too: registered, or only heard (F2).
     private static Episode DeathOfANamesake(Cast cast)

@@ -15,7 +15,63 @@ internal static class OperatorEpisodes
         RecoveryThatLoses,
         ControlNodeThatIsOff,
         RecoveryOnlyHeardOf,
+        StopTakenBackAtOnce,
+        RestartsBehindAReturn,
+        QuestionFromBeforeARecovery,
     ];
+
+    // The stop is committed while the entry that takes it back is on its way to the followers' disks (S3).
+    private static Episode StopTakenBackAtOnce(Cast cast) =>
+        new(
+            "stop taken back at once",
+            [
+                .. cast.Followers.Select(voter => new Fault.SlowDisk(
+                    default,
+                    voter,
+                    cast.Between(1_000, 2_000),
+                    cast.Between(150, 250)
+                )),
+                new Fault.PlannedStop(cast.Between(1, 50), cast.Spare, cast.Between(40, 100), null)
+                {
+                    AskedAt = cast.Master,
+                },
+            ]
+        )
+        {
+            Fits = cast.HasSpare,
+        };
+
+    // A voter is in the map again and has a seat, and the others' disks need not know that either is committed (M7).
+    private static Episode RestartsBehindAReturn(Cast cast) =>
+        new(
+            "restarts behind a return",
+            [
+                new Fault.Apply(default, cast.Victim, MapAct.Remove, cast.Between(3_000, 6_000)),
+                .. cast.Survivors.Select(voter => new Fault.ProcessCrash(
+                    cast.Between(12_000, 12_200),
+                    voter,
+                    cast.Between(300, 600),
+                    0
+                )),
+            ]
+        );
+
+    // Two survivors reach each other through peers only, and a peer passes a question for votes on when it knows of the recovery (R4).
+    private static Episode QuestionFromBeforeARecovery(Cast cast) =>
+        new(
+            "question from before a recovery",
+            [
+                Cast.Part(cast.Victim, cast.Witness, cast.Between(10_000, 12_000)),
+                new Fault.LostMajority(cast.Between(2_000, 2_100), cast.Dice.Chance.NextBits())
+                {
+                    Spared = cast.Minority,
+                },
+                new Fault.HeldPreVote(cast.Between(2_100, 2_900), cast.Between(1_500, 3_000)),
+            ]
+        )
+        {
+            Fits = cast.HasSpare && cast.Minority.Count > 1,
+        };
 
     // A second recovery would have the number of the first, and who has heard of that would never agree with the others (R1).
     private static Episode RecoveryOnlyHeardOf(Cast cast) =>

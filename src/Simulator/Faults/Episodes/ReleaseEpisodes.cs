@@ -16,7 +16,27 @@ internal static class ReleaseEpisodes
         PauseBehindARestart,
         MemoryFreedTooLate,
         ReopenedUnderAWord,
+        TaskLetGoTwice,
     ];
+
+    // The clock lets the task go, as its handler hangs; that comes back as too old while a little of the window is left.
+    private static Episode TaskLetGoTwice(Cast cast) =>
+        new(
+            "task let go twice",
+            [
+                new Fault.HeldRelease(default, cast.Between(550, 950)) { IsFromNow = true },
+                new Fault.WaitingTask(cast.Between(1, 100), 2_000),
+            ]
+        )
+        {
+            Handlers =
+            [
+                HandlerEpisodes.Handler(cast, "drain", cast.Witness, EventKind.OutOfMemory) with
+                {
+                    SilentPermille = 1_000,
+                },
+            ],
+        };
 
     // The same record is read at two openings: once before it is answered (D1), and then between its ack and the copy behind that (D3).
     private static Episode ReopenedUnderAWord(Cast cast)
