@@ -189,16 +189,19 @@ compile_ahead() {
     [ -z "${!variable:-}" ] || return 0
     case $(uname -m) in x86_64) machine=x64 ;; aarch64) machine=arm64 ;; *) return 0 ;; esac
     lock
+    : >"artifacts/ahead-$program.log"
     for how in PublishAot=true "PublishReadyToRun=true -p:SelfContained=false"; do
         rm -rf "artifacts/$program"
         # shellcheck disable=SC2086 # two arguments
         if run 600 "${unprofiled[@]}" "$DOTNET" publish "src/$room" -c Release -r "linux-$machine" -p:$how \
-            "-p:ArtifactsPath=$root/artifacts/ahead" -o "artifacts/$program" -nologo -v q -tl:off -nodeReuse:false >"artifacts/ahead-$program.log" 2>&1; then
+            "-p:ArtifactsPath=$root/artifacts/ahead" -o "artifacts/$program" -nologo -v q -tl:off -nodeReuse:false >>"artifacts/ahead-$program.log" 2>&1; then
             export "$variable=$root/artifacts/$program/$program"
             break
         fi
         say "$program is not made with ${how%%=*} and starts slower (artifacts/ahead-$program.log says why)"
     done
+    # A machine may lack the tools; but code that cannot be compiled ahead is our fault.
+    ! grep 'error IL[0-9]' "artifacts/ahead-$program.log" || fault "$program cannot be made as one native file"
     unlock
 }
 
