@@ -232,6 +232,8 @@ static bool obey(char *text)
     return (strcmp(verb, "control") == 0 && first != NULL && open_control(first)) ||
            (strcmp(verb, "init-status") == 0 && set_number(&sim_world.init_status, first)) ||
            (strcmp(verb, "import-errno") == 0 && set_number(&sim_world.import_errno, first)) ||
+           (strcmp(verb, "import-held") == 0 && set_flag(&sim_world.is_import_held, first)) ||
+           (strcmp(verb, "import-waits") == 0 && atomic_load(&sim_world.imports_waiting) > 0) ||
            (strcmp(verb, "late-ms") == 0 && set_number(&sim_world.late_ms, first)) ||
            (strcmp(verb, "spurious") == 0 && set_number(&sim_world.spurious_wakes, first)) ||
            (strcmp(verb, "not-ready") == 0 && set_flag(&sim_world.is_not_ready, first)) ||

@@ -2,6 +2,7 @@
 #include "sim.h"
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 enum { ORDER_BY_INITIATOR = URMA_OI };
 
@@ -252,6 +253,15 @@ urma_target_jetty_t *urma_import_jetty(urma_context_t *ctx, urma_rjetty_t *rjett
     struct sim_context *context = (struct sim_context *)ctx;
     urma_target_jetty_t *target = NULL;
     int forced = atomic_load(&sim_world.import_errno);
+    if (atomic_load(&sim_world.is_import_held)) {
+        atomic_fetch_add(&sim_world.imports_waiting, 1);
+        while (atomic_load(&sim_world.is_import_held)) {
+            usleep(1000);
+        }
+
+        atomic_fetch_sub(&sim_world.imports_waiting, 1);
+    }
+
     if (forced != 0) {
         errno = forced;
         return NULL;

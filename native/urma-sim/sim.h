@@ -152,6 +152,8 @@ struct sim_world {
     atomic_int import_errno;
     atomic_int late_ms;
     atomic_int spurious_wakes;
+    atomic_int imports_waiting;
+    atomic_bool is_import_held;
     atomic_bool is_not_ready;
     atomic_bool eids_reversed;
     atomic_int log_level;

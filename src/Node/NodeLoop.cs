@@ -74,8 +74,9 @@ internal sealed class NodeLoop : IDisposable
         return answer.Task;
     }
 
-    /// <summary>Ends after the step that runs now. Waits for it.</summary>
-    public void Stop()
+    /// <summary>Ends in good order: the words that were caught are taken yet, since few sources show one again (L5). Waits for that.</summary>
+    /// <remarks>The event is left to the collector: whoever still posts must not find it gone, for the process may go on.</remarks>
+    public void Dispose()
     {
         isStopping = true;
         wake.Set();
@@ -84,10 +85,6 @@ internal sealed class NodeLoop : IDisposable
             thread.Join();
         }
     }
-
-    /// <inheritdoc />
-    /// <remarks>The event is left to the collector: whoever still posts must not find it gone, for the process may go on.</remarks>
-    public void Dispose() => Stop();
 
     private void Run()
     {
@@ -120,6 +117,12 @@ internal sealed class NodeLoop : IDisposable
                 {
                     Wait(now);
                 }
+            }
+
+            TakeBatch();
+            foreach (var word in batch.OfType<Input.Raised>())
+            {
+                Step(word, effects, isFollowed: false);
             }
         }
 #pragma warning disable CA1031 // Whatever broke, the process must end and say so: a half-done step is not to be trusted.

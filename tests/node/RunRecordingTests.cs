@@ -91,7 +91,7 @@ public sealed class RunRecordingTests : IDisposable
         return RunReplay.Run(file);
     }
 
-    private static RunStart Start()
+    internal static RunStart Start()
     {
         var nodes = Enumerable.Range(0, 3).Select(id => new TopologyNode(new NodeId(id), $"n{id}", null, [DieOf(id)]));
         return new RunStart(

@@ -38,6 +38,7 @@ internal sealed class KernelMessages(
     private readonly Lock gate = new();
     private readonly OrderedDictionary<(EventKind Kind, Eid Eid), Held> held = [];
     private Action<Input> into = static _ => { };
+    private Instant? startedAt;
     private long refused;
 
     /// <inheritdoc />
@@ -53,7 +54,7 @@ internal sealed class KernelMessages(
     {
         lock (gate)
         {
-            this.into = into;
+            (this.into, startedAt) = (into, clock());
         }
     }
 
@@ -223,7 +224,9 @@ internal sealed class KernelMessages(
             report = report with { WindowEnds = before.Report.WindowEnds };
         }
 
-        return new Held(report, die, message, null) { MayEndAt = before?.MayEndAt };
+        // A kernel that is heard as soon as anybody listens may have said this for nearly all of its window.
+        Instant? mayEndAt = before?.MayEndAt ?? (since > startedAt + NextCopyWithin ? null : since);
+        return new Held(report, die, message, null) { MayEndAt = mayEndAt };
     }
 
     // Told at 1, 2, 4, 8...: whoever floods us shall not flood the log.
@@ -243,7 +246,7 @@ internal sealed class KernelMessages(
         /// <summary>Raises it, unless a copy is read in time before; null: it is raised.</summary>
         public ITimer? HeldBack { get; init; }
 
-        /// <summary>The earliest end of the kernel's window, by copies that were read late; null: there were none.</summary>
+        /// <summary>The earliest end of the kernel's window, by copies that were read late or may have been missed; null: there were none.</summary>
         public Instant? MayEndAt { get; init; }
 
         private Instant LastCopyAt { get; init; }

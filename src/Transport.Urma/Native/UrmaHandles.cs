@@ -30,6 +30,22 @@ internal abstract class UrmaHandle : SafeHandle
     /// <summary>For calls that are made while its owner keeps it.</summary>
     public nint Pointer => handle;
 
+    /// <summary>Keeps the object beyond its owner, until <see cref="SafeHandle.DangerousRelease"/>.</summary>
+    /// <returns>False: it is gone already.</returns>
+    public bool TryKeep()
+    {
+        try
+        {
+            var isHeld = false;
+            DangerousAddRef(ref isHeld);
+            return isHeld;
+        }
+        catch (ObjectDisposedException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>The object's partner call.</summary>
     protected abstract int Delete(nint pointer);
 

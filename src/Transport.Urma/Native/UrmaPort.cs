@@ -173,9 +173,24 @@ internal sealed unsafe partial class UrmaPort : IDisposable
         remote->Type = UrmaNative.TargetJetty;
         remote->TpType = UrmaNative.CompactTransportPath;
         uint token = 0;
-        var pointer = isEnding ? 0 : UrmaNative.ImportJetty(context.Pointer, buffer, &token);
-        errno = pointer == 0 ? Marshal.GetLastPInvokeError() : 0;
-        return pointer == 0 ? null : new UrmaTargetHandle(pointer, context);
+        errno = 0;
+
+        // The port may end meanwhile, and does not wait for this.
+        if (isEnding || !context.TryKeep())
+        {
+            return null;
+        }
+
+        try
+        {
+            var pointer = UrmaNative.ImportJetty(context.Pointer, buffer, &token);
+            errno = pointer == 0 ? Marshal.GetLastPInvokeError() : 0;
+            return pointer == 0 ? null : new UrmaTargetHandle(pointer, context);
+        }
+        finally
+        {
+            context.DangerousRelease();
+        }
     }
 
     /// <summary>What lies in a receive slot.</summary>

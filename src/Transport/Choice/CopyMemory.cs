@@ -4,7 +4,7 @@ namespace ClusterRas.Transport;
 
 /// <summary>What came lately over any wire of a link, so that of several copies one is handed up.</summary>
 /// <remarks>
-/// A copy has the number and the words of the first. The number alone would not do: a peer that was started again counts anew.
+/// A copy has the process, the number and the words of the first: a peer that was started again counts anew, and says the same words.
 /// One that is remembered no more is handed up twice, which those who get it can bear. Not safe for threads.
 /// </remarks>
 internal sealed class CopyMemory
@@ -28,7 +28,7 @@ internal sealed class CopyMemory
     public bool IsNew(Frame frame)
     {
         // Never zero: that is a place where nothing has been.
-        var copy = HashCode.Combine(frame.Sequence, CopyKey.Of(frame.Message)) | 1;
+        var copy = HashCode.Combine(frame.Process, frame.Sequence, CopyKey.Of(frame.Message)) | 1;
         ref var place = ref known.Value[frame.Sequence % RememberedMax];
         var isNew = place != copy;
         place = copy;

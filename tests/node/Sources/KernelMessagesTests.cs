@@ -9,13 +9,15 @@ namespace ClusterRas.Node.Sources.Tests;
 /// <summary>A witness that stood still reads what kernels said meanwhile. Times are seconds since it stopped; the window has 35.</summary>
 public sealed class KernelMessagesTests : IAsyncDisposable
 {
+    private const double StartedAt = -50;
+
     private static readonly NodeMessage Dying = new(NodeMessageType.Panic, 0x123456, 35_000, 0xbeef, 0, VictimEid);
 
     private readonly List<Input> inputs = [];
     private readonly List<NodeMessage> acks = [];
     private readonly HandTimers timers = new();
     private readonly KernelMessages source;
-    private Instant now = Now;
+    private Instant now = At(StartedAt);
 
     public KernelMessagesTests()
     {
@@ -139,6 +141,20 @@ public sealed class KernelMessagesTests : IAsyncDisposable
         Hear(since: 0, readAt: 0.1);
 
         Release(Words.Single(), at: 35).ShouldBe(ReleaseOutcome.Acked);
+    }
+
+    [Theory]
+    [InlineData(15.9, ReleaseOutcome.Acked)]
+    [InlineData(30, ReleaseOutcome.Late)]
+    public void Kernel_ThatMayHaveWaitedBeforeTheStart_IsAckedOnlyInTheRoundOfACopy(
+        double after,
+        ReleaseOutcome outcome
+    )
+    {
+        Hear(since: StartedAt + 1, readAt: StartedAt + 1.1);
+        Hear(since: StartedAt + 15, readAt: StartedAt + 15.1);
+
+        Release(Words.Single(), StartedAt + after).ShouldBe(outcome);
     }
 
     public ValueTask DisposeAsync() => source.DisposeAsync();

@@ -27,6 +27,15 @@ public sealed class CopyMemoryTests
     }
 
     [Fact]
+    public void Word_SaidUnderTheSameNumberByTheNextProcess_IsNew()
+    {
+        var memory = new CopyMemory();
+        memory.IsNew(Said.Word(1) with { Process = new(1) }).ShouldBeTrue();
+
+        memory.IsNew(Said.Word(1) with { Process = new(2) }).ShouldBeTrue();
+    }
+
+    [Fact]
     public void Frame_OfAWireThatIsFarBehind_IsNoNewOne()
     {
         var memory = new CopyMemory();

@@ -55,13 +55,18 @@ internal static unsafe class Simulation
 
     public static void Command(string text) => Command(text, LibraryPath);
 
-    private static void Command(string text, string path)
+    /// <summary>For a command that succeeds only while something is so.</summary>
+    public static bool Holds(string text) => Run(text, LibraryPath) == 0;
+
+    private static void Command(string text, string path) => Run(text, path).ShouldBe(0, text);
+
+    private static int Run(string text, string path)
     {
         var command = (delegate* unmanaged[Cdecl]<byte*, int>)
             NativeLibrary.GetExport(NativeLibrary.Load(path), "urma_sim_command");
         fixed (byte* bytes = Encoding.ASCII.GetBytes(text + "\0"))
         {
-            command(bytes).ShouldBe(0, text);
+            return command(bytes);
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Transport.Urma.Native;
 
 namespace ClusterRas.Transport.Tests;
 
@@ -23,6 +24,27 @@ public sealed class UrmaSimFaultTests : IDisposable
 
         Simulation.Command("import-errno 0");
         await pair.OpenAsync();
+    }
+
+    [Fact]
+    public async Task Import_ThatOutlastsItsPort_KeepsTheContextUntilItsPathIsGone()
+    {
+        var (eid, jetty) = (Simulation.NewEid(), new JettyId(JettyId.Min));
+        Simulation.AddDevice(eid);
+        UrmaLibrary.TryOpen(Simulation.LibraryPath, out var library, out var reason).ShouldBeTrue(reason);
+        var handles = UrmaHandle.OpenCount;
+        var port = UrmaPort.TryOpen(library, new DeafOwner(), Die0, eid, jetty, 96, out reason).ShouldNotBeNull(reason);
+        Simulation.Command("import-held on");
+        var import = Task.Run(() => port.TryImport(Simulation.NewEid(), jetty, out _));
+        await Until.SoAsync(() => Simulation.Holds("import-waits"));
+
+        port.Dispose();
+
+        UrmaHandle.OpenCount.ShouldBe(handles + 1);
+        Simulation.Command("import-held off");
+        (await import).ShouldNotBeNull().Dispose();
+        UrmaHandle.OpenCount.ShouldBe(handles);
+        port.TryImport(eid, jetty, out _).ShouldBeNull();
     }
 
     [Fact]
@@ -87,9 +109,22 @@ public sealed class UrmaSimFaultTests : IDisposable
 
     public void Dispose()
     {
-        foreach (var command in (string[])["import-errno 0", "not-ready off", "late-ms 0"])
+        foreach (var command in (string[])["import-errno 0", "import-held off", "not-ready off", "late-ms 0"])
         {
             Simulation.Command(command);
         }
+    }
+
+    private sealed class DeafOwner : IUrmaPortOwner
+    {
+        public void Arrived(UrmaPort port, int slot, int length, Eid from, uint fromJetty) { }
+
+        public void Sent(UrmaPort port, object owner, uint tag, UrmaStatus status) { }
+
+        public void SlotsFree(UrmaPort port) { }
+
+        public void Tick(UrmaPort port) { }
+
+        public void Lost(UrmaPort port, string reason) { }
     }
 }
