@@ -8,11 +8,11 @@ public sealed class AgentDownTests
 
     // The lower node of two dials first, and so is refused while its native wire is open yet.
     [Theory]
-    [InlineData("grpc", 3)]
-    [InlineData("urma,grpc", 3)]
-    [InlineData("uvb,grpc", 3)]
-    [InlineData("urma,uvb,grpc", 1)]
-    public async Task Agent_KilledWhateverTheWires_IsDownAndNotSilent(string wires, int number)
+    [InlineData("grpc")]
+    [InlineData("urma,grpc")]
+    [InlineData("uvb,grpc")]
+    [InlineData("urma,uvb,grpc")]
+    public async Task Agent_KilledWhateverTheWires_IsDownAndNotSilent(string wires)
     {
         using var cluster = new RealCluster(nodeCount: 3, control: 3);
         foreach (var node in cluster.Nodes)
@@ -21,7 +21,7 @@ public sealed class AgentDownTests
         }
 
         await cluster.StartAsync(cluster.Nodes);
-        var killed = cluster[number];
+        var killed = cluster[3];
         var peers = cluster.Nodes.Where(node => node != killed).ToArray();
         await cluster.UntilAsync(
             "all its wires are open",
@@ -40,7 +40,8 @@ public sealed class AgentDownTests
             var seen = await cluster.UntilAsync(
                 $"{peer.Name} has long not heard it",
                 async () =>
-                    (await peer.StatusAsync())?.Members[number - 1] is { Rails: [{ HeardAgoMs: > UnheardMs }] } member
+                    (await peer.StatusAsync())?.Members[killed.Number - 1]
+                        is { Rails: [{ HeardAgoMs: > UnheardMs }] } member
                         ? member
                         : null
             );

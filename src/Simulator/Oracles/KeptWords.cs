@@ -7,6 +7,9 @@ namespace ClusterRas.Simulator.Oracles;
 /// stands on the life in which it was said.</summary>
 internal sealed class KeptWords : IOracle
 {
+    // A word's age is counted by the clock of its witness.
+    private static readonly TimeSpan Drift = TimeSpan.FromSeconds(1);
+
     // A process dates a registration by when it has read it.
     private readonly ProcessTable<Dictionary<NodeId, (Life Life, TimeSpan ReadAt)>> registered = new(static _ => []);
 
@@ -41,7 +44,7 @@ internal sealed class KeptWords : IOracle
                 && lives.TryGetValue(opened.Victim, out var present)
                 && present.Life == chronicle.LastBoot(opened.Victim)?.Life
                 && present.Life != opened.Life
-                && KeptSince(opened.Words, chronicle) > present.ReadAt
+                && KeptSince(opened.Words, chronicle) > present.ReadAt + Drift
                 && ClaimOn(present.Life, entry.Index, chronicle.Log) is { } claim
             )
             {

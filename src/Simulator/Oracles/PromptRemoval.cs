@@ -94,7 +94,9 @@ internal sealed class PromptRemoval : IOracle
 
         // One after the other: whoever of them can go has to.
         var live = voters.Count(voter =>
-            !watch.Off.ContainsKey(voter.Node) && chronicle.Disk(voter.Node)?.Disk == voter.Disk
+            !watch.Off.ContainsKey(voter.Node)
+            && chronicle.Disk(voter.Node)?.Disk == voter.Disk
+            && (parted is null || chronicle.Running(voter.Node) is not null)
         );
         return live - (parted is null ? 0 : 1) > (voters.Count - 1) / 2
             ? voters

@@ -6,7 +6,7 @@ namespace ClusterRas.Transport;
 
 /// <summary>Several wires as one: each link is carried by the best that is open, for each peer and DIE by itself.</summary>
 /// <remarks>
-/// All wires dial all the time, and the link is open as long as one of them is (<see cref="WireRoad"/>). Beats, elections and the log go
+/// All wires dial all the time, and the link is open as long as one of them is (but see <see cref="WireRoad.GiveUpIfRefused"/>). Beats, elections and the log go
 /// by the best that is open, so a better one that opens takes over, and one that is lost gives over, and nothing is closed. Reports and
 /// their answers go over all that are open; the other end hands up the first copy, which may overtake what waits on the wire in use.
 /// A link that is doubted (<see cref="Relink"/>) is carried by the next wire for a while. Links are named as the last wire names them,

@@ -9,7 +9,7 @@ namespace ClusterRas.Transport;
 /// The link is open as long as any wire is. A wire that is lost takes nothing with it but what was under way on it, and that is the
 /// core's to miss and send again. A close is of all wires, here and at the peer, though they end one after the other and may be dialled
 /// again meanwhile: it is told, once, when the last of those that were open has ended, and so has delivered what was sent before.
-/// Only the last wire can tell that a living machine has no agent, and it says so once: that is kept until the link ends (ADR 60).
+/// Only the last wire can tell that a living machine has no agent, and it says so once: that may end the link, or is kept until it ends (ADR 60).
 /// </remarks>
 /// <param name="brought">Called with each message that goes over all wires, and the one that brought it first; null: nobody asks.</param>
 [SuppressMessage("Reliability", "CA1001", Justification = "The semaphores hold no handle: nobody asks them for one.")]
@@ -84,7 +84,7 @@ internal sealed class WireRoad(LinkId id, int wireCount, Action<LinkId, int, Mes
     }
 
     /// <summary>Ends the link at once where an agent has listened and does no more: a native wire may need longer than silence takes to find out.</summary>
-    /// <remarks>Once only, so that a firewall which refuses the last wire alone does not take the others, too.</remarks>
+    /// <remarks>Once only, so that a firewall which refuses the last wire alone does not keep the others closed.</remarks>
     /// <returns>The wires that were open yet, and are to be closed.</returns>
     public int[] GiveUpIfRefused(ITransportSink sink)
     {
