@@ -13,6 +13,9 @@ internal sealed class PromptSilence(TimeSpan within) : IOracle
     private readonly Dictionary<NodeId, (Life Life, LogIndex At)> joined = [];
     private readonly HashSet<IncidentId> silent = [];
 
+    // With each map all listen anew (M6), so the master's time begins anew.
+    private TimeSpan mappedAt;
+
     /// <summary>Under the default rhythms: over twice what the slowest of hundreds of silent deaths takes (--detection).</summary>
     public PromptSilence()
         : this(TimeSpan.FromSeconds(3)) { }
@@ -27,19 +30,22 @@ internal sealed class PromptSilence(TimeSpan within) : IOracle
         {
             foreach (var entry in chronicle.Log.Fresh)
             {
-                Note(entry);
+                Note(entry, sighting.At);
             }
         }
 
         return watch.See(sighting, chronicle) ? Look(sighting.At, chronicle) : null;
     }
 
-    private void Note(Entry entry)
+    private void Note(Entry entry, TimeSpan at)
     {
         switch (entry.Payload)
         {
             case EntryPayload.Joined now:
                 joined[now.Node] = (now.Life, entry.Index);
+                break;
+            case EntryPayload.MapChanged:
+                mappedAt = at;
                 break;
             case EntryPayload.FellSilent fell:
                 silent.Add(fell.Incident);
@@ -55,7 +61,7 @@ internal sealed class PromptSilence(TimeSpan within) : IOracle
     private string? Look(TimeSpan now, Chronicle chronicle)
     {
         var since = now - within;
-        if (chronicle.Master is not { } master || !IsCalm(master, since, now, chronicle))
+        if (mappedAt > since || chronicle.Master is not { } master || !IsCalm(master, since, now, chronicle))
         {
             return null;
         }
