@@ -41,12 +41,13 @@ internal sealed class ConfirmedUnknowns(FollowerAnswers answers) : IOracle
         }
     }
 
-    // By the group before, too, and with one less of an even one: a seat may have come or gone in this very step.
+    // One less of an even group, and who had a seat before counts: it may have gone in this very step.
     private bool IsConfirmed(NodeId master, Instant since, Chronicle chronicle) =>
         chronicle
             .Groups.ViewOf(master)
             .TakeLast(2)
-            .Any(group =>
-                group.Voters.Count(voter => answers.LastOf(master, voter.Node) >= since) >= (group.Voters.Count - 1) / 2
-            );
+            .SelectMany(group => group.Voters)
+            .DistinctBy(voter => voter.Node)
+            .Count(voter => answers.LastOf(master, voter.Node) >= since)
+        >= (chronicle.Groups.Of(master).Count - 1) / 2;
 }
