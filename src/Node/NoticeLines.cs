@@ -46,6 +46,13 @@ internal static partial class NoticeLines
 
     [LoggerMessage(
         Level = LogLevel.Warning,
+        EventName = "notice.forgotten",
+        Message = "Incident {Incident} has waited for {Channel} until newer ones took its place: it is not told"
+    )]
+    public static partial void NoticeForgotten(this ILogger log, long incident, string channel);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
         EventName = "notice.retried",
         Message = "Incident {Incident}: {Channel} has not taken attempt {Attempt}, the next one comes in {InMs} ms: {Why}"
     )]

@@ -49,6 +49,7 @@ internal sealed class Notifier : IDisposable
                         tried.Why
                     ),
                 NoChannel = (incident, channel) => log.NoChannel(incident.Index.Value, channel),
+                Forgotten = (incident, channel) => log.NoticeForgotten(incident.Index.Value, channel),
             },
             time
         );

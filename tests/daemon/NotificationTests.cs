@@ -220,11 +220,13 @@ public sealed class NotificationTests : IDisposable
         Text(receiver.All.ShouldHaveSingleItem().Body, "kind").ShouldBe("panic");
     }
 
-    [Fact]
-    public async Task ReceiverThatFails_IsToldAgain_AndOneThatRefusesIsNot()
+    [Theory]
+    [InlineData(400)]
+    [InlineData(302)]
+    public async Task ReceiverThatFails_IsToldAgain_AndOneThatRefusesIsNot(int refusal)
     {
         receiver.Answer = one =>
-            one.Path == "/never" ? 400
+            one.Path == "/never" ? refusal
             : one.Attempt < 3 ? 503
             : 204;
         Channels(Hook("plain", "plain"), Hook("never", "plain"));
@@ -238,7 +240,7 @@ public sealed class NotificationTests : IDisposable
             list => list is [{ Notices.Count: 2 }] && list[0].Notices.All(one => one.Stage != NoticeStage.Started)
         );
         var notices = incidents[0].Notices.OrderBy(one => one.Channel).Select(one => (one.Stage, one.Detail));
-        notices.ShouldBe([(NoticeStage.Failed, "HTTP 400, 1 try"), (NoticeStage.Sent, "HTTP 204, 3 tries")]);
+        notices.ShouldBe([(NoticeStage.Failed, $"HTTP {refusal}, 1 try"), (NoticeStage.Sent, "HTTP 204, 3 tries")]);
         receiver.At("/plain").Select(one => one.Attempt).ShouldBe([1, 2, 3]);
     }
 

@@ -29,6 +29,12 @@ internal static partial class LogBook
                 "An incident is to be told to a channel that the master does not have in its file, so nobody is told.",
                 "The same --notifications file on every node that can be master."
             ),
+            new(
+                "notice.forgotten",
+                "Notices",
+                "A channel takes notices more slowly than incidents come, and one that is over has waited too long. It is not told.",
+                "Is the receiver up? Mute the node that floods it: rasctl mute."
+            ),
             new("notice.channel", "Notices", "A channel is declared in the log: it is told of what comes after.", ""),
         ];
 

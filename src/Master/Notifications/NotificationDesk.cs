@@ -20,11 +20,14 @@ public sealed record NotificationDoors
 
     /// <summary>Told of an incident that is due to a channel that this node does not have.</summary>
     public Action<IncidentId, string> NoChannel { get; init; } = static (_, _) => { };
+
+    /// <summary>Told of an incident that has waited for a place of that channel until the book kept it no more.</summary>
+    public Action<IncidentId, string> Forgotten { get; init; } = static (_, _) => { };
 }
 
 /// <summary>Tells people, on the master: each notification is started by an entry of the log before it is sent, so that the
 /// next master knows what may have been sent already (docs/adr/0033-notifications.md).</summary>
-[SuppressMessage("Reliability", "CA1001", Justification = "The semaphores hold no handle: nobody asks them for one.")]
+[SuppressMessage("Reliability", "CA1001", Justification = "The semaphore holds no handle: nobody asks it for one.")]
 public sealed class NotificationDesk(
     IReadOnlyList<NotificationChannel> channels,
     NotificationDoors doors,
@@ -46,12 +49,10 @@ public sealed class NotificationDesk(
     private readonly ConcurrentQueue<IncidentId> opened = new();
     private readonly SemaphoreSlim news = new(0);
     private readonly SortedDictionary<IncidentId, long> pending = [];
-    private readonly ConcurrentDictionary<NoticeKey, Task> running = new();
+    private readonly Dictionary<NoticeKey, Task> running = [];
+    private readonly ConcurrentQueue<NoticeKey> ended = new();
+    private readonly List<NoticeKey> withoutPlace = [];
     private readonly HashSet<(IncidentId Incident, string Channel)> missed = [];
-    private readonly Dictionary<string, SemaphoreSlim> places = channels.ToDictionary(
-        channel => channel.Name,
-        _ => new SemaphoreSlim(AtOncePerChannel)
-    );
     private bool isLeader;
     private long? masterSince;
     private volatile bool isMaster;
@@ -105,7 +106,13 @@ public sealed class NotificationDesk(
                 await Task.Delay(Pace, time, stop).ConfigureAwait(false);
                 while (news.Wait(0, stop)) { }
 
-                // Before the book is read: what is opened after that is not in it, and would be taken for forgotten.
+                // Before the book is read, so that it has their outcomes.
+                while (ended.TryDequeue(out var key))
+                {
+                    running.Remove(key);
+                }
+
+                // Before that, too: what is opened after that is not in it, and would be taken for forgotten.
                 while (opened.TryDequeue(out var id))
                 {
                     pending.TryAdd(id, time.GetTimestamp());
@@ -127,6 +134,12 @@ public sealed class NotificationDesk(
     /// <returns>When to look again without news.</returns>
     private TimeSpan Look(NodeStatus status, CancellationToken stop)
     {
+        foreach (var key in withoutPlace.Where(key => !status.Book.Incidents.ContainsKey(key.Incident)))
+        {
+            doors.Forgotten(key.Incident, key.Channel);
+        }
+
+        withoutPlace.Clear();
         isMaster = status.IsReady;
         if (!status.IsReady)
         {
@@ -151,13 +164,14 @@ public sealed class NotificationDesk(
             time.GetElapsedTime(masterSince.Value)
         );
         var soonest = Timeout.InfiniteTimeSpan;
-        foreach (var (id, since) in pending.ToArray())
+        var inTurn = pending
+            .Select(one => (Id: one.Key, Since: one.Value, Incident: status.Book.Incidents.GetValueOrDefault(one.Key)))
+            // No death waits behind a flood of faults.
+            .OrderBy(one => one.Incident?.Kind.IsOnlyNoted());
+        foreach (var (id, since, incident) in inTurn.ToArray())
         {
             // Not there: it was so long ago that it is not kept.
-            if (
-                !status.Book.Incidents.TryGetValue(id, out var incident)
-                || IsSettled(status, plan, incident, time.GetElapsedTime(since), ref soonest, stop)
-            )
+            if (incident is null || IsSettled(status, plan, incident, time.GetElapsedTime(since), ref soonest, stop))
             {
                 pending.Remove(id);
             }
@@ -209,6 +223,11 @@ public sealed class NotificationDesk(
                 {
                     soonest = Sooner(soonest, wait);
                 }
+                else if (step is NotificationStep.Record or NotificationStep.Send && !HasPlace(name))
+                {
+                    // It is judged anew when one is free: by then it may be muted, or another master's.
+                    withoutPlace.Add(key);
+                }
                 else if (step is NotificationStep.Record record)
                 {
                     var attempt = incident.FindNotice(name, moment)?.Attempt ?? 0;
@@ -238,28 +257,18 @@ public sealed class NotificationDesk(
     private EntryPayload.Notified Entry(NoticeKey key, NoticeStage stage, int attempt, NodeId by, string detail) =>
         new(key.Incident, key.Channel, key.Moment, stage, attempt, by, process, detail);
 
-    /// <summary>Once its channel has a place; looked at again when it has ended.</summary>
+    private bool HasPlace(string channel) => running.Keys.Count(key => key.Channel == channel) < AtOncePerChannel;
+
+    /// <summary>It is looked at again when it has ended.</summary>
     private void Begin(NoticeKey key, Func<Task> work, CancellationToken stop)
     {
-        var isListed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        running[key] = WorkAsync();
-        isListed.SetResult();
+        running[key] = Task.Run(WorkAsync, CancellationToken.None);
 
         async Task WorkAsync()
         {
-            await isListed.Task.ConfigureAwait(false);
-            var place = places[key.Channel];
             try
             {
-                await place.WaitAsync(stop).ConfigureAwait(false);
-                try
-                {
-                    await work().ConfigureAwait(false);
-                }
-                finally
-                {
-                    place.Release();
-                }
+                await work().ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (stop.IsCancellationRequested)
             {
@@ -267,7 +276,7 @@ public sealed class NotificationDesk(
             }
             finally
             {
-                running.TryRemove(key, out _);
+                ended.Enqueue(key);
                 Wake();
             }
         }

@@ -104,12 +104,9 @@ public sealed class Webhook(WebhookOptions options, HttpClient http, TimeProvide
             using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token)
                 .ConfigureAwait(false);
             var code = (int)response.StatusCode;
-            var isNever =
-                code is >= 400 and < 500
-                && response.StatusCode is not (HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests);
             return new Try(
                 response.IsSuccessStatusCode,
-                !response.IsSuccessStatusCode && !isNever,
+                code >= 500 || response.StatusCode is HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests,
                 string.Create(CultureInfo.InvariantCulture, $"HTTP {code}")
             );
         }
