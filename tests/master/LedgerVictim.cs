@@ -77,6 +77,23 @@ internal static class LedgerVictim
                     var taken = ledger.Enqueue(new Ticket(last), Samples.Append(Samples.Bulk(last, 1, "bulk", size)));
                     Tell(taken ? $"taken {last}" : $"not taken {last}");
                     break;
+                case ["state"]:
+                    last++;
+                    ledger.Enqueue(new Ticket(last), Samples.State((int)last));
+                    break;
+                case ["checkpoint"]:
+                    using (
+                        var shell = Sqlite.SqliteConnection.Open(
+                            Path.Combine(folder, "ledger.db"),
+                            create: false,
+                            TimeSpan.Zero
+                        )
+                    )
+                    {
+                        Tell($"checkpointed {shell.CheckpointAll()}");
+                    }
+
+                    break;
                 case ["fill"]:
                     Fill(Path.Combine(folder, "filler"));
                     Tell("filled");

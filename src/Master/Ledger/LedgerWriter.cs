@@ -155,15 +155,7 @@ internal sealed class LedgerWriter : IDisposable
         pagesWritten += open.TakePagesWritten();
         if (pagesWritten >= options.CheckpointPages)
         {
-            pagesWritten = 0;
-            try
-            {
-                open.Checkpoint();
-            }
-            catch (SqliteException trouble) when (WriteTrouble.IsPassing(trouble))
-            {
-                // Nothing is lost: the pages are in the write-ahead log. A disk that stays full stops the next commit.
-            }
+            Checkpoint(open);
         }
     }
 
@@ -181,6 +173,19 @@ internal sealed class LedgerWriter : IDisposable
     }
 
     public void Dispose() => Drop();
+
+    private void Checkpoint(SqliteConnection open)
+    {
+        pagesWritten = 0;
+        try
+        {
+            open.Checkpoint();
+        }
+        catch (SqliteException trouble) when (WriteTrouble.IsPassing(trouble))
+        {
+            // Nothing is lost: the pages are in the write-ahead log. A disk that stays full stops the next commit.
+        }
+    }
 
     private void Sync(SqliteConnection open, bool durable)
     {
@@ -225,6 +230,8 @@ internal sealed class LedgerWriter : IDisposable
                 );
             }
 
+            // What has filled the disk may be the write-ahead log, which begins anew only behind a checkpoint.
+            Checkpoint(open);
             Use(open);
         }
         catch
