@@ -225,15 +225,25 @@ static bool obey(char *text)
         return for_device(first, false, false, URMA_EVENT_PORT_DOWN);
     }
 
+    if (strcmp(verb, "event") == 0) {
+        atomic_int type;
+        return set_number(&type, strtok_r(NULL, " ", &rest)) &&
+               for_device(first, false, false, (urma_async_event_type_t)atomic_load(&type));
+    }
+
     if (strcmp(verb, "port-up") == 0) {
         return for_device(first, false, false, URMA_EVENT_PORT_ACTIVE);
     }
 
     return (strcmp(verb, "control") == 0 && first != NULL && open_control(first)) ||
            (strcmp(verb, "init-status") == 0 && set_number(&sim_world.init_status, first)) ||
+           (strcmp(verb, "init-hangs") == 0 && set_flag(&sim_world.init_hangs, first)) ||
            (strcmp(verb, "import-errno") == 0 && set_number(&sim_world.import_errno, first)) ||
            (strcmp(verb, "import-held") == 0 && set_flag(&sim_world.is_import_held, first)) ||
            (strcmp(verb, "import-waits") == 0 && atomic_load(&sim_world.imports_waiting) > 0) ||
+           (strcmp(verb, "receive-status") == 0 && set_number(&sim_world.receive_status, first)) ||
+           (strcmp(verb, "rearms-refused") == 0 && set_number(&sim_world.rearms_refused, first)) ||
+           (strcmp(verb, "rearms-taken") == 0 && atomic_load(&sim_world.rearms_refused) <= 0) ||
            (strcmp(verb, "late-ms") == 0 && set_number(&sim_world.late_ms, first)) ||
            (strcmp(verb, "spurious") == 0 && set_number(&sim_world.spurious_wakes, first)) ||
            (strcmp(verb, "not-ready") == 0 && set_flag(&sim_world.is_not_ready, first)) ||

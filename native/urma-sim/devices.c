@@ -41,6 +41,10 @@ urma_status_t urma_init(urma_init_attr_t *conf)
     }
 
     sim_run_environment();
+    while (atomic_load(&sim_world.init_hangs)) {
+        sleep(1);
+    }
+
     int forced = atomic_load(&sim_world.init_status);
     if (forced != 0) {
         return forced;

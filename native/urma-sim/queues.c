@@ -269,6 +269,11 @@ urma_status_t urma_rearm_jfc(urma_jfc_t *public, bool solicited_only)
         return URMA_EINVAL;
     }
 
+    if (atomic_load(&sim_world.rearms_refused) > 0) {
+        atomic_fetch_sub(&sim_world.rearms_refused, 1);
+        return URMA_FAIL;
+    }
+
     pthread_mutex_lock(&jfc->context->lock);
     jfc->is_armed = true;
     pthread_mutex_unlock(&jfc->context->lock);

@@ -152,7 +152,10 @@ struct sim_world {
     atomic_int import_errno;
     atomic_int late_ms;
     atomic_int spurious_wakes;
+    atomic_int receive_status;
+    atomic_int rearms_refused;
     atomic_int imports_waiting;
+    atomic_bool init_hangs;
     atomic_bool is_import_held;
     atomic_bool is_not_ready;
     atomic_bool eids_reversed;

@@ -333,7 +333,7 @@ static void place(struct sim_connection *connection, const struct packet *packet
     jfr->first = (jfr->first + 1) % jfr->depth;
     jfr->count--;
     connection->peer = packet->from;
-    record.status = is_cut_short ? URMA_CR_LOC_LEN_ERR : URMA_CR_SUCCESS;
+    record.status = is_cut_short ? URMA_CR_LOC_LEN_ERR : (urma_cr_status_t)atomic_load(&sim_world.receive_status);
     record.user_ctx = slot->user_ctx;
     record.opcode = URMA_CR_OPC_SEND;
     record.flag.value = URMA_CR_FLAG_S_R | URMA_CR_FLAG_JETTY;

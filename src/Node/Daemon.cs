@@ -74,7 +74,7 @@ internal sealed class Daemon : IAsyncDisposable
 
         var opening = Ledger.Open(new LedgerOptions { Folder = options.DataFolder }, LedgerWire.Codec);
         ledger = opening.Ledger;
-        TellOpening(opening);
+        log.LedgerOpened(opening);
         life = BootTag.Take(options.Boot, options.TagPath, ledger, log);
 
         var start = new RunStart(
@@ -187,12 +187,13 @@ internal sealed class Daemon : IAsyncDisposable
         );
         await host.StartAsync(stopping.Token).ConfigureAwait(false);
         loop.Start();
-        await wires.All.StartAsync(new LoopSink(loop, clocks, log), stopping.Token).ConfigureAwait(false);
         foreach (var source in sources)
         {
             source.Start(Post);
         }
 
+        // After the sources: a sick driver is waited for, and a kernel may speak as soon as a port is open.
+        await wires.All.StartAsync(new LoopSink(loop, clocks, log), stopping.Token).ConfigureAwait(false);
         OtherTiming = timing.ChangedAsync(stopping.Token);
         notifier.Start(stopping.Token);
         foreach (var handler in options.Handlers)
@@ -312,19 +313,6 @@ internal sealed class Daemon : IAsyncDisposable
     }
 
     private void Fail(string reason) => failure.TrySetResult(reason);
-
-    private void TellOpening(LedgerOpening opening)
-    {
-        foreach (var note in opening.Notes)
-        {
-            log.LedgerNote(note);
-        }
-
-        if (opening.Condition == LedgerCondition.TreatedAsWiped)
-        {
-            log.LedgerWiped(opening.Reason, opening.SetAside ?? "nowhere");
-        }
-    }
 
     private void AddSources()
     {

@@ -374,16 +374,6 @@ internal static partial class FactLines
     )]
     public static partial void TracesWithoutRoot(this ILogger log, Version runtime);
 
-    [LoggerMessage(Level = LogLevel.Warning, EventName = "ledger.note", Message = "Ledger: {Note}")]
-    public static partial void LedgerNote(this ILogger log, string note);
-
-    [LoggerMessage(
-        Level = LogLevel.Error,
-        EventName = "ledger.wiped",
-        Message = "The ledger is not to be trusted and is treated as wiped: {Reason}; the old files are kept in {SetAside}"
-    )]
-    public static partial void LedgerWiped(this ILogger log, string reason, string setAside);
-
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "recording.ended",

@@ -171,9 +171,10 @@ public sealed class GrpcTransport : ITransport
     }
 
     /// <inheritdoc />
+    /// <remarks>One that ends does not hear itself either, or the silence of its peers would pass for theirs.</remarks>
     public SendOutcome Send(LinkId link, Frame frame) =>
         Find(link) is { } found ? found.Send(frame)
-        : link.Peer == Self ? SendToSelf(link, frame)
+        : link.Peer == Self && !ending.IsCancellationRequested ? SendToSelf(link, frame)
         : SendOutcome.LinkDown;
 
     /// <inheritdoc />

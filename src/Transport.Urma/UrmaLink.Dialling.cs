@@ -17,6 +17,7 @@ internal sealed partial class UrmaLink
     private UrmaTargetHandle? target;
     private SessionOffer? offered;
     private volatile bool isTargetStale;
+    private bool isMoving;
 
     /// <summary>Says hello until there is a session, and again when it is over; done when stopped and all is closed.</summary>
     public async Task RunAsync(UrmaPort port, int eventWindow, int bulkWindow, CancellationToken stop)
@@ -66,16 +67,10 @@ internal sealed partial class UrmaLink
     /// <summary>Makes a second path to the peer at once; what is sent from then on takes it.</summary>
     public void Relink()
     {
-        if (session is { IsOpen: true } present)
+        // One at a time: the wish comes each second, and an import that does not return keeps its thread.
+        if (session is { IsOpen: true } present && !Interlocked.Exchange(ref isMoving, true))
         {
-            Watch(
-                Task.Factory.StartNew(
-                    () => MoveToNewPath(present),
-                    CancellationToken.None,
-                    TaskCreationOptions.LongRunning,
-                    TaskScheduler.Default
-                )
-            );
+            Watch(MoveToNewPathAsync(present));
         }
     }
 
@@ -164,18 +159,10 @@ internal sealed partial class UrmaLink
             return true;
         }
 
-        // A thread of its own: where the peer is away this may take long, and others shall not wait for it.
-        var errno = 0;
-        var made = await Task
-            .Factory.StartNew(
-                () => port.TryImport(Address.Peer, transport.Options.Jetty, out errno),
-                CancellationToken.None,
-                TaskCreationOptions.LongRunning,
-                TaskScheduler.Default
-            )
-            .ConfigureAwait(false);
+        var (made, errno) = await ImportAsync(port, stop).ConfigureAwait(false);
         if (made is null)
         {
+            stop.ThrowIfCancellationRequested();
             NoteFailed(LinkLoss.Unreachable, $"the peer's jetty cannot be imported (errno {errno})");
             return false;
         }
@@ -189,9 +176,23 @@ internal sealed partial class UrmaLink
         return true;
     }
 
-    private void MoveToNewPath(UrmaSession present)
+    // Where the peer is away this may take long, and neither other links nor the port's end shall wait for it.
+    private async Task<(UrmaTargetHandle? Made, int Errno)> ImportAsync(UrmaPort port, CancellationToken stop)
     {
-        if (present.Port.TryImport(Address.Peer, transport.Options.Jetty, out _) is not { } made)
+        var errno = 0;
+        var made = await DriverCall
+            .RunAsync(() => port.TryImport(Address.Peer, transport.Options.Jetty, out errno), overdue: null, stop)
+            .ConfigureAwait(false);
+        return (made, errno);
+    }
+
+    private async Task MoveToNewPathAsync(UrmaSession present)
+    {
+        // Never on the caller's thread, which is the loop's: the gate is held while the sink is told.
+        var (made, _) = await ImportAsync(present.Port, present.Stop)
+            .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        Volatile.Write(ref isMoving, false);
+        if (made is null)
         {
             return;
         }
@@ -210,7 +211,7 @@ internal sealed partial class UrmaLink
         }
     }
 
-    // What is still under way on the older path names it, so that goes later.
+    // A lane may be about to post to the older path, and a post that fails ends the session: so that goes later.
     private void Replace(UrmaTargetHandle made)
     {
         if (retired.Count > 1)

@@ -8,10 +8,10 @@ namespace ClusterRas.Transport.Urma;
 /// <summary>What the port's thread leaves for the link: that thread tells nobody anything itself.</summary>
 internal readonly record struct LinkNews(Packet? Packet, SessionOffer Offer, uint Events, uint Bulk)
 {
-    /// <summary>How a send of ours ended, where it failed.</summary>
+    /// <summary>How a message ended that was not delivered.</summary>
     public UrmaStatus Status { get; init; }
 
-    /// <summary>Of which session that send was.</summary>
+    /// <summary>Of which session that message was.</summary>
     public uint Tag { get; init; }
 }
 
@@ -116,6 +116,10 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
             Note(default(LinkNews) with { Status = status, Tag = tag });
         }
     }
+
+    /// <summary>A message that may be the peer's cannot be read, and its lane would wait for it for ever; on the port's thread.</summary>
+    public void NotePoisoned(UrmaStatus status) =>
+        Note(default(LinkNews) with { Status = status, Tag = session?.Tag ?? 0 });
 
     /// <summary>Sees whether the peer is still there, where nothing else does.</summary>
     public void Tick()

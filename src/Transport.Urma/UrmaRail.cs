@@ -1,7 +1,6 @@
 using System.Collections.Frozen;
 using System.Diagnostics.CodeAnalysis;
 using ClusterRas.Fabric;
-using ClusterRas.Protocol;
 using ClusterRas.Sentry;
 using ClusterRas.Transport.Urma.Native;
 
@@ -88,9 +87,16 @@ internal sealed class UrmaRail(UrmaTransport transport, Die die, Eid local) : IU
         {
             using var gone = CancellationTokenSource.CreateLinkedTokenSource(stop);
             lost = gone;
-            var isOpen = TryOpen(out var port, out var reason);
+            string? reason = null;
+            var port = await DriverCall
+                .RunAsync(
+                    () => TryOpen(out var made, out reason) ? made : null,
+                    () => NoteNoPort(DriverCall.NoAnswer),
+                    stop
+                )
+                .ConfigureAwait(false);
             looked.TrySetResult();
-            if (isOpen && port is not null)
+            if (port is not null)
             {
                 lastReason = null;
                 await UseAsync(port, gone.Token).ConfigureAwait(false);
@@ -107,19 +113,13 @@ internal sealed class UrmaRail(UrmaTransport transport, Die die, Eid local) : IU
                 continue;
             }
 
-            reason ??= "no reason was given";
-            if (reason != lastReason)
-            {
-                transport.Log.PortNone(die, reason);
-                lastReason = reason;
-            }
+            NoteNoPort(reason ?? "no reason was given");
 
-            foreach (var link in links)
+            // No kernel is heard meanwhile: a port that has served is tried again at once.
+            if (port is null || MonotonicClock.Now - port.OpenedAt < transport.Options.LivesFor)
             {
-                link.NoteNoPort(reason);
+                await Task.WhenAny(Task.Delay(transport.Options.LookAgainAfter, stop)).ConfigureAwait(false);
             }
-
-            await Task.WhenAny(Task.Delay(transport.Options.LookAgainAfter, stop)).ConfigureAwait(false);
         }
     }
 
@@ -131,8 +131,8 @@ internal sealed class UrmaRail(UrmaTransport transport, Die die, Eid local) : IU
         if (isKnown && NodeMessageCodec.TryRead(bytes, out var message))
         {
             ThreadPool.UnsafeQueueUserWorkItem(
-                static heard => heard.Rail.Hear(heard.From, heard.Message, heard.Since),
-                (Rail: this, From: from, Message: message, Since: port.EmptyAt),
+                static heard => heard.Rail.Hear(heard.What),
+                (Rail: this, What: new HeardMessage(die, from, message, port.EmptyAt, port.OpenedAt)),
                 preferLocal: false
             );
         }
@@ -154,6 +154,15 @@ internal sealed class UrmaRail(UrmaTransport transport, Die die, Eid local) : IU
         }
 
         port.Repost(slot);
+    }
+
+    public void Poisoned(UrmaPort port, Eid from, UrmaStatus status)
+    {
+        // Such a record may name no sender.
+        foreach (var link in links.Where(link => link.Address.Peer == from || from == Eid.None))
+        {
+            link.NotePoisoned(status);
+        }
     }
 
     public void Sent(UrmaPort port, object owner, uint tag, UrmaStatus status) =>
@@ -182,6 +191,22 @@ internal sealed class UrmaRail(UrmaTransport transport, Die die, Eid local) : IU
             transport.Log.PortLost(die, reason);
             _ = present.CancelAsync();
         }
+    }
+
+    private void NoteNoPort(string reason)
+    {
+        if (reason != lastReason)
+        {
+            transport.Log.PortNone(die, reason);
+            lastReason = reason;
+        }
+
+        foreach (var link in links)
+        {
+            link.NoteNoPort(reason);
+        }
+
+        looked.TrySetResult();
     }
 
     private bool TryOpen([NotNullWhen(true)] out UrmaPort? port, [NotNullWhen(false)] out string? reason)
@@ -284,15 +309,15 @@ internal sealed class UrmaRail(UrmaTransport transport, Die die, Eid local) : IU
         }
     }
 
-    private void Hear(Eid from, NodeMessage message, Instant since)
+    private void Hear(HeardMessage heard)
     {
-        if (message.Type == NodeMessageType.Heartbeat && byPeer.TryGetValue(from, out var link))
+        if (heard.Message.Type == NodeMessageType.Heartbeat && byPeer.TryGetValue(heard.From, out var link))
         {
             link.SayAsKernel(NodeMessage.HeartbeatAck);
         }
         else
         {
-            transport.NodeMessageHeard?.Invoke(die, from, message, since);
+            transport.NodeMessageHeard?.Invoke(heard);
         }
     }
 

@@ -44,8 +44,7 @@ public sealed class UrmaTransport : INativeWire
     public TransportKind Kind => TransportKind.Urma;
 
     /// <summary>Told of what kernels say; null: nobody listens, and only heartbeats are answered. On the pool; set before the start.</summary>
-    /// <remarks>With the earliest instant at which it may have come, by <see cref="MonotonicClock"/>.</remarks>
-    public Action<Die, Eid, NodeMessage, Instant>? NodeMessageHeard { get; set; }
+    public Action<HeardMessage>? NodeMessageHeard { get; set; }
 
     /// <summary>Eids of the map, whose kernels are heard also where it plans no link to them. Default: none.</summary>
     public FrozenSet<Eid> Members

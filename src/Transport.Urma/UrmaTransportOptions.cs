@@ -27,7 +27,7 @@ public sealed record UrmaTransportOptions
     /// <summary>Longest pause between two attempts. Default 1 s.</summary>
     public TimeSpan RedialMax { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>A session that ends sooner counts as a failed attempt. Default 1 s.</summary>
+    /// <summary>A session or a port that ends sooner counts as a failed attempt. Default 1 s.</summary>
     public TimeSpan LivesFor { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>An open link on which nothing was sent for so long sends something, to see whether it arrives. Default 500 ms.</summary>

@@ -72,9 +72,16 @@ internal sealed class UvbRail(UvbTransport transport, Cna local) : INativeRail<U
         var stop = stopping.Token;
         while (!stop.IsCancellationRequested)
         {
-            var isOpen = TryOpen(out var port, out var reason);
+            string? reason = null;
+            var port = await DriverCall
+                .RunAsync(
+                    () => TryOpen(out var made, out reason) ? made : null,
+                    () => NoteNoPort(DriverCall.NoAnswer),
+                    stop
+                )
+                .ConfigureAwait(false);
             looked.TrySetResult();
-            if (isOpen && port is not null)
+            if (port is not null)
             {
                 lastReason = null;
                 await UseAsync(port, stop).ConfigureAwait(false);
@@ -86,20 +93,25 @@ internal sealed class UvbRail(UvbTransport transport, Cna local) : INativeRail<U
                 return;
             }
 
-            reason ??= "no reason was given";
-            if (reason != lastReason)
-            {
-                transport.Log.PortNone(local, reason);
-                lastReason = reason;
-            }
-
-            foreach (var link in links)
-            {
-                link.NoteNoPort(reason);
-            }
-
+            NoteNoPort(reason ?? "no reason was given");
             await Task.WhenAny(Task.Delay(transport.Options.LookAgainAfter, stop)).ConfigureAwait(false);
         }
+    }
+
+    private void NoteNoPort(string reason)
+    {
+        if (reason != lastReason)
+        {
+            transport.Log.PortNone(local, reason);
+            lastReason = reason;
+        }
+
+        foreach (var link in links)
+        {
+            link.NoteNoPort(reason);
+        }
+
+        looked.TrySetResult();
     }
 
     private bool TryOpen([NotNullWhen(true)] out UvbPort? port, [NotNullWhen(false)] out string? reason)

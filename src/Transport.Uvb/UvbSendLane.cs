@@ -57,6 +57,12 @@ internal sealed class UvbSendLane(UvbSession session, bool isBulk) : IBufferWrit
         {
             Clear();
         }
+        else if (stagedTo - stagedFrom < bytesMax)
+        {
+            // Behind a backlog it is never empty, and what has left would pile up.
+            staged.AsSpan(stagedFrom..stagedTo).CopyTo(staged);
+            (stagedFrom, stagedTo) = (0, stagedTo - stagedFrom);
+        }
 
         while (
             stagedTo - stagedFrom < bytesMax

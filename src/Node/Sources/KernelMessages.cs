@@ -1,6 +1,7 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Sentry;
+using ClusterRas.Transport.Urma;
 
 namespace ClusterRas.Node.Sources;
 
@@ -38,7 +39,6 @@ internal sealed class KernelMessages(
     private readonly Lock gate = new();
     private readonly OrderedDictionary<(EventKind Kind, Eid Eid), Held> held = [];
     private Action<Input> into = static _ => { };
-    private Instant? startedAt;
     private long refused;
 
     /// <inheritdoc />
@@ -54,15 +54,14 @@ internal sealed class KernelMessages(
     {
         lock (gate)
         {
-            (this.into, startedAt) = (into, clock());
+            this.into = into;
         }
     }
 
     /// <summary>A message of 40 bytes has come on a jetty of this node; from any thread.</summary>
-    /// <param name="from">Whose it is by the adapter's word.</param>
-    /// <param name="since">It came then or later.</param>
-    public void Hear(Die die, Eid from, NodeMessage message, Instant since)
+    public void Hear(HeardMessage heard)
     {
+        var (_, from, message, since, _) = heard;
         if (KindOf(message) is not { } kind)
         {
             return;
@@ -81,10 +80,7 @@ internal sealed class KernelMessages(
             var known = held.GetValueOrDefault((kind, from)) is { } last && last.Message == message ? last : null;
             if (known is null || known.IsOverAt(since) || (known.HeldBack is not null && !isLate))
             {
-                known = Hold(kind, die, from, message, since, known) with
-                {
-                    HeldBack = isLate ? RaiseLater((kind, from)) : null,
-                };
+                known = Hold(kind, heard, known) with { HeldBack = isLate ? RaiseLater((kind, from)) : null };
             }
 
             known = held[(kind, from)] = known.WithCopy(since, isLate);
@@ -196,8 +192,10 @@ internal sealed class KernelMessages(
     }
 
     /// <param name="before">The word that was made of the same message; null: none.</param>
-    private Held Hold(EventKind kind, Die die, Eid from, NodeMessage message, Instant since, Held? before)
+    private Held Hold(EventKind kind, HeardMessage heard, Held? before)
     {
+        var (die, from, message, since, portOpenedAt) = heard;
+
         // This word takes its place, so it is never raised if it was not yet.
         if (before is not null)
         {
@@ -225,7 +223,7 @@ internal sealed class KernelMessages(
         }
 
         // A kernel that is heard as soon as anybody listens may have said this for nearly all of its window.
-        Instant? mayEndAt = before?.MayEndAt ?? (since > startedAt + NextCopyWithin ? null : since);
+        Instant? mayEndAt = before?.MayEndAt ?? (since > portOpenedAt + NextCopyWithin ? null : since);
         return new Held(report, die, message, null) { MayEndAt = mayEndAt };
     }
 

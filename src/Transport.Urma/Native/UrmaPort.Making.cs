@@ -126,9 +126,6 @@ internal sealed unsafe partial class UrmaPort
             Repost(slot);
         }
 
-        // Refused while there are records unread, and then the first look at the queue finds them.
-        _ = UrmaNative.RearmJfc(sent!.Pointer, 0);
-        _ = UrmaNative.RearmJfc(received!.Pointer, 0);
         return null;
     }
 
@@ -150,6 +147,11 @@ internal sealed unsafe partial class UrmaPort
         while (jetty is not null && UrmaNative.FlushJetty(jetty.Pointer, RecordsATurn, records) > 0)
         {
             // What was still under way is over, and nobody asks any more.
+        }
+
+        for (var slot = 0; slot < sendSlots; slot++)
+        {
+            LetTargetGo(slot);
         }
 
         foreach (var handle in (UrmaHandle?[])[jetty, segment, receives, sent, received, channel, context])

@@ -11,6 +11,9 @@ internal interface IUrmaPortOwner
     /// <summary>A message lies in a receive slot until <see cref="UrmaPort.Repost"/>.</summary>
     void Arrived(UrmaPort port, int slot, int length, Eid from, uint fromJetty);
 
+    /// <summary>A message has come that cannot be read; its sender may take it for delivered.</summary>
+    void Poisoned(UrmaPort port, Eid from, UrmaStatus status) { }
+
     /// <summary>A send is over; its slot is free again.</summary>
     void Sent(UrmaPort port, object owner, uint tag, UrmaStatus status);
 
@@ -20,7 +23,7 @@ internal interface IUrmaPortOwner
     /// <summary>Several times a second.</summary>
     void Tick(UrmaPort port);
 
-    /// <summary>The device is gone, or its port is down; nothing more comes of it.</summary>
+    /// <summary>The device is gone, its port is down, or the jetty is in error; nothing more comes of it.</summary>
     void Lost(UrmaPort port, string reason);
 }
 
@@ -36,6 +39,7 @@ internal sealed unsafe partial class UrmaPort : IDisposable
 
     private const int RecordsATurn = 32;
     private const int WaitMs = 100;
+    private const int WaitUnarmedMs = 1;
     private const int Interrupted = 4;
     private const byte RnrTimer = 17;
     private const byte RnrRetry = 7;
@@ -53,6 +57,7 @@ internal sealed unsafe partial class UrmaPort : IDisposable
     private readonly int[] freeSlots;
     private readonly object?[] slotOwners;
     private readonly uint[] slotTags;
+    private readonly UrmaTargetHandle?[] slotTargets;
     private readonly Thread completions;
     private readonly Thread? deviceEvents;
     private readonly int kick;
@@ -84,6 +89,7 @@ internal sealed unsafe partial class UrmaPort : IDisposable
         freeCount = sendSlots;
         slotOwners = new object?[sendSlots];
         slotTags = new uint[sendSlots];
+        slotTargets = new UrmaTargetHandle?[sendSlots];
         kick = UrmaNative.EventFd(0, 0x80000);
         completions = new Thread(Complete) { IsBackground = true, Name = $"urma {die}" };
         deviceEvents =
@@ -110,6 +116,9 @@ internal sealed unsafe partial class UrmaPort : IDisposable
     /// <summary>When the queue of what was received was last found empty, by <see cref="MonotonicClock"/>; for the port's own thread.</summary>
     /// <remarks>Records carry no time: all that is known of a message is that it came since.</remarks>
     public Instant EmptyAt { get; private set; } = MonotonicClock.Now;
+
+    /// <summary>Since when it receives, by <see cref="MonotonicClock"/>.</summary>
+    public Instant OpenedAt { get; private set; }
 
     /// <summary>Native memory of all ports of this process.</summary>
     public static long BytesHeld => Interlocked.Read(ref bytesHeld);
@@ -150,6 +159,7 @@ internal sealed unsafe partial class UrmaPort : IDisposable
         reason = port.Make(jettyId, priority);
         if (reason is null)
         {
+            port.OpenedAt = MonotonicClock.Now;
             port.completions.Start();
             port.deviceEvents?.Start();
             return port;
@@ -217,6 +227,7 @@ internal sealed unsafe partial class UrmaPort : IDisposable
     /// <summary>Gives a slot back that was not posted.</summary>
     public void GiveBack(int slot)
     {
+        LetTargetGo(slot);
         lock (sending)
         {
             slotOwners[slot] = null;
@@ -228,6 +239,13 @@ internal sealed unsafe partial class UrmaPort : IDisposable
     /// <returns>False: nothing was posted, and the slot is still the caller's.</returns>
     public bool Post(int slot, int length, UrmaTargetHandle target, object sender, uint tag)
     {
+        // Its link may give the path up at any time, and the device reads it until the send is over.
+        if (!target.TryKeep())
+        {
+            return false;
+        }
+
+        slotTargets[slot] = target;
         var element = new UrmaSge
         {
             Addr = (ulong)(memory + ((nuint)(receiveSlots + slot) * SlotBytes)),
@@ -296,137 +314,5 @@ internal sealed unsafe partial class UrmaPort : IDisposable
         Release();
     }
 
-    private void Complete()
-    {
-        var ready = stackalloc nint[2];
-        var counts = stackalloc uint[2];
-        var records = stackalloc UrmaRecord[RecordsATurn];
-        counts[0] = counts[1] = 1;
-        var tickedAt = Environment.TickCount64;
-        while (!isEnding)
-        {
-            var count = UrmaNative.WaitJfc(channel!.Pointer, 2, WaitMs, ready);
-            if (count < 0 && Marshal.GetLastPInvokeError() is not (Interrupted or 512))
-            {
-                owner.Lost(this, $"waiting for completions failed (errno {Marshal.GetLastPInvokeError()})");
-                return;
-            }
-
-            // Drained, acknowledged, armed, and looked at once more: what came between would wake nobody. An event
-            // without a record, and a record without an event, both do no harm here.
-            Drain(records);
-            if (count > 0)
-            {
-                UrmaNative.AckJfc(ready, counts, (uint)count);
-                for (var at = 0; at < count; at++)
-                {
-                    _ = UrmaNative.RearmJfc(ready[at], 0);
-                }
-
-                Drain(records);
-            }
-
-            if (isStarved && Volatile.Read(ref freeCount) > 0)
-            {
-                isStarved = false;
-                owner.SlotsFree(this);
-            }
-
-            if (Environment.TickCount64 - tickedAt >= WaitMs)
-            {
-                tickedAt = Environment.TickCount64;
-                owner.Tick(this);
-            }
-        }
-    }
-
-    private void Drain(UrmaRecord* records)
-    {
-        int count;
-        while ((count = Poll(sent!, records)) > 0)
-        {
-            for (var at = 0; at < count; at++)
-            {
-                TakeSent(records[at]);
-            }
-        }
-
-        // The clock is read before the look: this thread may stand still between the two.
-        var lookedAt = MonotonicClock.Now;
-        while ((count = Poll(received!, records)) > 0)
-        {
-            for (var at = 0; at < count; at++)
-            {
-                TakeReceived(records[at]);
-            }
-
-            lookedAt = MonotonicClock.Now;
-        }
-
-        EmptyAt = count == 0 ? lookedAt : EmptyAt;
-    }
-
-    private static int Poll(UrmaCompletionQueueHandle queue, UrmaRecord* records)
-    {
-        NativeMemory.Clear(records, RecordsATurn * (nuint)sizeof(UrmaRecord));
-        return UrmaNative.PollJfc(queue.Pointer, RecordsATurn, records);
-    }
-
-    private void TakeSent(in UrmaRecord record)
-    {
-        var slot = (int)record.UserCtx;
-        if ((uint)slot >= (uint)sendSlots || slotOwners[slot] is not { } sender)
-        {
-            // Of the device as a whole, as "suspended" or "flushed": it names no slot.
-            return;
-        }
-
-        var tag = slotTags[slot];
-        GiveBack(slot);
-        owner.Sent(this, sender, tag, record.Status);
-    }
-
-    private void TakeReceived(in UrmaRecord record)
-    {
-        var slot = (int)record.UserCtx;
-        if ((uint)slot >= (uint)receiveSlots || record.Status is UrmaStatus.Flushed or UrmaStatus.FlushDone)
-        {
-            return;
-        }
-
-        if (record.Status != UrmaStatus.Success || record.CompletionLen > SlotBytes)
-        {
-            Repost(slot);
-            return;
-        }
-
-        owner.Arrived(this, slot, (int)record.CompletionLen, record.RemoteId.Eid.ToEid(), record.RemoteId.Id);
-    }
-
-    private void WatchDevice()
-    {
-        const short readable = 1;
-        var waits = stackalloc UrmaNative.PollEntry[2];
-        waits[0] = new UrmaNative.PollEntry { Descriptor = context.AsyncDescriptor, Wanted = readable };
-        waits[1] = new UrmaNative.PollEntry { Descriptor = kick, Wanted = readable };
-        while (!isEnding)
-        {
-            if (UrmaNative.Poll(waits, 2, -1) < 0 || (waits[0].Returned & readable) == 0)
-            {
-                continue;
-            }
-
-            UrmaAsyncEvent got = default;
-            if (UrmaNative.GetAsyncEvent(context.Pointer, &got) != UrmaNative.Success)
-            {
-                return;
-            }
-
-            UrmaNative.AckAsyncEvent(&got);
-            if (got.EventType is UrmaAsyncEventType.PortDown or UrmaAsyncEventType.DeviceFatal)
-            {
-                owner.Lost(this, got.EventType == UrmaAsyncEventType.PortDown ? "its port is down" : "a fatal error");
-            }
-        }
-    }
+    private void LetTargetGo(int slot) => Interlocked.Exchange(ref slotTargets[slot], null)?.DangerousRelease();
 }

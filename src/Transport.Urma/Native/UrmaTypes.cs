@@ -432,8 +432,13 @@ internal enum UrmaStatus
 /// <summary>What a device says by itself; values of the boundary.</summary>
 internal enum UrmaAsyncEventType
 {
+    CompletionQueueError = 0,
+    SendQueueError = 1,
+    ReceiveQueueError = 2,
+    JettyError = 4,
     PortActive = 7,
     PortDown = 8,
     DeviceFatal = 9,
     EidChange = 10,
+    EntityError = 11,
 }

@@ -17,7 +17,8 @@ internal sealed class NativeWires
     /// <param name="folder">Of the cluster.</param>
     /// <param name="names">As for <c>--wires</c>.</param>
     /// <param name="urmaLibrary">Instead of the simulated liburma.</param>
-    public NativeWires(string folder, RealNode node, string names, string? urmaLibrary = null)
+    /// <param name="urmaFault">A command that the simulated liburma begins with.</param>
+    public NativeWires(string folder, RealNode node, string names, string? urmaLibrary = null, string urmaFault = "")
     {
         var fabric = Directory.CreateDirectory(Path.Combine(folder, "urma")).FullName;
         control = Path.Combine(folder, node.Name, "urma.control");
@@ -26,7 +27,7 @@ internal sealed class NativeWires
         Around =
         [
             "env",
-            $"URMA_SIM_COMMANDS={string.Join(';', [$"fabric {fabric}", .. devices, $"control {control}"])}",
+            $"URMA_SIM_COMMANDS={string.Join(';', [$"fabric {fabric}", .. devices, $"control {control}", urmaFault])}",
             $"CRAS_UVB_PATH=shm:{Path.Combine(folder, "uvb")}",
         ];
         Options = ["--wires", names];

@@ -89,7 +89,7 @@ public sealed class KernelMessagesTests : IAsyncDisposable
     {
         Hear(since: 0, readAt: 100);
 
-        source.Hear(new Die(0), VictimEid, Dying with { RandomId = 7 }, At(0));
+        source.Hear(new(new Die(0), VictimEid, Dying with { RandomId = 7 }, At(0), At(StartedAt)));
         Words.Length.ShouldBe(1);
 
         timers.Fire();
@@ -146,15 +146,15 @@ public sealed class KernelMessagesTests : IAsyncDisposable
     [Theory]
     [InlineData(15.9, ReleaseOutcome.Acked)]
     [InlineData(30, ReleaseOutcome.Late)]
-    public void Kernel_ThatMayHaveWaitedBeforeTheStart_IsAckedOnlyInTheRoundOfACopy(
+    public void Kernel_ThatMayHaveWaitedBeforeThePortOpened_IsAckedOnlyInTheRoundOfACopy(
         double after,
         ReleaseOutcome outcome
     )
     {
-        Hear(since: StartedAt + 1, readAt: StartedAt + 1.1);
-        Hear(since: StartedAt + 15, readAt: StartedAt + 15.1);
+        Hear(since: 1, readAt: 1.1, portOpenedAt: 0);
+        Hear(since: 15, readAt: 15.1, portOpenedAt: 0);
 
-        Release(Words.Single(), StartedAt + after).ShouldBe(outcome);
+        Release(Words.Single(), after).ShouldBe(outcome);
     }
 
     public ValueTask DisposeAsync() => source.DisposeAsync();
@@ -167,10 +167,10 @@ public sealed class KernelMessagesTests : IAsyncDisposable
         return true;
     }
 
-    private void Hear(double since, double readAt)
+    private void Hear(double since, double readAt, double portOpenedAt = StartedAt)
     {
         now = At(readAt);
-        source.Hear(new Die(0), VictimEid, Dying, At(since));
+        source.Hear(new(new Die(0), VictimEid, Dying, At(since), At(portOpenedAt)));
     }
 
     private ReleaseOutcome Release(Report word, double at)

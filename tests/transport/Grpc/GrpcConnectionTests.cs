@@ -311,6 +311,20 @@ public sealed class GrpcConnectionTests
         pair.AtA.Frames(own).ShouldBe([Said.Beat(7)]);
     }
 
+    // Who hears itself and nobody else takes the others for dead; and the core runs on while other wires end.
+    [Fact]
+    public async Task Frame_OfANodeToItselfThatLetsNoPeerInAnyMore_IsNotTaken()
+    {
+        using var stop = new CancellationTokenSource();
+        await using var alone = new GrpcTransport(TransportPair.NodeA, []);
+        await alone.StartAsync(new RecordingSink(), stop.Token);
+        var own = new LinkId(TransportPair.NodeA, TransportPair.Die0, TransportKind.Grpc);
+
+        await stop.CancelAsync();
+
+        alone.Send(own, Said.Beat(7)).ShouldBe(SendOutcome.LinkDown);
+    }
+
     [Fact]
     public async Task Peer_ThatTheMapHasNot_IsSentAwayWhenItIsClosed()
     {

@@ -127,6 +127,27 @@ public sealed class UrmaFaultTests
         await pair.AtB.WaitForFramesAsync(pair.ToA(Die0), 1);
     }
 
+    // Of a completion queue, a send queue, a receive queue, the jetty, its address, the whole entity.
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(4)]
+    [InlineData(10)]
+    [InlineData(11)]
+    public async Task Device_ThatTellsOfAnError_IsOpenedAnewAtOnce(int eventType)
+    {
+        await using var pair = new UrmaPair { LookAgainAfter = TimeSpan.FromHours(1) };
+        await pair.StartAsync();
+        var before = Openings();
+
+        Simulation.Command($"event {pair.DevicesOfA[0]} {eventType}");
+
+        await Until.SoAsync(() => Openings() > before);
+
+        int Openings() => pair.AtA.All.Count(noted => noted == new Noted.Opened(pair.ToB(Die0)));
+    }
+
     [Fact]
     public async Task Peer_WithAnotherJetty_NeverOpens()
     {
@@ -189,7 +210,7 @@ public sealed class UrmaFaultTests
             pair.Options
         )
         {
-            NodeMessageHeard = (die, from, message, _) => heard.Enqueue((die, from, message)),
+            NodeMessageHeard = one => heard.Enqueue((one.Die, one.From, one.Message)),
         };
         var sink = new RecordingSink();
         await a.StartAsync(sink, CancellationToken.None);

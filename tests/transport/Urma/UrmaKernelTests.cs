@@ -46,7 +46,7 @@ public sealed class UrmaKernelTests
 
     private async Task StartAsync(UrmaPair pair, UrmaTransport a)
     {
-        a.NodeMessageHeard = (_, _, message, _) => heard.Enqueue(message);
+        a.NodeMessageHeard = one => heard.Enqueue(one.Message);
         await a.StartAsync(new RecordingSink(), CancellationToken.None);
         await pair.StartBAsync();
     }

@@ -48,6 +48,12 @@ public sealed class UrmaPair : TransportPair
         init => Options = Options with { OpenWithin = value };
     }
 
+    /// <summary>How long a port that is missing is left alone.</summary>
+    public TimeSpan LookAgainAfter
+    {
+        init => Options = Options with { LookAgainAfter = value };
+    }
+
     public Eid[] EidsOfA { get; } = [Simulation.NewEid(), Simulation.NewEid()];
 
     public Eid[] EidsOfB { get; } = [Simulation.NewEid(), Simulation.NewEid()];

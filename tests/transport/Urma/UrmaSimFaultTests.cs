@@ -10,6 +10,7 @@ namespace ClusterRas.Transport.Tests;
 public sealed class UrmaSimFaultTests : IDisposable
 {
     private static readonly Die Die0 = TransportPair.Die0;
+    private static readonly JettyId Jetty = new(JettyId.Min);
 
     [Fact]
     public async Task Import_ThatFails_IsSaidAndTriedAgain()
@@ -29,13 +30,10 @@ public sealed class UrmaSimFaultTests : IDisposable
     [Fact]
     public async Task Import_ThatOutlastsItsPort_KeepsTheContextUntilItsPathIsGone()
     {
-        var (eid, jetty) = (Simulation.NewEid(), new JettyId(JettyId.Min));
-        Simulation.AddDevice(eid);
-        UrmaLibrary.TryOpen(Simulation.LibraryPath, out var library, out var reason).ShouldBeTrue(reason);
         var handles = UrmaHandle.OpenCount;
-        var port = UrmaPort.TryOpen(library, new DeafOwner(), Die0, eid, jetty, 96, out reason).ShouldNotBeNull(reason);
+        var port = OpenPort();
         Simulation.Command("import-held on");
-        var import = Task.Run(() => port.TryImport(Simulation.NewEid(), jetty, out _));
+        var import = Task.Run(() => port.TryImport(Simulation.NewEid(), Jetty, out _));
         await Until.SoAsync(() => Simulation.Holds("import-waits"));
 
         port.Dispose();
@@ -44,7 +42,69 @@ public sealed class UrmaSimFaultTests : IDisposable
         Simulation.Command("import-held off");
         (await import).ShouldNotBeNull().Dispose();
         UrmaHandle.OpenCount.ShouldBe(handles);
-        port.TryImport(eid, jetty, out _).ShouldBeNull();
+        port.TryImport(port.Eid, Jetty, out _).ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task Import_ThatDoesNotReturn_KeepsNoPortFromEnding()
+    {
+        await using var pair = new UrmaPair();
+        var handles = UrmaHandle.OpenCount;
+        var lone = pair.NewA();
+        Simulation.Command("import-held on");
+        await lone.StartAsync(new RecordingSink(), CancellationToken.None);
+        await Until.SoAsync(() => Simulation.Holds("import-waits"));
+
+        var end = lone.DisposeAsync().AsTask();
+
+        await Until.SoAsync(() => end.IsCompletedSuccessfully);
+        Simulation.Command("import-held off");
+        await Until.SoAsync(() => UrmaHandle.OpenCount == handles);
+    }
+
+    [Fact]
+    public void Path_GivenUpWhileASendNamesIt_StaysUntilThatIsOver()
+    {
+        using var port = OpenPort();
+        var path = port.TryImport(port.Eid, Jetty, out _).ShouldNotBeNull();
+        Simulation.Command("late-ms 600000");
+        port.Post(port.TakeSlot(), 1, path, this, 0).ShouldBeTrue();
+
+        path.Dispose();
+
+        path.IsClosed.ShouldBeFalse();
+        port.Dispose();
+        path.IsClosed.ShouldBeTrue();
+    }
+
+    [Fact]
+    public async Task Queue_ThatRefusesToBeArmed_IsAskedAgain()
+    {
+        Simulation.Command("rearms-refused 10");
+
+        using var port = OpenPort();
+
+        await Until.SoAsync(() => Simulation.Holds("rearms-taken"));
+    }
+
+    // The sender hears of success. A jetty in error takes nothing more, and behind a poisoned piece a lane would wait for ever.
+    [Theory]
+    [InlineData((int)UrmaStatus.Flushed)]
+    [InlineData((int)UrmaStatus.Suspended)]
+    [InlineData((int)UrmaStatus.LocalPoison)]
+    public async Task Message_ThatOnlyItsReceiverKnowsAsLost_IsALinkThatBeginsAnew(int status)
+    {
+        await using var pair = new UrmaPair();
+        await pair.StartAsync();
+        Simulation.Command($"receive-status {status}");
+
+        pair.A.Send(pair.ToB(Die0), Said.Word(1));
+
+        await pair.AtB.WaitForLastAsync(pair.ToA(Die0), open: false);
+        Simulation.Command("receive-status 0");
+        await Until.SoAsync(() =>
+            pair.A.Send(pair.ToB(Die0), Said.Word(2)) == SendOutcome.Queued && pair.AtB.Frames(pair.ToA(Die0)).Any()
+        );
     }
 
     [Fact]
@@ -109,10 +169,28 @@ public sealed class UrmaSimFaultTests : IDisposable
 
     public void Dispose()
     {
-        foreach (var command in (string[])["import-errno 0", "import-held off", "not-ready off", "late-ms 0"])
+        foreach (
+            var command in (string[])
+                [
+                    "import-errno 0",
+                    "import-held off",
+                    "not-ready off",
+                    "late-ms 0",
+                    "receive-status 0",
+                    "rearms-refused 0",
+                ]
+        )
         {
             Simulation.Command(command);
         }
+    }
+
+    private static UrmaPort OpenPort()
+    {
+        var eid = Simulation.NewEid();
+        Simulation.AddDevice(eid);
+        UrmaLibrary.TryOpen(Simulation.LibraryPath, out var library, out var reason).ShouldBeTrue(reason);
+        return UrmaPort.TryOpen(library, new DeafOwner(), Die0, eid, Jetty, 96, out reason).ShouldNotBeNull(reason);
     }
 
     private sealed class DeafOwner : IUrmaPortOwner

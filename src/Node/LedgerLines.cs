@@ -1,0 +1,30 @@
+using ClusterRas.Master;
+
+namespace ClusterRas.Node;
+
+/// <summary>The log lines of what was found when the ledger was opened.</summary>
+internal static partial class LedgerLines
+{
+    public static void LedgerOpened(this ILogger log, LedgerOpening opening)
+    {
+        foreach (var note in opening.Notes)
+        {
+            log.LedgerNote(note);
+        }
+
+        if (opening.Condition == LedgerCondition.TreatedAsWiped)
+        {
+            log.LedgerWiped(opening.Reason, opening.SetAside ?? "nowhere");
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, EventName = "ledger.note", Message = "Ledger: {Note}")]
+    public static partial void LedgerNote(this ILogger log, string note);
+
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        EventName = "ledger.wiped",
+        Message = "The ledger is not to be trusted and is treated as wiped: {Reason}; the old files are kept in {SetAside}"
+    )]
+    public static partial void LedgerWiped(this ILogger log, string reason, string setAside);
+}
