@@ -304,6 +304,28 @@ public class HandoverTests
         Answer(cluster, 22).ShouldBe("the master takes no entries now");
     }
 
+    // No voter has all of the log when the first word is committed. Here none stands by itself either.
+    [Fact]
+    public void Master_ToldToDieWithMoreEntriesOnTheirWay_HandsOverWhenAVoterHasThem()
+    {
+        var cluster = Joined(3, 3);
+        var master = cluster.Master;
+        cluster.SlowFsync = TimeSpan.FromMilliseconds(20);
+        cluster.MoreDelay = static message => TimeSpan.FromSeconds(message is Message.PreVote ? 60 : 0);
+        foreach (var witness in cluster.Running.Where(node => node != master))
+        {
+            cluster.Give(witness, new Input.Raised(cluster.Panic(master, witness), new DeviceRef(0, 1)));
+            cluster.Run(0.01);
+        }
+
+        cluster.RunUntil(() => cluster.Of<Effect.Alarm>(master).Any(), 1).ShouldBeTrue();
+        HasHandedOver().ShouldBeFalse();
+
+        cluster.RunUntil(HasHandedOver, 1).ShouldBeTrue();
+
+        bool HasHandedOver() => cluster.Of<Effect.Send>(master).Any(send => send.Frame.Message is Message.TimeoutNow);
+    }
+
     [Fact]
     public void Handover_OfTheOnlyVoter_IsRefused()
     {

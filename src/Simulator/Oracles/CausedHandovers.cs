@@ -89,7 +89,8 @@ internal sealed class CausedHandovers(ProtocolOptions options) : IOracle
             && at - wishedAt <= options.ElectionTimeoutMin + Blur
         )
         {
-            master.Wished = null;
+            // It may have been for its leaving, which can be taken back before the wish has its turn.
+            master.Wished = IsToLeave(node, chronicle) ? master.Wished : null;
             return true;
         }
 
@@ -102,17 +103,7 @@ internal sealed class CausedHandovers(ProtocolOptions options) : IOracle
             return true;
         }
 
-        if (
-            !(at - master.LeftAt < LeavesEvery - Blur)
-            && (
-                stops.HasPlan(node)
-                // One that stood still or was cut off has read neither of its successor nor that it is to stay.
-                || stops.HadPlanAt(node, chronicle.CommitIndex(node))
-                || chronicle.Maps.IsOut(node)
-                || IsLost(node, chronicle)
-                || chronicle.Maps.IsToYield(node)
-            )
-        )
+        if (!(at - master.LeftAt < LeavesEvery - Blur) && IsToLeave(node, chronicle))
         {
             master.LeftAt = at;
             return true;
@@ -127,6 +118,14 @@ internal sealed class CausedHandovers(ProtocolOptions options) : IOracle
         );
         return master.SteppedAside++ < told;
     }
+
+    private bool IsToLeave(NodeId node, Chronicle chronicle) =>
+        stops.HasPlan(node)
+        // One that stood still or was cut off has read neither of its successor nor that it is to stay.
+        || stops.HadPlanAt(node, chronicle.CommitIndex(node))
+        || chronicle.Maps.IsOut(node)
+        || IsLost(node, chronicle)
+        || chronicle.Maps.IsToYield(node);
 
     // Else no successor could commit either. A change that waits for its own disk has left for nobody, nor has what stands behind it.
     private static bool OthersWrite(NodeId node, Master master, Chronicle chronicle) =>

@@ -142,6 +142,7 @@ internal sealed class Judges
             new SilenceForEachClaim(),
             new HandlerCalls(),
             new HandlersHeardOut(),
+            new OptionalHandlers(),
             new StartsSaidAgain(options, roads, hearing),
             new StartsInTime(),
             new MeantStarts(),

@@ -18,7 +18,26 @@ internal static class OperatorEpisodes
         StopTakenBackAtOnce,
         RestartsBehindAReturn,
         QuestionFromBeforeARecovery,
+        MapWithoutAMajority,
     ];
+
+    // The victim is all that makes the voters who answer a majority (M2).
+    private static Episode MapWithoutAMajority(Cast cast) =>
+        new(
+            "map without a majority",
+            [
+                .. cast.OtherMinority.Select(voter => new Fault.ProcessCrash(
+                    default,
+                    voter,
+                    cast.Between(5_000, 7_000),
+                    0
+                )),
+                new Fault.Apply(cast.Between(1_200, 2_500), cast.Victim, MapAct.Remove, cast.Between(8_000, 10_000))
+                {
+                    AskedAt = cast.Master,
+                },
+            ]
+        );
 
     // The stop is committed while the entry that takes it back is on its way to the followers' disks (S3).
     private static Episode StopTakenBackAtOnce(Cast cast) =>

@@ -17,7 +17,34 @@ internal static class ReleaseEpisodes
         MemoryFreedTooLate,
         ReopenedUnderAWord,
         TaskLetGoTwice,
+        SlowOptionalHandler,
     ];
+
+    // The kernel is let go when the required one is done (H4).
+    private static Episode SlowOptionalHandler(Cast cast)
+    {
+        var page = HandlerEpisodes.Handler(cast, "page", cast.Witness, EventKind.Panic) with
+        {
+            AnswersWithin = TimeSpan.FromSeconds(2),
+        };
+        return new(
+            "slow optional handler",
+            [
+                new Fault.Panic(default, cast.Victim, 8_000, cast.Between(4_000, 6_000)),
+                new Fault.Local(cast.Between(300, 400), cast.Master, EventKind.LinkChange, 0),
+            ]
+        )
+        {
+            Handlers =
+            [
+                HandlerEpisodes.Handler(cast, "drain", cast.Master, EventKind.Panic),
+                page with
+                {
+                    Declaration = page.Declaration with { Required = false },
+                },
+            ],
+        };
+    }
 
     // The clock lets the task go, as its handler hangs; that comes back as too old while a little of the window is left.
     private static Episode TaskLetGoTwice(Cast cast) =>
