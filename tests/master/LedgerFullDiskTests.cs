@@ -38,23 +38,28 @@ public sealed class LedgerFullDiskTests : IDisposable
         rest.ShouldNotContain(line => line.StartsWith("failed", StringComparison.Ordinal));
     }
 
-    // The database does not grow, and the disk is full before a checkpoint is due: as after a reader that held one back.
+    // An operator's shell has held all checkpoints back. The database need not grow, and the ledger's own reader stays connected.
     [Fact]
     public void Ledger_DiskIsFullOfItsOwnWriteAheadLog_MakesRoom()
     {
         Assert.SkipWhen(VictimProcess.NoMounts() is { } reason, VictimProcess.NoMounts() ?? "");
-        using var victim = VictimProcess.StartWithMount(folder.Path, "-t tmpfs -o size=1m none");
+        using var victim = VictimProcess.StartWithMount(folder.Path, "-t tmpfs -o size=6m none");
         victim.WaitFor("opened");
         victim.Say("read");
         victim.WaitFor("read");
-        victim.Say("checkpoint");
-        victim.WaitFor("checkpointed").ShouldBe("True");
-
-        for (var ticket = 1; ticket <= 300; ticket++)
+        victim.Say("hold");
+        string said;
+        do
         {
             victim.Say("state");
-            while (victim.WaitFor("persisted") != ticket.ToString(CultureInfo.InvariantCulture)) { }
-        }
+            said = victim.WaitFor("");
+        } while (said.StartsWith("persisted", StringComparison.Ordinal));
+
+        said.ShouldContain("full");
+
+        victim.Say("leave");
+
+        victim.WaitFor("persisted");
     }
 
     [Fact]

@@ -62,6 +62,7 @@ internal static class LedgerVictim
         );
 
         var last = opening.State.Entries is { Count: > 0 } entries ? entries[^1].Index.Value : 0;
+        Sqlite.SqliteConnection? shell = null;
         while (Console.ReadLine() is { } line)
         {
             switch (line.Split(' '))
@@ -81,18 +82,16 @@ internal static class LedgerVictim
                     last++;
                     ledger.Enqueue(new Ticket(last), Samples.State((int)last));
                     break;
-                case ["checkpoint"]:
-                    using (
-                        var shell = Sqlite.SqliteConnection.Open(
-                            Path.Combine(folder, "ledger.db"),
-                            create: false,
-                            TimeSpan.Zero
-                        )
-                    )
-                    {
-                        Tell($"checkpointed {shell.CheckpointAll()}");
-                    }
-
+                case ["hold"]:
+                    shell = Sqlite.SqliteConnection.Open(
+                        Path.Combine(folder, "ledger.db"),
+                        create: false,
+                        TimeSpan.Zero
+                    );
+                    shell.Execute("BEGIN; SELECT * FROM meta");
+                    break;
+                case ["leave"]:
+                    shell?.Dispose();
                     break;
                 case ["fill"]:
                     Fill(Path.Combine(folder, "filler"));

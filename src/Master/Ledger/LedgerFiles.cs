@@ -16,6 +16,9 @@ internal sealed class LedgerFiles(string folder)
     /// <summary>True if any byte of a database is there.</summary>
     internal bool HasDatabase => new FileInfo(Database) is { Exists: true, Length: > 0 } || File.Exists(Wal);
 
+    /// <summary>About so many pages of 4 KiB the write-ahead log has had at most.</summary>
+    internal long WalPages => new FileInfo(Wal) is { Exists: true } wal ? wal.Length / 4096 : 0;
+
     private string Wal => Database + "-wal";
 
     /// <summary>Moves all files into a folder named after the time, unchanged and under their own names.</summary>

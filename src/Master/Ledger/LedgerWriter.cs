@@ -231,7 +231,11 @@ internal sealed class LedgerWriter : IDisposable
             }
 
             // What has filled the disk may be the write-ahead log, which begins anew only behind a checkpoint.
-            Checkpoint(open);
+            if (files.WalPages > options.CheckpointPages)
+            {
+                Checkpoint(open);
+            }
+
             Use(open);
         }
         catch
