@@ -107,6 +107,53 @@ public sealed class IncidentTablesTests : IDisposable
     }
 
     [Fact]
+    public void PowerOff_Vetoed_IsClosed()
+    {
+        var asked = Opened(new NodeId(9), EventKind.PowerOff, 1);
+        Commit(
+            asked,
+            new EntryPayload.Answered(First, Verdict.Failed, 1, []),
+            new EntryPayload.Released(First, asked.Words!.Id, Verdict.Failed, ReleaseOutcome.Acked, 1)
+        );
+
+        ledger.Reader.Incidents(10, null).ShouldHaveSingleItem().CloseReason.ShouldBe("Noted");
+    }
+
+    [Fact]
+    public void Death_ToldAfterItsVictimIsBackAndThisNodeStartedAgain_IsClosed()
+    {
+        var death = Opened(new NodeId(9), EventKind.Panic, 1);
+        EntryPayload[] lives =
+        [
+            new EntryPayload.Joined(new NodeId(9), death.Life, new DiskId(9)),
+            new EntryPayload.Joined(new NodeId(9), new Life(new BootId(88), 18), new DiskId(9)),
+        ];
+        Keep(lives);
+        Restart();
+
+        ledger.Enqueue(Committed(Entry(3, 1, death)));
+        Settle();
+
+        ledger.Reader.Incidents(10, null).ShouldHaveSingleItem().CloseReason.ShouldBe("Rebooted");
+    }
+
+    [Fact]
+    public void Row_ThatAnEarlierVersionLeftOpen_IsClosedByTheNextStart()
+    {
+        var fault = Opened(new NodeId(9), EventKind.MemoryFault, 1);
+        Keep(fault);
+        using (var database = Sqlite.SqliteConnection.Open(folder.Database, create: false, TimeSpan.FromSeconds(5)))
+        {
+            database.Execute("UPDATE incidents SET state = 'open', close_reason = NULL");
+        }
+
+        Restart();
+
+        var row = ledger.Reader.Incidents(10, null).ShouldHaveSingleItem();
+        (row.CloseReason, row.Reports).ShouldBe(("Noted", 1));
+    }
+
+    [Fact]
     public void Incident_WordAfterItsEnd_IsStoredAndChangesNoOutcome()
     {
         Commit(
@@ -260,9 +307,28 @@ public sealed class IncidentTablesTests : IDisposable
         folder.Dispose();
     }
 
+    private static Entry[] LogOf(IReadOnlyList<EntryPayload> payloads) =>
+        [.. payloads.Select((payload, place) => Entry(place + 1, 1, payload))];
+
+    private void Restart()
+    {
+        ledger.Dispose();
+        var opening = folder.Open();
+        ledger = opening.Ledger;
+        opening.Condition.ShouldBe(LedgerCondition.Sound, opening.Reason);
+        ledger.Start(told.Signals);
+    }
+
+    /// <summary>Into the log, too, where a start looks for what was shown.</summary>
+    private void Keep(params IReadOnlyList<EntryPayload> payloads)
+    {
+        ledger.Enqueue(new(++ticket), State(1) with { Append = [.. LogOf(payloads)] });
+        Commit(payloads);
+    }
+
     private void Commit(params IReadOnlyList<EntryPayload> payloads)
     {
-        ledger.Enqueue(Committed([.. payloads.Select((payload, place) => Entry(place + 1, 1, payload))]));
+        ledger.Enqueue(Committed(LogOf(payloads)));
         Settle();
     }
 

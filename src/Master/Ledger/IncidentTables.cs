@@ -5,7 +5,7 @@ namespace ClusterRas.Master;
 
 /// <summary>Turns committed entries into the tables that operators read. Each entry counts once, however often it
 /// comes.</summary>
-/// <remarks>Decides nothing: what an entry means was decided when the master appended it. Runs inside the caller's
+/// <remarks>Decides nothing: what an entry does to an incident is asked of the core's book. Runs inside the caller's
 /// transaction.</remarks>
 internal sealed class IncidentTables(SqliteConnection connection, int incidentsMax, TimeProvider clock)
 {
@@ -15,68 +15,83 @@ internal sealed class IncidentTables(SqliteConnection connection, int incidentsM
     // Counted once: the caller drops this object with its connection when a transaction is rolled back.
     private long? incidents;
 
-    /// <summary>Shows entries newer than the last that was shown; others are skipped.</summary>
-    internal void Show(IEnumerable<Entry> entries)
+    private long Shown => connection.Number("SELECT shown_index FROM meta") ?? 0;
+
+    /// <summary>Shows entries newer than the last that was shown. The others, which every opening repeats, only fill the book.</summary>
+    /// <returns>The book after them.</returns>
+    internal OpenIncidents Show(IEnumerable<Entry> entries, OpenIncidents book)
     {
-        var shown = connection.Number("SELECT shown_index FROM meta") ?? 0;
-        var before = shown;
+        var shown = Shown;
         foreach (var entry in entries)
         {
-            if (entry.Index.Value > shown)
+            if (entry.Index.CompareTo(book.At) <= 0)
+            {
+                continue;
+            }
+
+            var isNew = entry.Index.Value > shown;
+            if (isNew)
             {
                 Show(entry);
-                shown = entry.Index.Value;
+            }
+
+            // An end that is repeated counts, too: earlier versions have missed some.
+            book = book.Apply(entry, out var touched);
+            foreach (var incident in touched.Where(incident => isNew || !incident.IsOpen))
+            {
+                Restate(incident);
             }
         }
 
-        if (shown > before)
+        if (book.At.Value > shown)
         {
-            Remember(shown);
+            ForgetOldest();
+            Remember(book.At.Value);
         }
+
+        return book;
     }
 
     /// <summary>Catches up with a snapshot. What it no longer tells about stays as history.</summary>
-    internal void Catch(Snapshot snapshot)
+    /// <returns>The book after it.</returns>
+    internal OpenIncidents Catch(Snapshot snapshot)
     {
-        Show(snapshot.Entries);
-        if (snapshot.LastIndex.Value < (connection.Number("SELECT shown_index FROM meta") ?? 0))
-        {
-            // Newer entries were shown already, so what the snapshot leaves out was seen here.
-            return;
-        }
+        var book = Show(snapshot.Entries, OpenIncidents.None) with { At = snapshot.LastIndex };
 
         // An entry that ended something may have been dropped together with what it ended, while this node was away.
-        connection.Execute("DELETE FROM handlers");
-        var open = new HashSet<long>();
-        foreach (var entry in snapshot.Entries)
+        CloseMissing(book);
+        if (snapshot.LastIndex.Value >= Shown)
         {
-            switch (entry.Payload)
+            connection.Execute("DELETE FROM handlers");
+            foreach (var (handler, index) in book.Book.Handlers.Values)
             {
-                case EntryPayload.Opened:
-                    open.Add(entry.Index.Value);
-                    break;
-                case EntryPayload.HandlerDeclared or EntryPayload.HandlerDropped:
-                    Show(entry);
-                    break;
+                Declare(index, handler);
             }
+
+            Remember(snapshot.LastIndex.Value);
         }
 
-        var missing = new List<long>();
-        var statement = connection.Statement("SELECT id FROM incidents WHERE state = 'open'");
-        while (statement.Step())
+        return book;
+    }
+
+    private void CloseMissing(OpenIncidents known)
+    {
+        var open = new List<IncidentId>();
+        var rows = connection
+            .Statement("SELECT id FROM incidents WHERE state = 'open' AND id <= ?1")
+            .Bind(1, known.At.Value);
+        while (rows.Step())
         {
-            missing.Add(statement.Long(0));
+            open.Add(new IncidentId(new LogIndex(rows.Long(0))));
         }
 
-        foreach (var id in missing.Where(id => !open.Contains(id)))
+        foreach (var id in open.Except(known.Book.Incidents.Keys))
         {
             connection
                 .Statement("UPDATE incidents SET state = 'closed', close_reason = 'WhileAway' WHERE id = ?1")
-                .Bind(1, id)
+                .Bind(1, id.Index.Value)
                 .Run();
         }
-
-        Remember(snapshot.LastIndex.Value);
     }
 
     private void Show(Entry entry)
@@ -88,9 +103,6 @@ internal sealed class IncidentTables(SqliteConnection connection, int incidentsM
                 break;
             case EntryPayload.Reported reported:
                 Report(entry.Index, reported.Incident, reported.Words, reported.AgeMs, reported.LeftMs);
-                break;
-            case EntryPayload.Joined joined:
-                Join(entry.Index, joined);
                 break;
             case EntryPayload.Answered answered:
                 Answer(entry.Index, answered);
@@ -105,9 +117,6 @@ internal sealed class IncidentTables(SqliteConnection connection, int incidentsM
                     .Bind(2, entry.Index.Value)
                     .Run();
                 break;
-            case EntryPayload.Closed closed:
-                Close(entry.Index, closed);
-                break;
             case EntryPayload.HandlerDeclared declared:
                 Declare(entry.Index, declared.Handler);
                 break;
@@ -115,7 +124,7 @@ internal sealed class IncidentTables(SqliteConnection connection, int incidentsM
                 connection.Statement("DELETE FROM handlers WHERE name = ?1").Bind(1, dropped.Name).Run();
                 break;
             default:
-                // The others (first entry, group) concern no incident; unknown kinds stay in table entries.
+                // The others have no row of their own; unknown kinds stay in table entries.
                 break;
         }
     }
@@ -142,61 +151,31 @@ internal sealed class IncidentTables(SqliteConnection connection, int incidentsM
             .Bind(12, LedgerSchema.Spell(clock.GetUtcNow()))
             .Run();
         incidents++;
-        if (opened.Kind.IsOnlyNoted())
-        {
-            // Nobody decides anything about these: told, and over.
-            Close(entry.Index, new EntryPayload.Closed(new IncidentId(entry.Index), CloseReason.Noted, ""));
-        }
-
         if (opened.Words is { } words)
         {
             Report(entry.Index, new IncidentId(entry.Index), words, opened.AgeMs, opened.LeftMs);
         }
-
-        ForgetOldest();
     }
 
-    private void Close(LogIndex index, EntryPayload.Closed closed) =>
+    private void Restate(Incident incident) =>
         connection
             .Statement(
-                "UPDATE incidents SET state = 'closed', closed_index = ?2, close_reason = ?3, closed_by = ?4 "
+                "UPDATE incidents SET boot = ?2, kind = ?3, state = ?4, closed_index = ?5, close_reason = ?6, closed_by = ?7 "
                     + "WHERE id = ?1 AND state = 'open'"
             )
-            .Bind(1, closed.Incident.Index.Value)
-            .Bind(2, index.Value)
-            .Bind(3, closed.Reason.ToString())
-            .Bind(4, closed.By)
+            .Bind(1, incident.Id.Index.Value)
+            .Bind(2, LedgerSchema.Spell(incident.Life.Boot.Value))
+            .Bind(3, incident.Kind.ToString())
+            .Bind(4, incident.IsOpen ? "open" : "closed")
+            .Bind(5, incident.ClosedAt?.Value)
+            .Bind(6, incident.Closed?.ToString())
+            .Bind(7, incident.IsOpen ? null : incident.ClosedBy)
             .Run();
-
-    // No entry of its own says that these end: a new life does (protocol.md 2). Words that named a tag alone find their life here.
-    private void Join(LogIndex index, EntryPayload.Joined joined)
-    {
-        connection
-            .Statement(
-                "UPDATE incidents SET boot = ?3 WHERE victim = ?1 AND state = 'open' AND boot = ?4 AND tag = ?2 AND tag <> 0"
-            )
-            .Bind(1, joined.Node.Value)
-            .Bind(2, joined.Life.Tag)
-            .Bind(3, LedgerSchema.Spell(joined.Life.Boot.Value))
-            .Bind(4, LedgerSchema.Spell(UInt128.Zero))
-            .Run();
-        connection
-            .Statement(
-                "UPDATE incidents SET state = 'closed', closed_index = ?4, close_reason = ?5, closed_by = '' "
-                    + "WHERE victim = ?1 AND state = 'open' AND NOT (boot = ?2 AND tag = ?3)"
-            )
-            .Bind(1, joined.Node.Value)
-            .Bind(2, LedgerSchema.Spell(joined.Life.Boot.Value))
-            .Bind(3, joined.Life.Tag)
-            .Bind(4, index.Value)
-            .Bind(5, nameof(CloseReason.Rebooted))
-            .Run();
-    }
 
     private void Report(LogIndex index, IncidentId incident, Words words, long ageMs, long? leftMs)
     {
         var id = incident.Index.Value;
-        var read = connection.Statement("SELECT reports, kind, state FROM incidents WHERE id = ?1").Bind(1, id);
+        var read = connection.Statement("SELECT reports, state FROM incidents WHERE id = ?1").Bind(1, id);
         if (!read.Step())
         {
             // Its incident is older than what is kept here.
@@ -204,20 +183,17 @@ internal sealed class IncidentTables(SqliteConnection connection, int incidentsM
         }
 
         var reports = read.Long(0);
-        _ = Enum.TryParse<EventKind>(read.Text(1), out var kind);
-        var open = read.Text(2) == "open";
+        var open = read.Text(1) == "open";
         read.Clear();
 
         // F4: a word on a closed claim changes no outcome.
-        var grows = open && words.Kind.IsFatal() && kind.IsFatal() && words.Kind > kind;
         connection
             .Statement(
-                "UPDATE incidents SET reports = reports + 1, kind = ?2, "
-                    + "left_ms = CASE WHEN ?3 IS NULL THEN left_ms ELSE min(ifnull(left_ms, ?3), ?3) END WHERE id = ?1"
+                "UPDATE incidents SET reports = reports + 1, "
+                    + "left_ms = CASE WHEN ?2 IS NULL THEN left_ms ELSE min(ifnull(left_ms, ?2), ?2) END WHERE id = ?1"
             )
             .Bind(1, id)
-            .Bind(2, (grows ? words.Kind : kind).ToString())
-            .Bind(3, open ? leftMs : null)
+            .Bind(2, open ? leftMs : null)
             .Run();
         if (reports >= ReportsMax)
         {

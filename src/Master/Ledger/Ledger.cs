@@ -35,7 +35,7 @@ public sealed class Ledger : IDisposable
         Reader = reader;
     }
 
-    /// <summary>The incident tables, for the console and <c>rasctl</c>.</summary>
+    /// <summary>The incident tables, as an operator's own query finds them.</summary>
     public LedgerReader Reader { get; }
 
     /// <summary>Opens the ledger in the folder, or makes one. One that fails a check (B5) is set aside, never

@@ -21,6 +21,7 @@ internal sealed class LedgerWriter : IDisposable
     private SqliteConnection? connection;
     private LogTables? log;
     private IncidentTables? incidents;
+    private OpenIncidents book = OpenIncidents.None;
     private HighWaterMark at;
     private bool unmarked;
     private bool syncs;
@@ -60,7 +61,7 @@ internal sealed class LedgerWriter : IDisposable
         var durable = group.Any(work => work.IsDurable);
         var (open, logTables, incidentTables) = Connected();
 
-        var next = at;
+        var (next, nextBook) = (at, book);
         try
         {
             Sync(open, durable);
@@ -73,10 +74,10 @@ internal sealed class LedgerWriter : IDisposable
                         next = logTables.Apply(write.Change, next);
                         break;
                     case LedgerWork.Committed committed:
-                        incidentTables.Show(committed.Entries);
+                        nextBook = incidentTables.Show(committed.Entries, nextBook);
                         break;
                     case LedgerWork.Restored restored:
-                        incidentTables.Catch(restored.Snapshot);
+                        nextBook = incidentTables.Catch(restored.Snapshot);
                         break;
                 }
             }
@@ -101,7 +102,7 @@ internal sealed class LedgerWriter : IDisposable
             throw;
         }
 
-        at = next;
+        (at, book) = (next, nextBook);
         unmarked = durable;
         return true;
     }

@@ -231,6 +231,7 @@ internal sealed class Cluster : IDisposable
             if (host.Process?.Status is { } status)
             {
                 See(new Sighting.Told(Now, host.Node, status));
+                host.Disk.CompareTables(status);
             }
         }
     }

@@ -193,6 +193,16 @@ internal sealed class Disk(Cluster cluster, Host host, DiskId id, Prng chance)
         return opening.State;
     }
 
+    /// <summary>At the end of a life: the tables of a real ledger say what its node knows.</summary>
+    public void CompareTables(NodeStatus status)
+    {
+        _ = WriteLedger();
+        if (ledger is not null && TableStory.Difference(ledger.Open.Reader, status.Book) is { } difference)
+        {
+            cluster.See(new Sighting.Broke(cluster.Now, host.Node, difference));
+        }
+    }
+
     private void Begin()
     {
         (inFlight, var earlier) = ([.. waiting], writer);
