@@ -242,6 +242,7 @@ static bool obey(char *text)
            (strcmp(verb, "import-held") == 0 && set_flag(&sim_world.is_import_held, first)) ||
            (strcmp(verb, "import-waits") == 0 && atomic_load(&sim_world.imports_waiting) > 0) ||
            (strcmp(verb, "receive-status") == 0 && set_number(&sim_world.receive_status, first)) ||
+           (strcmp(verb, "damage-over") == 0 && set_number(&sim_world.damage_over, first)) ||
            (strcmp(verb, "rearms-refused") == 0 && set_number(&sim_world.rearms_refused, first)) ||
            (strcmp(verb, "rearms-taken") == 0 && atomic_load(&sim_world.rearms_refused) <= 0) ||
            (strcmp(verb, "late-ms") == 0 && set_number(&sim_world.late_ms, first)) ||

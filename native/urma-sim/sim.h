@@ -153,6 +153,7 @@ struct sim_world {
     atomic_int late_ms;
     atomic_int spurious_wakes;
     atomic_int receive_status;
+    atomic_int damage_over;
     atomic_int rearms_refused;
     atomic_int imports_waiting;
     atomic_bool init_hangs;

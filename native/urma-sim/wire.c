@@ -325,6 +325,14 @@ static void stall(struct sim_connection *connection)
     want(connection, 0);
 }
 
+static void damage(const struct sim_receive *slot, ssize_t length)
+{
+    int over = atomic_load(&sim_world.damage_over);
+    if (over > 0 && length > over && atomic_compare_exchange_strong(&sim_world.damage_over, &over, 0)) {
+        *(unsigned char *)slot->address ^= 1;
+    }
+}
+
 static void place(struct sim_connection *connection, const struct packet *packet, ssize_t length, bool is_cut_short)
 {
     struct sim_jfr *jfr = connection->jetty->jfr;
@@ -333,6 +341,7 @@ static void place(struct sim_connection *connection, const struct packet *packet
     jfr->first = (jfr->first + 1) % jfr->depth;
     jfr->count--;
     connection->peer = packet->from;
+    damage(slot, length);
     record.status = is_cut_short ? URMA_CR_LOC_LEN_ERR : (urma_cr_status_t)atomic_load(&sim_world.receive_status);
     record.user_ctx = slot->user_ctx;
     record.opcode = URMA_CR_OPC_SEND;

@@ -7,6 +7,9 @@ namespace ClusterRas.Transport.Urma;
 /// <remarks>A message stays in its slot until its turn; slots of which nothing more is needed are posted again at once.</remarks>
 internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) : IThreadPoolWorkItem
 {
+    // About 2 s: an adapter that sends again has done so several times by then. Looks, so that a standstill does not count.
+    private const int GapLooksMax = 20;
+
     private readonly Lock gate = new();
     private readonly (int Slot, int Length, Instant At)[] waiting = NewRing(window);
     private readonly StagingBuffer whole = new();
@@ -14,6 +17,7 @@ internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) 
     private uint taken;
     private uint told;
     private uint total;
+    private int gapLooks;
     private bool isRunning;
 
     /// <summary>How many have been taken.</summary>
@@ -58,6 +62,16 @@ internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) 
 
             place = (slot, length, at);
             return true;
+        }
+    }
+
+    /// <summary>To be called at each tick of the port.</summary>
+    /// <returns>True, once: messages have waited for long behind one that does not come.</returns>
+    public bool LookForGap()
+    {
+        lock (gate)
+        {
+            return !HasNext() && Array.Exists(waiting, static place => place.Slot >= 0) && ++gapLooks == GapLooksMax;
         }
     }
 
@@ -161,6 +175,7 @@ internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) 
             (slot, length, at) = place;
             place.Slot = -1;
             next++;
+            gapLooks = 0;
             return true;
         }
     }

@@ -121,10 +121,19 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
     public void NotePoisoned(UrmaStatus status) =>
         Note(default(LinkNews) with { Status = status, Tag = session?.Tag ?? 0 });
 
-    /// <summary>Sees whether the peer is still there, where nothing else does.</summary>
+    /// <summary>Sees whether the peer is still there, and all that it has sent, where nothing else does; on the port's thread.</summary>
     public void Tick()
     {
-        if (session is { CanSend: true } present && present.Quiet >= transport.Options.ProbeAfter)
+        if (session is not { CanSend: true } present)
+        {
+            return;
+        }
+
+        if (present.LookForGap())
+        {
+            Watch(EndAfterAsync(present, TimeSpan.Zero, "a piece of a frame is missing", isTold: true));
+        }
+        else if (present.Quiet >= transport.Options.ProbeAfter)
         {
             present.Say(present.NewPacket(PacketKind.Probe));
         }
@@ -342,7 +351,8 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
 
     private async Task EndAfterAsync(UrmaSession which, TimeSpan time, string reason, bool isTold)
     {
-        await Task.WhenAny(Task.Delay(time, which.Stop)).ConfigureAwait(false);
+        // Never on the caller's thread, which may be the port's.
+        await Task.WhenAny(Task.Delay(time, which.Stop)).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         End(which, LinkLoss.Closed, reason, isTold);
     }
 }

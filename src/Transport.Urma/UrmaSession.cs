@@ -201,6 +201,9 @@ internal sealed class UrmaSession : IDisposable
         return true;
     }
 
+    /// <inheritdoc cref="ReceiveLane.LookForGap" />
+    public bool LookForGap() => Array.Exists(receives, static lane => lane.LookForGap());
+
     /// <summary>The peer has ended it: what it sent before is still handed up.</summary>
     public void NoteBye(uint events, uint bulk, bool isOfLink)
     {

@@ -30,7 +30,7 @@ public sealed record UvbTransportOptions
     /// <summary>Longest pause between two attempts. Default 1 s.</summary>
     public TimeSpan RedialMax { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>A session that ends sooner counts as a failed attempt. Default 1 s.</summary>
+    /// <summary>A session or a port that ends sooner counts as a failed attempt. Default 1 s.</summary>
     public TimeSpan LivesFor { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>An open link on which nothing was said for so long says something, to see whether it is answered. Default 500 ms.</summary>

@@ -260,13 +260,16 @@ internal sealed class WireRoad(LinkId id, int wireCount, Action<LinkId, int, Mes
             return -1;
         }
 
-        var best = Array.FindIndex(open, isOpen => isOpen);
-        for (var place = best; place >= 0 && place < open.Length; place++)
+        // Where all are in doubt they take turns: the best one may be the one that carries nothing.
+        var best = -1;
+        for (var place = 0; place < open.Length; place++)
         {
             if (open[place] && doubtedUntil[place] <= now)
             {
                 return place;
             }
+
+            best = open[place] && (best < 0 || doubtedUntil[place] < doubtedUntil[best]) ? place : best;
         }
 
         return best;

@@ -20,6 +20,12 @@ public interface INativeLink<out TAddress>
 
     /// <summary>Done when nothing of it is left: only then may the one that takes its place begin.</summary>
     Task Gone { get; }
+
+    /// <summary>It runs no more, and will not again.</summary>
+    void NoteGone();
+
+    /// <summary>Its rail has no port: why, in one line.</summary>
+    void NoteNoPort(string reason);
 }
 
 /// <summary>One address of this machine, and the links that leave from it.</summary>

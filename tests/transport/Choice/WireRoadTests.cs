@@ -3,7 +3,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Transport.Tests;
 
-/// <summary>What a link makes of a refusal on its last wire while a native one is open.</summary>
+/// <summary>What a link makes of doubts, and of a refusal on its last wire while a native one is open.</summary>
 public sealed class WireRoadTests
 {
     private const int Native = 0;
@@ -15,6 +15,22 @@ public sealed class WireRoadTests
 
     private readonly RecordingSink sink = new();
     private readonly WireRoad road = new(Link, 2);
+
+    [Fact]
+    public void Wires_AllInDoubt_TakeTurns()
+    {
+        Open(Native, Last);
+        var used = new List<int>();
+
+        for (var second = 0; second < 4; second++)
+        {
+            var now = Instant.Zero + TimeSpan.FromSeconds(second);
+            road.Doubt(now + TimeSpan.FromSeconds(5));
+            used.Add(road.InUse(now));
+        }
+
+        used.ShouldBe([Last, Native, Last, Native]);
+    }
 
     [Fact]
     public async Task Refusal_WhereAnAgentHasListened_EndsTheLinkAtOnce()

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Transport.Urma;
 using ClusterRas.Transport.Urma.Native;
 
 namespace ClusterRas.Transport.Tests;
@@ -108,6 +109,21 @@ public sealed class UrmaSimFaultTests : IDisposable
     }
 
     [Fact]
+    public async Task Piece_WithADamagedHeader_IsALinkThatBeginsAnew()
+    {
+        await using var pair = new UrmaPair();
+        await pair.StartAsync();
+        Simulation.Command($"damage-over {Packet.Size + SessionOffer.Size}");
+
+        pair.A.Send(pair.ToB(Die0), Said.Word(1));
+
+        await Until.SoAsync(() =>
+            pair.A.Send(pair.ToB(Die0), Said.Word(2)) == SendOutcome.Queued && pair.AtB.Frames(pair.ToA(Die0)).Any()
+        );
+        pair.AtB.Frames(pair.ToA(Die0)).First().Sequence.ShouldBe(2UL);
+    }
+
+    [Fact]
     public async Task Receiver_NotReadyForALittle_LosesNothing()
     {
         await using var pair = new UrmaPair();
@@ -178,6 +194,7 @@ public sealed class UrmaSimFaultTests : IDisposable
                     "late-ms 0",
                     "receive-status 0",
                     "rearms-refused 0",
+                    "damage-over 0",
                 ]
         )
         {

@@ -1,0 +1,221 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace ClusterRas.Transport;
+
+/// <summary>One address of this node on a native wire: finds its port, runs its links on it, and begins again when that is lost.</summary>
+/// <typeparam name="TLink">The wire's links.</typeparam>
+/// <typeparam name="TPort">What its driver opens.</typeparam>
+/// <param name="livesFor">A port that is lost sooner counts as a failed attempt.</param>
+/// <param name="lookAgainAfter">Pause after a failed attempt.</param>
+[SuppressMessage(
+    "Reliability",
+    "CA1001",
+    Justification = "Whoever ends it may come after its end; the sources hold no handle."
+)]
+public abstract class NativeRail<TLink, TPort>(TimeSpan livesFor, TimeSpan lookAgainAfter) : INativeRail<TLink>
+    where TLink : class, INativeLink<INativeAddress>
+    where TPort : class, IDisposable
+{
+    private readonly Lock gate = new();
+    private readonly Dictionary<TLink, CancellationTokenSource> runs = [];
+    private readonly CancellationTokenSource leaving = new();
+    private readonly TaskCompletionSource looked = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile TLink[] links = [];
+    private PortUse? present;
+    private CancellationTokenSource? lost;
+    private string? lastReason;
+    private bool isOutgrown;
+    private long strangers;
+
+    /// <inheritdoc />
+    public Task Looked => looked.Task;
+
+    /// <summary>Those of the present map; from any thread.</summary>
+    protected ReadOnlySpan<TLink> Links => links;
+
+    /// <inheritdoc />
+    public void Follow(TLink[] next)
+    {
+        lock (gate)
+        {
+            var before = links;
+            links = next;
+            Index(next);
+            foreach (var gone in before.Except(next))
+            {
+                if (runs.TryGetValue(gone, out var run))
+                {
+                    _ = run.CancelAsync();
+                }
+                else
+                {
+                    gone.NoteGone();
+                }
+            }
+
+            if (present is { } use)
+            {
+                Begin(next.Except(before), use);
+            }
+        }
+    }
+
+    /// <inheritdoc />
+    public void Leave()
+    {
+        Follow([]);
+        _ = leaving.CancelAsync();
+    }
+
+    /// <inheritdoc />
+    public async Task RunAsync(CancellationToken ending)
+    {
+        using var stopping = CancellationTokenSource.CreateLinkedTokenSource(ending, leaving.Token);
+        var stop = stopping.Token;
+        while (!stop.IsCancellationRequested)
+        {
+            using var gone = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            lost = gone;
+            string? reason = null;
+            var port = await DriverCall
+                .RunAsync(() => TryOpen(out reason), () => NoteNoPort(DriverCall.NoAnswer), stop)
+                .ConfigureAwait(false);
+            var openedAt = MonotonicClock.Now;
+            looked.TrySetResult();
+            if (port is not null)
+            {
+                lastReason = null;
+                using (port)
+                {
+                    await UseAsync(port, gone.Token).ConfigureAwait(false);
+                }
+
+                reason = "the device was lost";
+            }
+
+            if (stop.IsCancellationRequested || Interlocked.Exchange(ref isOutgrown, false))
+            {
+                continue;
+            }
+
+            NoteNoPort(reason ?? "no reason was given");
+
+            // Nobody is heard meanwhile: a port that has served is tried again at once.
+            if (port is null || MonotonicClock.Now - openedAt < livesFor)
+            {
+                await Task.WhenAny(Task.Delay(lookAgainAfter, stop)).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>These are to be found by their peers' addresses from now on; called before any of them begins.</summary>
+    protected abstract void Index(TLink[] next);
+
+    /// <summary>Calls the driver, on a thread that may hang.</summary>
+    /// <returns>Null: there is no port, for that reason.</returns>
+    protected abstract TPort? TryOpen(out string? reason);
+
+    /// <summary>Calls <see cref="RunLinksAsync"/>; the port is disposed when this is done.</summary>
+    protected abstract Task UseAsync(TPort port, CancellationToken stop);
+
+    /// <summary>For the log; not called again while the reason stays.</summary>
+    protected abstract void TellNoPort(string reason);
+
+    /// <summary>Runs the links that there are and that come; done when stopped and all have ended.</summary>
+    /// <param name="run">Starts one on another thread, and does not wait.</param>
+    /// <param name="linksMax">With more the port is opened anew.</param>
+    protected async Task RunLinksAsync(Func<TLink, CancellationToken, Task> run, int linksMax, CancellationToken stop)
+    {
+        var use = new PortUse(run, linksMax, new RunningTasks(), stop);
+        lock (gate)
+        {
+            present = use;
+            Begin(links, use);
+        }
+
+        await Task.WhenAny(Task.Delay(Timeout.Infinite, stop)).ConfigureAwait(false);
+        lock (gate)
+        {
+            present = null;
+        }
+
+        await use.Running.WhenEndedAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>The port is to be opened anew; from any thread.</summary>
+    /// <returns>False: it is ending already.</returns>
+    protected bool GiveUpPort()
+    {
+        if (lost is not { IsCancellationRequested: false } inUse)
+        {
+            return false;
+        }
+
+        _ = inUse.CancelAsync();
+        return true;
+    }
+
+    /// <summary>Counts a message that was not taken.</summary>
+    /// <returns>True at 1, 2, 4, 8...: whoever floods us shall not flood the log.</returns>
+    protected bool IsStrangerToTell(out long count) => long.IsPow2(count = Interlocked.Increment(ref strangers));
+
+    private void NoteNoPort(string reason)
+    {
+        if (reason != lastReason)
+        {
+            TellNoPort(reason);
+            lastReason = reason;
+        }
+
+        foreach (var link in links)
+        {
+            link.NoteNoPort(reason);
+        }
+
+        looked.TrySetResult();
+    }
+
+    private void Begin(IEnumerable<TLink> added, PortUse use)
+    {
+        if (links.Length > use.LinksMax)
+        {
+            isOutgrown = true;
+            GiveUpPort();
+            return;
+        }
+
+        foreach (var link in added)
+        {
+            var stop = CancellationTokenSource.CreateLinkedTokenSource(use.Stop);
+            runs.Add(link, stop);
+            use.Running.Add(ForgetAfterAsync(link, use.Run(link, stop.Token)));
+        }
+    }
+
+    private async Task ForgetAfterAsync(TLink link, Task run)
+    {
+        try
+        {
+            await run.ConfigureAwait(false);
+        }
+        finally
+        {
+            lock (gate)
+            {
+                runs.Remove(link);
+                if (!links.Contains(link))
+                {
+                    link.NoteGone();
+                }
+            }
+        }
+    }
+
+    /// <summary>A port while it is there.</summary>
+    private sealed record PortUse(
+        Func<TLink, CancellationToken, Task> Run,
+        int LinksMax,
+        RunningTasks Running,
+        CancellationToken Stop
+    );
+}
