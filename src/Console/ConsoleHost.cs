@@ -121,6 +121,8 @@ public sealed class ConsoleHost : IAsyncDisposable
 
         if (
             context.Request.Headers.Origin.ToString() is { Length: > 0 } origin
+            // It is said back, and no header takes other letters.
+            && !origin.AsSpan().ContainsAnyExceptInRange('!', '~')
             && Uri.TryCreate(origin, UriKind.Absolute, out var from)
         )
         {

@@ -65,7 +65,6 @@ internal sealed class Daemon : IAsyncDisposable
     /// <exception cref="LedgerException">The ledger cannot be used; the message says why and what to do.</exception>
     /// <exception cref="IOException">The recording cannot be begun.</exception>
     /// <exception cref="UnauthorizedAccessException">As before.</exception>
-    /// <exception cref="MapException">The node may not listen where the ledger's map has it.</exception>
     public Daemon(NodeOptions options, ILoggerFactory logs, Task stopped)
     {
         this.logs = logs;
@@ -386,7 +385,7 @@ internal sealed class Daemon : IAsyncDisposable
                 Feed,
                 view,
                 map,
-                new MapDoor(Feed, wishes, Post),
+                new MapDoor(options, Feed, wishes, Post),
                 wishes,
                 handover,
                 new Drain(Feed, wishes, Post, map.Name),

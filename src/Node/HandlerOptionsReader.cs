@@ -128,7 +128,7 @@ internal static class HandlerOptionsReader
             : new ExecutableHandlerOptions(
                 new HandlerDeclaration(
                     head[0],
-                    new([.. kinds]),
+                    new([.. kinds.Distinct()]),
                     TimeSpan.FromMilliseconds(deadlineMs),
                     head.Contains("required"),
                     head.Contains("idempotent"),

@@ -37,7 +37,7 @@ internal sealed class ListenPlan(IReadOnlyList<string> given, bool isInsecure)
             if (!IPAddress.TryParse(address.Host, out var ip))
             {
                 problems.Add(
-                    $"{node.Name} would listen on {address}: expected an IP address of this machine, not a name"
+                    $"{node.Name} would listen on {address}: expected an IP address of this machine, not a name; or one by --listen"
                 );
             }
             else if (!IPAddress.IsLoopback(ip) && !isInsecure)

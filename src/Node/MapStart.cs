@@ -6,9 +6,6 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Node;
 
-/// <summary>This node cannot start with the map that it is given; the message says why and what to do.</summary>
-internal sealed class MapException(string message) : Exception(message);
-
 /// <summary>What a start makes of the file and of the ledger's map (docs/adr/0017-live-map.md).</summary>
 internal static class MapStart
 {
@@ -25,7 +22,6 @@ internal static class MapStart
     /// no other start waits.</remarks>
     /// <param name="isHere">This machine has the address, now: <see cref="IsHere"/>.</param>
     /// <param name="isStoppedWithin">Waits so long, or until this process is to end: then true.</param>
-    /// <exception cref="MapException">The node may not listen where the ledger's map has it.</exception>
     public static ImmutableArray<HostPort> Listen(
         ILogger log,
         NodeOptions options,
@@ -49,9 +45,9 @@ internal static class MapStart
         var listen = options.Listening.For(map.Topology[options.Node.Id], problems);
         if (problems.Count > 0)
         {
-            throw new MapException(
-                $"map version {map.Version} of the ledger is newer than {options.TopologyPath}: {string.Join("; ", problems)}"
-            );
+            // A node that does not start hears no kernel, and cannot be given a better map.
+            log.MapPlaceRefused(map.Version, string.Join("; ", problems), options.TopologyPath);
+            return options.Listen;
         }
 
         var places = PlacesHere(listen, options.Listen, isHere);

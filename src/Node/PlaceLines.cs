@@ -24,4 +24,11 @@ internal static partial class PlaceLines
         HostPort place,
         string path
     );
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        EventName = "map.place_refused",
+        Message = "By map version {Version} of the ledger {Problem}. Listening where {Path} has it"
+    )]
+    public static partial void MapPlaceRefused(this ILogger log, long version, string problem, string path);
 }

@@ -210,8 +210,7 @@ static async Task<(int Status, NodeOptions? Next)> RunOnceAsync(
     {
         daemon = new Daemon(options, logs, stopped);
     }
-    catch (Exception error)
-        when (error is LedgerException or MapException or IOException or UnauthorizedAccessException)
+    catch (Exception error) when (error is LedgerException or IOException or UnauthorizedAccessException)
     {
         log.Failed(error.Message);
         return (1, null);

@@ -333,6 +333,7 @@ public sealed class NotificationFileReader
                 Format.Expected,
                 guess is null ? "write one of these" : $"did you mean \"{guess}\"?"
             );
+            return NotificationFile.Formats[0];
         }
 
         return text.Value;

@@ -12,6 +12,9 @@ internal sealed class BeatDoor : IDisposable
     /// <summary>Fits a packet of the smallest IPv6 network, so that none is cut into pieces.</summary>
     public const int BytesMax = 1200;
 
+    // Under a flood there is always another: the beats that were read, and the other door, would wait for its end.
+    private const int TakenAtOnceMax = 1024;
+
     private static readonly MessageParser<Beat> Parser = Beat.Parser.WithDiscardUnknownFields(true);
 
     // Apart, since a full buffer must hold up nobody who sends, and reading waits.
@@ -75,7 +78,7 @@ internal sealed class BeatDoor : IDisposable
     /// <exception cref="ObjectDisposedException">The door is closed.</exception>
     public void TakeAll(byte[] buffer, List<Beat> beats)
     {
-        while (true)
+        for (var count = 0; count < TakenAtOnceMax; count++)
         {
             var length = Incoming.Receive(buffer, 0, buffer.Length, SocketFlags.None, out var error);
             if (error is SocketError.Success)
@@ -99,13 +102,9 @@ internal sealed class BeatDoor : IDisposable
 
     private static void Take(ReadOnlySpan<byte> bytes, List<Beat> beats)
     {
-        try
+        if (ProtoBytes.TryParse(Parser, bytes, out var beat, out _))
         {
-            beats.Add(Parser.ParseFrom(bytes));
-        }
-        catch (InvalidProtocolBufferException)
-        {
-            // Not one of ours.
+            beats.Add(beat);
         }
     }
 }

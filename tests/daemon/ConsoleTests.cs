@@ -82,6 +82,10 @@ public sealed class ConsoleTests : IDisposable
         friend.Headers.Add("Origin", $"http://{cluster[2].Node.Dies[0].Grpc}");
         (await http.SendAsync(friend)).Headers.Contains("Access-Control-Allow-Origin").ShouldBeTrue();
 
+        using var odd = new HttpRequestMessage(HttpMethod.Get, Address(cluster[1], "api/overview"));
+        odd.Headers.TryAddWithoutValidation("Origin", $"http://{cluster[2].Node.Dies[0].Grpc}/\u007f");
+        (await http.SendAsync(odd)).StatusCode.ShouldBe(HttpStatusCode.OK);
+
         using var foe = new HttpRequestMessage(HttpMethod.Get, Address(cluster[1], "api/overview"));
         foe.Headers.Add("Origin", "http://127.0.0.1:1");
         (await http.SendAsync(foe)).Headers.Contains("Access-Control-Allow-Origin").ShouldBeFalse();

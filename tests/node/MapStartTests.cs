@@ -45,6 +45,10 @@ public sealed class MapStartTests
     }
 
     [Fact]
+    public void Place_WhereThisNodeMayNotListen_IsTheFiles() =>
+        Listen(["127.0.0.9:7400"], ["localhost:7400"]).ShouldBe(["127.0.0.9:7400"]);
+
+    [Fact]
     public void Place_OfOneRailAlone_IsTheFiles() =>
         Listen(["127.0.0.9:7400", "127.0.1.9:7400"], [Elsewhere, "127.0.1.8:7400"])
             .ShouldBe(["127.0.0.9:7400", "127.0.1.8:7400"]);

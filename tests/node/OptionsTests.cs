@@ -78,6 +78,44 @@ public sealed class OptionsTests : IDisposable
         options.ShouldNotBeNull().Wires.ShouldBe(expected);
     }
 
+    // No node can read an entry with more kinds than there are.
+    [Fact]
+    public void Handler_WithAKindSaidAgain_HasItOnce()
+    {
+        var (options, _) = NodeOptionsReader.Read(
+            Raw(null) with
+            {
+                Topology = Written("map.json", Map("")),
+                Data = folder,
+                Node = "n2",
+                Handlers = [$"x:{string.Join('+', Enumerable.Repeat("panic", 8))}:5000=/bin/true"],
+            }
+        );
+
+        options.ShouldNotBeNull().Handlers.ShouldHaveSingleItem().Declaration.Kinds.ShouldBe([EventKind.Panic]);
+    }
+
+    [Fact]
+    public void Channel_OfAnUnknownFormat_IsToldAndNeverThrows()
+    {
+        var file = Written(
+            "channels.json",
+            """{ "version": 1, "channels": [ { "name": "c", "webhook": "http://127.0.0.1/", "format": "slak" } ] }"""
+        );
+
+        var (_, problems) = NodeOptionsReader.Read(
+            Raw(null) with
+            {
+                Topology = Written("map.json", Map("")),
+                Data = folder,
+                Node = "n2",
+                Notifications = file,
+            }
+        );
+
+        problems.ShouldHaveSingleItem().ShouldContain("did you mean \"slack\"?");
+    }
+
     [Fact]
     public void File_SaysWhatTheCommandLineDoesNot()
     {

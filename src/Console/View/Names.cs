@@ -6,8 +6,6 @@ namespace ClusterRas.Console.View;
 /// <summary>What numbers and enumerations are called on the page.</summary>
 internal static class Names
 {
-    private const int TextCharsMax = 512;
-
     public static string Of(this NodeStatus status, NodeId node) =>
         FormerNode.NameOf(node, status.Map.Topology, status.Map.Former);
 
@@ -136,7 +134,7 @@ internal static class Names
             EventDetail.LinkChange link => FormattableString.Invariant(
                 $"port {link.PortId} to CNA {link.Cna.Value} is {(link.Up ? "up" : "down")}"
             ),
-            EventDetail.Text text => text.Value.Length > TextCharsMax ? text.Value[..TextCharsMax] : text.Value,
+            EventDetail.Text text => FreeText.Clip(text.Value),
             EventDetail.Unknown => "told by a newer version",
             _ => "",
         };

@@ -295,6 +295,12 @@ internal static partial class LogBook
             "If the node was moved back: nothing, it reads the newest map now. Else: is the adapter of the new address up (ip address)? Then start rasd again."
         ),
         new(
+            "map.place_refused",
+            "The map",
+            "The ledger's map has this node at a name, or at an address that needs --insecure. It listens where its file, an earlier map, has it; the others dial the map's address.",
+            "Apply a map with an address where it may listen, or start rasd with --listen or --insecure, as the line says."
+        ),
+        new(
             "map.file_unknown",
             "The map",
             "The file is no map that the ledger knows; it changes nothing.",

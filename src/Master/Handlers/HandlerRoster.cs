@@ -1,3 +1,4 @@
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Master.Handlers;
@@ -179,7 +180,7 @@ public sealed class HandlerRoster(Action<Input> into, TimeProvider time)
     }
 
     private static HandlerResult Result(HandlerCall call, HandlerOutcome outcome, string message) =>
-        new(call.Handler, outcome, 0, message.Length > 512 ? message[..512] : message);
+        new(call.Handler, outcome, 0, FreeText.Clip(message));
 
     private void TellPresent() => into(new Input.HandlersPresent(new([.. present.Keys])));
 

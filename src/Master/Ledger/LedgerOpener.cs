@@ -150,7 +150,9 @@ internal sealed class LedgerOpener(LedgerOptions options, LedgerCodec codec)
         }
 
         // The core does not say these again, and what the next entry means depends on them.
-        var shown = sound.State.Entries.TakeWhile(entry => entry.Index.CompareTo(sound.State.CommitIndex) <= 0).ToArray();
+        var shown = sound
+            .State.Entries.TakeWhile(entry => entry.Index.CompareTo(sound.State.CommitIndex) <= 0)
+            .ToArray();
         if (shown.Length > 0)
         {
             writer.Commit([new LedgerWork.Committed([.. shown])]);

@@ -255,7 +255,7 @@ public sealed class NotificationDesk(
     }
 
     private EntryPayload.Notified Entry(NoticeKey key, NoticeStage stage, int attempt, NodeId by, string detail) =>
-        new(key.Incident, key.Channel, key.Moment, stage, attempt, by, process, detail);
+        new(key.Incident, key.Channel, key.Moment, stage, attempt, by, process, FreeText.Clip(detail));
 
     private bool HasPlace(string channel) => running.Keys.Count(key => key.Channel == channel) < AtOncePerChannel;
 

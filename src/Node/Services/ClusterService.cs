@@ -269,7 +269,7 @@ internal sealed class ClusterService(
 
     /// <summary>As the log will have it, for by that a wish is known as granted.</summary>
     internal static Warrant Signed(string by, string why) =>
-        new(By(by), CodecLimits.Clip(why), DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        new(By(by), FreeText.Clip(why), DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
 
     private static string By(string given) => given.Length is > 0 and <= ByCharsMax ? given : "operator";
 

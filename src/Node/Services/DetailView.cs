@@ -1,3 +1,4 @@
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using V1 = ClusterRas.Wire.V1;
 
@@ -6,8 +7,6 @@ namespace ClusterRas.Node.Services;
 /// <summary>What a kind tells beyond "it happened", to and from the public services.</summary>
 internal static class DetailView
 {
-    private const int TextCharsMax = 512;
-
     /// <summary>Into a report as operators see it.</summary>
     public static void Write(EventDetail? detail, V1.ReportView view)
     {
@@ -78,8 +77,7 @@ internal static class DetailView
         };
 
     /// <summary>Free words, cut to their limit; null: none.</summary>
-    public static EventDetail? Text(string text) =>
-        text.Length == 0 ? null : new EventDetail.Text(text.Length > TextCharsMax ? text[..TextCharsMax] : text);
+    public static EventDetail? Text(string text) => text.Length == 0 ? null : new EventDetail.Text(FreeText.Clip(text));
 
     private static V1.OutOfMemoryDetail Of(EventDetail.OutOfMemory memory)
     {

@@ -117,7 +117,7 @@ internal sealed class EventsService(
             V1.HandlerOutcome.Failed => HandlerOutcome.Failed,
             _ => throw Refused($"outcome {request.Outcome}; expected DONE or FAILED"),
         };
-        var message = request.Message.Length > 512 ? request.Message[..512] : request.Message;
+        var message = FreeText.Clip(request.Message);
         var isNew = subscribed.Complete(
             new IncidentId(new LogIndex(unchecked((long)request.Incident))),
             new Term((long)request.Term),

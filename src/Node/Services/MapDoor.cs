@@ -8,7 +8,7 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Services;
 
 /// <summary>Operators look at the cluster's map, and have another one applied.</summary>
-internal sealed class MapDoor(StatusFeed feed, WishDesk wishes, Action<Input> post)
+internal sealed class MapDoor(NodeOptions options, StatusFeed feed, WishDesk wishes, Action<Input> post)
 {
     /// <summary>A commit, with an election before it.</summary>
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(8);
@@ -38,6 +38,11 @@ internal sealed class MapDoor(StatusFeed feed, WishDesk wishes, Action<Input> po
             [],
             warrant
         );
+        if (WhyNot(next, wish.Text) is { } why)
+        {
+            throw Refused(why);
+        }
+
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
         over.CancelAfter(Within);
         string refusal;
@@ -67,10 +72,27 @@ internal sealed class MapDoor(StatusFeed feed, WishDesk wishes, Action<Input> po
         return new V1.ApplyTopologyReply { MapVersion = (ulong)after.Version, TopologyDigest = next.Digest.ToString() };
     }
 
+    /// <summary>What no master would find, since it never gets the wish, or does not know how this node is started.</summary>
+    private string? WhyNot(Topology next, string text)
+    {
+        if (text.Length > MapRecord.TextLengthMax)
+        {
+            return $"the map has {text.Length} characters, more than {MapRecord.TextLengthMax}";
+        }
+
+        var problems = new List<string>();
+        if (next.FindNode(options.Node.Id) is { } self)
+        {
+            _ = options.Listening.For(self, problems);
+        }
+
+        return problems.Count > 0 ? $"rasd could not be started with it: {string.Join("; ", problems)}" : null;
+    }
+
     private static Topology Read(string text)
     {
-        var options = new TopologyReadOptions { NodeCountMax = Limits.NodeCountMax };
-        switch (TopologyFile.Read(Encoding.UTF8.GetBytes(text), "map", options))
+        var limits = new TopologyReadOptions { NodeCountMax = Limits.NodeCountMax };
+        switch (TopologyFile.Read(Encoding.UTF8.GetBytes(text), "map", limits))
         {
             case TopologyReading.Accepted accepted:
                 return accepted.Topology;

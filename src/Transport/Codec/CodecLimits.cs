@@ -1,3 +1,4 @@
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Transport;
@@ -12,7 +13,7 @@ public static class CodecLimits
     public const int BulkBytesMax = 64 * 1024 * 1024;
 
     /// <summary>Longest free text, in UTF-16 characters: 512.</summary>
-    public const int TextLengthMax = 512;
+    public const int TextLengthMax = FreeText.LengthMax;
 
     /// <summary>Largest encoded detail of an event: 8 KiB.</summary>
     public const int DetailBytesMax = 8 * 1024;
@@ -40,16 +41,4 @@ public static class CodecLimits
 
     /// <summary>The end of the year 9999, in ms since 1970.</summary>
     public const long UnixMsMax = 253_402_300_799_999;
-
-    /// <summary>Cuts free text to <see cref="TextLengthMax"/>, and never through a character: the other side would refuse the whole frame for it.</summary>
-    public static string Clip(string text)
-    {
-        if (text.Length <= TextLengthMax)
-        {
-            return text;
-        }
-
-        var length = TextLengthMax;
-        return text[..(char.IsHighSurrogate(text[length - 1]) ? length - 1 : length)];
-    }
 }

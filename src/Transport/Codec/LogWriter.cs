@@ -100,7 +100,7 @@ internal static class LogWriter
             Handler = result.Handler,
             Outcome = (V1.HandlerOutcome)result.Outcome,
             Result = result.Result,
-            Message = CodecLimits.Clip(result.Message),
+            Message = FreeText.Clip(result.Message),
         };
 
     public static V1.Entry Write(Entry entry) =>
@@ -183,7 +183,7 @@ internal static class LogWriter
                 };
 
             case EventDetail.Text text:
-                return new V1.EventDetail { Text = CodecLimits.Clip(text.Value) };
+                return new V1.EventDetail { Text = FreeText.Clip(text.Value) };
 
             default:
                 throw new System.Diagnostics.UnreachableException(detail.GetType().Name);

@@ -226,11 +226,27 @@ internal static class MessageReader
             check.Term(wire.PreviousTerm),
             check.Index(wire.CommitIndex, "commit index"),
             wire.Probe,
-            LogReader.Entries(wire.Entries, CodecLimits.EntriesPerAppendMax, ref check)
+            Appended(wire, ref check)
         )
         {
             Held = TimeSpan.FromMilliseconds(check.DurationMs(wire.HeldMs, "held")),
         };
+
+    // A log takes no gap: the core would end the process for it.
+    private static EquatableArray<Entry> Appended(V1.AppendEntries wire, ref FieldCheck check)
+    {
+        var entries = LogReader.Entries(wire.Entries, CodecLimits.EntriesPerAppendMax, ref check);
+        for (var at = 0; at < entries.Count && check.Refusal is null; at++)
+        {
+            var (before, index) = (wire.PreviousIndex + (ulong)at, wire.Entries[at].Index);
+            if (index != before + 1)
+            {
+                check.Refuse($"entry {index} follows {before}");
+            }
+        }
+
+        return entries;
+    }
 
     private static Message.Hello Hello(V1.Hello wire, ref FieldCheck check) =>
         new(

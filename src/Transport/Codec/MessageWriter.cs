@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using Google.Protobuf;
 using V1 = ClusterRas.Wire.V1;
@@ -78,7 +79,7 @@ internal static class MessageWriter
                 wire.Hello = Hello(hello);
                 break;
             case Message.Refused refused:
-                wire.Refused = new V1.Refused { Reason = CodecLimits.Clip(refused.Reason) };
+                wire.Refused = new V1.Refused { Reason = FreeText.Clip(refused.Reason) };
                 break;
             case Message.Adopt adopt:
                 wire.Adopt = new V1.Adopt { Founding = LogWriter.Write(adopt.Founding) };
@@ -98,7 +99,7 @@ internal static class MessageWriter
                 wire.Granting = new V1.Granting
                 {
                     Nonce = granting.Nonce,
-                    Refusal = CodecLimits.Clip(granting.Refusal),
+                    Refusal = FreeText.Clip(granting.Refusal),
                     Term = (ulong)granting.Term.Value,
                 };
                 break;

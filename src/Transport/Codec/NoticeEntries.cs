@@ -17,7 +17,7 @@ internal static class NoticeEntries
             Attempt = (uint)notified.Attempt,
             By = (uint)notified.By.Value,
             Process = notified.Process,
-            Detail = CodecLimits.Clip(notified.Detail),
+            Detail = FreeText.Clip(notified.Detail),
         };
 
     public static EntryPayload.Notified Read(V1.Notified wire, ref FieldCheck check) =>

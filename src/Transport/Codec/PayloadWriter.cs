@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using V1 = ClusterRas.Wire.V1;
 
@@ -41,7 +42,7 @@ internal static class PayloadWriter
                 {
                     Incident = (ulong)closed.Incident.Index.Value,
                     Reason = (V1.CloseReason)closed.Reason,
-                    By = CodecLimits.Clip(closed.By),
+                    By = FreeText.Clip(closed.By),
                 },
             },
             EntryPayload.HandlerDeclared declared => new()
@@ -121,8 +122,8 @@ internal static class PayloadWriter
     private static V1.Warrant Write(Warrant warrant) =>
         new()
         {
-            By = CodecLimits.Clip(warrant.By),
-            Why = CodecLimits.Clip(warrant.Why),
+            By = FreeText.Clip(warrant.By),
+            Why = FreeText.Clip(warrant.Why),
             UnixMs = (ulong)Math.Max(0, warrant.UnixMs),
         };
 

@@ -5,9 +5,10 @@ using Google.Protobuf;
 namespace ClusterRas.Transport;
 
 /// <summary>Generated messages to bytes and back; foreign bytes never throw.</summary>
-internal static class ProtoBytes
+/// <remarks>The parser throws more than it documents: a length near 2 GiB overflows its sums.</remarks>
+public static class ProtoBytes
 {
-    public static byte[] ToArray(IMessage message)
+    internal static byte[] ToArray(IMessage message)
     {
         var size = message.CalculateSize();
         if (size == 0)
@@ -21,7 +22,7 @@ internal static class ProtoBytes
     }
 
     /// <summary>Writes in one piece; returns how many bytes.</summary>
-    public static int Write(IMessage message, IBufferWriter<byte> output)
+    internal static int Write(IMessage message, IBufferWriter<byte> output)
     {
         var size = message.CalculateSize();
         if (size > 0)
@@ -33,6 +34,8 @@ internal static class ProtoBytes
         return size;
     }
 
+    /// <summary>Reads one message, or says why these bytes are none.</summary>
+    /// <typeparam name="T">The message.</typeparam>
     public static bool TryParse<T>(
         MessageParser<T> parser,
         ReadOnlySpan<byte> bytes,
@@ -47,7 +50,7 @@ internal static class ProtoBytes
             reason = null;
             return true;
         }
-        catch (InvalidProtocolBufferException e)
+        catch (Exception e) when (e is not OutOfMemoryException)
         {
             message = null;
             reason = e.Message;
@@ -55,7 +58,7 @@ internal static class ProtoBytes
         }
     }
 
-    public static bool TryParse<T>(
+    internal static bool TryParse<T>(
         MessageParser<T> parser,
         in ReadOnlySequence<byte> bytes,
         [NotNullWhen(true)] out T? message,
@@ -74,7 +77,7 @@ internal static class ProtoBytes
             reason = null;
             return true;
         }
-        catch (InvalidProtocolBufferException e)
+        catch (Exception e) when (e is not OutOfMemoryException)
         {
             message = null;
             reason = e.Message;

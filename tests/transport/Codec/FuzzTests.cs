@@ -21,6 +21,28 @@ public sealed class FuzzTests(ITestOutputHelper output)
         }
     }
 
+    // No mutation of single bytes makes these.
+    [Theory]
+    [InlineData("ffffffff07")]
+    [InlineData("8080808008")]
+    [InlineData("ffffffff0f")]
+    [InlineData("ffffffffffffffff7f")]
+    [InlineData("ffffffffffffffffff01")]
+    public void Frame_WithAnExtremeNumberAnywhere_NeverThrows(string varint)
+    {
+        foreach (var bytes in Samples.Frames.Select(frame => FrameCodec.Encode(frame, Now)))
+        {
+            for (var at = 0; at < bytes.Length; at++)
+            {
+                Try([.. bytes[..at], .. Convert.FromHexString(varint), .. bytes[(at + 1)..]]);
+            }
+        }
+    }
+
+    [Fact]
+    public void Frame_OfGroupsWithinGroups_IsRefusedBeforeTheStackEnds() =>
+        Try([.. Enumerable.Repeat((byte)0x0b, CodecLimits.FrameBytesMax)]).ShouldBeFalse();
+
     [Fact]
     public void Frame_Mutated_NeverThrows()
     {

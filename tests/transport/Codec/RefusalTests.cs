@@ -165,6 +165,16 @@ public sealed class RefusalTests
         reason.ShouldBe("LinkAck on the bulk stream");
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void Append_WithAGapInItsEntries_IsRefused(int place) =>
+        Refusal(
+                wire => wire.AppendEntries.Entries.RemoveAt(place),
+                Wire(Samples.Messages.OfType<Message.AppendEntries>().First())
+            )
+            .ShouldBe($"entry {place + 2} follows {place}");
+
     private static V1.Frame Wire(Message message) => FrameCodec.ToWire(new Frame(1, 2, 3, message), Now);
 
     private static V1.Frame Hello() => Wire(Samples.Messages.OfType<Message.Hello>().First());

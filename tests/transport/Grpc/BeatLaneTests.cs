@@ -85,6 +85,9 @@ public sealed class BeatLaneTests
         Send(ofA, ofB, Said.Word(3));
         stranger.SendTo([1, 2, 3], pair.DoorOfA);
 
+        // A frame that claims 2 GiB: the parser's sum overflows, and it throws what it does not document.
+        stranger.SendTo([0x12, 0xff, 0xff, 0xff, 0xff, 0x07], pair.DoorOfA);
+
         // One door, one thread: what comes after them is taken after them.
         Send(ofA, ofB, Said.Beat(7));
 
