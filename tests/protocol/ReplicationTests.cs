@@ -18,6 +18,36 @@ public class ReplicationTests
     private static bool Has(MiniCluster cluster, int node) =>
         cluster.Disks[node].Entries.Any(entry => entry.Payload is EntryPayload.Opened);
 
+    // A link drops a frame of more than 4 MiB, and the same batch would be made again.
+    [Theory]
+    [InlineData(1024 * 1024, 3)]
+    [InlineData(EntrySize.BatchBytesMax, 1)]
+    public void Entries_ThatAreLarge_GoFewAtATime(int bytes, int atOnce)
+    {
+        var bed = new RaftBed();
+        bed.IsElected();
+        bed.Writes();
+        bed.Has(1, bed.Last.Value);
+        var large = new EntryPayload.Unknown([.. new byte[bytes]]);
+
+        bed.Does(
+            0,
+            () =>
+            {
+                for (var count = 0; count < 12; count++)
+                {
+                    bed.Raft.Propose(large);
+                }
+            }
+        );
+
+        var first = bed.Said<Message.AppendEntries>(1)[^1].Entries;
+        first.Count.ShouldBe(atOnce);
+        bed.Has(1, first[^1].Index.Value);
+        var second = bed.Said<Message.AppendEntries>(1)[^1].Entries;
+        (second[0].Index, second.Count).ShouldBe((first[^1].Index.Next, atOnce));
+    }
+
     [Fact]
     public void Follower_WithoutAVote_GetsNothingThatIsNotCommitted()
     {

@@ -194,7 +194,7 @@ internal sealed partial class RaftMachine
         }
 
         var last = LastToLeave;
-        var end = Math.Min(last.Value, from.Value + options.EntriesPerAppendMax - 1);
+        var end = EndOfBatch(from, last);
         for (var at = first; at < groups.Count && groups[at].From.Value <= end; at++)
         {
             var isRemoval = Seats(groups[at - 1].Voters, to) && !Seats(groups[at].Voters, to);
@@ -207,6 +207,23 @@ internal sealed partial class RaftMachine
         }
 
         return (int)Math.Max(0, end - from.Value + 1);
+    }
+
+    /// <summary>Up to here one message takes entries, by their count and their size; one at least, where there is one.</summary>
+    private long EndOfBatch(LogIndex from, LogIndex last)
+    {
+        var end = Math.Min(last.Value, from.Value + options.EntriesPerAppendMax - 1);
+        var bytes = 0;
+        for (var at = LogIndex.Max(from, log.SnapshotIndex.Next); at.Value <= end; at = at.Next)
+        {
+            bytes += EntrySize.BytesAtMost(log[at].Payload);
+            if (bytes > EntrySize.BatchBytesMax)
+            {
+                return Math.Max(from.Value, at.Value - 1);
+            }
+        }
+
+        return end;
     }
 
     /// <summary>Up to here the log may be sent: before the first change that is not on the own disk.</summary>

@@ -1,0 +1,43 @@
+namespace ClusterRas.Protocol;
+
+/// <summary>How much of a frame an entry takes at most. The core encodes nothing; the codec's tests hold this against their bytes.</summary>
+public static class EntrySize
+{
+    /// <summary>Of all entries of one message: the 4 MiB that a link carries, less what is around them.</summary>
+    public const int BatchBytesMax = (4 * 1024 * 1024) - 4096;
+
+    // Numbers, ids, two free texts, or something short of each node. The longest batch of such entries fits.
+    private const int PlainBytes = 4000;
+
+    // A name or a digest, and some numbers.
+    private const int ItemBytes = 128;
+    private const int NumberBytes = 10;
+    private const int CharacterBytes = 3;
+
+    /// <summary>Its encoding has no more.</summary>
+    public static int BytesAtMost(EntryPayload payload) =>
+        PlainBytes
+        + payload switch
+        {
+            EntryPayload.Opened opened => BytesOf(opened.Words?.Detail) + (opened.Handlers.Count * ItemBytes),
+            EntryPayload.Reported reported => BytesOf(reported.Words.Detail),
+            EntryPayload.Answered answered => answered.Results.Sum(static result =>
+                ItemBytes + (result.Message.Length * CharacterBytes)
+            ),
+            EntryPayload.MapChanged map => (map.Text.Length * CharacterBytes)
+                + ((map.Ancestors.Count + map.Former.Count) * ItemBytes),
+            EntryPayload.Founded founded => founded.Voters.Count * ItemBytes,
+            EntryPayload.Recovered recovered => recovered.Lost.Count * ItemBytes,
+            EntryPayload.Unknown unknown => unknown.Bytes.Count,
+            _ => 0,
+        };
+
+    private static int BytesOf(EventDetail? detail) =>
+        detail switch
+        {
+            EventDetail.OutOfMemory memory => memory.NumaNodes.Count * NumberBytes,
+            EventDetail.Text text => text.Value.Length * CharacterBytes,
+            EventDetail.Unknown unknown => unknown.Bytes.Count,
+            _ => 0,
+        };
+}
