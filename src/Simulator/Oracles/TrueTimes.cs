@@ -94,6 +94,8 @@ internal sealed class TrueTimes : IOracle
     private static bool MayBeHeld(Chronicle chronicle, TimeSpan since) =>
         chronicle.Faults.Any(fault =>
             fault is Fault.Noise or Fault.Pause && fault.At + fault.Unrest.For > since
+            // What is sent after its end waits behind the last frame that it has held.
+            || fault is Fault.Noise noise && noise.At + noise.For + noise.DelayMax > since
             || fault is Fault.Cut cut && cut.At + cut.For > since
         );
 }

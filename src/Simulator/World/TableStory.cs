@@ -34,7 +34,8 @@ internal static class TableStory
             (row.Kind, row.IsDrill),
             (row.Verdict, row.Result),
             (row.IsOpen, row.CloseReason, row.ClosedBy, row.ClosedAt),
-            (row.Reports, file.Releases.Count)
+            // An ending that is in the log twice has two rows.
+            (row.Reports, file.Releases.DistinctBy(release => (release.Report, release.Outcome)).Count())
         );
     }
 
