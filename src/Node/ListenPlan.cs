@@ -32,23 +32,16 @@ internal sealed class ListenPlan(IReadOnlyList<string> given, bool isInsecure)
             }
         }
 
-        foreach (var address in listen)
-        {
-            if (!IPAddress.TryParse(address.Host, out var ip))
-            {
-                problems.Add(
-                    $"{node.Name} would listen on {address}: expected an IP address of this machine, not a name; or one by --listen"
-                );
-            }
-            else if (!IPAddress.IsLoopback(ip) && !isInsecure)
-            {
-                problems.Add(
-                    $"{node.Name} would listen on {address} without encryption and without knowing its peers; "
-                        + "expected a loopback address, or --insecure if the network is trusted (TLS comes with a later version)"
-                );
-            }
-        }
-
+        problems.AddRange(listen.Select(address => WhyNot(node, address)).OfType<string>());
         return [.. listen];
     }
+
+    /// <summary>Why this node may not listen there; null: it may.</summary>
+    public string? WhyNot(TopologyNode node, HostPort address) =>
+        !IPAddress.TryParse(address.Host, out var ip)
+            ? $"{node.Name} would listen on {address}: expected an IP address of this machine, not a name; or one by --listen"
+        : !IPAddress.IsLoopback(ip) && !isInsecure
+            ? $"{node.Name} would listen on {address} without encryption and without knowing its peers; "
+                + "expected a loopback address, or --insecure if the network is trusted (TLS comes with a later version)"
+        : null;
 }

@@ -41,15 +41,7 @@ internal static class MapStart
             return options.Listen;
         }
 
-        var problems = new List<string>();
-        var listen = options.Listening.For(map.Topology[options.Node.Id], problems);
-        if (problems.Count > 0)
-        {
-            // A node that does not start hears no kernel, and cannot be given a better map.
-            log.MapPlaceRefused(map.Version, string.Join("; ", problems), options.TopologyPath);
-            return options.Listen;
-        }
-
+        var listen = AllowedPlaces(log, options, map);
         var places = PlacesHere(listen, options.Listen, isHere);
         if (places.SequenceEqual(listen))
         {
@@ -110,6 +102,25 @@ internal static class MapStart
         {
             return false;
         }
+    }
+
+    /// <summary>The map's places, and the file's for those where it may not listen: a node that does not start hears no kernel, and cannot be
+    /// given a better map.</summary>
+    private static ImmutableArray<HostPort> AllowedPlaces(ILogger log, NodeOptions options, MapStatus map)
+    {
+        var (node, problems) = (map.Topology[options.Node.Id], new List<string>());
+        var byMap = options.Listening.For(node, problems);
+        if (problems.Count == 0)
+        {
+            return byMap;
+        }
+
+        log.MapPlaceRefused(map.Version, string.Join("; ", problems), options.TopologyPath);
+        var places = byMap
+            .Select((place, die) => options.Listening.WhyNot(node, place) is null ? place : options.Listen[die])
+            .Distinct()
+            .ToImmutableArray();
+        return places.Length == byMap.Length ? places : options.Listen;
     }
 
     /// <summary>The map's places, and the file's where this machine has only that; but none that another DIE has: nobody can listen there twice.</summary>

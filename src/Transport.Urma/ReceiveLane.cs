@@ -7,8 +7,8 @@ namespace ClusterRas.Transport.Urma;
 /// <remarks>A message stays in its slot until its turn; slots of which nothing more is needed are posted again at once.</remarks>
 internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) : IThreadPoolWorkItem
 {
-    // About 2 s: an adapter that sends again has done so several times by then. Looks, so that a standstill does not count.
-    private const int GapLooksMax = 20;
+    // About 5 s: an adapter that sends again has given up by then. Looks, so that a standstill does not count.
+    private const int GapLooksMax = 50;
 
     private readonly Lock gate = new();
     private readonly (int Slot, int Length, Instant At)[] waiting = NewRing(window);

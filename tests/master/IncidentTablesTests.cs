@@ -138,16 +138,16 @@ public sealed class IncidentTablesTests : IDisposable
     }
 
     [Fact]
-    public void Row_ThatAnEarlierVersionLeftOpen_IsClosedByTheNextStart()
+    public void Row_ThatAnEarlierVersionLeftOpen_IsClosedByTheNextStart_WhichNoLockPrevents()
     {
         var fault = Opened(new NodeId(9), EventKind.MemoryFault, 1);
         Keep(fault);
-        using (var database = Sqlite.SqliteConnection.Open(folder.Database, create: false, TimeSpan.FromSeconds(5)))
-        {
-            database.Execute("UPDATE incidents SET state = 'open', close_reason = NULL");
-        }
+        using var shell = Sqlite.SqliteConnection.Open(folder.Database, create: false, TimeSpan.FromSeconds(5));
+        shell.Execute("BEGIN IMMEDIATE; UPDATE incidents SET state = 'open', close_reason = NULL");
 
         Restart();
+        shell.Execute("COMMIT");
+        Settle();
 
         var row = ledger.Reader.Incidents(10, null).ShouldHaveSingleItem();
         (row.CloseReason, row.Reports).ShouldBe(("Noted", 1));
@@ -283,9 +283,9 @@ public sealed class IncidentTablesTests : IDisposable
         var snapshot = new Snapshot(new(9), new(2), [Entry(5, 1, Opened(new NodeId(2), EventKind.Panic, 2))]);
         ledger.Enqueue(new(++ticket), DiskWrite.Nothing with { Snapshot = snapshot });
         told.WaitForPersisted(ticket);
-        ledger.Dispose();
 
-        ledger = folder.Open().Ledger;
+        Restart();
+        Settle();
 
         ledger.Reader.Incidents(10, null).ShouldHaveSingleItem().Victim.ShouldBe(new NodeId(2));
     }

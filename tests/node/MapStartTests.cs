@@ -45,8 +45,13 @@ public sealed class MapStartTests
     }
 
     [Fact]
-    public void Place_WhereThisNodeMayNotListen_IsTheFiles() =>
-        Listen(["127.0.0.9:7400"], ["localhost:7400"]).ShouldBe(["127.0.0.9:7400"]);
+    public void Place_WhereThisNodeMayNotListen_IsTheFiles()
+    {
+        string[] byFile = ["127.0.0.9:7400", "127.0.1.9:7400"];
+
+        Listen(byFile, ["localhost:7400", "127.0.1.8:7400"]).ShouldBe([byFile[0], "127.0.1.8:7400"]);
+        Listen(byFile, ["localhost:7400", byFile[0]]).ShouldBe(byFile);
+    }
 
     [Fact]
     public void Place_OfOneRailAlone_IsTheFiles() =>

@@ -148,6 +148,25 @@ public sealed class Ledger : IDisposable
     /// lost.</summary>
     public void Dispose() => Close(tidies: true);
 
+    /// <summary>Gives the tables what was committed before this opening: the core does not say it again, and what the next entry means
+    /// depends on it. It waits as any work does, so that a database which is locked or full keeps no node from starting.</summary>
+    internal void Recall(StoredState stored)
+    {
+        if (stored.Snapshot is { } snapshot)
+        {
+            _ = Enqueue(new LedgerWork.Restored(snapshot));
+        }
+
+        EquatableArray<Entry> shown =
+        [
+            .. stored.Entries.TakeWhile(entry => entry.Index.CompareTo(stored.CommitIndex) <= 0),
+        ];
+        if (shown.Count > 0)
+        {
+            _ = Enqueue(new LedgerWork.Committed(shown, IsRecalled: true));
+        }
+    }
+
     /// <summary>Closes as a crash does: what waits is not written by this call, and the write-ahead log stays as it is.</summary>
     internal void Abandon()
     {

@@ -143,22 +143,8 @@ internal sealed class LedgerOpener(LedgerOptions options, LedgerCodec codec)
 
         marks.Write(sound.Mark);
         var writer = new LedgerWriter(files, options, codec, marks, connection, sound.Mark);
-        if (sound.State.Snapshot is { } snapshot)
-        {
-            // There may have been a stop between its write and its showing.
-            writer.Commit([new LedgerWork.Restored(snapshot)]);
-        }
-
-        // The core does not say these again, and what the next entry means depends on them.
-        var shown = sound
-            .State.Entries.TakeWhile(entry => entry.Index.CompareTo(sound.State.CommitIndex) <= 0)
-            .ToArray();
-        if (shown.Length > 0)
-        {
-            writer.Commit([new LedgerWork.Committed([.. shown])]);
-        }
-
         var ledger = new Ledger(options, writer, new LedgerReader(files), marks);
+        ledger.Recall(sound.State);
         return new LedgerOpening(ledger, sound.State, condition, reason, setAside, notes);
     }
 

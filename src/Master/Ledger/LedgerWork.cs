@@ -28,9 +28,10 @@ internal abstract record LedgerWork
     }
 
     /// <summary>To be shown in the incident tables.</summary>
-    internal sealed record Committed(EquatableArray<Entry> Entries) : LedgerWork
+    /// <param name="IsRecalled">They were shown before the last opening, and are no backlog.</param>
+    internal sealed record Committed(EquatableArray<Entry> Entries, bool IsRecalled = false) : LedgerWork
     {
-        internal override int Weight => 1 + Entries.Count;
+        internal override int Weight => IsRecalled ? 1 : 1 + Entries.Count;
     }
 
     /// <summary>The incident tables are to catch up with a snapshot.</summary>

@@ -38,7 +38,8 @@ internal sealed class MapDoor(NodeOptions options, StatusFeed feed, WishDesk wis
             [],
             warrant
         );
-        if (WhyNot(next, wish.Text) is { } why)
+        var present = (await feed.ReadAsync().ConfigureAwait(false)).Map.Topology;
+        if (WhyNot(present, next, wish.Text) is { } why)
         {
             throw Refused(why);
         }
@@ -73,20 +74,26 @@ internal sealed class MapDoor(NodeOptions options, StatusFeed feed, WishDesk wis
     }
 
     /// <summary>What no master would find, since it never gets the wish, or does not know how this node is started.</summary>
-    private string? WhyNot(Topology next, string text)
+    private string? WhyNot(Topology present, Topology next, string text)
     {
         if (text.Length > MapRecord.TextLengthMax)
         {
             return $"the map has {text.Length} characters, more than {MapRecord.TextLengthMax}";
         }
 
+        var added = string.Join("; ", ProblemsHere(next).Except(ProblemsHere(present)));
+        return added.Length > 0 ? $"rasd could not be started with it: {added}" : null;
+    }
+
+    private List<string> ProblemsHere(Topology map)
+    {
         var problems = new List<string>();
-        if (next.FindNode(options.Node.Id) is { } self)
+        if (map.FindNode(options.Node.Id) is { } self)
         {
             _ = options.Listening.For(self, problems);
         }
 
-        return problems.Count > 0 ? $"rasd could not be started with it: {string.Join("; ", problems)}" : null;
+        return problems;
     }
 
     private static Topology Read(string text)

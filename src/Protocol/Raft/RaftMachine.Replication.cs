@@ -56,8 +56,8 @@ internal sealed partial class RaftMachine
             }
 
             var node = progress.GetKeyAtIndex(at);
-            var isAwaited = IsVoterNode(node) ? BatchFor(node, peer.Next) > 0 : IsFarBehind(peer);
-            if (isAwaited && IsAnswering(peer) && peer.HasRoom && outlet.Now >= peer.SnapshotUntil)
+            var takesMore = IsAnswering(peer) && peer.HasRoom && outlet.Now >= peer.SnapshotUntil;
+            if (takesMore && (IsVoterNode(node) ? BatchFor(node, peer.Next) > 0 : IsFarBehind(peer)))
             {
                 SendAppend(node, peer);
             }
