@@ -363,6 +363,7 @@ internal sealed class Daemon : IAsyncDisposable
         {
             kestrel.AddServerHeader = false;
             kestrel.Limits.SetForLinks();
+            kestrel.Limits.MaxConcurrentConnections = ProcessLimits.ConnectionsPerAddress();
             foreach (var address in listening)
             {
                 kestrel.Listen(

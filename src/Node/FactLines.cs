@@ -232,11 +232,10 @@ internal static partial class FactLines
     public static partial void WindowEnded(this ILogger log, ReportId report);
 
     [LoggerMessage(
-        Level = LogLevel.Error,
         EventName = "outbox.shed",
-        Message = "The outbox is full: {Report} is not delivered"
+        Message = "Too many words wait: {Report} is given up, and lost unless a voter has it"
     )]
-    public static partial void OutboxShed(this ILogger log, ReportId report);
+    public static partial void OutboxShed(this ILogger log, LogLevel level, ReportId report);
 
     [LoggerMessage(
         Level = LogLevel.Error,

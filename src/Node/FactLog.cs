@@ -109,7 +109,8 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
                 log.WindowEnded(ended.Report);
                 break;
             case Fact.OutboxShed shed:
-                log.OutboxShed(shed.Report);
+                // No rate limits errors, and these come in floods.
+                log.OutboxShed(shed.Report.Kind.IsOnlyNoted() ? LogLevel.Warning : LogLevel.Error, shed.Report);
                 break;
             case Fact.StorageStalled stalled:
                 log.StorageStalled(stalled.Reason);

@@ -21,6 +21,7 @@ internal sealed class NodeLoop : IDisposable
     private readonly Lock gate = new();
     private readonly AutoResetEvent wake = new(false);
     private readonly Thread thread;
+    private readonly FloodGate[] floods;
     private List<object> queue = [];
     private List<object> batch = [];
     private long framesShed;
@@ -43,6 +44,7 @@ internal sealed class NodeLoop : IDisposable
         this.run = run;
         this.failed = failed;
         thread = new Thread(Run) { Name = "node loop", IsBackground = true };
+        floods = [new FloodGate(EventKind.MemoryFault, Shed), new FloodGate(EventKind.LinkChange, Shed)];
     }
 
     /// <summary>Frames that were dropped because the queue was full.</summary>
@@ -94,6 +96,7 @@ internal sealed class NodeLoop : IDisposable
             while (!isStopping)
             {
                 TakeBatch();
+                var nextTurn = HoldFloodsBack();
                 for (var at = 0; at < batch.Count; at++)
                 {
                     if (batch[at] is Input input)
@@ -115,12 +118,13 @@ internal sealed class NodeLoop : IDisposable
                 }
                 else
                 {
-                    Wait(now);
+                    Wait(now, Instant.Min(machine.NextWake, nextTurn));
                 }
             }
 
             TakeBatch();
-            foreach (var word in batch.OfType<Input.Raised>())
+            HoldFloodsBack();
+            foreach (var word in batch.OfType<Input.Raised>().Concat(floods.SelectMany(flood => flood.TakeLast())))
             {
                 Step(word, effects, isFollowed: false);
             }
@@ -176,7 +180,33 @@ internal sealed class NodeLoop : IDisposable
         }
     }
 
-    private void Wait(Instant now)
+    /// <summary>Takes out of the batch what must wait, and puts behind it what has waited enough.</summary>
+    /// <returns>When more has.</returns>
+    private Instant HoldFloodsBack()
+    {
+        var (now, nextTurn) = (MonotonicClock.Now, Instant.Never);
+        foreach (var flood in floods)
+        {
+            var kept = 0;
+            for (var at = 0; at < batch.Count; at++)
+            {
+                if (batch[at] is not Input.Raised word || !flood.TryHold(now, word))
+                {
+                    batch[kept++] = batch[at];
+                }
+            }
+
+            batch.RemoveRange(kept, batch.Count - kept);
+            batch.AddRange(flood.Take(now));
+            nextTurn = Instant.Min(nextTurn, flood.NextTurn);
+        }
+
+        return nextTurn;
+    }
+
+    private void Shed(ReportId word) => run([new Effect.Note(new Fact.OutboxShed(word))]);
+
+    private void Wait(Instant now, Instant until)
     {
         lock (gate)
         {
@@ -189,8 +219,7 @@ internal sealed class NodeLoop : IDisposable
         }
 
         // Rounded up: to wake a little late is harmless, to wake early costs a turn for nothing.
-        var wait =
-            machine.NextWake == Instant.Never ? -1 : (int)Math.Ceiling((machine.NextWake - now).TotalMilliseconds);
+        var wait = until == Instant.Never ? -1 : (int)Math.Max(0, Math.Ceiling((until - now).TotalMilliseconds));
         wake.WaitOne(wait);
     }
 }

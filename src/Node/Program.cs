@@ -168,6 +168,7 @@ static async Task<int> RestoreAsync(NodeOptions options, string copy)
 
 static async Task<int> RunAsync(NodeOptions options)
 {
+    ProcessLimits.StartWorkers();
     using var logs = LineLog.NewFactory(options.IsVerbose);
     var log = logs.CreateLogger("rasd");
     foreach (var warning in options.TopologyWarnings)

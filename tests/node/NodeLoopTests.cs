@@ -1,11 +1,47 @@
 using ClusterRas.Node.Sources.Tests;
 using ClusterRas.Protocol;
+using ClusterRas.Sentry;
 using ClusterRas.Transport;
 
 namespace ClusterRas.Node.Tests;
 
 public sealed class NodeLoopTests
 {
+    [Fact]
+    public async Task Panic_BehindAFlood_OvertakesAllButItsBurst()
+    {
+        const int Faults = FloodGate.Burst + 100;
+        var start = RunRecordingTests.Start();
+        var machine = new NodeMachine(start.Self, start.Topology, start.Options, start.Stored, MonotonicClock.Now);
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var raised = new List<EventKind>();
+        using (var loop = new NodeLoop(machine, Run, error => done.TrySetException(error), recording: null))
+        {
+            var faults = Enumerable
+                .Range(100, Faults)
+                .Select(msgid => new DeviceRecord.MemoryFault((ulong)msgid, 1, null, 0x1000, 1, false, 2));
+            foreach (var record in faults.Append<DeviceRecord>(Records.Panic()))
+            {
+                loop.Post(new Input.Raised(Records.Here.Report(record, MonotonicClock.Now), new DeviceRef(0, 1)));
+            }
+
+            loop.Start();
+            await done.Task.WaitAsync(TimeSpan.FromSeconds(60), TestContext.Current.CancellationToken);
+        }
+
+        raised.IndexOf(EventKind.Panic).ShouldBe(FloodGate.Burst);
+
+        void Run(IReadOnlyList<Effect> effects)
+        {
+            var facts = effects.OfType<Effect.Note>().Select(note => note.Fact);
+            raised.AddRange(facts.OfType<Fact.WordRaised>().Select(fact => fact.Words.Kind));
+            if (raised.Count > Faults)
+            {
+                done.TrySetResult();
+            }
+        }
+    }
+
     [Fact]
     public async Task Word_CaughtDuringTheLastStep_IsWritten()
     {

@@ -229,7 +229,7 @@ internal static partial class LogBook
             "outbox.shed",
             "Words and answers",
             "Too many words wait for a master, and one was thrown away: the oldest OOM and link events go first.",
-            "This node has had no master for long: rasctl status."
+            "This node has had no master for long (rasctl status), or its kernel tells of more than 1,000 faults a second."
         ),
         new(
             "incident.opened",

@@ -6,11 +6,11 @@ using Grpc.Framing;
 namespace Grpc.AspNetCore.Server;
 
 /// <summary>Writes one message with its header straight into the buffers of the server.</summary>
-internal sealed class ResponseSerializer(PipeWriter body, int? lengthMax) : SerializationContext
+internal sealed class ResponseSerializer(PipeWriter body, int? lengthMax) : SerializationContext, IBufferWriter<byte>
 {
     private ArrayBufferWriter<byte>? collected;
     private int? declaredLength;
-    private long unflushedBefore;
+    private long written;
     private bool isComplete;
 
     /// <summary>True once bytes are in the pipe.</summary>
@@ -41,10 +41,21 @@ internal sealed class ResponseSerializer(PipeWriter body, int? lengthMax) : Seri
         if (!HasStarted)
         {
             WriteHeader(length);
-            unflushedBefore = body.CanGetUnflushedBytes ? body.UnflushedBytes : 0;
+            written = 0;
         }
 
-        return body;
+        return this;
+    }
+
+    public Memory<byte> GetMemory(int sizeHint = 0) => body.GetMemory(sizeHint);
+
+    public Span<byte> GetSpan(int sizeHint = 0) => body.GetSpan(sizeHint);
+
+    // Counted here: the pipe of a caller that has hung up counts no more.
+    public void Advance(int count)
+    {
+        written += count;
+        body.Advance(count);
     }
 
     public override void Complete(byte[] payload)
@@ -61,7 +72,7 @@ internal sealed class ResponseSerializer(PipeWriter body, int? lengthMax) : Seri
         {
             // An empty message may never have asked for the writer.
             GetBufferWriter();
-            if (body.CanGetUnflushedBytes && body.UnflushedBytes - unflushedBefore != length)
+            if (written != length)
             {
                 throw new InvalidOperationException("The serializer wrote another number of bytes than it had said.");
             }

@@ -42,7 +42,13 @@ internal sealed class HeldRecords(int limit)
         byMsgid.Remove(msgid);
         if (byMsgid.Count >= limit)
         {
-            byMsgid.RemoveAt(0);
+            // A flood of faults pushes out no kernel that waits.
+            var waiters = byMsgid
+                .Values.TakeWhile(old =>
+                    !old.Report.Words.Kind.IsOnlyNoted() && old.Report.WindowEnds > report.RaisedAt
+                )
+                .Count();
+            byMsgid.RemoveAt(waiters < byMsgid.Count ? waiters : 0);
         }
 
         byMsgid.Add(msgid, new HeldRecord(report, bytes.ToArray()));

@@ -98,6 +98,10 @@ internal static unsafe partial class LibC
     [LibraryImport(Library, EntryPoint = "gettid")]
     public static partial int ThreadNumber();
 
+    /// <summary>How many descriptors this process may have open.</summary>
+    [LibraryImport(Library, EntryPoint = "getdtablesize")]
+    public static partial int DescriptorsMax();
+
     /// <summary>Sends a signal to one thread of this process.</summary>
     [LibraryImport(Library, EntryPoint = "tgkill", SetLastError = true)]
     public static partial int SignalThread(int process, int thread, int signal);

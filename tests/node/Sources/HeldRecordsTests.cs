@@ -57,6 +57,25 @@ public class HeldRecordsTests
     }
 
     [Fact]
+    public void Remember_AFloodOfFaults_KeepsAPanicWhoseWindowRuns()
+    {
+        var held = new HeldRecords(limit: 3);
+        var panic = Here.Report(Panic(), Now);
+        held.Remember(panic, new byte[88]);
+
+        for (var msgid = 100UL; msgid < 110; msgid++)
+        {
+            held.Remember(
+                new Report(panic.Words with { Id = Id(msgid, kind: EventKind.MemoryFault) }, Now, null),
+                new byte[88]
+            );
+        }
+
+        held.Find(panic.Id).ShouldNotBeNull();
+        held.Find(Id(107, kind: EventKind.MemoryFault)).ShouldBeNull();
+    }
+
+    [Fact]
     public void Remember_OverTheLimit_PushesOutTheOldest()
     {
         var held = With(Id(1), Id(2), Id(3), Id(4));

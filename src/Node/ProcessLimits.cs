@@ -1,0 +1,32 @@
+namespace ClusterRas.Node;
+
+/// <summary>What this process does so that a machine which has no more threads or descriptors for it still has its reporter (ADR 62).</summary>
+internal static class ProcessLimits
+{
+    private const int WorkersAtOnceMax = 8;
+    private const int WorkersSpare = 4;
+    private const int ConnectionsMax = 4096;
+
+    /// <summary>Starts the pool's threads now, and the project file keeps them: the runtime ends a process whose pool is refused one.</summary>
+    public static void StartWorkers()
+    {
+        ThreadPool.GetMinThreads(out var usual, out var ports);
+        var atOnce = Math.Min(usual, WorkersAtOnceMax);
+        var count = atOnce + WorkersSpare;
+        if (!ThreadPool.SetMinThreads(count, ports))
+        {
+            // The environment says how many there are.
+            return;
+        }
+
+        // Each holds its thread until all have one.
+        using var all = new Barrier(count);
+        Task.WaitAll([
+            .. Enumerable.Range(0, count).Select(_ => Task.Run(() => all.SignalAndWait(TimeSpan.FromSeconds(1)))),
+        ]);
+        ThreadPool.SetMinThreads(atOnce, ports);
+    }
+
+    /// <summary>Connections of one listening address: two DIEs leave half of all descriptors to ledger, kernel, handlers and dialling.</summary>
+    public static long ConnectionsPerAddress() => Math.Min(Sources.LibC.DescriptorsMax() / 4, ConnectionsMax);
+}
