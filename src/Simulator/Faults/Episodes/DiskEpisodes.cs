@@ -18,7 +18,25 @@ internal static class DiskEpisodes
         LongerLogOfOneSurvivor,
         LossThatWaits,
         StuckUnderATrickle,
+        LostDiskUnderANewMaster,
     ];
+
+    // Only the log tells the next master that this disk went back, and nobody else can have its seat (B5).
+    private static Episode LostDiskUnderANewMaster(Cast cast) =>
+        new(
+            "lost disk under a new master",
+            [
+                new Fault.Storm(default, cast.Between(100, 300), cast.Master, EventKind.LinkChange, 6),
+                new Fault.ForgetfulDisk(cast.Between(1_000, 1_200), cast.Victim, cast.Between(200, 1_500), 2)
+                {
+                    IsKept = true,
+                },
+                new Fault.Handover(cast.Between(5_000, 7_000), cast.Witness),
+            ]
+        )
+        {
+            Fits = !cast.HasSpare,
+        };
 
     // No entry is the newest for as long as a disk may be stuck.
     private static Episode StuckUnderATrickle(Cast cast) =>
