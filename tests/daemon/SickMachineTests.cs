@@ -17,7 +17,7 @@ public sealed class SickMachineTests : IDisposable
     {
         const int Faults = 50_000;
         await StartAsync();
-        Flood(Faults);
+        await Task.Run(() => Flood(Faults)).WaitAsync(RealCluster.Patience);
 
         await cluster.AckedAsync(Node.Kernel.Tell(RealCluster.Panic(4)));
 
@@ -38,14 +38,16 @@ public sealed class SickMachineTests : IDisposable
         );
     }
 
-    [Fact]
-    public async Task Node_ThatGetsNoMoreThreads_GoesOn()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(64)]
+    public async Task Node_ThatGetsNoMoreThreads_GoesOn(int processors)
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can give a daemon a user of its own");
 
         // No such limit holds root.
         string[] user = ["--reuid=61230", "--inh-caps=+dac_override", "--ambient-caps=+dac_override"];
-        Node.Around = ["setpriv", .. user];
+        Node.Around = ["env", $"DOTNET_PROCESSOR_COUNT={processors}", "setpriv", .. user];
         await StartAsync();
         using var limit = Process.Start("setpriv", [.. user, "prlimit", $"--pid={Node.ProcessId}", "--nproc=1:"]);
         await limit.WaitForExitAsync();
@@ -54,6 +56,7 @@ public sealed class SickMachineTests : IDisposable
         for (var round = 0; round < 20; round++)
         {
             Flood(100);
+            await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => Node.IncidentsAsync()));
             await cluster.AckedAsync(Node.Kernel.Tell(RealCluster.Panic(4)));
         }
     }

@@ -42,13 +42,7 @@ internal sealed class HeldRecords(int limit)
         byMsgid.Remove(msgid);
         if (byMsgid.Count >= limit)
         {
-            // A flood of faults pushes out no kernel that waits.
-            var waiters = byMsgid
-                .Values.TakeWhile(old =>
-                    !old.Report.Words.Kind.IsOnlyNoted() && old.Report.WindowEnds > report.RaisedAt
-                )
-                .Count();
-            byMsgid.RemoveAt(waiters < byMsgid.Count ? waiters : 0);
+            byMsgid.RemoveAt(LeastMissed(report.RaisedAt));
         }
 
         byMsgid.Add(msgid, new HeldRecord(report, bytes.ToArray()));
@@ -58,4 +52,22 @@ internal sealed class HeldRecords(int limit)
     /// <returns>Null: another event has the number now, or the record was pushed out by newer ones.</returns>
     public HeldRecord? Find(ReportId report) =>
         byMsgid.TryGetValue(report.High, out var held) && held.Report.Id == report && held.IsOfOneVictim ? held : null;
+
+    /// <summary>The oldest for which nobody waits; else the oldest that is no last word; else the oldest.</summary>
+    private int LeastMissed(Instant now)
+    {
+        int? noted = null;
+        for (var at = 0; at < byMsgid.Count; at++)
+        {
+            var old = byMsgid.GetAt(at).Value.Report;
+            if (old.Words.Waiter == Waiter.Nobody || old.WindowEnds <= now)
+            {
+                return at;
+            }
+
+            noted ??= old.Words.Kind.IsOnlyNoted() ? at : null;
+        }
+
+        return noted ?? 0;
+    }
 }

@@ -16,12 +16,22 @@ public static class DriverCall
     public static async Task<T?> RunAsync<T>(Func<T?> call, Action? overdue, CancellationToken stop)
         where T : class, IDisposable
     {
-        var made = Task.Factory.StartNew(
-            call,
-            CancellationToken.None,
-            TaskCreationOptions.LongRunning,
-            TaskScheduler.Default
-        );
+        Task<T?> made;
+        try
+        {
+            made = Task.Factory.StartNew(
+                call,
+                CancellationToken.None,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default
+            );
+        }
+        catch (TaskSchedulerException)
+        {
+            // The machine has no thread for it now: an attempt that has failed, and is made again.
+            return null;
+        }
+
         await Task.WhenAny(made.WaitAsync(DueWithin, CancellationToken.None)).ConfigureAwait(false);
         if (!made.IsCompleted)
         {

@@ -56,23 +56,30 @@ public class HeldRecordsTests
         (held.Find(Id(1)) is not null).ShouldBe(saysCna);
     }
 
-    [Fact]
-    public void Remember_AFloodOfFaults_KeepsAPanicWhoseWindowRuns()
+    [Theory]
+    [InlineData(EventKind.Panic, EventKind.MemoryFault)]
+    [InlineData(EventKind.Panic, EventKind.OutOfMemory)]
+    [InlineData(EventKind.OutOfMemory, EventKind.MemoryFault)]
+    public void Remember_AFlood_KeepsWhoWaitsForSomethingGraver(EventKind waiting, EventKind flooding)
     {
         var held = new HeldRecords(limit: 3);
-        var panic = Here.Report(Panic(), Now);
-        held.Remember(panic, new byte[88]);
+        var sample = Here.Report(Panic(), Now);
 
-        for (var msgid = 100UL; msgid < 110; msgid++)
+        for (var msgid = 1UL; msgid <= 10; msgid++)
         {
+            var kind = msgid == 1 ? waiting : flooding;
+            var waiter = kind == EventKind.MemoryFault ? Waiter.Nobody : Waiter.StockLocal;
             held.Remember(
-                new Report(panic.Words with { Id = Id(msgid, kind: EventKind.MemoryFault) }, Now, null),
+                sample with
+                {
+                    Words = sample.Words with { Id = Id(msgid, kind: kind), Waiter = waiter },
+                },
                 new byte[88]
             );
         }
 
-        held.Find(panic.Id).ShouldNotBeNull();
-        held.Find(Id(107, kind: EventKind.MemoryFault)).ShouldBeNull();
+        held.Find(Id(1, kind: waiting)).ShouldNotBeNull();
+        held.Find(Id(8, kind: flooding)).ShouldBeNull();
     }
 
     [Fact]
