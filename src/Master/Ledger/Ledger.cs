@@ -149,7 +149,7 @@ public sealed class Ledger : IDisposable
     public void Dispose() => Close(tidies: true);
 
     /// <summary>Gives the tables what was committed before this opening: the core does not say it again, and what the next entry means
-    /// depends on it. It waits as any work does, so that a database which is locked or full keeps no node from starting.</summary>
+    /// depends on it. It waits as any work does, so that a locked database does not fail the opening.</summary>
     internal void Recall(StoredState stored)
     {
         if (stored.Snapshot is { } snapshot)

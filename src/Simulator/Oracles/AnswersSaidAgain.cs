@@ -75,7 +75,8 @@ internal sealed class AnswersSaidAgain : IOracle
                 var name = (start.Call.Incident, start.Call.Handler);
                 if (start.Call.Term.CompareTo(begun.GetValueOrDefault(name).Term) > 0)
                 {
-                    // A later term's call replaces it, also one that comes too late to start anything.
+                    // A later term's call replaces it, also one that comes too late to start anything, and what it answers after that is not kept.
+                    begun.Remove(name);
                     answered.Remove(name);
                 }
 
