@@ -353,14 +353,24 @@ public sealed class LedgerTests : IDisposable
         folder.Look().State.CommitIndex.ShouldBe(new(2));
     }
 
-    [Fact]
-    public void Enqueue_PastTheCheckpoint_KeepsTheWriteAheadLogShort()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(150)]
+    public void Enqueue_PastTheCheckpoint_KeepsTheWriteAheadLogShort(int operatorReadsUntil)
     {
         using var ledger = Ledger.Open(folder.Options with { CheckpointPages = 20 }, WireCodec.Instance).Ledger;
         var told = new Told();
         ledger.Start(told.Signals);
+        using var shell = SqliteConnection.OpenForReading(folder.Database, TimeSpan.FromSeconds(5));
+        shell.Execute("BEGIN");
+        shell.Number("SELECT count(*) FROM entries").ShouldBe(0);
         for (var i = 1; i <= 200; i++)
         {
+            if (i == operatorReadsUntil)
+            {
+                shell.Execute("COMMIT");
+            }
+
             ledger.Enqueue(new(i), Append(Bulk(i, 1, "bulk", 2000)));
             told.WaitForPersisted(i);
         }

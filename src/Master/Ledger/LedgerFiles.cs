@@ -5,6 +5,8 @@ namespace ClusterRas.Master;
 /// <summary>The names in a ledger's folder.</summary>
 internal sealed class LedgerFiles(string folder)
 {
+    internal const int PageBytes = 4096;
+
     internal string Folder { get; } = folder;
 
     /// <summary>The SQLite database; <c>-wal</c> and <c>-shm</c> beside it belong to it.</summary>
@@ -16,8 +18,8 @@ internal sealed class LedgerFiles(string folder)
     /// <summary>True if any byte of a database is there.</summary>
     internal bool HasDatabase => new FileInfo(Database) is { Exists: true, Length: > 0 } || File.Exists(Wal);
 
-    /// <summary>About so many pages of 4 KiB the write-ahead log has had at most.</summary>
-    internal long WalPages => new FileInfo(Wal) is { Exists: true } wal ? wal.Length / 4096 : 0;
+    /// <summary>About so many pages the file of the write-ahead log has room for.</summary>
+    internal long WalPages => new FileInfo(Wal) is { Exists: true } wal ? wal.Length / PageBytes : 0;
 
     private string Wal => Database + "-wal";
 

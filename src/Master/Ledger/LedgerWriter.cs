@@ -249,6 +249,13 @@ internal sealed class LedgerWriter : IDisposable
     private void Use(SqliteConnection open)
     {
         open.Execute("PRAGMA wal_autocheckpoint=0; PRAGMA synchronous=FULL; PRAGMA trusted_schema=OFF");
+
+        // Else it stays as long as an operator's open transaction has made it. Far above its usual length: a file that grows has slower fsyncs.
+        open.Execute(
+            FormattableString.Invariant(
+                $"PRAGMA journal_size_limit={4L * options.CheckpointPages * LedgerFiles.PageBytes}"
+            )
+        );
         syncs = true;
         connection = open;
         log = new LogTables(open, codec);
