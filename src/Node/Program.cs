@@ -179,6 +179,7 @@ static async Task<int> RunAsync(NodeOptions options)
     var stopped = new TaskCompletionSource();
     using var term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
     using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+    using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Stop);
 
     var (status, next) = await RunOnceAsync(options, logs, log, stopped.Task).ConfigureAwait(false);
     while (next is not null && !stopped.Task.IsCompleted)

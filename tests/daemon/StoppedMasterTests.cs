@@ -1,6 +1,6 @@
 namespace ClusterRas.Daemon.Tests;
 
-/// <summary>A master that is to end, or to be none: by SIGTERM, or by an operator's word.</summary>
+/// <summary>A master that is to end, or to be none: by a signal, or by an operator's word.</summary>
 public sealed class StoppedMasterTests : IDisposable
 {
     // Terms are counted, and a handover must come off within the least election timeout: a busy machine may stall for the usual one.
@@ -8,15 +8,23 @@ public sealed class StoppedMasterTests : IDisposable
 
     public void Dispose() => cluster.Dispose();
 
-    [Fact]
-    public async Task Master_Stopped_HasASuccessorBeforeItEndsAndAPanicMeanwhileIsAcked()
+    [Theory]
+    [InlineData(Posix.Terminate)]
+    [InlineData(Posix.HangUp)]
+    public async Task Master_Stopped_HasASuccessorBeforeItEndsAndAPanicMeanwhileIsAcked(int signal)
     {
+        foreach (var node in cluster.Nodes)
+        {
+            // The tests may run under nohup.
+            node.Around = ["env", "--default-signal=HUP"];
+        }
+
         var old = await cluster.StartAsync();
         var witness = cluster.Nodes.First(node => node != old);
         var before = (await old.StatusAsync())!.Master.Term;
 
         // The word comes while it hands over, or just afterwards.
-        var ending = old.StopAsync();
+        var ending = old.StopAsync(signal);
         await cluster.SaidAsync(old, "operator.transfer");
         var telling = witness.Kernel.Tell(RealCluster.Panic(old.Number));
         (await ending).ShouldBe(0);

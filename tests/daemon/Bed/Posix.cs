@@ -6,6 +6,7 @@ namespace ClusterRas.Daemon.Tests;
 /// <summary>The system calls that .NET has no words for.</summary>
 internal static partial class Posix
 {
+    public const int HangUp = 1;
     public const int Kill = 9;
     public const int Terminate = 15;
     public const int Continue = 18;

@@ -159,11 +159,11 @@ internal sealed class RealNode : IDisposable
         rasd?.Signal(Posix.Continue);
     }
 
-    /// <summary>SIGTERM, and waits for the end.</summary>
+    /// <summary>Signals it, and waits for the end.</summary>
     /// <returns>The exit status.</returns>
-    public Task<int> StopAsync()
+    public Task<int> StopAsync(int signal = Posix.Terminate)
     {
-        rasd?.Signal(Posix.Terminate);
+        rasd?.Signal(signal);
         return EndAsync();
     }
 
