@@ -252,8 +252,7 @@ public class ElectionEdgeTests
         bed.Comes(2, new Message.PreVoteReply(new Term(2), RaftBed.Seat(2).Disk, true));
         (bed.Raft.Role, bed.Raft.Leader).ShouldBe((RaftRole.Candidate, null));
         bed.Does(0, bed.Raft.ConsiderLastWords);
-        bed.WakesIn.ShouldBe(300);
-        bed.Wakes(300);
+        bed.StandsOn().ShouldBe(300);
         bed.Said<Message.PreVote>(1).Single().Because.ShouldBe(bed.Told[4]);
         bed.Leads(1, 2, 5);
         bed.WakesIn.ShouldBeGreaterThanOrEqualTo(500, "somebody leads: there is nothing to stand for");

@@ -27,7 +27,8 @@ internal sealed class RaftBed
         ProtocolOptions? options = null,
         ulong seed = 1,
         HardState? hard = null,
-        bool isEmpty = false
+        bool isEmpty = false,
+        int dies = 1
     )
     {
         Options = options ?? new ProtocolOptions();
@@ -47,7 +48,13 @@ internal sealed class RaftBed
             new LogIndex(entries.Length)
         );
         stored = isEmpty ? StoredState.Empty(stored.Disk) : stored;
-        links = new LinkTable(new NodeId(self), new MiniCluster(nodes, 1, dies: 1).Topology, Options, new Prng(1), Now)
+        links = new LinkTable(
+            new NodeId(self),
+            new MiniCluster(nodes, 1, dies: dies).Topology,
+            Options,
+            new Prng(1),
+            Now
+        )
         {
             SayHello = _ => { },
             Heartbeat = static (vector, _) => new Message.Heartbeat(default, vector),
@@ -201,6 +208,20 @@ internal sealed class RaftBed
         }
 
         Raft.IsLeader.ShouldBeTrue();
+    }
+
+    /// <summary>A candidate is woken whenever it wants, and nobody answers.</summary>
+    /// <returns>After how many milliseconds it gave that up.</returns>
+    public double StandsOn()
+    {
+        var since = Now;
+        for (var wakes = 0; Raft.Role == RaftRole.Candidate; wakes++)
+        {
+            wakes.ShouldBeLessThan(100);
+            Wakes(WakesIn);
+        }
+
+        return (Now - since).TotalMilliseconds;
     }
 
     /// <summary>Another node answers the last request that it was sent: it has the log up to here.</summary>

@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>Who stands because of its master's last words and is refused does not sit out its first try (protocol.md 5, ADR 52).</summary>
+/// <summary>Who stands because of its master's last words and is refused does not sit out its first try (protocol.md 5, ADR 52, 63).</summary>
 public class RefusedTryTests
 {
     // A beat, and 60 ms for each of the two before it.
@@ -32,8 +32,7 @@ public class RefusedTryTests
         AsksByWord();
         Stands();
         IsRefusedAVote(term: 2);
-        bed.WakesIn.ShouldBe(TurnMs);
-        bed.Wakes(TurnMs);
+        bed.StandsOn().ShouldBe(TurnMs);
         bed.Raft.Role.ShouldBe(RaftRole.PreCandidate);
     }
 
@@ -45,7 +44,90 @@ public class RefusedTryTests
         Stands();
         Answers(3, isGranted: false);
         IsRefusedAVote(term: 1);
-        bed.WakesIn.ShouldBe(TryMs);
+        bed.StandsOn().ShouldBe(TryMs);
+    }
+
+    [Fact]
+    public void Candidate_WithAWord_AsksWithEachBeatForTheVotesThatItLacks()
+    {
+        AsksByWord();
+        Stands();
+        var request = bed.Said<Message.RequestVote>(0).ShouldHaveSingleItem();
+        bed.Comes(1, new Message.RequestVoteReply(new Term(2), RaftBed.Seat(1).Disk, true));
+        for (var beat = 0; beat < 2; beat++)
+        {
+            bed.WakesIn.ShouldBe(100);
+            bed.Wakes(100);
+            bed.Asked<Message.RequestVote>().ShouldBe([0, 3, 4]);
+            bed.Said<Message.RequestVote>().ShouldAllBe(again => again == request);
+        }
+
+        bed.Leads(from: 0, term: 2, committed: 5);
+        bed.Wakes(100);
+        bed.Asked<Message.RequestVote>().ShouldBeEmpty();
+    }
+
+    [Theory]
+    [InlineData(-1, false, true)]
+    [InlineData(0, false, false)]
+    [InlineData(-1, true, false)]
+    public void Voter_ThatRefusesACandidateForItsLog_StillStandsInItsTurn(int longerBy, bool isTransfer, bool stands)
+    {
+        bed.Told[4] = RaftBed.Word(4);
+        bed.Does(0, bed.Raft.ConsiderLastWords);
+        var (turn, last) = (bed.WakesIn, new LogIndex(bed.Last.Value + longerBy));
+        bed.Comes(
+            0,
+            new Message.RequestVote(new Term(2), RaftBed.Seat(0).Disk, last, new Term(1), bed.Told[4], isTransfer),
+            150
+        );
+        bed.Does(0, bed.Raft.ConsiderLastWords);
+        bed.Wakes(turn - 150);
+        bed.Said<Message.PreVote>(1).Any(ask => ask.Because == bed.Told[4]).ShouldBe(stands);
+    }
+
+    [Fact]
+    public void Candidate_WithoutAWord_AsksOnce()
+    {
+        bed.Wakes(bed.WakesIn);
+        Stands();
+        bed.WakesIn.ShouldBeGreaterThanOrEqualTo(500);
+    }
+
+    [Theory]
+    [InlineData(0, 90, TurnMs)]
+    [InlineData(0, 210, TryMs - 210)]
+    [InlineData(-1, 90, TurnMs - 90)]
+    public void PreCandidate_ThatIsRefusedAndWouldVoteForALaterSeat_LeavesItATurn_WithinItsTry(
+        int longerBy,
+        int afterMs,
+        int waitsMs
+    )
+    {
+        AsksByWord();
+        Answers(0, isGranted: false);
+        var last = new LogIndex(bed.Last.Value + longerBy);
+        bed.Comes(3, new Message.PreVote(new Term(2), RaftBed.Seat(3).Disk, last, new Term(1), bed.Told[4]), afterMs);
+        bed.WakesIn.ShouldBe(waitsMs);
+    }
+
+    [Theory]
+    [InlineData(2, 150, true, true)]
+    [InlineData(2, 149, true, false)]
+    [InlineData(1, 150, true, false)]
+    [InlineData(2, 150, false, false)]
+    public void Voter_ThatHasMissedAWholeMaster_TakesTheWordOnThatOne(
+        int lastTerm,
+        int afterMs,
+        bool hasWord,
+        bool votes
+    )
+    {
+        var (disk, word) = (RaftBed.Seat(0).Disk, hasWord ? RaftBed.Word(3) : null);
+        bed.Comes(0, new Message.PreVote(new Term(3), disk, bed.Last.Next, new Term(lastTerm), word), afterMs);
+        bed.Said<Message.PreVoteReply>(0).ShouldHaveSingleItem().Granted.ShouldBe(votes);
+        bed.Comes(0, new Message.RequestVote(new Term(3), disk, bed.Last.Next, new Term(lastTerm), word, false));
+        bed.Said<Message.RequestVoteReply>(0).Any(static reply => reply.Granted).ShouldBe(votes);
     }
 
     // Slow disks need one try in full, and a short one is no reason for a longer one.

@@ -106,7 +106,7 @@ public class YieldTests
         IsAskedBy(1, because: bed.Told[4]);
         HasAMajority();
         bed.Wakes(YieldMs);
-        (bed.Raft.Role, bed.WakesIn).ShouldBe((RaftRole.Candidate, ofATry));
+        bed.StandsOn().ShouldBe(ofATry);
     }
 
     private void IsAskedBy(

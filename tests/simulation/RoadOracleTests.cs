@@ -213,7 +213,7 @@ public sealed class RoadOracleTests
             Beats(trace.After(0.3), 1, comes: true);
         }
 
-        var append = new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 1, []);
+        var append = new Message.AppendEntries(new Term(1), DiskOf(A), default, default, new LogIndex(1), 1, []);
         trace.Decide(A, new Effect.Send(die == 0 ? First : Second, new Frame(1, 0, 0, append)));
         IsReported(trace, new SoundestRail(new ProtocolOptions()), "has lost 31 of 32 beats").ShouldBe(isReported);
     }
@@ -237,7 +237,7 @@ public sealed class RoadOracleTests
         }
 
         trace.Decide(A, new Effect.Send(Second, own));
-        var append = new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 1, []);
+        var append = new Message.AppendEntries(new Term(1), DiskOf(A), default, default, new LogIndex(1), 1, []);
         trace.Decide(A, new Effect.Send(First, new Frame(1, 0, 0, append)));
         IsReported(trace, new SoundestRail(new ProtocolOptions()), "has lost 31 of 32 beats").ShouldBe(isReported);
     }
@@ -253,7 +253,7 @@ public sealed class RoadOracleTests
         }
 
         trace.Decide(A, new Effect.Note(new Fact.Paused(TimeSpan.FromSeconds(12))));
-        var append = new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 1, []);
+        var append = new Message.AppendEntries(new Term(1), DiskOf(A), default, default, new LogIndex(1), 1, []);
         trace.Decide(A, new Effect.Send(First, new Frame(1, 0, 0, append)));
         IsReported(trace, new SoundestRail(new ProtocolOptions()), "has lost 31 of 32 beats").ShouldBeFalse();
     }

@@ -14,6 +14,10 @@ public static class EntrySize
     private const int NumberBytes = 10;
     private const int CharacterBytes = 3;
 
+    /// <summary>No more than 32 entries without a text or a list: a copy of them holds up no rail.</summary>
+    public static bool AreSmall(EquatableArray<Entry> entries) =>
+        entries.Sum(static entry => (long)BytesAtMost(entry.Payload)) <= 32 * PlainBytes;
+
     /// <summary>Its encoding has no more.</summary>
     public static int BytesAtMost(EntryPayload payload) =>
         PlainBytes

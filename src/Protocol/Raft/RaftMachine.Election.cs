@@ -16,9 +16,7 @@ internal sealed partial class RaftMachine
     private int failedCandidacies;
     private int triesByWord;
     private Report? because;
-    private bool byTransfer;
     private (NodeId From, Term Term) lastPreVote;
-    private (Term In, Instant Until) awaited;
 
     /// <summary>Another one asks for votes, and this node lets it go first until then; null: it does not.</summary>
     private Instant? yieldsUntil;
@@ -26,6 +24,9 @@ internal sealed partial class RaftMachine
     /// <summary>Its first try because of a word has met a refusal, and it asks anew then, if it is still at that try.</summary>
     private Instant asksAgainAt = Instant.Never;
     private bool hasAskedAgain;
+
+    /// <summary>What it has asked as a candidate because of a word, and when it says that again; null: it stood for another reason.</summary>
+    private (Message.RequestVote Request, Instant At)? repeats;
 
     private TimeSpan MissedBeats => options.BeatEvery * 1.5;
 
@@ -60,60 +61,6 @@ internal sealed partial class RaftMachine
         }
     }
 
-    /// <summary>The leader hands over to a caught-up voter on whom there is no word; nobody there: stays.</summary>
-    /// <param name="wished">This one and no other; null: the first in seat order.</param>
-    /// <param name="upTo">Who has the log so far counts as caught up; null: who has all of it.</param>
-    /// <returns>False: there is none that a road leads to, or it hands over already.</returns>
-    public bool TransferAway(NodeId? wished = null, LogIndex? upTo = null)
-    {
-        // One after the other: two successors at once would stand against each other.
-        if (!IsLeader || IsTransferring)
-        {
-            return false;
-        }
-
-        foreach (var voter in Voters)
-        {
-            if (
-                voter.Node != self
-                && (wished is null || voter.Node == wished)
-                && WhyNoSuccessor(voter, upTo is { } enough && progress[voter.Node].Match == enough) is null
-                // Its last answer may be older than the end of its links. To wait for one who was never asked would hold up the log for nothing.
-                && Say(voter.Node, new Message.TimeoutNow(term, outlet.Now), Spread.All)
-            )
-            {
-                transferUntil = outlet.Now + options.ElectionTimeoutMin;
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    /// <summary>This leader is about to hand over: what can wait is to stay out of the log, or nobody might ever have all of it (ADR 48).</summary>
-    public bool AwaitsSuccessor => awaited.In == term && outlet.Now < awaited.Until;
-
-    /// <summary>Gives the voters the least election timeout to catch up in.</summary>
-    public void AwaitSuccessor() => awaited = (term, outlet.Now + options.ElectionTimeoutMin);
-
-    /// <summary>Why another voter cannot take over from this leader now; null: it can.</summary>
-    /// <param name="isCaughtUp">Its log is not looked at.</param>
-    public string? WhyNoSuccessor(Voter voter, bool isCaughtUp = false) =>
-        progress[voter.Node] is var peer && !peer.Holds(voter) ? "it has not answered with the disk of its seat"
-        : !peer.IsAnswering(outlet.Now, options.BeatEvery * 3) ? "it does not answer the master"
-        : ReportOn(voter.Node) is not null ? "its own death is told"
-        : IsStopping(voter.Node) && !IsLostOfTwo ? "it is to give up its seat"
-        : IsOut && !CanElectWithoutSelf
-            ? "the master's own disk is lost and has no vote, and too few others answer to elect it"
-        : !isCaughtUp && peer.Match != log.LastIndex
-            ? $"it is not caught up: its disk has the log up to {peer.Match}, the master's up to {log.LastIndex}"
-        : null;
-
-    /// <summary>The others that answer are enough to elect one of them. Of a group of two, the other one needs its own vote alone (<see cref="VotesWanted"/>).</summary>
-    private bool CanElectWithoutSelf =>
-        Voters.Count(voter => voter.Node != self && IsLive(voter) && !IsLost(voter))
-        >= (Voters.Count == 2 ? 1 : Majority);
-
     private void StandSoon()
     {
         failedCandidacies = 0;
@@ -145,6 +92,8 @@ internal sealed partial class RaftMachine
     private Instant DueByWord =>
         Role == RaftRole.Follower ? lastWordsDeadline : Instant.Min(lastWordsDeadline, asksAgainAt);
 
+    private Instant RepeatsAt => Role == RaftRole.Candidate && repeats is var (_, at) ? at : Instant.Never;
+
     // How many stand before it: by seat, and who is told to die itself after those who are not, as they leave it out. It waits for no
     // more than there are: such words may be false, and on all of them (ADR 53).
     private int RankAmongLive()
@@ -169,6 +118,11 @@ internal sealed partial class RaftMachine
 
     private void WakeFollower()
     {
+        if (outlet.Now >= RepeatsAt && repeats is var (request, _))
+        {
+            AskForVotes(request);
+        }
+
         if (outlet.Now < yieldsUntil)
         {
             return;
@@ -251,7 +205,6 @@ internal sealed partial class RaftMachine
         // The time of a try is for the votes, however long the asking took.
         lastWordsDeadline = because is null ? lastWordsDeadline : outlet.Now + TryTakes;
         asksAgainAt = Instant.Never;
-        byTransfer = transfer;
         Role = RaftRole.Candidate;
         term = new Term(term.Value + 1);
         vote = new Voter(self, disk);
@@ -264,15 +217,7 @@ internal sealed partial class RaftMachine
         outlet.Note(new Fact.RoleChanged(Role, term));
 
         var stoodIn = term;
-        var ask = new Message.RequestVote(term, disk, log.LastIndex, log.LastTerm, because, byTransfer);
-        foreach (var voter in Voters)
-        {
-            if (voter.Node != self)
-            {
-                Say(voter.Node, ask, Spread.All);
-            }
-        }
-
+        AskForVotes(new Message.RequestVote(term, disk, log.LastIndex, log.LastTerm, because, transfer));
         outlet.AfterWrites(
             termTicket,
             () =>
@@ -285,6 +230,19 @@ internal sealed partial class RaftMachine
         );
     }
 
+    /// <remarks>Who has had a later beat of the dying leader lets the request pass without an answer, and would vote a beat later (ADR 63).</remarks>
+    private void AskForVotes(Message.RequestVote ask)
+    {
+        repeats = ask.Because is null ? null : (ask, outlet.Now + options.BeatEvery);
+        foreach (var voter in Voters)
+        {
+            if (voter.Node != self && !granted.Contains(voter))
+            {
+                Say(voter.Node, ask, Spread.All);
+            }
+        }
+    }
+
     private void Count(Voter voter)
     {
         granted.Add(voter);
@@ -295,11 +253,12 @@ internal sealed partial class RaftMachine
     }
 
     /// <summary>The leader is dying by somebody's word, and we too miss its beats.</summary>
-    private bool IsExcused(Report? reason) =>
+    /// <param name="lastTerm">Of the asker's log. A later one than ours has had a leader of whom we never heard, and the word is on that one (ADR 63).</param>
+    private bool IsExcused(Report? reason, Term lastTerm) =>
         reason is not null
         && Leader is { } leader
         && leader != self
-        && IsAbout(reason, leader)
+        && (IsAbout(reason, leader) || lastTerm.CompareTo(term) > 0)
         && outlet.Now - lastLeaderBeat >= MissedBeats;
 
     /// <summary>Whether a report concerns a node's present life; set by the node machine.</summary>
@@ -314,13 +273,19 @@ internal sealed partial class RaftMachine
         var grant =
             asked.Term.CompareTo(term) > 0
             && IsUpToDate(asked.LastIndex, asked.LastTerm)
-            && (!HearsLeader || IsExcused(asked.Because));
+            && (!HearsLeader || IsExcused(asked.Because, asked.LastTerm));
         Say(from, new Message.PreVoteReply(grant ? asked.Term : term, disk, grant), Spread.All);
         if (grant && IsVoter && (Role != RaftRole.PreCandidate || GoesBefore(from, asked)))
         {
             // Two that stand at once split the votes, which costs up to two election timeouts (ADR 51).
             // Never made longer: the other one may be deaf, and ask for ever.
             yieldsUntil ??= outlet.Now + TurnTakes;
+        }
+
+        if (grant && asksAgainAt != Instant.Never)
+        {
+            // Its second question would come too late for the other one to yield, and in time to split the votes (ADR 63).
+            asksAgainAt = outlet.Now + TurnTakes;
         }
 
         if (!HearsLeader && !IsUpToDate(asked.LastIndex, asked.LastTerm))
@@ -372,11 +337,12 @@ internal sealed partial class RaftMachine
     {
         if (asked.Term.CompareTo(term) > 0)
         {
-            if (HearsLeader && !asked.Transfer && !IsExcused(asked.Because))
+            if (HearsLeader && !asked.Transfer && !IsExcused(asked.Because, asked.LastTerm))
             {
                 return;
             }
 
+            KeepReasonIfAhead(asked);
             BecomeFollower(asked.Term, null);
         }
 
@@ -398,6 +364,16 @@ internal sealed partial class RaftMachine
         }
 
         Say(from, new Message.RequestVoteReply(term, disk, grant), Spread.All);
+    }
+
+    /// <summary>With the term goes the leader on whom there is a word. Who refuses the candidate for its log may be the only one that can win.</summary>
+    private void KeepReasonIfAhead(Message.RequestVote asked)
+    {
+        // Not in a handover: its leader has just been heard.
+        if (!asked.Transfer && Leader is { } leader && !IsUpToDate(asked.LastIndex, asked.LastTerm))
+        {
+            because ??= ReportOn(leader);
+        }
     }
 
     /// <summary>The other one of two needs no vote of a lost disk (<see cref="VotesWanted"/>), and asks for no pre-vote then. One that does ask has
@@ -423,15 +399,6 @@ internal sealed partial class RaftMachine
         else if (Role == RaftRole.Candidate && reply.Term == term)
         {
             AskAgainSoon();
-        }
-    }
-
-    private void OnTimeoutNow(NodeId from, Message.TimeoutNow now)
-    {
-        if (now.Term == term && Leader == from && IsVoter && !IsLeader)
-        {
-            because = null;
-            StartElection(true);
         }
     }
 }

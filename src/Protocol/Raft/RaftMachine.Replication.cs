@@ -12,7 +12,6 @@ internal sealed partial class RaftMachine
     private Instant nextBeat = Instant.Never;
     private Instant quorumDeadline = Instant.Never;
     private Instant? pausedUntil;
-    private Instant? transferUntil;
 
     private void BecomeLeader()
     {
@@ -147,32 +146,6 @@ internal sealed partial class RaftMachine
         }
     }
 
-    /// <summary>Somebody whose disk writes had better lead. With a change in the log that this disk keeps from leaving nothing behind it
-    /// could be committed either, and no word: what could leave is enough then.</summary>
-    private void HandOverStuckDisk()
-    {
-        stuckSince = outlet.Now;
-        var (caughtUp, last) = (0, LastToLeave);
-        var voters = log.VotersAt(last);
-        foreach (var voter in voters)
-        {
-            if (
-                voter.Node != self
-                && progress.TryGetValue(voter.Node, out var peer)
-                && peer.Match == last
-                && peer.Holds(voter)
-            )
-            {
-                caughtUp++;
-            }
-        }
-
-        if (caughtUp > voters.Count / 2)
-        {
-            TransferAway(upTo: last);
-        }
-    }
-
     private void SendAppend(NodeId to, Progress peer)
     {
         var previous = peer.Next.Previous;
@@ -194,12 +167,17 @@ internal sealed partial class RaftMachine
         peer.SentAt = outlet.Now;
         peer.ToldCommit = CommitIndex;
         peer.NoteProbe(probe + 1, outlet.Now, previous);
-        Say(to, new Message.AppendEntries(term, disk, previous, previousTerm, CommitIndex, ++probe, entries));
+        var append = new Message.AppendEntries(term, disk, previous, previousTerm, CommitIndex, ++probe, entries);
+        Say(to, append, SpreadOf(to, entries));
         if (entries.Count > 0)
         {
             peer.Next = entries[^1].Index.Next;
         }
     }
+
+    /// <summary>Until its first commit a leader has no time to find out that a rail is cut (ADR 63).</summary>
+    private Spread SpreadOf(NodeId to, EquatableArray<Entry> entries) =>
+        !IsReady && IsVoterNode(to) && EntrySize.AreSmall(entries) ? Spread.All : Spread.One;
 
     /// <summary>What is not committed goes to those only who can commit it: others would fsync at that very moment.</summary>
     private int MostOf(NodeId to, Progress peer)
@@ -434,13 +412,14 @@ internal sealed partial class RaftMachine
     {
         if (Leader is { } leader && leader != self)
         {
-            TellDurable(leader, lastProbeSeen);
+            // A new leader has asked on every rail, and the one that brought the last copy is the slowest (ADR 63).
+            TellDurable(leader, lastProbeSeen, IsVoter && log.TermAt(CommitIndex) != term ? Spread.All : Spread.One);
         }
     }
 
-    private void TellDurable(NodeId leader, ulong answering)
+    private void TellDurable(NodeId leader, ulong answering, Spread spread = Spread.One)
     {
         var matched = LogIndex.Min(durableIndex, verifiedIndex);
-        Say(leader, new Message.AppendEntriesReply(term, disk, true, matched, answering));
+        Say(leader, new Message.AppendEntriesReply(term, disk, true, matched, answering), spread);
     }
 }

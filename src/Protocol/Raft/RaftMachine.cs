@@ -4,7 +4,7 @@ namespace ClusterRas.Protocol;
 
 /// <summary>Consensus of the control group: Raft with pre-vote and check-quorum (protocol.md 5).</summary>
 /// <remarks>Source: Ongaro, "Consensus: Bridging Theory and Practice" (2014), chapters 3, 4 and 9.6. There are no leases.
-/// This file holds what all roles share; standing is in Election, replication in Replication.</remarks>
+/// This file holds what all roles share; standing is in Election, replication in Replication, handing over in Transfer.</remarks>
 internal sealed partial class RaftMachine
 {
     private readonly NodeId self;
@@ -162,7 +162,9 @@ internal sealed partial class RaftMachine
                 return Instant.Min(nextBeat, quorumDeadline);
             }
 
-            return IsVoter ? yieldsUntil ?? Instant.Min(electionDeadline, DueByWord) : Instant.Never;
+            return IsVoter
+                ? Instant.Min(RepeatsAt, yieldsUntil ?? Instant.Min(electionDeadline, DueByWord))
+                : Instant.Never;
         }
     }
 

@@ -4,7 +4,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>L4: once its own vote is written, a candidate asks every voter to whom a road is up.</summary>
-/// <remarks>It asks once. Mostly the others are enough, so an election is lost by it in few lives.</remarks>
+/// <remarks>Without last words it asks once. Mostly the others are enough, so an election is lost by it in few lives.</remarks>
 internal sealed class AskedVoters(OpenRoads roads) : IOracle
 {
     private readonly ProcessTable<Candidacy> candidacies = new(static _ => new Candidacy());

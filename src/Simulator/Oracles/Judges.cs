@@ -250,6 +250,8 @@ internal sealed class Judges
             new AwaitedReturns(),
             new KeptPreVotes(copies),
             new AskedVoters(roads),
+            new RepeatedRequests(options, roads),
+            new FirstEntries(roads),
             new NobodysWords(),
             new InheritedRecords(),
             new LeavingVoters(),

@@ -73,7 +73,7 @@ internal sealed class SoundestRail(ProtocolOptions options) : IOracle
                 when append.Probe > lastProbe[sighting.Node, send.Link.Peer, default]:
                 // One that is sent again takes whatever other road there is.
                 lastProbe[sighting.Node, send.Link.Peer, default] = append.Probe;
-                return Judge(sighting.Node, send.Link);
+                return FirstEntries.IsBeforeFirstCommit(append, chronicle) ? null : Judge(sighting.Node, send.Link);
             default:
                 return null;
         }

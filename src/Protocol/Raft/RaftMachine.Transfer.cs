@@ -1,0 +1,98 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+internal sealed partial class RaftMachine
+{
+    private Instant? transferUntil;
+    private (Term In, Instant Until) awaited;
+
+    /// <summary>The leader hands over to a caught-up voter on whom there is no word; nobody there: stays.</summary>
+    /// <param name="wished">This one and no other; null: the first in seat order.</param>
+    /// <param name="upTo">Who has the log so far counts as caught up; null: who has all of it.</param>
+    /// <returns>False: there is none that a road leads to, or it hands over already.</returns>
+    public bool TransferAway(NodeId? wished = null, LogIndex? upTo = null)
+    {
+        // One after the other: two successors at once would stand against each other.
+        if (!IsLeader || IsTransferring)
+        {
+            return false;
+        }
+
+        foreach (var voter in Voters)
+        {
+            if (
+                voter.Node != self
+                && (wished is null || voter.Node == wished)
+                && WhyNoSuccessor(voter, upTo is { } enough && progress[voter.Node].Match == enough) is null
+                // Its last answer may be older than the end of its links. To wait for one who was never asked would hold up the log for nothing.
+                && Say(voter.Node, new Message.TimeoutNow(term, outlet.Now), Spread.All)
+            )
+            {
+                transferUntil = outlet.Now + options.ElectionTimeoutMin;
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>This leader is about to hand over: what can wait is to stay out of the log, or nobody might ever have all of it (ADR 48).</summary>
+    public bool AwaitsSuccessor => awaited.In == term && outlet.Now < awaited.Until;
+
+    /// <summary>Gives the voters the least election timeout to catch up in.</summary>
+    public void AwaitSuccessor() => awaited = (term, outlet.Now + options.ElectionTimeoutMin);
+
+    /// <summary>Why another voter cannot take over from this leader now; null: it can.</summary>
+    /// <param name="isCaughtUp">Its log is not looked at.</param>
+    public string? WhyNoSuccessor(Voter voter, bool isCaughtUp = false) =>
+        progress[voter.Node] is var peer && !peer.Holds(voter) ? "it has not answered with the disk of its seat"
+        : !peer.IsAnswering(outlet.Now, options.BeatEvery * 3) ? "it does not answer the master"
+        : ReportOn(voter.Node) is not null ? "its own death is told"
+        : IsStopping(voter.Node) && !IsLostOfTwo ? "it is to give up its seat"
+        : IsOut && !CanElectWithoutSelf
+            ? "the master's own disk is lost and has no vote, and too few others answer to elect it"
+        : !isCaughtUp && peer.Match != log.LastIndex
+            ? $"it is not caught up: its disk has the log up to {peer.Match}, the master's up to {log.LastIndex}"
+        : null;
+
+    /// <summary>The others that answer are enough to elect one of them. Of a group of two, the other one needs its own vote alone (<see cref="VotesWanted"/>).</summary>
+    private bool CanElectWithoutSelf =>
+        Voters.Count(voter => voter.Node != self && IsLive(voter) && !IsLost(voter))
+        >= (Voters.Count == 2 ? 1 : Majority);
+
+    /// <summary>Somebody whose disk writes had better lead. With a change in the log that this disk keeps from leaving nothing behind it
+    /// could be committed either, and no word: what could leave is enough then.</summary>
+    private void HandOverStuckDisk()
+    {
+        stuckSince = outlet.Now;
+        var (caughtUp, last) = (0, LastToLeave);
+        var voters = log.VotersAt(last);
+        foreach (var voter in voters)
+        {
+            if (
+                voter.Node != self
+                && progress.TryGetValue(voter.Node, out var peer)
+                && peer.Match == last
+                && peer.Holds(voter)
+            )
+            {
+                caughtUp++;
+            }
+        }
+
+        if (caughtUp > voters.Count / 2)
+        {
+            TransferAway(upTo: last);
+        }
+    }
+
+    private void OnTimeoutNow(NodeId from, Message.TimeoutNow now)
+    {
+        if (now.Term == term && Leader == from && IsVoter && !IsLeader)
+        {
+            because = null;
+            StartElection(true);
+        }
+    }
+}
