@@ -46,6 +46,9 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
     // How many entries each has taken in: each may have a frame of its own.
     private readonly CountBySecond[] entries = new CountBySecond[Limits.NodeCountMax];
 
+    // How many words each has raised: one messenger may have to carry each to all the others.
+    private readonly CountBySecond[] raised = new CountBySecond[Limits.NodeCountMax];
+
     public string Name => "S12";
 
     public Topic Sees => Topic.Arrived | Topic.Said | Topic.Persist | Topic.Note | Topic.Stored;
@@ -83,6 +86,9 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
                 return null;
             case Sighting.Decided { Effect: Effect.Send send }:
                 return Sent(sighting, send, chronicle.Shape.NodeCount);
+            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.WordRaised } }:
+                raised[sighting.Node.Value].Add(sighting.At);
+                return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.MasterChanged changed } }:
                 masters[sighting.Node] = changed.Master;
                 extraRounds[sighting.Node.Value].Add(sighting.At, changed.Master is null ? 0 : 1);
@@ -168,7 +174,9 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
             ),
             Message.Reporting or Message.Relayed { Inner: Message.Reporting } => (
                 Load.Words,
-                words + (options.OutboxMax * extraRounds[sighting.Node.Value].At(sighting.At))
+                words
+                    + (options.OutboxMax * extraRounds[sighting.Node.Value].At(sighting.At))
+                    + (raised[sighting.Node.Value].At(sighting.At) * (nodeCount - 2))
             ),
             Message.Answering or Message.Relayed { Inner: Message.Answering } => (Load.Answers, words),
             // One messenger may have to carry each entry to all the others.
