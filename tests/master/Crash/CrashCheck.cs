@@ -34,14 +34,15 @@ internal sealed class CrashCheck(ulong seed, DiskId disk)
 
     /// <summary>Looks at every point, or at some and at the end; until the first finding.</summary>
     /// <param name="oneIn">At one point in so many.</param>
-    public void Run(IReadOnlyList<DiskOperation> operations, int oneIn = 1)
+    /// <param name="from">At none before this.</param>
+    public void Run(IReadOnlyList<DiskOperation> operations, int oneIn = 1, int from = 0)
     {
         var crashed = new CrashedDisk();
         for (var at = 0; at < operations.Count && Findings.Count == 0; at++)
         {
             crashed.Play(operations[at]);
             Hear(operations[at]);
-            if (at < operations.Count - 1 && !chance.Chance(1, oneIn))
+            if (at < from || (at < operations.Count - 1 && !chance.Chance(1, oneIn)))
             {
                 continue;
             }

@@ -1,3 +1,4 @@
+using ClusterRas.Master.Sqlite;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Master.Tests.Crash;
@@ -40,7 +41,8 @@ internal sealed class CrashStory : IDisposable
         };
 
     /// <summary>Writes so many more, opening and closing the ledger around them. After a failure of the ledger the rest is left out.</summary>
-    public void Live(int writeCount)
+    /// <param name="readsFor">An operator's transaction is open for so many of them, and no checkpoint gets past it.</param>
+    public void Live(int writeCount, int readsFor = 0)
     {
         var opening = Ledger.Open(OptionsFor(folder.Path), WireCodec.Instance);
         DiskId = opening.State.Disk;
@@ -60,13 +62,14 @@ internal sealed class CrashStory : IDisposable
                 }
             );
             Disk.Fault = (call, _) => Refuse(call);
-            for (var left = writeCount; left > 0 && Failure is null; )
+            if (readsFor > 0)
             {
-                var burst = (int)Math.Min(left, 1 + chance.Below(BurstMax));
-                left -= burst;
-                Burst(ledger, told, burst);
+                using var shell = SqliteConnection.OpenForReading(folder.Database, Told.Patience);
+                shell.Execute("BEGIN; SELECT count(*) FROM entries");
+                Write(ledger, told, readsFor);
             }
 
+            Write(ledger, told, writeCount - readsFor);
             Disk.Fault = WatchedDisk.Sound;
         }
     }
@@ -75,6 +78,16 @@ internal sealed class CrashStory : IDisposable
     {
         Disk.Dispose();
         folder.Dispose();
+    }
+
+    private void Write(Ledger ledger, Told told, int count)
+    {
+        while (count > 0 && Failure is null)
+        {
+            var burst = (int)Math.Min(count, 1 + chance.Below(BurstMax));
+            count -= burst;
+            Burst(ledger, told, burst);
+        }
     }
 
     /// <summary>Several at once go into one transaction, or into two.</summary>

@@ -16,6 +16,26 @@ public sealed class LedgerCrashTests(ITestOutputHelper output)
         check.ImageCount.ShouldBeGreaterThan(500);
     }
 
+    [Fact]
+    public void Ledger_PowerGoesWhileTheWriteAheadLogIsCutBack_HoldsAllThatWasTold()
+    {
+        const int PointsAround = 30;
+        var seed = CrashSeed.Draw(output);
+        using var story = new CrashStory(seed);
+        story.Live(100, readsFor: 70);
+        story.Failure.ShouldBeNull();
+        var operations = story.Disk.Operations.ToList();
+        var cut = operations.FindIndex(static one =>
+            one is DiskOperation.Truncated { File: "ledger.db-wal", Size: > 0 }
+        );
+        cut.ShouldBePositive();
+
+        var check = new CrashCheck(seed, story.DiskId);
+        check.Run([.. operations.Take(cut + PointsAround)], from: cut - PointsAround);
+        check.Findings.ShouldBeEmpty();
+        check.ImageCount.ShouldBeGreaterThan(PointsAround);
+    }
+
     /// <summary>Each of the three fsyncs carries a promise of its own.</summary>
     /// <param name="hows">Some of a file's pages may have reached the disk all the same: which are left decides how it is broken.</param>
     [Theory]
