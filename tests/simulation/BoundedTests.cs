@@ -88,6 +88,25 @@ public sealed class BoundedTests
     }
 
     [Theory]
+    [InlineData(false, 3_000)]
+    [InlineData(true, 3_001)]
+    public void Word_ThatIsRaised_MayGoOnceMoreOnlyToAMessenger(bool isRelayed, int most)
+    {
+        var words = Trace.WordsOf(Here, Trace.A);
+        Message said = new Message.Reporting(new Report(words, default, null));
+        var frame = new Frame(0, 0, 0, isRelayed ? Relayed(Here) with { Inner = said } : said);
+        var trace = new Trace().Decide(Here, new Effect.Note(new Fact.WordRaised(words, null)));
+        for (var at = 0; at <= most; at++)
+        {
+            trace.Decide(Here, new Effect.Send(There, frame));
+        }
+
+        trace
+            .Judge(new Bounded(new ProtocolOptions()))
+            .ShouldBe($"#1 sends more than {most} frames over #2/die0/grpc within a second");
+    }
+
+    [Theory]
     [InlineData(0, 2_100, null)]
     [InlineData(0, 2_101, 2_100)]
     [InlineData(1, 2_001, 2_000)]

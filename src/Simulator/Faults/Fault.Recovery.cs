@@ -26,6 +26,35 @@ internal abstract partial record Fault
         host.IsDestroyed = true;
     }
 
+    private static void Wipe(Host host)
+    {
+        host.KillAgent("its disk is emptied", closes: true);
+        host.Disk.Replace();
+        host.StartAgentAfter(TimeSpan.FromMilliseconds(100));
+    }
+
+    /// <summary>The disks of all voters are emptied at once, and operators recover from the nodes without a seat.</summary>
+    /// <remarks>Struck only where the voters are too few to found a cluster by themselves (B3), and another disk has what is committed.</remarks>
+    internal sealed record WipedVoters(TimeSpan At) : Fault(At)
+    {
+        internal override string Kind => "wiped voters";
+
+        internal override TimeSpan Lasts => TimeSpan.FromSeconds(12);
+
+        internal override bool Begin(Cluster cluster)
+        {
+            var voters = cluster.Voters.Select(static voter => voter.Node).ToArray();
+            if (voters.Length * 2 > cluster.Plan.Shape.NodeCount || !cluster.IsKeptWithout(voters))
+            {
+                return false;
+            }
+
+            Array.ForEach(voters, node => Wipe(cluster.Host(node)));
+            cluster.Operator.Recover([], cluster.Now + Lasts, static () => { });
+            return true;
+        }
+    }
+
     /// <summary>All voters but some are destroyed, and operators recover those, whatever their logs lack. Nodes without a seat are named as lost, too.</summary>
     /// <remarks>What was committed may be gone, so that few promises hold in such a life.</remarks>
     internal sealed record LossyRecovery(TimeSpan At, NodeSet Left) : Fault(At)
@@ -125,7 +154,7 @@ internal abstract partial record Fault
             {
                 foreach (var node in lost)
                 {
-                    Empty(cluster.Host(node));
+                    Wipe(cluster.Host(node));
                 }
 
                 var off = cluster
@@ -160,7 +189,7 @@ internal abstract partial record Fault
                 if (isFirst)
                 {
                     cluster.Agenda.After(OldDiskFor * 1.5, () => StartAlone(cluster, host));
-                    cluster.Agenda.After(OldDiskFor * 2, () => Empty(host));
+                    cluster.Agenda.After(OldDiskFor * 2, () => Wipe(host));
                 }
             }
         }
@@ -170,13 +199,6 @@ internal abstract partial record Fault
         {
             cluster.BeginAfter(default, Cut.Isolate(cluster.Plan.Shape, host.Node, OldDiskFor / 2));
             host.KillAgent("started alone", closes: true);
-            host.StartAgentAfter(TimeSpan.FromMilliseconds(100));
-        }
-
-        private static void Empty(Host host)
-        {
-            host.KillAgent("its disk is emptied", closes: true);
-            host.Disk.Replace();
             host.StartAgentAfter(TimeSpan.FromMilliseconds(100));
         }
     }

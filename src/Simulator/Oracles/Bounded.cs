@@ -22,7 +22,7 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
     private const int BacklogFrom = 50;
 
     private readonly NodeTable<HashSet<ReportId>> outboxes = new();
-    private readonly RoadTable<CountBySecond>[] sent = [new(), new(), new(), new(), new()];
+    private readonly RoadTable<CountBySecond>[] sent = [new(), new(), new(), new(), new(), new()];
 
     // Of all rails of a peer, in the place of the first one.
     private readonly RoadTable<(TimeSpan Instant, int Taken, int Answered)> backlogs = new();
@@ -164,6 +164,7 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
         // What a small one sheds is read and said again; that is far below what is taken for a storm of anything else.
         var full = options.OutboxMax * (int)Math.Ceiling(1.5 / options.ResendEvery.TotalSeconds);
         var words = Math.Max(full, FramesToOnePeerPerSecondMax);
+        var outOfTurn = options.OutboxMax * extraRounds[sighting.Node.Value].At(sighting.At);
         // Who may send a few entries at once sends a whole log in as many more frames.
         var others = FramesToOnePeerPerSecondMax * (options.EntriesPerAppendMax < FewEntries ? 5 : 1);
         var (load, most) = send.Frame.Message switch
@@ -172,11 +173,10 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
                 Load.Forwarded,
                 ForwardedToOnePeerPerSecondMax
             ),
-            Message.Reporting or Message.Relayed { Inner: Message.Reporting } => (
-                Load.Words,
-                words
-                    + (options.OutboxMax * extraRounds[sighting.Node.Value].At(sighting.At))
-                    + (raised[sighting.Node.Value].At(sighting.At) * (nodeCount - 2))
+            Message.Reporting => (Load.Words, words + outOfTurn),
+            Message.Relayed { Inner: Message.Reporting } => (
+                Load.WordsForOthers,
+                words + outOfTurn + (raised[sighting.Node.Value].At(sighting.At) * (nodeCount - 2))
             ),
             Message.Answering or Message.Relayed { Inner: Message.Answering } => (Load.Answers, words),
             // One messenger may have to carry each entry to all the others.
@@ -211,5 +211,6 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
         Answers,
         Forwarded,
         EntriesForOthers,
+        WordsForOthers,
     }
 }

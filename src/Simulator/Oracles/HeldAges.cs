@@ -32,6 +32,10 @@ internal sealed class HeldAges : IOracle
                 zeroAt[took.Node] = took.At - (took.Now - Instant.Zero);
                 Take(took, here, chronicle);
                 return null;
+            case Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp up } } when !here.IsQuick:
+                // The hellos before the one that is let in were not timed.
+                here.QuickAt.Remove(up.Link);
+                return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.FrameDropped dropped } }:
                 here.QuickAt.Remove(dropped.Link);
                 if (here.Last is { } unheard)
@@ -71,7 +75,7 @@ internal sealed class HeldAges : IOracle
 
     private void Take(Sighting.Took took, Memory here, Chronicle chronicle)
     {
-        (here.Last, here.HeldFor) = (null, default);
+        (here.Last, here.HeldFor, here.IsQuick) = (null, default, false);
         if (took.Input is Input.LinkOpened opened)
         {
             here.QuickAt.Remove(opened.Link);
@@ -82,9 +86,10 @@ internal sealed class HeldAges : IOracle
             return;
         }
 
-        if (frame.Message is Message.Hello)
+        if (frame.Message is Message.Hello hello && hello.Life.Boot != here.Boots.GetValueOrDefault(link))
         {
-            // It may be another boot's, with another clock.
+            // Another boot has another clock.
+            here.Boots[link] = hello.Life.Boot;
             here.QuickAt.Remove(link);
         }
 
@@ -104,7 +109,8 @@ internal sealed class HeldAges : IOracle
             here.Last = word;
         }
 
-        if ((took.At - sentAt).Duration() < Quick)
+        here.IsQuick = (took.At - sentAt).Duration() < Quick;
+        if (here.IsQuick)
         {
             here.QuickAt.TryAdd(link, took.At);
         }
@@ -127,11 +133,17 @@ internal sealed class HeldAges : IOracle
         /// <summary>When the first frame that was not held came by each road.</summary>
         public Dictionary<LinkId, TimeSpan> QuickAt { get; } = [];
 
+        /// <summary>Which has said hello last by each road.</summary>
+        public Dictionary<LinkId, BootId> Boots { get; } = [];
+
         /// <summary>Words of which a copy has left by such a road after that, and has come.</summary>
         public HashSet<ReportId> Timed { get; } = [];
 
         /// <summary>The one that the last input has added to them; null: none.</summary>
         public ReportId? Last { get; set; }
+
+        /// <summary>The last input is a frame that was not held.</summary>
+        public bool IsQuick { get; set; }
 
         /// <summary>The frame that the last input is, where that can be told.</summary>
         public TimeSpan HeldFor { get; set; }

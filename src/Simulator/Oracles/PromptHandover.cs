@@ -114,7 +114,8 @@ internal sealed class PromptHandover(ProtocolOptions options) : IOracle
             _ => false,
         };
 
-    private static bool HasHeir(NodeId master, NodeId? to, TimeSpan from, TimeSpan until, Chronicle chronicle) =>
+    /// <summary>Nothing was wrong in that time with the master and with that voter; null: with some voter.</summary>
+    public static bool HasHeir(NodeId master, NodeId? to, TimeSpan from, TimeSpan until, Chronicle chronicle) =>
         chronicle
             .Groups.Of(master)
             .Any(voter =>

@@ -52,7 +52,8 @@ internal sealed class PromptQuestions(ProtocolOptions options) : IOracle
             : null;
     }
 
-    private static bool IsOf(ReportId report, Succession succession, Chronicle chronicle) =>
+    /// <summary>That word tells of this very death.</summary>
+    public static bool IsOf(ReportId report, Succession succession, Chronicle chronicle) =>
         chronicle.Words.TryGetValue(report, out var word) && succession.IsToldBy(word, chronicle);
 
     private bool IsOwed(Sighting asks, Succession succession, Chronicle chronicle) =>

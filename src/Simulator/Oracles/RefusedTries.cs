@@ -4,7 +4,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>L4, after a no: who stands because of its master's last words and is refused at its first try asks again after its turn, and gives
-/// every later try its whole time (ADR 52).</summary>
+/// every later try its whole time (ADR 52). Its yes to another begins that turn anew (ADR 63).</summary>
 /// <remarks>Judged when it does ask again with the same word, which shows that its reason has lasted.</remarks>
 internal sealed class RefusedTries(ProtocolOptions options, RelayedCopies copies) : IOracle
 {
@@ -44,6 +44,11 @@ internal sealed class RefusedTries(ProtocolOptions options, RelayedCopies copies
                 // It may not have had that no; or it votes for another and asks no more, of which no fact tells.
                 here.Forget();
                 return null;
+            case Sighting.Decided { Effect: Effect.Send send } decided
+                when here is { IsAsked: true, AgainBy: not null }
+                    && send.SaidBy(sighting.Node).Message is Message.PreVoteReply { Granted: true }:
+                here.AgainFrom = Instant.Min(decided.Now + options.BeatEvery, here.TryEnds) - Blur;
+                return null;
             case Sighting.Decided { Effect: Effect.Send send }
                 when send.SaidBy(sighting.Node).Message is Message.PreVote ask
                     && here.Asked.Add(ask)
@@ -74,7 +79,7 @@ internal sealed class RefusedTries(ProtocolOptions options, RelayedCopies copies
             here.Forget();
         }
 
-        here.Wake = took.NextWake;
+        (here.Wake, here.IsAsked) = (took.NextWake, false);
         switch (took.Input is Input.Arrived arrived ? arrived.HeardBy(took.Node).Message : null)
         {
             case Message.PreVoteReply { Granted: false } when here.Role == RaftRole.PreCandidate:
@@ -84,7 +89,7 @@ internal sealed class RefusedTries(ProtocolOptions options, RelayedCopies copies
                     here is { Tries: 1, IsByWord: true } && !copies.IsRepeated(took) ? TurnEnds(took, chronicle) : null;
                 break;
             case Message.PreVote:
-                here.YieldsUntil = TurnEnds(took, chronicle);
+                (here.YieldsUntil, here.IsAsked) = (TurnEnds(took, chronicle), true);
                 break;
             default:
                 break;
@@ -98,8 +103,8 @@ internal sealed class RefusedTries(ProtocolOptions options, RelayedCopies copies
         {
             var by = here.AgainBy is { } again ? Instant.Max(again, here.YieldsUntil) : (Instant?)null;
             here.Question.Begin(new Question(decided.Now, here.IsByWord ? here.AgainFrom : null, by));
-            var whole = options.SeatDelay * chronicle.Groups.Of(decided.Node).Count;
-            here.AgainFrom = here.IsByWord ? decided.Now + whole - Blur : null;
+            here.TryEnds = decided.Now + (options.SeatDelay * chronicle.Groups.Of(decided.Node).Count);
+            here.AgainFrom = here.IsByWord ? here.TryEnds - Blur : null;
             (here.AgainBy, here.IsByWord) = (null, false);
             here.Tries++;
         }
@@ -137,6 +142,12 @@ internal sealed class RefusedTries(ProtocolOptions options, RelayedCopies copies
 
         /// <summary>That word. Another one may be of the master's next death.</summary>
         public ReportId? Reason { get; set; }
+
+        /// <summary>For a pre-vote, in this step.</summary>
+        public bool IsAsked { get; set; }
+
+        /// <summary>At the earliest, where it has its whole time.</summary>
+        public Instant TryEnds { get; set; }
 
         public Instant? AgainFrom { get; set; }
 

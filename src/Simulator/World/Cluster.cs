@@ -344,9 +344,14 @@ internal sealed class Cluster : IDisposable
         var isKept = voters
             .Skip(lost.Length)
             .Any(voter => Host(voter.Node).Disk.Image is var image && image.Disk == voter.Disk && image.Holds(last));
-        isKept |= spared.Count > 0 && hosts.Any(host => !lost.Contains(host.Node) && host.Disk.Image.Holds(last));
+        isKept |= spared.Count > 0 && IsKeptWithout(lost);
         return isKept && !lost.Any(node => MayFoundAnew(node, lost) || MayCommitYet(node, lost)) ? lost : null;
     }
+
+    /// <summary>Some other disk has all that is committed.</summary>
+    public bool IsKeptWithout(NodeId[] lost) =>
+        chronicle.Log.Find(chronicle.Log.Last) is { } last
+        && hosts.Any(host => !lost.Contains(host.Node) && host.Disk.Image.Holds(last));
 
     // Answers outlive those who gave them: a master that is left may commit by them what its own disk never gets.
     private bool MayCommitYet(NodeId node, NodeId[] lost) =>

@@ -19,6 +19,9 @@ internal sealed class Cast(Dice dice)
     /// <summary>All voters but the master; the victim is the first.</summary>
     public IEnumerable<NodeId> Followers => voters.Skip(1);
 
+    /// <summary>The same in the order of their seats.</summary>
+    public NodeId[] Heirs => [.. dice.Shape.Topology.ControlGroup.Where(voter => voter != Master)];
+
     /// <summary>All voters but the victim, in the order of their seats.</summary>
     public IEnumerable<NodeId> Survivors => dice.Shape.Topology.ControlGroup.Where(voter => voter != Victim);
 

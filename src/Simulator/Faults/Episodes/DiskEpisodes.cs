@@ -19,7 +19,26 @@ internal static class DiskEpisodes
         LossThatWaits,
         StuckUnderATrickle,
         LostDiskUnderANewMaster,
+        AllVotersWiped,
     ];
+
+    // Only nodes without a seat can tell that this is no first start (B3). While a term waits for their disks they say no more than hello.
+    private static Episode AllVotersWiped(Cast cast) =>
+        new(
+            "all voters wiped",
+            [
+                .. cast
+                    .Spares.Skip(1)
+                    .Select(spare => new Fault.StalledDisk(default, spare, cast.Between(3_000, 4_000))),
+                new Fault.Handover(cast.Between(10, 100), cast.Witness),
+                new Fault.WipedVoters(cast.Between(1_500, 1_550)),
+                cast.Isolate(cast.Spare, cast.Between(1_550, 1_590), cast.Between(1_000, 2_000)),
+            ]
+        )
+        {
+            Fits = cast.Spares.Count() >= cast.Dice.Shape.VoterCount,
+            IsSlow = true,
+        };
 
     // Only the log tells the next master that this disk went back, and nobody else can have its seat (B5).
     private static Episode LostDiskUnderANewMaster(Cast cast) =>
