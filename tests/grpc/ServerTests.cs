@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.IO.Pipelines;
 using System.Net;
 using Google.Protobuf;
 using Grpc.Core;
@@ -121,6 +122,28 @@ public sealed class ServerTests
                 failure.ShouldBeOfType<RpcException>().StatusCode.ShouldBe(StatusCode.DeadlineExceeded);
             }
         }
+    }
+
+    // Kestrel fails the body of a client that has gone a moment before it cancels the request.
+    [Fact]
+    public async Task Request_ThatBreaksOffBeforeItIsCancelled_IsNoFailureOfTheHandler()
+    {
+        var body = new Pipe();
+        await body.Writer.CompleteAsync(new IOException("The client reset the request stream."));
+        await using var server = await StartAsync(
+            new Misbehaving(),
+            app =>
+                app.Use(
+                    (http, next) =>
+                    {
+                        http.Request.Body = body.Reader.AsStream();
+                        return next(http);
+                    }
+                )
+        );
+        using var channel = GrpcChannel.ForAddress(server.Address);
+        var failure = await FailureOf(new Echo.EchoClient(channel).UnaryAsync(new Ask()).ResponseAsync);
+        failure.Status.Detail.ShouldBe("The client went away.");
     }
 
     [Fact]

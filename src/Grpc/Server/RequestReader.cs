@@ -12,6 +12,9 @@ internal sealed class RequestReader(ServerCall call, HttpRequest request, int? l
     private readonly PipeReader body = request.BodyReader;
     private ReadOnlySequence<byte> payload;
 
+    /// <summary>The client has gone. The body tells so a moment before the request is cancelled.</summary>
+    public bool HasBrokenOff { get; private set; }
+
     public override int PayloadLength => (int)payload.Length;
 
     public override byte[] PayloadAsNewBuffer() => payload.ToArray();
@@ -33,6 +36,7 @@ internal sealed class RequestReader(ServerCall call, HttpRequest request, int? l
 
     /// <summary>The next message; null: the client has no more.</summary>
     /// <exception cref="OperationCanceledException">The client went away, or the deadline passed.</exception>
+    /// <exception cref="IOException">See <see cref="HasBrokenOff" />.</exception>
     /// <exception cref="RpcException">The framing is broken, or the message is too long.</exception>
     public async ValueTask<T?> ReadAsync<T>(Marshaller<T> marshaller, CancellationToken stop)
         where T : class
@@ -50,18 +54,18 @@ internal sealed class RequestReader(ServerCall call, HttpRequest request, int? l
                 finally
                 {
                     payload = default;
-                    body.AdvanceTo(buffer.Start);
+                    AdvanceTo(buffer.Start, buffer.Start);
                 }
             }
 
             if (read.IsCompleted)
             {
                 var isWhole = buffer.IsEmpty;
-                body.AdvanceTo(buffer.End);
+                AdvanceTo(buffer.End, buffer.End);
                 return isWhole ? null : throw MessageHeader.Truncated();
             }
 
-            body.AdvanceTo(buffer.Start, buffer.End);
+            AdvanceTo(buffer.Start, buffer.End);
         }
     }
 
@@ -73,8 +77,26 @@ internal sealed class RequestReader(ServerCall call, HttpRequest request, int? l
         }
         catch (Exception failure) when (stop.IsCancellationRequested)
         {
-            // The server has several ways to say that the client has gone; handlers see one.
+            // The server has several ways to say that the client has gone; once the call is cancelled, handlers see one.
             throw new OperationCanceledException("The call was cancelled.", failure, stop);
+        }
+        catch (IOException failure) when (failure is not BadHttpRequestException)
+        {
+            HasBrokenOff = true;
+            throw;
+        }
+    }
+
+    private void AdvanceTo(SequencePosition consumed, SequencePosition examined)
+    {
+        try
+        {
+            body.AdvanceTo(consumed, examined);
+        }
+        catch (IOException)
+        {
+            HasBrokenOff = true;
+            throw;
         }
     }
 

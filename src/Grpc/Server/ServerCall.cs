@@ -177,7 +177,7 @@ internal sealed class ServerCall : ServerCallContext, IDisposable
             return rpc.Status;
         }
 
-        if (http.RequestAborted.IsCancellationRequested)
+        if (http.RequestAborted.IsCancellationRequested || Requests.HasBrokenOff)
         {
             return new Status(StatusCode.Cancelled, "The client went away.");
         }
