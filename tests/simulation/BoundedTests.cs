@@ -88,16 +88,17 @@ public sealed class BoundedTests
     }
 
     [Theory]
-    [InlineData(false, 3_000)]
-    [InlineData(true, 3_001)]
-    public void Word_ThatIsRaised_MayGoOnceMoreOnlyToAMessenger(bool isRelayed, int most)
+    [InlineData(0, 3_000)]
+    [InlineData(1_500, 3_001)]
+    [InlineData(3_002, 3_001)]
+    public void Word_ThatIsRaised_MayGoOnceMoreOnlyToAMessenger(int relayedCount, int most)
     {
         var words = Trace.WordsOf(Here, Trace.A);
         Message said = new Message.Reporting(new Report(words, default, null));
-        var frame = new Frame(0, 0, 0, isRelayed ? Relayed(Here) with { Inner = said } : said);
         var trace = new Trace().Decide(Here, new Effect.Note(new Fact.WordRaised(words, null)));
         for (var at = 0; at <= most; at++)
         {
+            var frame = new Frame(0, 0, 0, at < relayedCount ? Relayed(Here) with { Inner = said } : said);
             trace.Decide(Here, new Effect.Send(There, frame));
         }
 

@@ -173,9 +173,8 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
                 Load.Forwarded,
                 ForwardedToOnePeerPerSecondMax
             ),
-            Message.Reporting => (Load.Words, words + outOfTurn),
-            Message.Relayed { Inner: Message.Reporting } => (
-                Load.WordsForOthers,
+            Message.Reporting or Message.Relayed { Inner: Message.Reporting } => (
+                Load.Words,
                 words + outOfTurn + (raised[sighting.Node.Value].At(sighting.At) * (nodeCount - 2))
             ),
             Message.Answering or Message.Relayed { Inner: Message.Answering } => (Load.Answers, words),
@@ -186,10 +185,18 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
             ),
             _ => (Load.Other, others + entries[sighting.Node.Value].At(sighting.At)),
         };
-        return sent[(int)load][sighting.Node, send.Link].Add(sighting.At) <= most
-            ? null
-            : $"{sighting.Node} sends more than {most} frames over {send.Link} within a second";
+        return Count(sighting, send.Link, load, most)
+            ?? (
+                send.Frame.Message is Message.Reporting
+                    ? Count(sighting, send.Link, Load.DirectWords, words + outOfTurn)
+                    : null
+            );
     }
+
+    private string? Count(Sighting sends, LinkId link, Load load, int most) =>
+        sent[(int)load][sends.Node, link].Add(sends.At) <= most
+            ? null
+            : $"{sends.Node} sends more than {most} frames over {link} within a second";
 
     private bool IsPassedOnOnce(NodeId node, Message.Relayed forwarded, LinkId link) =>
         passing.TryGetValue(node, out var taken)
@@ -211,6 +218,6 @@ internal sealed class Bounded(ProtocolOptions options) : IOracle
         Answers,
         Forwarded,
         EntriesForOthers,
-        WordsForOthers,
+        DirectWords,
     }
 }

@@ -7,7 +7,7 @@ namespace ClusterRas.Simulator.Oracles;
 /// <remarks>One rail costs time only where it is cut and nobody has noticed yet: in too few lives for a sweep's percentiles.</remarks>
 internal sealed class FirstEntries(OpenRoads roads) : IOracle
 {
-    // Half as many as may go without a text: the texts of a life do not fill the other half.
+    // Whatever the product calls small. Half as many as may go without a text: the texts of a life do not fill the other half.
     private const int FewEntries = 16;
 
     private readonly ProcessTable<Lead> leads = new(static _ => new Lead());
@@ -54,7 +54,7 @@ internal sealed class FirstEntries(OpenRoads roads) : IOracle
     }
 
     private static bool IsOwed(Message.AppendEntries append, NodeId master, NodeId to, Chronicle chronicle) =>
-        append.Entries.Count <= FewEntries
+        (append.Entries.Count <= FewEntries || EntrySize.AreSmall(append.Entries))
         && IsBeforeFirstCommit(append, chronicle)
         && chronicle.Groups.Of(master).Any(voter => voter.Node == to);
 
