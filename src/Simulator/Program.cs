@@ -110,7 +110,7 @@ static int SweepAll(Arguments arguments)
     }
 
     report.Begin(first);
-    return !report.End(Sweep.Play(order, report.OnBroken)) ? Broken
+    return !report.End(Sweep.Play(order, report.OnPlayed)) ? Broken
         : stop.IsCancellationRequested ? Interrupted
         : Kept;
 

@@ -89,8 +89,8 @@ internal sealed record Sweep(int LifeCount, TimeSpan Simulated, IReadOnlyList<Cl
     public required TimeSpan Played { get; init; }
 
     /// <summary>Plays seeds in order.</summary>
-    /// <param name="onBroken">Told of each broken life at once; not in order.</param>
-    public static Sweep Play(SweepOrder order, Action<ClusterLife> onBroken)
+    /// <param name="onPlayed">Told of each life as it ends, one at a time; not in order.</param>
+    public static Sweep Play(SweepOrder order, Action<ClusterLife> onPlayed)
     {
         var gate = new Lock();
         var broken = new SortedDictionary<ulong, ClusterLife>();
@@ -148,8 +148,9 @@ internal sealed record Sweep(int LifeCount, TimeSpan Simulated, IReadOnlyList<Cl
                 if (life.Violation is not null)
                 {
                     broken.Add(life.Plan.Seed, life);
-                    onBroken(life);
                 }
+
+                onPlayed(life);
             }
         }
     }

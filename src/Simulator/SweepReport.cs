@@ -8,11 +8,17 @@ using ClusterRas.Simulator.Oracles;
 
 namespace ClusterRas.Simulator;
 
-/// <summary>What a sweep prints: the broken lives, then its numbers, and last of all one line that sums up.</summary>
+/// <summary>What a sweep prints: the broken lives and how far it is, then its numbers, and last of all one line that sums up.</summary>
 internal sealed class SweepReport(TextWriter output, Arguments arguments)
 {
+    // Some minutes on two cores: a sweep of a night is not taken for a hung one, and one that is killed has left its count.
+    private const int ProgressEveryLives = 10_000;
+
     private readonly Stopwatch watch = new();
     private TimeSpan processorBefore;
+    private int playedCount;
+    private int brokenCount;
+    private ulong nextSeed;
 
     public void Begin(ulong first)
     {
@@ -21,11 +27,27 @@ internal sealed class SweepReport(TextWriter output, Arguments arguments)
         var more =
             arguments.KindLivesMin > 0 ? Say($", then rare faults until each has had {arguments.KindLivesMin}") : "";
         output.WriteLine(Say($"sweeping {what} from seed {first}{only}{more}"));
+        nextSeed = first;
         processorBefore = Environment.CpuUsage.TotalTime;
         watch.Start();
     }
 
-    public void OnBroken(ClusterLife life) => output.WriteLine(arguments.ReportOf(life));
+    public void OnPlayed(ClusterLife life)
+    {
+        nextSeed = Math.Max(nextSeed, life.Plan.Seed + 1);
+        if (life.Violation is not null)
+        {
+            brokenCount++;
+            output.WriteLine(arguments.ReportOf(life));
+        }
+
+        if (++playedCount % ProgressEveryLives == 0)
+        {
+            output.WriteLine(
+                Say($"so far {playedCount} lives in {watch.Elapsed.TotalMinutes:0} min; {brokenCount} broken")
+            );
+        }
+    }
 
     /// <returns>True: all promises were kept and, where that was asked, the faults have been everywhere.</returns>
     public bool End(Sweep sweep)
@@ -44,6 +66,7 @@ internal sealed class SweepReport(TextWriter output, Arguments arguments)
             Rate(sweep, Environment.CpuUsage.TotalTime - processorBefore);
         }
 
+        output.WriteLine(Say($"to go on with new lives: --from {nextSeed}"));
         var seconds = watch.Elapsed.TotalSeconds;
         var (lives, simulated) = (sweep.LifeCount / seconds, sweep.Simulated.TotalSeconds / seconds);
         output.WriteLine(
