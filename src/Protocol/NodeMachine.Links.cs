@@ -317,6 +317,7 @@ public sealed partial class NodeMachine
                 SendHello(link);
             }
 
+            NoteIfRetired(link, hello);
             Refuse(link, reason);
             return;
         }

@@ -7,6 +7,10 @@ internal sealed partial class MasterMachine
 {
     private readonly Seen<Life> registered = new(1024);
     private readonly Dictionary<NodeId, (Life Life, Instant SaidAt)> presences = [];
+    private readonly Dictionary<NodeId, (Life Life, Instant RefusedAt)> retired = [];
+
+    /// <summary>A node runs on a disk that a recovery has declared lost: that life cannot register, and the next disk may give its tag again.</summary>
+    public void NoteRetired(NodeId node, Life life) => retired[node] = (life, outlet.Now);
 
     /// <summary>A node's life and the handlers connected there.</summary>
     /// <param name="saidAt">When it left the node, as far as this process can tell.</param>
@@ -25,10 +29,34 @@ internal sealed partial class MasterMachine
         var isBack = appended.IsYetToReturn(node) && !appended.Open.ContainsKey(node);
         if (lives?.Current != presence.Life || isBack)
         {
+            CloseRetiredNamesake(node, presence.Life, saidAt);
             raft.Propose(new EntryPayload.Joined(node, presence.Life, presence.Disk));
         }
 
         desk.Wake(raft.Term);
+    }
+
+    /// <summary>A life that registers adopts what is open under its tag (F2). If that was another one's death, its own would be no news (ADR 64).</summary>
+    private void CloseRetiredNamesake(NodeId node, Life life, Instant saidAt)
+    {
+        if (
+            !retired.TryGetValue(node, out var former)
+            || former.Life.Tag != life.Tag
+            || former.Life.Boot == life.Boot
+            || former.RefusedAt < appended.Lives.GetValueOrDefault(node)?.JoinedAt
+        )
+        {
+            return;
+        }
+
+        foreach (var id in appended.Open.GetValueOrDefault(node) ?? [])
+        {
+            var claim = appended.Incidents[id];
+            if (claim.Life == new Life(default, life.Tag) && saidAt > claim.KindSaidAt + Folding.Slack)
+            {
+                raft.Propose(new EntryPayload.Closed(id, CloseReason.Rebooted, ""));
+            }
+        }
     }
 
     /// <summary>When a node was last there in a life; null: never for this process.</summary>
