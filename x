@@ -264,7 +264,7 @@ test_projects() {
     shift
     for name; do
         left=$((ends - SECONDS))
-        [ "$left" -gt 0 ] || { fault "$name: not run, the 15 minutes for all tests are over"; continue; }
+        [ "$left" -gt 0 ] || { fault "$name: not run, the $((all_seconds / 60)) minutes for all tests are over"; continue; }
         test_project "$name" $((left < limit ? left : limit))
     done
 }
@@ -283,7 +283,7 @@ beside() {
         finish >"$reports/aside.sum"
     ) >"$reports/aside.log" 2>&1 &
     aside=$!
-    test_projects 420 "$@"
+    test_projects "$project_seconds" "$@"
     wait "$aside"
     aside=
     cat "$reports/aside.log"
@@ -298,9 +298,10 @@ beside() {
     [ -n "$counted" ] || fault "$work: ended before it had counted"
 }
 
-# They take 6 to 11 minutes; the limits are there for what hangs, not for a machine that is slow for a while.
+# They take 6 to 11 minutes, and a shared machine may run at half its speed for all that time: the limits are there for what hangs (ADR 49).
+project_seconds=720 all_seconds=1440
 run_tests() {
-    local name ends=$((SECONDS + 900)) clockless=() of_daemons=() others=()
+    local name ends=$((SECONDS + all_seconds)) clockless=() of_daemons=() others=()
     reports=$(mktemp -d "$root/artifacts/test.XXXXXX")
     while read -r name _; do
         [[ $name == *.Tests ]] || continue
@@ -316,12 +317,12 @@ run_tests() {
         beside compile_ahead "${others[@]}"
         [ ! -x artifacts/rasd/rasd ] || export CLUSTERRAS_RASD=${CLUSTERRAS_RASD:-$root/artifacts/rasd/rasd}
     else
-        test_projects 420 "${others[@]}"
+        test_projects "$project_seconds" "${others[@]}"
     fi
     beside test_clockless "${of_daemons[@]}"
 }
 
-test_clockless() { test_projects 900 "${clockless[@]}"; }
+test_clockless() { test_projects "$all_seconds" "${clockless[@]}"; }
 
 wanted() {
     local name=$1 part

@@ -21,8 +21,7 @@ public class LongStormTests
         Storm(bed, from: 2_000, words: 4_200, kind);
         bed.Master.AppendedBook.FindByReport(panic.Id).ShouldBeNull("the log has no room");
 
-        bed.IsDiskSlow = false;
-        bed.Does(0);
+        bed.DiskCatchesUp();
         bed.Book.FindByReport(panic.Id).ShouldNotBeNull();
     }
 
@@ -40,8 +39,7 @@ public class LongStormTests
             bed.Hears(bed.Word(3, 3, msgid, kind: EventKind.MemoryFault));
         }
 
-        bed.IsDiskSlow = false;
-        bed.Does(0);
+        bed.DiskCatchesUp();
         bed.Book.FindByReport(panic.Id).ShouldNotBeNull();
     }
 

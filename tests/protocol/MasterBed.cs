@@ -123,6 +123,18 @@ internal sealed class MasterBed
         Raft.OnPersisted(ticket);
     }
 
+    /// <summary>All that its disk was given is written by one fsync, and it is slow no more.</summary>
+    public void DiskCatchesUp()
+    {
+        while (writing.Count > 1)
+        {
+            writing.Dequeue();
+        }
+
+        IsDiskSlow = false;
+        Does(0);
+    }
+
     public void Hears(Report word, double afterMs = 0) => Does(afterMs, () => Master.OnReport(word));
 
     public void Joins(int node, int boot = 1, params string[] handlers) =>
