@@ -87,6 +87,21 @@ public class RefusedTryTests
     }
 
     [Fact]
+    public void Witness_ThatRefusesACandidateBeforeAnyTimerHasRun_StandsByItsWord()
+    {
+        bed.Told[4] = RaftBed.Word(4);
+        var last = new LogIndex(bed.Last.Value - 1);
+        bed.Comes(
+            0,
+            new Message.RequestVote(new Term(2), RaftBed.Seat(0).Disk, last, new Term(1), bed.Told[4], false),
+            150
+        );
+        bed.Does(0, bed.Raft.ConsiderLastWords);
+        bed.Wakes(bed.WakesIn);
+        bed.Said<Message.PreVote>(1).ShouldContain(ask => ask.Because == bed.Told[4]);
+    }
+
+    [Fact]
     public void Candidate_WithoutAWord_AsksOnce()
     {
         bed.Wakes(bed.WakesIn);
