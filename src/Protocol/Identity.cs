@@ -85,6 +85,9 @@ public readonly record struct Life(BootId Boot, int Tag)
     /// <summary>That life, or one that is known by its tag alone, and that tag is its.</summary>
     internal bool Means(Life life) => this == life || (Boot == default && Tag == life.Tag);
 
+    /// <summary>It is known by a tag alone, and that life has this tag (F2).</summary>
+    internal bool IsOnlyTagOf(Life life) => Boot == default && Tag != 0 && Tag == life.Tag;
+
     /// <summary>By their tags, which count up, and from 1 with another disk: this one was before that one. False where either has none.</summary>
     internal bool IsBefore(Life other) =>
         Tag != 0

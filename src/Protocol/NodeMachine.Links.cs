@@ -317,7 +317,6 @@ public sealed partial class NodeMachine
                 SendHello(link);
             }
 
-            NoteIfRetired(link, hello);
             Refuse(link, reason);
             return;
         }

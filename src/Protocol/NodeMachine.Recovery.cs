@@ -171,13 +171,4 @@ public sealed partial class NodeMachine
                 or Message.Adopt;
 
     private string Name(NodeId node) => map.Name(node);
-
-    private void NoteIfRetired(Link link, Message.Hello refused)
-    {
-        var voter = new Voter(link.Id.Peer, refused.Disk);
-        if (raft.Recoveries.Any(mark => mark.Lost.Contains(voter)))
-        {
-            master.NoteRetired(voter.Node, refused.Life);
-        }
-    }
 }

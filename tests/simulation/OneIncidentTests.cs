@@ -251,6 +251,36 @@ public sealed class OneIncidentTests
         (reason == "incident 4 says that #2 is silent, which was let go by incident 2").ShouldBe(isReported, reason);
     }
 
+    [Theory]
+    [InlineData(2.1, 2, false, false)]
+    [InlineData(2.1, 2, true, true)]
+    [InlineData(2.1, 1, false, true)]
+    [InlineData(0.5, 2, false, true)]
+    public void OneIncident_SecondAfterAClaimWasClosedForANamesake_IsReported_UnlessANewDiskHadOutlivedIt(
+        double after,
+        uint disk,
+        bool dies,
+        bool isReported
+    )
+    {
+        var life = LifeOf(C);
+        var word = WordsOf(A, C) with { Tag = life.Tag, VictimBoot = default };
+        var trace = Founded().Raise(word);
+        (dies ? trace.Add(new Sighting.Stopped(trace.At, C, "panic")) : trace)
+            .Agree(
+                Entry(2, new EntryPayload.Joined(C, new Life(new BootId(77), life.Tag - 1), new DiskId(1))),
+                Entry(3, Opened(word, C) with { Life = life with { Boot = default } })
+            )
+            .After(after)
+            .Agree(
+                Entry(4, new EntryPayload.Closed(new IncidentId(new LogIndex(3)), CloseReason.Rebooted, "")),
+                Entry(5, new EntryPayload.Joined(C, life, new DiskId(disk))),
+                Entry(6, new EntryPayload.Opened(C, life, 1, EventKind.Silent, null, 0, null, []))
+            )
+            .Reports(new OneIncident(), "are both about")
+            .ShouldBe(isReported);
+    }
+
     private static Effect.StartHandler Starting(string handler) =>
         new(
             new HandlerCall(

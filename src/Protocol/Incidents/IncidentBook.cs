@@ -266,9 +266,7 @@ public sealed partial record IncidentBook
         foreach (var id in Open.GetValueOrDefault(joined.Node) ?? [])
         {
             var incident = Incidents[id];
-            var isThisLife =
-                incident.Life == joined.Life
-                || (incident.Life.Boot == default && incident.Life.Tag != 0 && incident.Life.Tag == joined.Life.Tag);
+            var isThisLife = incident.Life == joined.Life || incident.Life.IsOnlyTagOf(joined.Life);
             book = book.With(
                 isThisLife ? Adopted(incident, joined.Life, index) : Close(incident, CloseReason.Rebooted, "", index)
             );

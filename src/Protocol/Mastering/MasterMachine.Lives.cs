@@ -7,10 +7,6 @@ internal sealed partial class MasterMachine
 {
     private readonly Seen<Life> registered = new(1024);
     private readonly Dictionary<NodeId, (Life Life, Instant SaidAt)> presences = [];
-    private readonly Dictionary<NodeId, (Life Life, Instant RefusedAt)> retired = [];
-
-    /// <summary>A node runs on a disk that a recovery has declared lost: that life cannot register, and the next disk may give its tag again.</summary>
-    public void NoteRetired(NodeId node, Life life) => retired[node] = (life, outlet.Now);
 
     /// <summary>A node's life and the handlers connected there.</summary>
     /// <param name="saidAt">When it left the node, as far as this process can tell.</param>
@@ -29,35 +25,43 @@ internal sealed partial class MasterMachine
         var isBack = appended.IsYetToReturn(node) && !appended.Open.ContainsKey(node);
         if (lives?.Current != presence.Life || isBack)
         {
-            CloseRetiredNamesake(node, presence.Life, saidAt);
-            raft.Propose(new EntryPayload.Joined(node, presence.Life, presence.Disk));
+            Register(new EntryPayload.Joined(node, presence.Life, presence.Disk), saidAt);
         }
 
         desk.Wake(raft.Term);
     }
 
-    /// <summary>A life that registers adopts what is open under its tag (F2). If that was another one's death, its own would be no news (ADR 64).</summary>
-    private void CloseRetiredNamesake(NodeId node, Life life, Instant saidAt)
+    /// <summary>A life that registers adopts what is open under its tag (F2). A new disk may have given the tag of one that died
+    /// unregistered, and then its own death would be no news (ADR 64).</summary>
+    private void Register(EntryPayload.Joined joined, Instant saidAt)
     {
-        if (
-            !retired.TryGetValue(node, out var former)
-            || former.Life.Tag != life.Tag
-            || former.Life.Boot == life.Boot
-            || former.RefusedAt < appended.Lives.GetValueOrDefault(node)?.JoinedAt
-        )
-        {
-            return;
-        }
-
-        foreach (var id in appended.Open.GetValueOrDefault(node) ?? [])
+        var hasNewDisk = appended.Lives.TryGetValue(joined.Node, out var lives) && lives.Disk != joined.Disk;
+        foreach (var id in appended.Open.GetValueOrDefault(joined.Node) ?? [])
         {
             var claim = appended.Incidents[id];
-            if (claim.Life == new Life(default, life.Tag) && saidAt > claim.KindSaidAt + Folding.Slack)
+            if (!hasNewDisk || claim.IsDrill || !claim.Life.IsOnlyTagOf(joined.Life))
+            {
+                continue;
+            }
+
+            if (saidAt > claim.KindSaidAt + Folding.Slack)
             {
                 raft.Propose(new EntryPayload.Closed(id, CloseReason.Rebooted, ""));
             }
+            else if (MayBeOlder(claim))
+            {
+                // Soon it is known whether this life goes on. Who lives says it again with each heartbeat.
+                return;
+            }
         }
+
+        raft.Propose(joined);
     }
+
+    /// <summary>Another master's claim is dated by when it was read, and a word that was kept through a reboot by that boot.</summary>
+    private bool MayBeOlder(Incident claim) =>
+        claim.OpenedIn != raft.Term
+        || claim.Reports.Exists(said => pool.GetValueOrDefault(said.Words.Id)?.Report.AgeIsAtLeast == true);
 
     /// <summary>When a node was last there in a life; null: never for this process.</summary>
     /// <remarks>A life may be registered by what peers pass on, before any link to it is up: words on the death before must not be taken for its own (F3).</remarks>

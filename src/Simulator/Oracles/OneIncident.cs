@@ -11,19 +11,23 @@ internal sealed class OneIncident : IOracle
     // The slack of F3 with that of UVB, and what clocks drift.
     private static readonly TimeSpan RepeatsFor = TimeSpan.FromSeconds(44);
     private static readonly TimeSpan UvbSlack = TimeSpan.FromSeconds(40);
+    private static readonly TimeSpan Outlives = TimeSpan.FromSeconds(2) - Hearing.Blur;
 
     private readonly Dictionary<ReportId, (IncidentId Incident, LogIndex Index)> words = [];
     private readonly HashSet<(IncidentId Incident, string Handler)> started = [];
     private readonly HashSet<IncidentId> alarmed = [];
     private readonly Dictionary<(NodeId Victim, Life Life, int Claim), LogIndex> claims = [];
     private readonly Dictionary<NodeId, TimeSpan> startedAt = [];
+    private readonly RunEnds ends = new();
 
     public string Name => "S6";
 
     public Topic Sees => Topic.InputTaken | Topic.Commit | Topic.Done;
 
-    public string? See(Sighting sighting, Chronicle chronicle) =>
-        sighting switch
+    public string? See(Sighting sighting, Chronicle chronicle)
+    {
+        ends.See(sighting);
+        return sighting switch
         {
             Sighting.Decided { Effect: Effect.Committed } => AllCommitted(chronicle),
             Sighting.Done { Effect: Effect.StartHandler start } => Started(start.Call, chronicle),
@@ -37,6 +41,7 @@ internal sealed class OneIncident : IOracle
             Sighting.Started => Start(sighting),
             _ => null,
         };
+    }
 
     private string? Absent(Input.HandlerAnswered answered)
     {
@@ -173,7 +178,7 @@ internal sealed class OneIncident : IOracle
         return isSecond ? $"{word} stands in the log twice, at {first.Index} and {index}" : null;
     }
 
-    private static string? SecondOf(Entry entry, EntryPayload.Opened opened, Chronicle chronicle)
+    private string? SecondOf(Entry entry, EntryPayload.Opened opened, Chronicle chronicle)
     {
         if (!opened.Kind.IsFatal())
         {
@@ -194,7 +199,11 @@ internal sealed class OneIncident : IOracle
                 continue;
             }
 
-            if (IsSecond(other, entry.Index, opened, chronicle) && !IsOfAnotherBoot(other, opened, chronicle))
+            if (
+                IsSecond(other, entry.Index, opened, chronicle)
+                && !IsOfAnotherBoot(other, opened, chronicle)
+                && !IsOutlivedOnANewDisk(other, opened, chronicle)
+            )
             {
                 return $"incidents {other.Id} and {entry.Index} are both about the life {opened.Life} of {opened.Victim}";
             }
@@ -291,6 +300,28 @@ internal sealed class OneIncident : IOracle
                 <= earlier.SaidAt
                     + TimeSpan.FromMilliseconds(windowMs)
                     + (chronicle.Shape.Uvb ? UvbSlack : TimeSpan.Zero);
+    }
+
+    // A false word passes for a namesake's death (ADR 64): its life has truly gone on for 2 s, and registers next, with another disk than the last.
+    private bool IsOutlivedOnANewDisk(IncidentStory story, EntryPayload.Opened second, Chronicle chronicle)
+    {
+        var log = chronicle.Log;
+        return story is { Closed: (CloseReason.Rebooted, var closed), Opened.Words: { } words }
+            && log.Find(closed)?.Payload is EntryPayload.Closed
+            && chronicle.Words.TryGetValue(words.Id, out var caught)
+            && log.LastAt(caught.SaidAt + Outlives).CompareTo(closed) < 0
+            && Registrations(log.UpTo(closed)).LastOrDefault() is { } before
+            && Registrations(log.From(closed)).FirstOrDefault() is { } after
+            && before.Disk != after.Disk
+            && story.Opened.Life == (after.Life with { Boot = default })
+            && !(ends.Of(after.Node, after.Life) < caught.SaidAt + Outlives)
+            && (second.Words is not { } later || chronicle.Words.GetValueOrDefault(later.Id)?.SaidAt > caught.SaidAt);
+
+        IEnumerable<EntryPayload.Joined> Registrations(IEnumerable<Entry> entries) =>
+            entries
+                .Select(static entry => entry.Payload)
+                .OfType<EntryPayload.Joined>()
+                .Where(joined => joined.Node == story.Opened.Victim);
     }
 
     private static bool IsSaidAfter(IncidentStory first, EntryPayload.Opened second, Chronicle chronicle) =>

@@ -1,4 +1,3 @@
-using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
@@ -10,8 +9,7 @@ internal sealed class TrueRefutations(ProtocolOptions options) : IOracle
     // A process that has started in a network that delays every frame has no quick one to measure the others by.
     private readonly TimeSpan heardWithin = options.SilentAfter + TimeSpan.FromSeconds(1.5);
 
-    private readonly NodeTable<Life> runs = new();
-    private readonly Dictionary<(NodeId Node, Life Life), TimeSpan> ranUntil = [];
+    private readonly RunEnds ends = new();
 
     // By the master. Who is sent an entry may write it much later, when the victim has long ended.
     private readonly Dictionary<(LogIndex Index, Term Term), (TimeSpan At, string? Untrue)> closings = [];
@@ -29,15 +27,9 @@ internal sealed class TrueRefutations(ProtocolOptions options) : IOracle
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
+        ends.See(sighting);
         switch (sighting)
         {
-            case Sighting.Started started:
-                runs[started.Node] = started.Identity.Life;
-                ranUntil.Remove((started.Node, started.Identity.Life));
-                return null;
-            case Sighting.Stopped when runs.Remove(sighting.Node, out var life):
-                ranUntil[(sighting.Node, life)] = sighting.At;
-                return null;
             case Sighting.Decided { Effect: Effect.Persist persist }:
                 foreach (var entry in persist.Write.Append)
                 {
@@ -103,7 +95,7 @@ internal sealed class TrueRefutations(ProtocolOptions options) : IOracle
     // When it is appended: until it is committed the victim may well end.
     private string? NotOutlived(Entry entry, EntryPayload.Closed closed, TimeSpan at, Chronicle chronicle) =>
         chronicle.Log.Find(closed.Incident) is { Opened: var opened }
-        && ranUntil.TryGetValue((opened.Victim, opened.Life), out var ended)
+        && ends.Of(opened.Victim, opened.Life) is { } ended
         && at - ended > heardWithin
             ? $"{opened.Victim} has outlived incident {closed.Incident} by entry {entry.Index}, and its life {opened.Life} had ended {(at - ended).TotalSeconds} s before"
             : null;

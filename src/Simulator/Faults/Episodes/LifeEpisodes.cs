@@ -18,7 +18,36 @@ internal static class LifeEpisodes
         BackOnANewDisk,
         DeathOfANamesake,
         KeptWordBesideAClaim,
+        HeirOfAnOpenClaim,
     ];
+
+    // It dies unregistered with tag 2, and is next heard with tag 2 of another disk: by that master, or by one that has just read the claim (ADR 64).
+    private static Episode HeirOfAnOpenClaim(Cast cast)
+    {
+        var (first, off) = (cast.Between(3_000, 3_500), cast.Between(200, 500));
+        var (hidden, heard) = (cast.Between(5_000, 5_100), cast.Between(12_000, 12_100));
+        var restarts = cast
+            .Followers.Append(cast.Master)
+            .Select(voter => new Fault.ProcessCrash(heard - cast.Between(200, 300), voter, cast.Between(20, 100), 0));
+        return new(
+            "heir of an open claim",
+            [
+                new Fault.LostDisk(default, cast.Spare, off),
+                new Fault.PowerCut(first, cast.Spare, off),
+                new Fault.Panic(first + off + cast.Between(1, 5), cast.Spare, 35_000, cast.Between(2_500, 3_000)),
+                cast.Isolate(cast.Spare, hidden, heard - hidden),
+                new Fault.LostDisk(cast.Between(9_000, 9_500), cast.Spare, off),
+                new Fault.PowerCut(heard - off, cast.Spare, off),
+                .. cast.Dice.Chance.Chance(1, 2) ? restarts : [],
+                // It has registered by then; a death before that is a known hole (protocol.md 13).
+                new Fault.Panic(cast.Between(22_000, 23_000), cast.Spare, 2_000, cast.Between(1_000, 3_000)),
+            ]
+        )
+        {
+            Untagged = default(NodeSet),
+            Fits = cast.HasSpare,
+        };
+    }
 
     // Two witnesses tell of a reboot that takes its time. One boots before it is heard, and the victim is heard long after that.
     private static Episode KeptWordBesideAClaim(Cast cast) =>
