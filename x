@@ -158,6 +158,7 @@ build_errors=artifacts/build-errors.log
 build() {
     local status
     find_dotnet
+    [ "${X_BUILT:-}" != "$root" ] || return 0 # by .ci/run, in which nothing changes
     lock
     fetch_page_packages
     run 1200 "${unprofiled[@]}" "$DOTNET" build ClusterRas.sln -c Release -nologo -v q -clp:NoSummary -tl:off -nodeReuse:false \
