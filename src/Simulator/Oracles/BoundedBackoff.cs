@@ -2,12 +2,15 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>L3: however often a voter has stood in vain, it stands again within eight election timeouts.</summary>
+/// <summary>L3: a voter that has stood in vain stands again within two election timeouts, then four, and never more than eight.</summary>
 /// <remarks>Else a cluster that was long apart has no master for long after it is whole.</remarks>
 internal sealed class BoundedBackoff(ProtocolOptions options) : IOracle
 {
     // Those who have heard nobody since they stood, and have not stood still.
     private readonly NodeTable<(Instant StoodAt, Instant Wake)> alone = new();
+
+    // By how often its process has stood at all: it has stood in vain no more often.
+    private readonly NodeTable<int> doublings = new();
 
     // Of the step whose effects are seen.
     private Instant wake;
@@ -26,14 +29,19 @@ internal sealed class BoundedBackoff(ProtocolOptions options) : IOracle
                     && took.Now - Hearing.StoodStill <= last.Wake
                     && IsNoNews(took):
                 alone[took.Node] = (last.StoodAt, took.NextWake);
-                return took.Now - last.StoodAt > (options.ElectionTimeoutMax * 8) + Hearing.StoodStill
-                    ? $"{took.Node} has stood in vain, and not again within eight election timeouts"
+                var timeouts = 1 << doublings[took.Node];
+                return took.Now - last.StoodAt > (options.ElectionTimeoutMax * timeouts) + Hearing.StoodStill
+                    ? $"{took.Node} has stood in vain, and not again within {timeouts} election timeouts"
                     : null;
             case Sighting.Decided
             {
                 Effect: Effect.Note { Fact: Fact.RoleChanged { Role: RaftRole.PreCandidate } }
             } stands:
                 alone[stands.Node] = (stands.Now, wake);
+                doublings[stands.Node] = Math.Min(doublings[stands.Node] + 1, 3);
+                return null;
+            case Sighting.Started:
+                doublings[sighting.Node] = 0;
                 return null;
             case Sighting.Stopped or Sighting.Decided { Effect: Effect.Note { Fact: Fact.RoleChanged } }:
                 alone.Remove(sighting.Node);
