@@ -12,7 +12,7 @@ namespace ClusterRas.Simulator;
 internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeCount, bool StopsAtFirst)
 {
     public const string Usage =
-        "usage: ClusterRas.Simulator [seed] [--count N] [--for 30s|5m|8h] [--nodes 3|5|16] [--dies 1|2] [--from S] "
+        "usage: ClusterRas.Simulator [seed] [--count N] [--for 30s|5m|8h [--at-least N]] [--nodes 3|5|16] [--dies 1|2] [--from S] "
         + "[--with FAULT]... [--first] [--cores N] [--coverage] [--report] [--succession]\n"
         + "       ClusterRas.Simulator SEED --minimise [--nodes 3|5|16] [--dies 1|2] [--succession]\n"
         + "       ClusterRas.Simulator --detection [--count N] [--nodes 3|5|16] [--from S]\n"
@@ -36,6 +36,9 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
 
     /// <summary>A sweep goes on for so long; null: until its count.</summary>
     public TimeSpan? For { get; init; }
+
+    /// <inheritdoc cref="SweepOrder.CountMin"/>
+    public int CountMin { get; init; }
 
     /// <summary>Prints where the faults have been, and fails where they have not.</summary>
     public bool Coverage { get; init; }
@@ -102,6 +105,9 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
                 case "--count" when TryCount(value, out var count):
                     (next, i) = (parsed with { Count = count }, i + 1);
                     break;
+                case "--at-least" when TryCount(value, out var least):
+                    (next, i) = (parsed with { CountMin = least }, i + 1);
+                    break;
                 case "--nodes" when value is "3" or "5" or "16":
                     (next, i) = (parsed with { NodeCount = int.Parse(value, CultureInfo.InvariantCulture) }, i + 1);
                     break;
@@ -130,7 +136,7 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
             parsed = next;
         }
 
-        if (parsed.Minimise && parsed.Seed is null)
+        if (parsed is { Minimise: true, Seed: null } or { CountMin: > 0, For: null })
         {
             return null;
         }

@@ -99,6 +99,7 @@ static int SweepAll(Arguments arguments)
         CoreCount = arguments.CoreCount ?? Environment.ProcessorCount,
         BrokenMax = arguments.StopsAtFirst ? 1 : int.MaxValue,
         For = arguments.For,
+        CountMin = arguments.CountMin,
         Stop = stop.Token,
         With = arguments.With,
         KindLivesMin = arguments.KindLivesMin,

@@ -33,6 +33,9 @@ internal sealed record SweepOrder(ulong First, int Count, Func<ulong, FaultPlan>
     /// <summary>No life is begun after this time; null: all are.</summary>
     public TimeSpan? For { get; init; }
 
+    /// <summary>So many of its lives are played even when that time is over.</summary>
+    public int CountMin { get; init; }
+
     /// <summary>Somebody wants no more: lives that were begun are ended, and told of.</summary>
     public CancellationToken Stop { get; init; }
 
@@ -127,7 +130,7 @@ internal sealed record Sweep(int LifeCount, TimeSpan Simulated, IReadOnlyList<Cl
             {
                 var goesOn =
                     broken.Count < order.BrokenMax
-                    && !(watch.Elapsed >= order.For)
+                    && (played < order.CountMin || !(watch.Elapsed >= order.For))
                     && !order.Stop.IsCancellationRequested
                     && (order.BrokenMax == int.MaxValue || tally.Successions.WhyTooSlow is null);
                 return goesOn && plans.MoveNext() ? plans.Current : null;

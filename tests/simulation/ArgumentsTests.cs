@@ -48,7 +48,16 @@ public sealed class ArgumentsTests
         Parse("--count 7 --for 30s")
             .ShouldBe(new Arguments(null, null, 7, null, false) { For = TimeSpan.FromSeconds(30) });
 
+    [Fact]
+    public void Sweep_WhoseTimeIsOver_StillPlaysItsLeastCount()
+    {
+        var least = Parse("--for 1s --at-least 2").ShouldNotBeNull().CountMin;
+        var order = SweepOrder.Of(1, 9, 3) with { For = TimeSpan.Zero, CoreCount = 1, CountMin = least };
+        Sweep.Play(order, static _ => { }).LifeCount.ShouldBe(2);
+    }
+
     [Theory]
+    [InlineData("--at-least 2")]
     [InlineData("--for 8")]
     [InlineData("--for h")]
     [InlineData("--for 0m")]
