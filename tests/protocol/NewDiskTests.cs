@@ -77,6 +77,17 @@ public class NewDiskTests
         bed.Book.Lives[Victim].Current.ShouldBe(first);
     }
 
+    [Fact]
+    public void Life_ThatGoesOnAfterADrill_IsTheOneThatWasMeant()
+    {
+        bed = new MasterBed();
+        bed.Joins(Node, boot: 1);
+        var word = Word(msgid: 1);
+        bed.Hears(word with { Words = word.Words with { Id = word.Id with { Door = ReportDoor.Drill } } });
+        IsThere(Next, NewDisk, afterMs: 2_001);
+        (bed.Incident.IsOpen, bed.Incident.Life).ShouldBe((true, Next));
+    }
+
     private void ChangeMaster() =>
         bed = new MasterBed(
             new EntryPayload.Joined(Victim, MasterBed.LifeOf(Node), bed.Book.Lives[Victim].Disk),

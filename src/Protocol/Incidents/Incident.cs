@@ -87,6 +87,9 @@ public sealed partial record Incident
     /// <summary>When its present kind was said last, as this node's clock reckons it. Local.</summary>
     public Instant KindSaidAt { get; init; }
 
+    /// <summary>If it is true, the life that it is about is heard no more after this. Local.</summary>
+    internal Instant DeadBy => KindSaidAt + Folding.Slack;
+
     /// <summary>The log has it that its victim lived on after an operator had closed it.</summary>
     public bool IsOutlived { get; init; }
 

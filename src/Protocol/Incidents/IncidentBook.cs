@@ -201,7 +201,7 @@ public sealed partial record IncidentBook
         // Who dies before anybody has heard his new life has told one shortly before it. With a new disk tags begin anew, but who is heard
         // after the word does not lie before it, nor does a tag of another count.
         && (
-            toldAt > incident.KindSaidAt + Folding.Slack
+            toldAt > incident.DeadBy
             || (
                 Lives.GetValueOrDefault(incident.Victim) is { } lives
                 && lives.Disk != toldDisk

@@ -44,7 +44,7 @@ internal sealed partial class MasterMachine
                 continue;
             }
 
-            if (saidAt > claim.KindSaidAt + Folding.Slack)
+            if (saidAt > claim.DeadBy)
             {
                 raft.Propose(new EntryPayload.Closed(id, CloseReason.Rebooted, ""));
             }

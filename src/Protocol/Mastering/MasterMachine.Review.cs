@@ -186,7 +186,7 @@ internal sealed partial class MasterMachine
         && ToldLife(incident.Victim) is { } told
         && LivedAt(incident.Victim, told) is { } lived
         // Who has not been heard since the word is not back, however short ago that was.
-        && (!IsHeard(incident.Victim) || lived <= incident.KindSaidAt + Folding.Slack)
+        && (!IsHeard(incident.Victim) || lived <= incident.DeadBy)
         && outlet.Now - lived <= LongestSilence(incident.Victim) + handler.Deadline + (options.ElectionTimeoutMax * 2);
 
     private void ReviewClaim(Incident incident)
@@ -203,7 +203,7 @@ internal sealed partial class MasterMachine
         if (incident.Life != current)
         {
             // With another disk tags begin anew: who is heard after the word is in a later life, whatever its tag.
-            if (!current.IsBefore(incident.Life) || lived > incident.KindSaidAt + Folding.Slack)
+            if (!current.IsBefore(incident.Life) || lived > incident.DeadBy)
             {
                 // It never registered, and is over: the registration that would have closed it lies before it in the log, and it would hide the next death.
                 raft.Propose(new EntryPayload.Closed(incident.Id, CloseReason.Rebooted, ""));
