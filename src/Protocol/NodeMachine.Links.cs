@@ -235,7 +235,7 @@ public sealed partial class NodeMachine
                 watch.OnReply(from, reply, link.Peer);
                 break;
             case Message.Relayed relayed:
-                if (links.Unwrap(outlet.Now, relayed, outlet) is { } inner)
+                if (links.Unwrap(outlet.Now, link.Peer, relayed, outlet) is { } inner)
                 {
                     Deliver(link, relayed.Origin, inner, relayed.Lineage);
                 }

@@ -8,8 +8,11 @@ internal enum Spread
     /// <summary>The best link of the peer.</summary>
     One,
 
-    /// <summary>Every link that is up, and one hop through others where none is.</summary>
+    /// <summary>Every link that is up, and one hop through others where none is; during an election, its detour too.</summary>
     All,
+
+    /// <summary>Every link, and one hop through each peer that hears the addressee: for who has no time to find out what is cut (ADR 65).</summary>
+    Flood,
 }
 
 /// <summary>Where the machines of one node put what is to be done in the present step.</summary>

@@ -108,7 +108,7 @@ public class LinkTableTests
         IsSilentFrom(1_050);
         Rail(Peer).HeardAt = At(100);
         IsSilentFrom(1_150);
-        links.Unwrap(At(200), new Message.Relayed(Peer, Self, 7, 1, new Message.LinkAck()), outlet);
+        links.Unwrap(At(200), Other, new Message.Relayed(Peer, Self, 7, 1, new Message.LinkAck()), outlet);
         IsSilentFrom(1_250);
         links.OnPaused(At(300), TimeSpan.FromMilliseconds(60));
         IsSilentFrom(1_310);
@@ -210,8 +210,8 @@ public class LinkTableTests
     public void Message_ForAnother_IsPassedOnOnceOverEachRail_WhileItHasHopsLeft(int hopsLeft, int frames)
     {
         var relayed = new Message.Relayed(Peer, Other, 7, hopsLeft, new Message.LinkAck());
-        links.Unwrap(At(0), relayed, outlet).ShouldBeNull();
-        links.Unwrap(At(0), relayed, outlet).ShouldBeNull();
+        links.Unwrap(At(0), Other, relayed, outlet).ShouldBeNull();
+        links.Unwrap(At(0), Other, relayed, outlet).ShouldBeNull();
         var sent = effects.OfType<Effect.Send>().ToArray();
         sent.Length.ShouldBe(frames);
         var passedOn = relayed with { HopsLeft = hopsLeft - 1 };
@@ -223,10 +223,41 @@ public class LinkTableTests
     {
         var inner = new Message.LifeProbe(3);
         var relayed = new Message.Relayed(Peer, Self, 7, 0, inner);
-        links.Unwrap(At(0), relayed, outlet).ShouldBe(inner);
-        links.Unwrap(At(0), relayed, outlet).ShouldBeNull();
-        links.Unwrap(At(0), relayed with { Origin = Self }, outlet).ShouldBeNull();
+        links.Unwrap(At(0), Other, relayed, outlet).ShouldBe(inner);
+        links.Unwrap(At(0), Other, relayed, outlet).ShouldBeNull();
+        links.Unwrap(At(0), Other, relayed with { Origin = Self }, outlet).ShouldBeNull();
         effects.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void Flood_GoesOnEachRail_AndThroughAllWhoHearThePeer()
+    {
+        Says(Other, 0);
+        Says(new NodeId(3), 0);
+        links.Send(At(0), Peer, new Message.Granting(1, ""), Spread.Flood, outlet);
+        effects.OfType<Effect.Send>().Select(send => send.Link.Peer.Value).ShouldBe([1, 1, 2, 3]);
+    }
+
+    [Theory]
+    [InlineData("question", 1_049, true, new[] { 1, 1, 3 })]
+    [InlineData("answer", 1_049, true, new[] { 1, 1, 3 })]
+    [InlineData("answer", 1_050, true, new[] { 1, 1 })]
+    [InlineData("vote", 0, true, new[] { 1, 1 })]
+    [InlineData("answer", 0, false, new[] { 3, 2 })]
+    public void Peer_ThatHasBroughtAPreVote_IsADetourForOneSilenceTime(string what, int afterMs, bool isUp, int[] given)
+    {
+        Message brought = what switch
+        {
+            "question" => new Message.PreVote(default, default, default, default, null),
+            "answer" => new Message.PreVoteReply(default, default, true),
+            _ => new Message.RequestVoteReply(default, default, true),
+        };
+        Rail(Peer, 0).State = Rail(Peer, 1).State = isUp ? LinkState.Up : LinkState.Down;
+        Says(Other, 0);
+        Says(new NodeId(3), 0);
+        links.Unwrap(At(0), new NodeId(3), new Message.Relayed(Peer, Self, 7, 0, brought), outlet);
+        links.Send(At(afterMs), Peer, new Message.Granting(1, ""), Spread.All, outlet);
+        effects.OfType<Effect.Send>().Select(send => send.Link.Peer.Value).ShouldBe(given);
     }
 
     // Before that it waits for a frame to ride on.

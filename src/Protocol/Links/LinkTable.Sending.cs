@@ -6,6 +6,7 @@ namespace ClusterRas.Protocol;
 internal sealed partial class LinkTable
 {
     private const int SmallSnapshotBatchesMax = 4;
+    private const int MessengersWanted = 2;
 
     /// <summary>Sends by the best road, or by all of them.</summary>
     /// <returns>False: no road leads there now, and nothing has left.</returns>
@@ -37,38 +38,52 @@ internal sealed partial class LinkTable
             Emit(now, link, message, outlet, rerouted: except is not null);
         }
 
-        var isRelayed = !roads.Exists(link => link.State == LinkState.Up) && SendThroughPeers(now, to, message, outlet);
-        return isRelayed || roads.Count > 0;
+        var wanted =
+            spread == Spread.Flood ? int.MaxValue
+            : roads.Exists(link => link.State == LinkState.Up) ? 0
+            : MessengersWanted;
+        return SendThroughPeers(now, to, message, wanted, outlet) || roads.Count > 0;
     }
 
-    /// <returns>False: no peer hears that node.</returns>
-    private bool SendThroughPeers(Instant now, NodeId to, Message message, Outlet outlet)
+    /// <param name="wanted">So many peers are given it. A detour is taken first, and in any case.</param>
+    /// <returns>False: no peer was given it.</returns>
+    private bool SendThroughPeers(Instant now, NodeId to, Message message, int wanted, Outlet outlet)
     {
-        if (message is Message.Relayed or Message.Heartbeat or Message.LifeProbe or Message.LifeReply)
+        var detour = relay.DetourTo(now, to);
+        if (
+            (wanted == 0 && detour is null)
+            || message is Message.Relayed or Message.Heartbeat or Message.LifeProbe or Message.LifeReply
+        )
         {
             return false;
         }
 
         var wrapped = new Message.Relayed(self, to, relay.NextSequence(), 1, message) { Lineage = outlet.Lineage() };
-        var sent = 0;
-        foreach (var (peer, (vector, at)) in vectors)
+        var sent = detour is { } first && SendThrough(now, first, wrapped, outlet) ? 1 : 0;
+        foreach (var peer in vectors.Keys)
         {
-            if (peer == to || now - at > RhythmOf(peer).SilentAfter || !Hears(vector, to))
-            {
-                continue;
-            }
-
-            if (BestLink(peer, null) is { } road)
-            {
-                Emit(now, road, wrapped, outlet);
-                if (++sent == 2)
-                {
-                    break;
-                }
-            }
+            sent += sent < wanted && peer != detour && SendThrough(now, peer, wrapped, outlet) ? 1 : 0;
         }
 
         return sent > 0;
+    }
+
+    /// <returns>False: that peer does not hear the addressee, or no sound link leads to it.</returns>
+    private bool SendThrough(Instant now, NodeId peer, Message.Relayed wrapped, Outlet outlet)
+    {
+        if (
+            peer == wrapped.Destination
+            || !vectors.TryGetValue(peer, out var told)
+            || now - told.At > RhythmOf(peer).SilentAfter
+            || !Hears(told.Vector, wrapped.Destination)
+            || BestLink(peer, null) is not { } road
+        )
+        {
+            return false;
+        }
+
+        Emit(now, road, wrapped, outlet);
+        return true;
     }
 
     /// <summary>A follower answers where it was asked: the leader watches that road, and asks on another if nothing comes back.</summary>

@@ -258,7 +258,7 @@ internal sealed partial class LinkTable
 
     /// <summary>What a relayed message is for here.</summary>
     /// <returns>The inner message if it is for this node and not seen before; else null.</returns>
-    public Message? Unwrap(Instant now, Message.Relayed relayed, Outlet outlet)
+    public Message? Unwrap(Instant now, NodeId through, Message.Relayed relayed, Outlet outlet)
     {
         if (!relay.IsNew(relayed.Origin, relayed.Sequence))
         {
@@ -268,6 +268,12 @@ internal sealed partial class LinkTable
         relayedAt[relayed.Origin] = now;
         if (relayed.Destination == self)
         {
+            if (relayed.Inner is Message.PreVote or Message.PreVoteReply)
+            {
+                // Until vectors show who is cut off. By nothing else, or a storm of words would keep it open (ADR 65).
+                relay.NoteDetour(relayed.Origin, through, now + options.SilentAfter);
+            }
+
             return relayed.Inner;
         }
 

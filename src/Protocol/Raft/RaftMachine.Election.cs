@@ -28,6 +28,14 @@ internal sealed partial class RaftMachine
     /// <summary>What it has asked as a candidate because of a word, and when it says that again; null: it stood for another reason.</summary>
     private (Message.RequestVote Request, Instant At)? repeats;
 
+    /// <summary>Whom it has voted for in this term, and when; null once somebody leads, or it asks itself.</summary>
+    /// <remarks>Null too where slow disks might never elect (ADR 65): a word that it had before may be false, and would break off each election;
+    /// and tries by a word end only by outgrowing the election timeout, so that must not be doubled.</remarks>
+    private (NodeId Node, Instant At)? elect;
+
+    /// <summary>Whose beats it waits for, and since when.</summary>
+    private (NodeId Node, Instant At)? Followed => Leader is { } leader ? (leader, lastLeaderBeat) : elect;
+
     private TimeSpan MissedBeats => options.BeatEvery * 1.5;
 
     /// <summary>Enough of those who have said yes have a seat.</summary>
@@ -47,7 +55,7 @@ internal sealed partial class RaftMachine
             return;
         }
 
-        if (Leader is not { } leader || leader == self || ReportOn(leader) is null)
+        if (Followed is not var (leader, heardAt) || leader == self || ReportOn(leader) is null)
         {
             // A word for which it stood may be void by now, and is no reason either where this leader is followed by another.
             (lastWordsDeadline, because) = (Instant.Never, null);
@@ -56,8 +64,7 @@ internal sealed partial class RaftMachine
 
         if (lastWordsDeadline == Instant.Never)
         {
-            lastWordsDeadline =
-                Instant.Max(outlet.Now, lastLeaderBeat + MissedBeats) + (options.SeatDelay * RankAmongLive());
+            lastWordsDeadline = Instant.Max(outlet.Now, heardAt + MissedBeats) + (options.SeatDelay * RankAmongLive());
         }
     }
 
@@ -114,7 +121,7 @@ internal sealed partial class RaftMachine
         return rank;
     }
 
-    private bool IsToBeFollowed(NodeId node) => node == Leader || (because is { } word && IsAbout(word, node));
+    private bool IsToBeFollowed(NodeId node) => node == Followed?.Node || (because is { } word && IsAbout(word, node));
 
     private void WakeFollower()
     {
@@ -140,7 +147,9 @@ internal sealed partial class RaftMachine
         if (outlet.Now >= DueByWord)
         {
             asksAgainAt = Instant.Never;
-            var reason = Leader is { } leader ? ReportOn(leader) : because;
+            var reason = Leader is { } leader
+                ? ReportOn(leader)
+                : because ?? (elect is var (node, _) ? ReportOn(node) : null);
             if (reason is not null && outlet.Now - lastLeaderBeat >= MissedBeats)
             {
                 hasAskedAgain = outlet.Now < lastWordsDeadline;
@@ -172,7 +181,7 @@ internal sealed partial class RaftMachine
 
     private void StartPreVote(Report? reason)
     {
-        (because, asksAgainAt) = (reason, Instant.Never);
+        (because, asksAgainAt, elect) = (reason, Instant.Never, null);
         if (reason is null)
         {
             // Nobody leads as far as this node knows, and nobody must read that somebody does.
@@ -195,7 +204,7 @@ internal sealed partial class RaftMachine
         {
             if (voter.Node != self)
             {
-                Say(voter.Node, ask, Spread.All);
+                Say(voter.Node, ask, reason is null || IsToBeFollowed(voter.Node) ? Spread.All : Spread.Flood);
             }
         }
     }
@@ -358,9 +367,11 @@ internal sealed partial class RaftMachine
         if (grant && vote is null)
         {
             vote = candidate;
+            elect = failedCandidacies == 0 && ReportOn(from) is null ? (from, outlet.Now) : null;
             Role = RaftRole.Follower;
             WriteHardState();
             ResetElectionDeadline(outlet.Now);
+            ConsiderLastWords();
         }
 
         Say(from, new Message.RequestVoteReply(term, disk, grant), Spread.All);

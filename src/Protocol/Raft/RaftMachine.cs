@@ -391,6 +391,7 @@ internal sealed partial class RaftMachine
     private void SetLeader(NodeId? leader)
     {
         triesByWord = leader is null ? triesByWord : 0;
+        elect = null;
         if (Leader != leader)
         {
             Leader = leader;

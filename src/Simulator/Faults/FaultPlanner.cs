@@ -154,11 +154,11 @@ internal sealed class FaultPlanner
             new StormStory(new Dice(new Prng(seed ^ StormSalt), dice.Shape), faults).Draw(Calm, length);
         }
 
-        return Finish(seed, faultsEnd, tables, batches, isSlow: false);
+        return Finish(seed, faultsEnd, tables, batches, isSlow: null);
     }
 
     // The world in which those faults strike.
-    private FaultPlan Finish(ulong seed, TimeSpan faultsEnd, TableLimits? tables, TableLimits? batches, bool isSlow)
+    private FaultPlan Finish(ulong seed, TimeSpan faultsEnd, TableLimits? tables, TableLimits? batches, bool? isSlow)
     {
         var profile = ProfileOf(seed);
         faults.Sort(static (left, right) => left.At.CompareTo(right.At));
@@ -167,7 +167,7 @@ internal sealed class FaultPlanner
         var isCalm = profile == TimingProfile.Calm || FaultPlan.Has<Fault.Retime>(faults);
         var quietEnd = faultsEnd + TimeSpan.FromSeconds(isCalm ? 120 : 20);
         var end = lastEnds > quietEnd ? lastEnds : quietEnd;
-        var fast = chance.Chance(3, 4) && !isSlow;
+        var fast = DrawFast(isSlow);
         var waitsForHandler = faults.Exists(fault => fault.When?.Name == MomentName.HandlersRun);
         var plan = new FaultPlan(
             seed,
@@ -176,7 +176,7 @@ internal sealed class FaultPlanner
             chance.Chance(1, 5) ? dice.AnyNodes() : default,
             TimeSpan.FromMicroseconds(fast ? 30 : 500),
             TimeSpan.FromMicroseconds(fast ? 1500 : 20_000),
-            TimeSpan.FromMilliseconds(chance.Chance(3, 4) && !isSlow ? 3 : 20),
+            TimeSpan.FromMilliseconds(DrawFast(isSlow) ? 3 : 20),
             HandlerDraw.Draw(dice, waitsForHandler ? 2 : 0),
             [.. faults],
             faultsEnd,
@@ -198,6 +198,13 @@ internal sealed class FaultPlanner
                 CompactsSoon = own.AnyNodes(),
             }
             : plan;
+    }
+
+    // Drawn in any case, so that what follows stays what it is.
+    private bool DrawFast(bool? isSlow)
+    {
+        var isFast = chance.Chance(3, 4);
+        return !isSlow ?? isFast;
     }
 
     // Who comes back with entries that never counted is sent a snapshot that ends among them, where the others make one soon.

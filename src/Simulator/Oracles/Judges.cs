@@ -96,6 +96,7 @@ internal sealed class Judges
             [
                 new PromptCommit(),
                 new PromptSuccession(),
+                new PlainSuccessions(),
                 new SteadyMaster(),
                 new PromptSilence(),
                 new PromptRemoval(),

@@ -49,8 +49,8 @@ internal sealed record Episode(string Name, ImmutableArray<Fault> Faults)
     /// <summary>These nodes make a snapshot every few entries, and the others make none. Null: any.</summary>
     public NodeSet? CompactsAlone { get; init; }
 
-    /// <summary>Network and disks are the slowest that any life has. False: any.</summary>
-    public bool IsSlow { get; init; }
+    /// <summary>Network and disks are the slowest that any life has, or the fastest. Null: any.</summary>
+    public bool? IsSlow { get; init; }
 
     /// <summary>Its faults are over by then, or are ended.</summary>
     public TimeSpan Length { get; init; } = TimeSpan.FromSeconds(25);
