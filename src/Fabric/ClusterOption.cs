@@ -156,7 +156,7 @@ public sealed record ClusterOption(
         1_000,
         100,
         60_000,
-        "a handler must be connected within this time of its start",
+        "a handler must be connected within this time of its start; 2 beats where that is longer",
         "a handler that has just changed nodes is taken for absent",
         "a handler that is gone holds up the ack"
     );

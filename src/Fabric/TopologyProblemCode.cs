@@ -120,7 +120,10 @@ public enum TopologyProblemCode
     /// <summary>Rhythms with which live nodes would be called silent.</summary>
     TuningSilence,
 
-    /// <summary>A window that a change of masters outlasts.</summary>
+    /// <summary>A cut rail would be noticed later than a master is missed.</summary>
+    TuningLink,
+
+    /// <summary>A window that a change of masters, or the silence time, outlasts.</summary>
     TuningWindow,
 
     /// <summary>A gap between what is no pair of nodes, or on a DIE that there is not.</summary>

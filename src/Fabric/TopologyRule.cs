@@ -124,7 +124,16 @@ public sealed record TopologyRule(TopologyProblemCode Code, TopologySeverity Sev
                 "masters would change without need, or voters would stand at once and nobody win"
             ),
             new(TuningSilence, Error, "nodes that live would be called silent, and words would come too late"),
-            new(TuningWindow, Warning, "who dies while the master changes is not answered before its window ends"),
+            new(
+                TuningLink,
+                Warning,
+                "one cut rail can cost a sound master its place: its beats take another road too late"
+            ),
+            new(
+                TuningWindow,
+                Warning,
+                "who dies while the master changes, or must fall silent first, is not answered before its window ends"
+            ),
             new(GapPair, Error, "a gap that is nowhere hides no link, and the one that was meant is missed"),
             new(Option, Error, "rasd does not start on this node"),
             new(HandlerDeadline, Warning, "the ack leaves without its answer: recorded, and not handled"),

@@ -32,6 +32,7 @@ public sealed record Explanation(
         ("election_max_ms is a fifth more than election_min_ms, or more", ["election_min_ms", "election_max_ms"]),
         ("seat_delay_ms is a fifth of election_min_ms at most", ["seat_delay_ms", "election_min_ms"]),
         ("link_ack_ms is heartbeat_ms at most", ["link_ack_ms", "heartbeat_ms"]),
+        ("link_ack_ms plus twice beat_ms is election_min_ms at most", ["link_ack_ms", "beat_ms", "election_min_ms"]),
         ("probe_ms is heartbeat_ms at most", ["probe_ms", "heartbeat_ms"]),
         (
             "the silence time, heartbeat_ms times heartbeats_missed plus probe_ms, is over election_max_ms",
@@ -41,6 +42,10 @@ public sealed record Explanation(
         (
             "a window (panic_ms, kernel_reboot_ms) is 1500 ms (the margin of a stock kernel) plus election_max_ms plus twice resend_ms, or more",
             ["panic_ms", "kernel_reboot_ms", "election_max_ms", "resend_ms"]
+        ),
+        (
+            "a window is 1500 ms plus the silence time plus twice beat_ms, or more",
+            ["panic_ms", "kernel_reboot_ms", "heartbeat_ms", "heartbeats_missed", "probe_ms", "beat_ms"]
         ),
         (
             "deadline_ms of a required handler is 150 ms below the shortest window of its events, or less",

@@ -27,7 +27,10 @@ public static class TunedProtocol
             LinkAckWithin = Span(ClusterOption.LinkAckMs),
             ResendEvery = Span(ClusterOption.ResendMs),
             DeliverEvery = Span(ClusterOption.DeliverMs),
-            HandlerPresentWithin = Span(ClusterOption.HandlerPresentMs),
+            // A node without a vote hears of a new master with its next beat, and only then tells it of its handlers.
+            HandlerPresentWithin = TimeSpan.FromMilliseconds(
+                Math.Max(tuning[ClusterOption.HandlerPresentMs], 2 * tuning[ClusterOption.BeatMs])
+            ),
             WindowDefault = Span(ClusterOption.WindowDefaultMs),
             LogEntriesMax = tuning[ClusterOption.LogEntriesMax],
             ClosedIncidentsMax = tuning[ClusterOption.ClosedIncidentsMax],

@@ -84,7 +84,7 @@ public enum HandlerOutcome
     /// <summary>Says that it failed, or threw, or exited non-zero.</summary>
     Failed = 2,
 
-    /// <summary>Was not connected within 1 s of its start.</summary>
+    /// <summary>Was not connected within <see cref="ProtocolOptions.HandlerPresentWithin"/> of its start.</summary>
     Absent = 3,
 
     /// <summary>Did not answer by its deadline.</summary>

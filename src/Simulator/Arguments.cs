@@ -13,8 +13,8 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
 {
     public const string Usage =
         "usage: ClusterRas.Simulator [seed] [--count N] [--for 30s|5m|8h [--at-least N]] [--nodes 3|5|16] [--dies 1|2] [--from S] "
-        + "[--with FAULT]... [--first] [--cores N] [--coverage] [--report] [--succession]\n"
-        + "       ClusterRas.Simulator SEED --minimise [--nodes 3|5|16] [--dies 1|2] [--succession]\n"
+        + "[--with FAULT]... [--first] [--cores N] [--coverage] [--report] [--succession] [--own-timing]\n"
+        + "       ClusterRas.Simulator SEED --minimise [--nodes 3|5|16] [--dies 1|2] [--succession] [--own-timing]\n"
         + "       ClusterRas.Simulator --detection [--count N] [--nodes 3|5|16] [--from S]\n"
         + "       ClusterRas.Simulator --scenario FILE";
 
@@ -58,12 +58,21 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
     /// <summary>Seeds stand for short lives in which the master dies, and not for those with all faults.</summary>
     public bool Succession { get; init; }
 
+    /// <summary>Each life has rhythms of its own, and not those of a profile.</summary>
+    public bool HasOwnTiming { get; init; }
+
     /// <summary>The life that a seed stands for on this command line.</summary>
-    public FaultPlan PlanOf(ulong seed) =>
-        Succession ? SuccessionPlanner.Draw(seed, NodeCount, DieCount) : FaultPlanner.Draw(seed, NodeCount, DieCount);
+    public FaultPlan PlanOf(ulong seed)
+    {
+        var plan = Succession
+            ? SuccessionPlanner.Draw(seed, NodeCount, DieCount)
+            : FaultPlanner.Draw(seed, NodeCount, DieCount);
+        return HasOwnTiming ? OwnTiming.Retime(plan) : plan;
+    }
 
     /// <summary>How such a life went, with the line that plays it again.</summary>
-    public string ReportOf(ClusterLife life) => life.Report(NodeCount, DieCount, Succession);
+    public string ReportOf(ClusterLife life) =>
+        life.Report(NodeCount, DieCount, (Succession ? " --succession" : "") + (HasOwnTiming ? " --own-timing" : ""));
 
     /// <summary>Null: this is no command line of ours.</summary>
     public static Arguments? Parse(IReadOnlyList<string> words)
@@ -86,6 +95,9 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
                     break;
                 case "--succession":
                     next = parsed with { Succession = true };
+                    break;
+                case "--own-timing":
+                    next = parsed with { HasOwnTiming = true };
                     break;
                 case "--report":
                     next = parsed with { Report = true };

@@ -41,11 +41,11 @@ internal sealed record ClusterLife(
     }
 
     /// <summary>What an engineer needs: the oracle, when and why, and the line that plays it again.</summary>
-    public string Report(int? nodeCount, int? dieCount = null, bool isSuccession = false)
+    public string Report(int? nodeCount, int? dieCount = null, string switches = "")
     {
         var nodes = nodeCount is null ? "" : $" --nodes {nodeCount}";
         var dies = dieCount is null ? "" : $" --dies {dieCount}";
-        return ReportWith($"{Plan.Seed}{nodes}{dies}{(isSuccession ? " --succession" : "")}");
+        return ReportWith($"{Plan.Seed}{nodes}{dies}{switches}");
     }
 
     /// <summary>The same of a life that its seed does not make, as one of a text.</summary>

@@ -144,9 +144,12 @@ internal sealed record Sweep(int LifeCount, TimeSpan Simulated, IReadOnlyList<Cl
                 played++;
                 simulated += life.Simulated;
                 took += playing;
-                var profile = life.Plan.Profile;
-                nodeHours[profile] =
-                    nodeHours.GetValueOrDefault(profile) + (life.Simulated * life.Plan.Shape.NodeCount).TotalHours;
+                if (life.Plan.Profile is var profile && TimingProfile.All.Contains(profile))
+                {
+                    nodeHours[profile] =
+                        nodeHours.GetValueOrDefault(profile) + (life.Simulated * life.Plan.Shape.NodeCount).TotalHours;
+                }
+
                 tally.Add(life.Tally);
                 if (life.Violation is not null)
                 {

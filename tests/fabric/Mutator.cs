@@ -68,6 +68,12 @@ internal sealed record Mutator(TopologyProblemCode Code, Func<JsonObject, Dice, 
         new(TuningSilence, (map, dice) => SetTiming(map, "probe_ms", 310 + dice.Below(100))),
         new(TuningSilence, (map, dice) => SetTiming(map, "election_max_ms", 1100 + dice.Below(100))),
         new(TuningSilence, (map, dice) => SetTiming(map, "deliver_ms", 100 + dice.Below(400))),
+        new(
+            TuningLink,
+            (map, dice) =>
+                SetTiming(map, "election_min_ms", 300 + dice.Below(100))
+                && ((JsonObject)map["timing"]!).TryAdd("link_ack_ms", 200)
+        ),
         new(TuningWindow, (map, dice) => SetWindow(map, dice, dice.Below(2) == 0 ? 2000 : 3000)),
         new(GapPair, (map, dice) => AddGap(map, 0, "nobody", NodeOf(map, dice)["name"]!.ToString())),
         new(GapPair, (map, dice) => AddGap(map, 0, NodeOf(map, dice)["name"]!.ToString())),

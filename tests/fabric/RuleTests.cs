@@ -142,6 +142,25 @@ public class RuleTests
         Codes(map).ShouldBe(isClean ? [] : [TopologyProblemCode.TuningWindow]);
     }
 
+    [Theory]
+    [InlineData(1000, "link_ack_ms", 300, null)]
+    [InlineData(1000, "link_ack_ms", 301, TopologyProblemCode.TuningLink)]
+    [InlineData(3315, "heartbeats_missed", 10, null)]
+    [InlineData(3316, "heartbeats_missed", 10, TopologyProblemCode.TuningWindow)]
+    public void Heartbeats_ThatAreSlow_AllowNoSlowerLinksOrSilences(
+        int heartbeatMs,
+        string name,
+        int value,
+        TopologyProblemCode? warns
+    )
+    {
+        var map = $$"""
+            { "version": 1, "cluster": "demo", "timing": { "heartbeat_ms": {{heartbeatMs}}, "{{name}}": {{value}} },
+              "nodes": [ { "id": 0, "name": "a", "dies": [ { "eid": "fd00:0000:0000:0000:0000:0000:0000:0001" } ] } ] }
+            """;
+        Codes(map).ShouldBe(warns is { } code ? [code] : []);
+    }
+
     [Fact]
     public void Switch_ThatCarriesBothRailsAcrossNodes_IsToldOnceAtTheStray()
     {

@@ -47,7 +47,7 @@ public class DeadCandidateTests
         bed.WakesIn.ShouldBeGreaterThanOrEqualTo(ElectionTimeoutMs);
     }
 
-    // Tries by a word end when they outgrow the election timeout. A doubled one they may never outgrow, and slow disks would never elect.
+    // It has seen that elections take long here.
     [Fact]
     public void Voter_ThatHasStoodInVain_KeepsToItsLongerTimeout()
     {

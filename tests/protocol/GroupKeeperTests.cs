@@ -5,14 +5,18 @@ namespace ClusterRas.Protocol.Tests;
 /// <summary>Whom a master gives a seat, and from whom it takes one, beat by beat (G3 to G6, B4).</summary>
 public class GroupKeeperTests
 {
-    private readonly RaftBed bed = new(voters: 3, nodes: 7);
+    private readonly RaftBed bed;
     private readonly GroupKeeper keeper;
     private readonly HashSet<int> silent = [];
     private readonly HashSet<int> unlinked = [];
     private readonly HashSet<int> agentsDown = [];
 
     public GroupKeeperTests()
+        : this(new ProtocolOptions()) { }
+
+    private GroupKeeperTests(ProtocolOptions options)
     {
+        bed = new RaftBed(voters: 3, nodes: 7, options: options);
         var map = new MapInForce(new NodeId(0), new MiniCluster(7, 1, dies: 1).Topology);
         keeper = new GroupKeeper(new NodeId(0), map, bed.Options, bed.Outlet, bed.Raft)
         {
@@ -301,6 +305,17 @@ public class GroupKeeperTests
         CountOf(1, Handovers).ShouldBe(1);
 
         int Handovers() => bed.Said<Message.TimeoutNow>().Length;
+    }
+
+    [Fact]
+    public void Master_WhoseHandoversTakeOverFiveSeconds_TakesEntriesBetweenThem()
+    {
+        var slow = new GroupKeeperTests(
+            new() { ElectionTimeoutMin = TimeSpan.FromSeconds(6), ElectionTimeoutMax = TimeSpan.FromSeconds(8) }
+        );
+        slow.Beats(5, 1, 2);
+        slow.IsToStop(0);
+        slow.CountOf(100, () => slow.bed.Raft.IsTransferring ? 0 : 1).ShouldBe(40);
     }
 
     /// <summary>What was seen behind so many beats.</summary>

@@ -71,6 +71,18 @@ public sealed class StandingOracleTests
     public void PreVote_GrantedToAShorterLog_IsReported() => Says(Founded(), "has a newer log", lastIndex: 0);
 
     [Theory]
+    [InlineData(1, null)]
+    [InlineData(0, "has a newer log")]
+    public void PreVote_GrantedBeforeACutIsWritten_IsJudgedByWhatIsLeft(long lastIndex, string? says) =>
+        Says(
+            Founded()
+                .Store(B, Entry(2, new EntryPayload.NoOp()))
+                .Decide(B, new Effect.Persist(default, DiskWrite.Nothing with { TruncateFrom = new LogIndex(2) })),
+            says,
+            lastIndex
+        );
+
+    [Theory]
     [InlineData(0.3, true)]
     [InlineData(0.6, false)]
     public void PreVote_AskedForTooSoon_IsReported(double afterSeconds, bool isReported)
@@ -368,6 +380,21 @@ public sealed class StandingOracleTests
                     )
                 )
             );
+
+    [Theory]
+    [InlineData(9, false)]
+    [InlineData(10, true)]
+    public void Tries_ByAWord_ThatDoNotEnd_AreReported(int count, bool isReported)
+    {
+        var trace = Founded();
+        var word = new Report(WordsOf(B, A), trace.Now, null);
+        foreach (var term in Enumerable.Range(2, count))
+        {
+            trace.Send(B, C, new Message.RequestVote(new Term(term), DiskOf(B), default, default, word, false));
+        }
+
+        trace.Reports(new GrowingTries(Options), "times in a row").ShouldBe(isReported);
+    }
 
     private static void Says(Trace trace, string? says, long lastIndex)
     {

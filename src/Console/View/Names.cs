@@ -62,7 +62,7 @@ internal static class Names
         {
             HandlerOutcome.Done => "done",
             HandlerOutcome.Failed => "failed",
-            HandlerOutcome.Absent => "absent: not connected within a second",
+            HandlerOutcome.Absent => "absent: not connected in time",
             HandlerOutcome.TimedOut => "did not answer in time",
             HandlerOutcome.Unknown => "unknown: its master is gone, and it may not start twice",
             _ => "unknown",

@@ -10,9 +10,6 @@ internal static class TuningRule
     /// <summary>A stock kernel elsewhere looks for its ack once a second: an answer leaves so long before the window ends.</summary>
     public const int MarginMs = 1500;
 
-    /// <summary>The shortest window that outlasts a change of masters, in ms.</summary>
-    public static long WindowMsMin(Tuning tuning) => MarginMs + tuning[ElectionMaxMs] + (2L * tuning[ResendMs]);
-
     public static void Check(MapDraft draft, ProblemList problems)
     {
         var isInRange = true;
@@ -45,6 +42,7 @@ internal static class TuningRule
     private static void CheckRhythms(MapDraft draft, Tuning tuning, ProblemList problems)
     {
         const int seats = 5;
+        var allHold = true;
         Want(
             TopologyProblemCode.TuningElection,
             ElectionMinMs,
@@ -99,6 +97,16 @@ internal static class TuningRule
             ResendMs
         );
 
+        // Beside one of those it is mostly the same mistake.
+        Want(
+            TopologyProblemCode.TuningLink,
+            LinkAckMs,
+            !allHold || tuning[LinkAckMs] + (2 * tuning[BeatMs]) <= tuning[ElectionMinMs],
+            Invariant($"{ElectionMinMs} ({tuning[ElectionMinMs]}) less twice {BeatMs} ({tuning[BeatMs]}) at most"),
+            ElectionMinMs,
+            BeatMs
+        );
+
         // Told where it was said; where the option itself was not, at the first of the others that was.
         void Want(
             TopologyProblemCode code,
@@ -108,6 +116,7 @@ internal static class TuningRule
             params ClusterOption[] others
         )
         {
+            allHold &= holds;
             if (!holds)
             {
                 var said = others.Prepend(option).Where(draft.Tuning.ContainsKey).ToList();
@@ -122,10 +131,31 @@ internal static class TuningRule
         }
     }
 
+    // What an ack may have to wait for. The last of two voters, and a handler that fences, wait for the victim's silence.
+    private static (string What, long TakesMs, string Sum, ClusterOption[] Options) LongestWait(Tuning tuning)
+    {
+        var changeMs = tuning[ElectionMaxMs] + (2L * tuning[ResendMs]);
+        var silenceMs = tuning.SilentAfterMs + (2L * tuning[BeatMs]);
+        return changeMs >= silenceMs
+            ? (
+                "a change of masters",
+                changeMs,
+                Invariant($"{ElectionMaxMs} ({tuning[ElectionMaxMs]}) and twice {ResendMs} ({tuning[ResendMs]})"),
+                [ElectionMaxMs, ResendMs]
+            )
+            : (
+                "knowing a silence",
+                silenceMs,
+                Invariant($"the silence time ({tuning.SilentAfterMs}) and twice {BeatMs} ({tuning[BeatMs]})"),
+                [HeartbeatMs, HeartbeatsMissed]
+            );
+    }
+
     // Windows too short for a stock kernel have a rule of their own.
     private static void CheckWindows(MapDraft draft, Tuning tuning, ProblemList problems)
     {
-        var least = WindowMsMin(tuning);
+        var (what, takesMs, sum, options) = LongestWait(tuning);
+        var least = MarginMs + takesMs;
         var isDefaultUsed =
             draft.Nodes.Count == 0
             || draft.Nodes.Exists(node =>
@@ -135,13 +165,14 @@ internal static class TuningRule
         if (least > BlockingTimeouts.MsDefault && isDefaultUsed)
         {
             problems.Add(
-                draft.Tuning.GetValueOrDefault(ElectionMaxMs, draft.Tuning.GetValueOrDefault(ResendMs)!).At,
+                options
+                    .Where(draft.Tuning.ContainsKey)
+                    .Select(option => draft.Tuning[option].At)
+                    .FirstOrDefault(draft.At),
                 TopologyProblemCode.TuningWindow,
-                Invariant(
-                    $"a window of {BlockingTimeouts.MsDefault}, the drivers' own: a change of masters takes longer"
-                ),
+                Invariant($"a window of {BlockingTimeouts.MsDefault}, the drivers' own: {what} takes longer"),
                 Invariant($"windows of {least} ms or more, or shorter rhythms"),
-                $"write timeouts, or change {ElectionMaxMs} or {ResendMs}"
+                $"write timeouts, or change {options[0]} or {options[1]}"
             );
         }
 
@@ -161,10 +192,8 @@ internal static class TuningRule
             problems.Add(
                 said.At,
                 TopologyProblemCode.TuningWindow,
-                Invariant($"{owner}: {name} is {said.Value}: a change of masters takes longer"),
-                Invariant(
-                    $"{least} ms or more: {MarginMs} before its end, {ElectionMaxMs} ({tuning[ElectionMaxMs]}) and twice {ResendMs} ({tuning[ResendMs]})"
-                ),
+                Invariant($"{owner}: {name} is {said.Value}: {what} takes longer"),
+                Invariant($"{least} ms or more: {MarginMs} before its end, {sum}"),
                 "write 35000"
             );
         }

@@ -16,7 +16,9 @@ internal sealed partial class GroupKeeper(
     /// <summary>Presence comes each two seconds.</summary>
     private static readonly TimeSpan PresenceLasts = TimeSpan.FromSeconds(4);
 
-    private static readonly TimeSpan HandOverEvery = TimeSpan.FromSeconds(5);
+    /// <summary>A handover holds entries up for the least election timeout, and they must have their turn in between.</summary>
+    private TimeSpan HandOverEvery =>
+        TimeSpan.FromSeconds(Math.Max(5, options.ElectionTimeoutMin.TotalSeconds * 5 / 3));
 
     private readonly Dictionary<NodeId, (DiskId Disk, Instant At)> present = [];
     private readonly Dictionary<NodeId, (string Reason, Instant Since, bool IsTold)> waits = [];

@@ -295,7 +295,7 @@ internal sealed class HandlerDesk(ProtocolOptions options, Outlet outlet, NodeId
             }
             else if (outlet.Now >= run.Due)
             {
-                run.Result = new HandlerResult(name, HandlerOutcome.Absent, 0, "not connected within 1 s");
+                run.Result = new HandlerResult(name, HandlerOutcome.Absent, 0, "not connected in time");
             }
 
             return;

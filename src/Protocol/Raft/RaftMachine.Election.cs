@@ -6,6 +6,9 @@ internal sealed partial class RaftMachine
 {
     private const int DoublingsMax = 3;
 
+    /// <summary>By then a try by a word is longer than any election timeout that a map may have, and that takes over (ADR 66).</summary>
+    private const int TryDoublingsMax = 17;
+
     private readonly HashSet<Voter> granted = [];
     private Instant electionDeadline;
     private Instant lastWordsDeadline = Instant.Never;
@@ -30,7 +33,7 @@ internal sealed partial class RaftMachine
 
     /// <summary>Whom it has voted for in this term, and when; null once somebody leads, or it asks itself.</summary>
     /// <remarks>Null too where slow disks might never elect (ADR 65): a word that it had before may be false, and would break off each election;
-    /// and tries by a word end only by outgrowing the election timeout, so that must not be doubled.</remarks>
+    /// and who has stood in vain has seen that elections take long.</remarks>
     private (NodeId Node, Instant At)? elect;
 
     /// <summary>Whose beats it waits for, and since when.</summary>
@@ -91,7 +94,8 @@ internal sealed partial class RaftMachine
     private int RankAmongAll => Voters.Count + Seat + (ReportOn(self) is null ? 0 : Voters.Count);
 
     // Longer each time: where two fsyncs take longer than the first wait, every vote would come after the next try.
-    private TimeSpan TryTakes => options.SeatDelay * RankAmongAll * (1 << Math.Clamp(triesByWord - 1, 0, DoublingsMax));
+    private TimeSpan TryTakes =>
+        options.SeatDelay * RankAmongAll * (1 << Math.Clamp(triesByWord - 1, 0, TryDoublingsMax));
 
     // By rank, or all who wait would go at once.
     private TimeSpan TurnTakes => options.BeatEvery + (options.SeatDelay * RankAmongLive());

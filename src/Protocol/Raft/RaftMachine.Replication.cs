@@ -12,6 +12,7 @@ internal sealed partial class RaftMachine
     private Instant nextBeat = Instant.Never;
     private Instant quorumDeadline = Instant.Never;
     private Instant? pausedUntil;
+    private Instant allBeatenAt;
 
     private void BecomeLeader()
     {
@@ -26,6 +27,7 @@ internal sealed partial class RaftMachine
         quorumDeadline = outlet.Now + options.ElectionTimeoutMax;
         nextBeat = outlet.Now + options.BeatEvery;
         AppendAsLeader(new EntryPayload.NoOp());
+        allBeatenAt = outlet.Now;
         LeadershipChanged(true);
     }
 
@@ -96,10 +98,15 @@ internal sealed partial class RaftMachine
         if (isHeartbeat || outlet.Now >= nextBeat)
         {
             nextBeat = outlet.Now + options.BeatEvery;
+
+            // However slow heartbeats are: who is not asked in time counts as one that does not answer (ADR 66).
+            var gap = nextBeat - allBeatenAt;
+            var isForAll = isHeartbeat || gap >= options.ElectionTimeoutMin || gap >= options.BeatEvery * 8;
+            allBeatenAt = isForAll ? outlet.Now : allBeatenAt;
             foreach (var (node, peer) in progress)
             {
                 // Without a vote nobody waits for the beat; the rhythm of heartbeats is enough to be followed.
-                if (isHeartbeat || IsVoterNode(node) || HasNews(peer))
+                if (isForAll || IsVoterNode(node) || HasNews(peer))
                 {
                     SendAppend(node, peer);
                 }

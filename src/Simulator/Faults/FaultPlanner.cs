@@ -60,6 +60,9 @@ internal sealed class FaultPlanner
 
     private FaultPlanner(Dice dice) => (this.dice, chance) = (dice, dice.Chance);
 
+    /// <summary>They take their time to agree again: elections of seconds, doubled with each that fails.</summary>
+    public static TimeSpan SlowRhythmsSettleWithin => TimeSpan.FromSeconds(120);
+
     /// <summary>The plan of this seed.</summary>
     /// <param name="nodeCount">3, 5 or 16; null: drawn.</param>
     /// <param name="dieCount">1 or 2; null: drawn.</param>
@@ -163,9 +166,8 @@ internal sealed class FaultPlanner
         var profile = ProfileOf(seed);
         faults.Sort(static (left, right) => left.At.CompareTo(right.At));
         var lastEnds = faults.Max(fault => EndsBy(fault, faultsEnd)) + TimeSpan.FromSeconds(12);
-        // Slow rhythms take their time to agree again: elections of seconds, doubled with each that fails.
         var isCalm = profile == TimingProfile.Calm || FaultPlan.Has<Fault.Retime>(faults);
-        var quietEnd = faultsEnd + TimeSpan.FromSeconds(isCalm ? 120 : 20);
+        var quietEnd = faultsEnd + (isCalm ? SlowRhythmsSettleWithin : TimeSpan.FromSeconds(20));
         var end = lastEnds > quietEnd ? lastEnds : quietEnd;
         var fast = DrawFast(isSlow);
         var waitsForHandler = faults.Exists(fault => fault.When?.Name == MomentName.HandlersRun);

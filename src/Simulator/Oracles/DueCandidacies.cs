@@ -18,7 +18,7 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
 
     public string Name => "L4";
 
-    public Topic Sees => Topic.Taken | Topic.FrameDecided | Topic.Persist | Topic.Note | Topic.Stored;
+    public Topic Sees => Topic.Taken | Topic.FrameDecided | Topic.Persist | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
@@ -31,13 +31,6 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
         {
             here.LackedEpoch = Brings(persist.Write, epoch) ? null : epoch;
         }
-
-        here.UnwrittenCuts += sighting switch
-        {
-            Sighting.Decided { Effect: Effect.Persist { Write.TruncateFrom: not null } } => 1,
-            Sighting.Stored { Write.TruncateFrom: not null } => -1,
-            _ => 0,
-        };
 
         switch (sighting)
         {
@@ -150,8 +143,7 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
                 here.Told = refused.Term;
                 break;
             case Message.PreVote ask
-                when here is { HasMaster: false, StandsBy: null, LackedEpoch: null, UnwrittenCuts: 0 }
-                    && IsBehind(ask, took, chronicle):
+                when here is { HasMaster: false, StandsBy: null, LackedEpoch: null } && IsBehind(ask, took, chronicle):
                 here.HasNewerLog = true;
                 break;
             default:
@@ -175,7 +167,7 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
             )
         : null;
 
-    /// <summary>By seat, and after twice the time with each try, eight times at most: slow disks need it. Null: who is told to die
+    /// <summary>By seat, and after twice the time with each try: slow disks need it. Null: who is told to die
     /// itself lets all others go first.</summary>
     private Instant? AgainBy(Sighting.Decided stands, int tries, Chronicle chronicle)
     {
@@ -184,7 +176,7 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
         return seat < 0 || chronicle.HasWordOn(stands.Node)
             ? null
             : stands.Now
-                + (options.SeatDelay * (voters.Count + seat) * (1 << Math.Clamp(tries - 1, 0, 3)))
+                + (options.SeatDelay * (voters.Count + seat) * (1 << Math.Clamp(tries - 1, 0, 30)))
                 + Hearing.StoodStill;
     }
 
@@ -193,8 +185,7 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
         chronicle.Disk(voter.Node) is { } disk
         && chronicle.Groups.Of(voter.Node).Contains(new Voter(voter.Node, disk.Disk))
         && !chronicle.Log.IsLost(new Voter(voter.Node, disk.Disk))
-        && ask.LastTerm.CompareTo(disk.LastTerm) is var byTerm
-        && (byTerm < 0 || (byTerm == 0 && ask.LastIndex.CompareTo(disk.LastIndex) < 0));
+        && chronicle.HasNewerLog(voter.Node, ask.LastTerm, ask.LastIndex);
 
     /// <summary>What one process has said and heard since it began.</summary>
     private sealed class Waiting
@@ -209,9 +200,6 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
 
         /// <summary>Of a recovery that it has heard of, and that its log has not yet; null: none.</summary>
         public long? LackedEpoch { get; set; }
-
-        /// <summary>Cuts of its log that are on their way to the disk, which has more than the log until then.</summary>
-        public int UnwrittenCuts { get; set; }
 
         /// <summary>How often it has asked to stand since it knew a master.</summary>
         public int Tries { get; set; }

@@ -81,8 +81,7 @@ internal sealed class ElectionRules : IOracle
             return $"{voter} gives its vote of term {state.Term} to {vote.Node}, which has not asked for it";
         }
 
-        var byTerm = log.LastTerm.CompareTo(disk.LastTerm);
-        return byTerm > 0 || (byTerm == 0 && log.LastIndex.CompareTo(disk.LastIndex) >= 0)
+        return !chronicle.HasNewerLog(voter, log.LastTerm, log.LastIndex)
             ? null
             : $"{voter} gives its vote of term {state.Term} to {vote.Node}, whose log ends at {log.LastIndex} of term {log.LastTerm}, and its own at {disk.LastIndex} of term {disk.LastTerm}";
     }

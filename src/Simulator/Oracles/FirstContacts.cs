@@ -10,15 +10,27 @@ internal sealed class FirstContacts
 {
     private readonly Dictionary<(NodeId Node, LinkId Link), (int Run, Life? Peer, TimeSpan At)> roads = [];
 
-    /// <summary>Needs <see cref="Topic.Note"/>.</summary>
+    /// <summary>What it must be shown.</summary>
+    public static Topic Sees => Topic.Note | Topic.HelloTaken;
+
     public void Take(Sighting sighting, Chronicle chronicle)
     {
-        if (sighting is Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp up } })
+        LinkId? met = sighting switch
         {
-            var (run, peer) = (chronicle.Run(sighting.Node), chronicle.LastBoot(up.Link.Peer)?.Life);
-            if (!roads.TryGetValue((sighting.Node, up.Link), out var known) || known.Run != run || known.Peer != peer)
+            Sighting.Decided { Effect: Effect.Note { Fact: Fact.LinkUp up } } => up.Link,
+            // A machine that loses its power closes nothing, and its next boot may come on a link that never went down.
+            Sighting.Took { Input: Input.Arrived { Frame.Message: Message.Hello hello, Link: var road } }
+                when roads.TryGetValue((sighting.Node, road), out var before)
+                    && before.Run == chronicle.Run(sighting.Node)
+                    && hello.Life.Boot == chronicle.LastBoot(road.Peer)?.Life.Boot => road,
+            _ => null,
+        };
+        if (met is { } link)
+        {
+            var (run, peer) = (chronicle.Run(sighting.Node), chronicle.LastBoot(link.Peer)?.Life);
+            if (!roads.TryGetValue((sighting.Node, link), out var known) || known.Run != run || known.Peer != peer)
             {
-                roads[(sighting.Node, up.Link)] = (run, peer, sighting.At);
+                roads[(sighting.Node, link)] = (run, peer, sighting.At);
             }
         }
     }

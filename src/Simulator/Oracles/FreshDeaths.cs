@@ -21,7 +21,7 @@ internal sealed class FreshDeaths : IOracle
 
     public string Name => "S6";
 
-    public Topic Sees => Topic.Persist | Topic.Commit | Topic.Note;
+    public Topic Sees => Topic.Persist | Topic.Commit | FirstContacts.Sees;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

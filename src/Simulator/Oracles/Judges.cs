@@ -90,7 +90,7 @@ internal sealed class Judges
         var answers = new FollowerAnswers();
 
         // L1 and L4 promise times under the default rhythms only.
-        var isDefault = options.BeatEvery == new ProtocolOptions().BeatEvery;
+        var isDefault = RhythmsOf(options) == RhythmsOf(new ProtocolOptions());
         IOracle[] ofTime = isDefault
             ?
             [
@@ -114,6 +114,7 @@ internal sealed class Judges
             new GivenVotes(),
             new YieldedTurns(options, copies),
             new RefusedTries(options, copies),
+            new GrowingTries(options),
             new PromptQuestions(options),
             new NoMinorityActs(),
             new FreshDecisions(options),
@@ -284,6 +285,9 @@ internal sealed class Judges
             Violation = broken;
         }
     }
+
+    private static (TimeSpan, TimeSpan, TimeSpan, TimeSpan) RhythmsOf(ProtocolOptions options) =>
+        (options.BeatEvery, options.ElectionTimeoutMax, options.SeatDelay, options.SilentAfter);
 
     private Panel PanelOf(Topic topic) => new(Shown(registers, topic), Shown(oracles, topic));
 

@@ -134,10 +134,8 @@ internal sealed class PreVotes(ProtocolOptions options) : IOracle
     private string? WhyNot(Sighting voter, Message.PreVote ask, Follower here, Chronicle chronicle) =>
         HearsMaster(voter, ask.Because, here)
         ?? (
-            chronicle.Disk(voter.Node) is { } disk
-            && ask.LastTerm.CompareTo(disk.LastTerm) is var byTerm
-            && (byTerm < 0 || (byTerm == 0 && ask.LastIndex.CompareTo(disk.LastIndex) < 0))
-                ? $"has a newer log, up to {disk.LastIndex} of term {disk.LastTerm}"
+            chronicle.HasNewerLog(voter.Node, ask.LastTerm, ask.LastIndex)
+                ? $"has a newer log than one up to {ask.LastIndex} of term {ask.LastTerm}"
                 : null
         );
 

@@ -16,13 +16,18 @@ internal sealed class SaidAgain(ProtocolOptions options, OpenRoads roads, Backlo
 
     public IReadOnlyList<IRegister> Reads { get; } = [roads, backlogs];
 
-    public Topic Sees => Topic.Woke | Topic.InputTaken | Topic.FrameDecided | Topic.Note | Topic.Act;
+    public Topic Sees => Topic.Taken | Topic.FrameDecided | Topic.Note | Topic.Act;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (witnesses.See(sighting) is not { } witness)
         {
             return null;
+        }
+
+        if (sighting is Sighting.Took step)
+        {
+            witness.Run(step);
         }
 
         switch (sighting)
@@ -70,9 +75,6 @@ internal sealed class SaidAgain(ProtocolOptions options, OpenRoads roads, Backlo
 
     private string? Late(Sighting.Took took, Witness witness, Chronicle chronicle)
     {
-        // It may have stood still for as long as it wakes late.
-        var late = witness.Wake is { } wake && took.Now - wake >= Hearing.StoodStill ? took.Now - wake : TimeSpan.Zero;
-        witness.Wake = took.NextWake;
         var backlog = backlogs.Of(took.Node)!;
         foreach (var (id, word) in witness.Words)
         {
@@ -81,7 +83,6 @@ internal sealed class SaidAgain(ProtocolOptions options, OpenRoads roads, Backlo
             var isLastWord = id.Kind.IsFatal() || id.Kind == EventKind.PowerOff;
             var isPressing = isLastWord || (!isOver && word.WindowOverAt != Instant.Never);
             word.Behind = Math.Max(word.Behind, backlog.Count - (isPressing ? backlog.WithoutWindow.Count : 0));
-            word.SaidAt = word.SaidAt + late < took.At ? word.SaidAt + late : took.At;
             var isHeard =
                 isPressing || word.Behind <= Backlogs.WordsMax
                     ? HasListener(took.Node, word.SaidAt, chronicle)
@@ -123,13 +124,26 @@ internal sealed class SaidAgain(ProtocolOptions options, OpenRoads roads, Backlo
     {
         public Dictionary<ReportId, Open> Words => words;
 
-        public Instant? Wake { get; set; }
-
         /// <summary>To whom alone a backlog is said; null: nobody.</summary>
         public NodeId? Master { get; private set; }
 
         // A kernel shows a record again until it is let go, and once more after that.
         private readonly HashSet<ReportId> ended = [];
+        private Instant? wake;
+
+        /// <summary>It may have stood still for as long as it wakes late. Any input may bring its timer forward.</summary>
+        public void Run(Sighting.Took took)
+        {
+            if (took.Now - wake is { } late && late >= Hearing.StoodStill)
+            {
+                foreach (var word in words.Values)
+                {
+                    word.SaidAt = word.SaidAt + late < took.At ? word.SaidAt + late : took.At;
+                }
+            }
+
+            wake = took.NextWake;
+        }
 
         public void Begin(Report report, TimeSpan at)
         {

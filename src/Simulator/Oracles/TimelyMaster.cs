@@ -16,7 +16,7 @@ internal sealed class TimelyMaster(ProtocolOptions options) : IOracle
 
     public string Name => "L4";
 
-    public Topic Sees => Topic.LeadSent | Topic.Note;
+    public Topic Sees => Topic.LeadSent | FirstContacts.Sees;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {

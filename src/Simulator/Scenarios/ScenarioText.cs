@@ -115,9 +115,13 @@ internal static partial class ScenarioText
 
         public FaultPlan? Finish()
         {
-            if (head?.Profile is { } name && TimingProfile.Find(name) is null)
+            var name = head?.Profile ?? TimingProfile.Default.Name;
+            var profile = TimingProfile.Find(name) ?? OwnTiming.Find(name);
+            if (profile is null)
             {
-                mistakes.Add($"Profile={name}: expected {TimingProfile.Expected}");
+                mistakes.Add(
+                    $"Profile={name}: expected {TimingProfile.Expected}, or timing that a map may have, as \"beat_ms:50,seat_delay_ms:5\""
+                );
             }
 
             if (head is null && mistakes.Count == 0)
@@ -129,7 +133,7 @@ internal static partial class ScenarioText
                 mistakes.Add($"starts: {starts.Count} times for {head.NodeCount} nodes");
             }
 
-            if (head is null || mistakes.Count > 0)
+            if (head is null || profile is null || mistakes.Count > 0)
             {
                 return null;
             }
@@ -150,7 +154,7 @@ internal static partial class ScenarioText
             )
             {
                 OnRealLedger = FaultPlan.IsOnRealLedger(head.Seed),
-                Profile = TimingProfile.Find(head.Profile ?? "") ?? TimingProfile.Default,
+                Profile = profile,
                 CompactsSoon = head.CompactsSoon ?? default,
                 Tables = head.Tables(),
             };
