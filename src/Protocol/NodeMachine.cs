@@ -217,6 +217,7 @@ public sealed partial class NodeMachine
                     ? outlet.Now + ReporterMachine.CopyWithin
                     : copiesUntil;
                 OnRaised(raised);
+                raft.ConsiderLastWords();
                 break;
             case Input.DeviceReopened reopened:
                 copiesUntil = outlet.Now + ReporterMachine.CopyWithin;

@@ -12,9 +12,9 @@ namespace ClusterRas.Simulator;
 internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeCount, bool StopsAtFirst)
 {
     public const string Usage =
-        "usage: ClusterRas.Simulator [seed] [--count N] [--for 30s|5m|8h [--at-least N]] [--nodes 3|5|16] [--dies 1|2] [--from S] "
+        "usage: ClusterRas.Simulator [seed] [--count N] [--for 30s|5m|8h [--at-least N]] [--nodes 2..32] [--dies 1|2] [--from S] "
         + "[--with FAULT]... [--first] [--cores N] [--coverage] [--report] [--succession] [--own-timing]\n"
-        + "       ClusterRas.Simulator SEED --minimise [--nodes 3|5|16] [--dies 1|2] [--succession] [--own-timing]\n"
+        + "       ClusterRas.Simulator SEED --minimise [--nodes 2..32] [--dies 1|2] [--succession] [--own-timing]\n"
         + "       ClusterRas.Simulator --detection [--count N] [--nodes 3|5|16] [--from S]\n"
         + "       ClusterRas.Simulator --scenario FILE";
 
@@ -120,8 +120,8 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
                 case "--at-least" when TryCount(value, out var least):
                     (next, i) = (parsed with { CountMin = least }, i + 1);
                     break;
-                case "--nodes" when value is "3" or "5" or "16":
-                    (next, i) = (parsed with { NodeCount = int.Parse(value, CultureInfo.InvariantCulture) }, i + 1);
+                case "--nodes" when TryCount(value, out var nodes) && nodes is >= 2 and <= Fabric.Limits.NodeCountMax:
+                    (next, i) = (parsed with { NodeCount = nodes }, i + 1);
                     break;
                 case "--dies" when value is "1" or "2":
                     (next, i) = (parsed with { DieCount = int.Parse(value, CultureInfo.InvariantCulture) }, i + 1);
@@ -148,7 +148,14 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
             parsed = next;
         }
 
-        if (parsed is { Minimise: true, Seed: null } or { CountMin: > 0, For: null })
+        if (
+            parsed
+            is { Minimise: true, Seed: null }
+                or { CountMin: > 0, For: null }
+                or { Detection: true, NodeCount: not (null or 3 or 5 or 16) }
+                or { HasOwnTiming: true }
+                and ({ Detection: true } or { Scenario: not null })
+        )
         {
             return null;
         }

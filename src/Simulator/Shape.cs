@@ -12,18 +12,23 @@ internal sealed record Shape(int NodeCount, int VoterCount, int DieCount, bool U
 
     public Topology Topology => Maps.GetOrAdd((NodeCount, VoterCount, DieCount, null), static key => Draw(key));
 
+    /// <summary>Episodes and stories give their parts to three voters at least.</summary>
+    public bool HasCast => VoterCount >= 3;
+
     /// <summary>A map of the same nodes under another digest, which is this node's alone.</summary>
     public Topology ForeignTopology(NodeId node) =>
         Maps.GetOrAdd((NodeCount, VoterCount, DieCount, node.Value), static key => Draw(key));
 
     /// <summary>By seed. 3 of 4 and 5 of 7 are there because some faults show in these shapes only.</summary>
-    /// <param name="nodeCount">3, 5 or 16; null: drawn.</param>
+    /// <param name="nodeCount">2 to 32; null: drawn.</param>
     /// <param name="dieCount">1 or 2; null: drawn.</param>
     public static Shape Draw(Prng chance, int? nodeCount, int? dieCount = null)
     {
         var (nodes, voters) = nodeCount switch
         {
-            { } fixedCount => (fixedCount, fixedCount >= 5 ? 5 : 3),
+            3 or 5 or 16 => (nodeCount.Value, Math.Min(5, nodeCount.Value)),
+            // Any control list that a map of so many may have.
+            { } count => (count, 1 + (2 * (int)chance.Below(Math.Min(3, (count + 1) / 2)))),
             null => chance.Below(20) switch
             {
                 < 6 => (3, 3),

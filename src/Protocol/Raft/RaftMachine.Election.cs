@@ -387,7 +387,7 @@ internal sealed partial class RaftMachine
         // Not in a handover: its leader has just been heard.
         if (!asked.Transfer && Leader is { } leader && !IsUpToDate(asked.LastIndex, asked.LastTerm))
         {
-            // No timer need have run since a word of its own kernel, and a reason without a turn is never acted on.
+            // No timer need have run since its log brought the word, and a reason without a turn is never acted on.
             ConsiderLastWords();
             because ??= ReportOn(leader);
         }

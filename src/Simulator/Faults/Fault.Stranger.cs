@@ -28,6 +28,12 @@ internal abstract partial record Fault
             var die = new Die((int)chance.Below(cluster.Plan.Shape.DieCount));
             var isFree = Posing != host.Node && !cluster.Network.IsConnected(host.Node, Posing, die);
             var from = isFree ? Posing : new NodeId(cluster.Plan.Shape.NodeCount + (int)chance.Below(8));
+            if (from.Value >= Limits.NodeCountMax)
+            {
+                // The oracles have no room for such an id.
+                return false;
+            }
+
             var link = new LinkId(from, die, TransportKind.Grpc);
             for (var sequence = 1ul; sequence <= FrameCount; sequence++)
             {

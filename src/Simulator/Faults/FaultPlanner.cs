@@ -64,7 +64,7 @@ internal sealed class FaultPlanner
     public static TimeSpan SlowRhythmsSettleWithin => TimeSpan.FromSeconds(120);
 
     /// <summary>The plan of this seed.</summary>
-    /// <param name="nodeCount">3, 5 or 16; null: drawn.</param>
+    /// <param name="nodeCount">2 to 32; null: drawn.</param>
     /// <param name="dieCount">1 or 2; null: drawn.</param>
     public static FaultPlan Draw(ulong seed, int? nodeCount, int? dieCount = null)
     {
@@ -77,9 +77,9 @@ internal sealed class FaultPlanner
         var due = roughness > 0 ? 3 * roughness : Math.Min(1, chance.Below(4));
 
         // A twelfth, and an eleventh of the rest: one life in six.
-        if (due == 0 || new Prng(seed ^ EpisodeSalt).Chance(1, 11))
+        if (dice.Shape.HasCast && (due == 0 || new Prng(seed ^ EpisodeSalt).Chance(1, 11)))
         {
-            var (cast, episode) = Episode.Draw(dice, DrawShape);
+            var (cast, episode) = Episode.Draw(dice, () => DrawShape() is { Shape.HasCast: true } other ? other : dice);
             return new FaultPlanner(cast.Dice).Stage(seed, cast, episode);
         }
 
@@ -129,6 +129,11 @@ internal sealed class FaultPlanner
         for (var i = 0L; i < words; i++)
         {
             faults.Add(FaultKinds.Draw(FaultKinds.Words, dice).Draw(dice, Calm + chance.Below(length)));
+        }
+
+        if (!dice.Shape.HasCast)
+        {
+            return Finish(seed, faultsEnd, null, null, isSlow: null);
         }
 
         new GroupStory(new Dice(new Prng(seed ^ GroupStorySalt), dice.Shape), faults).Draw(Calm, length, !dice.HasLost);

@@ -25,6 +25,7 @@ internal static class MapEdit
                 ),
                 MapAct.Seat => Seated(now, node, chance),
                 MapAct.Rename => Renamed(now, known, chance),
+                MapAct.Renumber when now.FindNode(FreeId) is not null => null,
                 MapAct.Renumber => With(
                     now,
                     [.. now.Nodes.Select(other => other == known ? other with { Id = FreeId } : other)]

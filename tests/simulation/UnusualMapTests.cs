@@ -5,24 +5,28 @@ using ClusterRas.Simulator.Scenarios;
 
 namespace ClusterRas.Simulation.Tests;
 
-/// <summary>Lives under rhythms of no profile (ADR 66).</summary>
-public sealed class OwnTimingTests
+/// <summary>Lives under rhythms of no profile, and of sizes that the default sweep has not (ADR 66).</summary>
+public sealed class UnusualMapTests
 {
-    private static readonly Arguments Asked = Arguments.Parse(["--own-timing", "--nodes", "3"])!;
-
-    [Fact]
-    public void Lives_UnderTheirOwnTiming_KeepAllPromises() =>
+    [Theory]
+    [InlineData("--own-timing --nodes 3 --count 40")]
+    [InlineData("--nodes 2 --count 150")]
+    [InlineData("--nodes 4 --count 20")]
+    public void Lives_OfSuchMaps_KeepAllPromises(string line)
+    {
+        var asked = Arguments.Parse(line.Split(' ')).ShouldNotBeNull();
         Enumerable
-            .Range(1, 40)
-            .Select(static seed => ClusterLife.Play(Asked.PlanOf((ulong)seed), transcript: null))
+            .Range(1, asked.Count)
+            .Select(seed => ClusterLife.Play(asked.PlanOf((ulong)seed), transcript: null))
             .Where(static life => life.Violation is not null)
-            .Select(Asked.ReportOf)
+            .Select(asked.ReportOf)
             .ShouldBeEmpty();
+    }
 
     [Fact]
     public void Timing_ThatIsDrawn_IsOfNoProfile_AndTheSameFromItsText()
     {
-        var plan = Asked.PlanOf(1);
+        var plan = Arguments.Parse(["--own-timing", "--nodes", "3"])!.PlanOf(1);
         TimingProfile.Of(plan.Profile.Tuning).ShouldBeNull();
         ScenarioText.Read(ScenarioText.Write(plan, "own"), out _).ShouldNotBeNull().Options.ShouldBe(plan.Options);
     }
