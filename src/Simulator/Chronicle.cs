@@ -21,7 +21,7 @@ internal sealed class Chronicle
     private readonly HashSet<DiskId> wentBack = [];
     private readonly NodeIdentity?[] running;
     private readonly NodeTable<List<Sighting.Booted>> boots = new();
-    private readonly List<(NodeId Node, LogIndex From)> unwrittenCuts = [];
+    private readonly NodeTable<UnwrittenCuts> cuts = new();
     private readonly List<Fault> faults = [];
     private readonly Dictionary<ReportId, CaughtWord> words = [];
     private readonly HashSet<ReportId> shed = [];
@@ -78,24 +78,9 @@ internal sealed class Chronicle
     public DiskImage? Disk(Voter seat) =>
         Disk(seat.Node) is { } disk && disk.Disk == seat.Disk ? disk : lostDisks.GetValueOrDefault(seat);
 
-    /// <summary>A node's log is newer than one that ends so, by what its disk has of it. What it has cut off counts no more, though the disk has it yet.</summary>
-    public bool HasNewerLog(NodeId node, Term lastTerm, LogIndex lastIndex)
-    {
-        if (Disk(node) is not { } disk)
-        {
-            return false;
-        }
-
-        var end = new LogIndex(
-            unwrittenCuts
-                .Where(cut => cut.Node == node)
-                .Select(static cut => cut.From.Value - 1)
-                .Append(disk.LastIndex.Value)
-                .Min()
-        );
-        var term = disk.Find(end)?.Term ?? disk.Snapshot?.LastTerm ?? default;
-        return (term.Value, end.Value).CompareTo((lastTerm.Value, lastIndex.Value)) > 0;
-    }
+    /// <summary>A node's log is newer than one that ends so: by its disk, or by what that will have once a cut is written.</summary>
+    public bool HasNewerLog(NodeId node, Term lastTerm, LogIndex lastIndex) =>
+        Disk(node) is { } disk && cuts.GetValueOrDefault(node)?.EndOf(disk).CompareTo((lastTerm, lastIndex)) > 0;
 
     /// <summary>The disk has started with less than it had.</summary>
     public bool HasGoneBack(DiskId disk) => wentBack.Contains(disk);
@@ -186,11 +171,7 @@ internal sealed class Chronicle
             case Sighting.Decided { Effect: Effect.Persist persist }:
                 Log.TakeAppended(persist.Write.Append);
                 Groups.Take(sighting.At, sighting.Node, persist.Write);
-                if (persist.Write.TruncateFrom is { } from)
-                {
-                    unwrittenCuts.Add((sighting.Node, from));
-                }
-
+                cuts.GetValueOrDefault(sighting.Node)?.NoteDecided(persist.Write);
                 if (persist.Write.Snapshot is { } snapshot)
                 {
                     Log.TakeSnapshot(snapshot);
@@ -252,7 +233,7 @@ internal sealed class Chronicle
     {
         var node = started.Node.Value;
         runs[node]++;
-        unwrittenCuts.RemoveAll(cut => cut.Node == started.Node);
+        cuts[started.Node] = new UnwrittenCuts();
         running[node] = started.Identity;
         commitIndexes[node] = started.State.CommitIndex;
         Groups.Start(started.Node, started.State);
@@ -282,13 +263,8 @@ internal sealed class Chronicle
             return;
         }
 
-        Entry[] held = [];
-        if (stored.Write.TruncateFrom is { } from)
-        {
-            held = [.. Log.From(from).Where(disk.Holds)];
-            unwrittenCuts.Remove((stored.Node, from));
-        }
-
+        cuts[stored.Node].NoteStored(stored.Write);
+        var held = stored.Write.TruncateFrom is { } from ? Log.From(from).Where(disk.Holds).ToArray() : [];
         _ = disk.Apply(stored.Write);
         Lost = held.FirstOrDefault(entry => !disk.Holds(entry));
     }

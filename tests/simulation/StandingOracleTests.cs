@@ -70,6 +70,17 @@ public sealed class StandingOracleTests
     [Fact]
     public void PreVote_GrantedToAShorterLog_IsReported() => Says(Founded(), "has a newer log", lastIndex: 0);
 
+    [Fact]
+    public void PreVote_GrantedBeforeACutIsWritten_IsJudgedByWhatFollowsIt()
+    {
+        var write = DiskWrite.Nothing with
+        {
+            TruncateFrom = new LogIndex(2),
+            Append = [Entry(2, new EntryPayload.NoOp(), term: 2)],
+        };
+        Says(Founded().Decide(B, new Effect.Persist(default, write)), "has a newer log", lastIndex: 1);
+    }
+
     [Theory]
     [InlineData(1, null)]
     [InlineData(0, "has a newer log")]

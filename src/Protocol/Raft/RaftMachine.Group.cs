@@ -120,7 +120,7 @@ internal sealed partial class RaftMachine
     public bool MayBeReplaced => pausedUntil is { } at && !HasLedAt(at);
 
     /// <summary>The disk with which a node answers in this term; null: it does not answer.</summary>
-    /// <remarks>Without a seat a node is beaten by the rhythm of heartbeats, so three beats would be too short here.</remarks>
+    /// <remarks>Without a seat a node may be beaten only once in the least election timeout, so three beats would be too short here.</remarks>
     public DiskId? AnsweringDisk(NodeId node) =>
         node == self ? disk
         : progress.TryGetValue(node, out var peer)

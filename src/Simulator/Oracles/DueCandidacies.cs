@@ -173,11 +173,11 @@ internal sealed class DueCandidacies(ProtocolOptions options) : IOracle
     {
         var voters = chronicle.Groups.Of(stands.Node);
         var seat = voters.ToList().FindIndex(voter => voter.Node == stands.Node);
+        var tryTakes = options.SeatDelay * (voters.Count + seat) * (1 << Math.Clamp(tries - 1, 0, 17));
+        var timeoutMax = options.ElectionTimeoutMax * 8;
         return seat < 0 || chronicle.HasWordOn(stands.Node)
             ? null
-            : stands.Now
-                + (options.SeatDelay * (voters.Count + seat) * (1 << Math.Clamp(tries - 1, 0, 30)))
-                + Hearing.StoodStill;
+            : stands.Now + (tryTakes < timeoutMax ? tryTakes : timeoutMax) + Hearing.StoodStill;
     }
 
     /// <summary>The asker's log is older than what a voter has on its disk.</summary>

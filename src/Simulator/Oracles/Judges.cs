@@ -286,8 +286,16 @@ internal sealed class Judges
         }
     }
 
-    private static (TimeSpan, TimeSpan, TimeSpan, TimeSpan) RhythmsOf(ProtocolOptions options) =>
-        (options.BeatEvery, options.ElectionTimeoutMax, options.SeatDelay, options.SilentAfter);
+    private static EquatableArray<TimeSpan> RhythmsOf(ProtocolOptions options) =>
+        [
+            options.BeatEvery,
+            options.ElectionTimeoutMin,
+            options.ElectionTimeoutMax,
+            options.SeatDelay,
+            options.SilentAfter,
+            options.LinkAckWithin,
+            options.ResendEvery,
+        ];
 
     private Panel PanelOf(Topic topic) => new(Shown(registers, topic), Shown(oracles, topic));
 
