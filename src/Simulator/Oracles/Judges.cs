@@ -267,6 +267,7 @@ internal sealed class Judges
             new MapsOnDisk(),
             new RetiredNodes(),
             new KeptWords(),
+            new TrueVictims(),
         ];
     }
 

@@ -15,6 +15,7 @@ internal static class LifeEpisodes
         LateWordOverUvb,
         TagsBeginAnew,
         DeathOnANewDisk,
+        TwoDeathsUnderOneTag,
         BackOnANewDisk,
         DeathOfANamesake,
         KeptWordBesideAClaim,
@@ -166,6 +167,25 @@ internal static class LifeEpisodes
             Untagged = default(NodeSet),
             Fits = cast.HasSpare,
         };
+
+    // As in a cluster that was installed at one time, two machines have booted equally often. The log knows neither's last life.
+    private static Episode TwoDeathsUnderOneTag(Cast cast)
+    {
+        var rebootsAt = cast.Between(4_000, 5_000);
+        return new("two deaths under one tag", [.. cast.Spares.Take(2).SelectMany(Dies)])
+        {
+            Untagged = default(NodeSet),
+            Fits = cast.Spares.Count() >= 2,
+        };
+
+        Fault[] Dies(NodeId node) =>
+            [
+                new Fault.LostDisk(default, node, cast.Between(200, 1_000)),
+                new Fault.PowerCut(rebootsAt, node, cast.Between(200, 1_000)),
+                cast.Isolate(node, rebootsAt, cast.Between(5_500, 6_000)),
+                new Fault.Panic(rebootsAt + cast.Between(4_000, 5_000), node, 10_000, cast.Between(4_000, 6_000)),
+            ];
+    }
 
     // A machine hangs for longer than a window before its watchdog has it panic.
     private static Episode PanicAfterAHang(Cast cast)
