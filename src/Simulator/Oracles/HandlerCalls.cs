@@ -4,7 +4,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>H1 and H5: a handler that wants the victim silent is not started before it is; each is given no more time than it declared, nor
-/// than the next witness waits for where one does, and is told who the victim is, and no lesser kind than that of the word its incident began with.</summary>
+/// than the next witness waits for where one does, and is told who the victim is, the first words, and no lesser kind than it is called for.</summary>
 internal sealed class HandlerCalls : IOracle
 {
     // It is said each two seconds.
@@ -169,6 +169,10 @@ internal sealed class HandlerCalls : IOracle
                 ? $"H5: {call.Handler} is started for incident {call.Incident}, whose kind it does not react to"
             : call.Kind < opened.Kind
                 ? $"H5: {call.Handler} is told that incident {call.Incident} is a {call.Kind}, and it began as a {opened.Kind}"
+            : !story.Kinds.Exists(was => was.Kind <= call.Kind && declared!.Kinds.Contains(was.Kind))
+                ? $"H5: {call.Handler} is told that incident {call.Incident} is a {call.Kind}, and is called for something graver"
+            : opened.Words is { } first && call.Words != first
+                ? $"H: {call.Handler} is not told the words that incident {call.Incident} began with"
             : null;
     }
 }

@@ -268,6 +268,7 @@ internal sealed class Judges
             new RetiredNodes(),
             new KeptWords(),
             new TrueVictims(),
+            new TrueWords(),
         ];
     }
 

@@ -69,6 +69,12 @@ internal sealed class TrueSights(Hearing hearing) : IOracle
             return $"nothing of what {master}, its master, has heard";
         }
 
+        // A simulated link has one wire.
+        if (sights.DistinctBy(static sight => (sight.By, sight.Die)).Count() < sights.Count)
+        {
+            return "twice what one node has heard on one rail";
+        }
+
         foreach (var sight in sights)
         {
             if (

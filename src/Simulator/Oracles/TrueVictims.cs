@@ -10,6 +10,9 @@ internal sealed class TrueVictims : IOracle
     public Topic Sees => Topic.Commit;
 
     public string? See(Sighting sighting, Chronicle chronicle) =>
+        sighting is Sighting.Decided { Effect: Effect.Committed } ? JudgeFresh(chronicle) : null;
+
+    private static string? JudgeFresh(Chronicle chronicle) =>
         chronicle
             .Log.Fresh.Select(entry => Judge(entry, chronicle))
             .FirstOrDefault(static reason => reason is not null);

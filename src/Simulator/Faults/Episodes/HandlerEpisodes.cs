@@ -247,6 +247,7 @@ internal static class HandlerEpisodes
             "waiting tasks of two processes",
             [
                 new Fault.WaitingTask(default, 4_000),
+                new Fault.WaitingTask(default, 3_000),
                 new Fault.ProcessCrash(cast.Between(1, 300), cast.Witness, cast.Between(20, 1_000), 0),
                 new Fault.WaitingTask(cast.Between(2_000, 6_000), 4_000),
             ]
