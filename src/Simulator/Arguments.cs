@@ -153,8 +153,8 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
             is { Minimise: true, Seed: null }
                 or { CountMin: > 0, For: null }
                 or { Detection: true, NodeCount: not (null or 3 or 5 or 16) }
-                or { HasOwnTiming: true }
-                and ({ Detection: true } or { Scenario: not null })
+                or { HasOwnTiming: true, Detection: true }
+                or { HasOwnTiming: true, Scenario: not null }
         )
         {
             return null;
