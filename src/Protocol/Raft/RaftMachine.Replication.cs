@@ -4,6 +4,11 @@ namespace ClusterRas.Protocol;
 
 internal sealed partial class RaftMachine
 {
+    private const int AnsweringBeats = 10;
+
+    // Two are left for the question and its answer to travel.
+    private const int UnaskedBeatsMax = AnsweringBeats - 2;
+
     private readonly SortedList<NodeId, Progress> progress = [];
     private LogIndex firstOfTerm;
     private LogIndex verifiedIndex;
@@ -73,7 +78,7 @@ internal sealed partial class RaftMachine
     /// <summary>Without a vote nobody waits for its copy: it gets what is committed with the beats, unless that is much.</summary>
     private bool IsFarBehind(Progress peer) => CommitIndex.Value - peer.Next.Value + 1 >= options.EntriesPerAppendMax;
 
-    private bool IsAnswering(Progress peer) => peer.IsAnswering(outlet.Now, options.BeatEvery * 10);
+    private bool IsAnswering(Progress peer) => peer.IsAnswering(outlet.Now, options.BeatEvery * AnsweringBeats);
 
     private void WakeLeader(bool isHeartbeat)
     {
@@ -101,7 +106,8 @@ internal sealed partial class RaftMachine
 
             // However slow heartbeats are: who is not asked in time counts as one that does not answer (ADR 66).
             var gap = nextBeat - allBeatenAt;
-            var isForAll = isHeartbeat || gap >= options.ElectionTimeoutMin || gap >= options.BeatEvery * 8;
+            var isForAll =
+                isHeartbeat || gap >= options.ElectionTimeoutMin || gap >= options.BeatEvery * UnaskedBeatsMax;
             allBeatenAt = isForAll ? outlet.Now : allBeatenAt;
             foreach (var (node, peer) in progress)
             {

@@ -54,7 +54,7 @@ internal sealed class DeviceReader(Cluster cluster, Host host, AgentProcess proc
         {
             lastRead[record.Msgid] = record;
             cluster.See(new Sighting.Shown(cluster.Now, host.Node, host.Clock, record) { QueuedAt = queuedAt });
-            process.Give(new Input.Raised(ReportOf(record), opened));
+            process.Give(new Input.Raised(record.ReportAt(host), opened));
         }
     }
 
@@ -63,7 +63,7 @@ internal sealed class DeviceReader(Cluster cluster, Host host, AgentProcess proc
     {
         var last = lastRead.GetValueOrDefault(report.High);
         var outcome =
-            (isGone && !driver.IsUnloaded) || device != opened || last is null || IdOf(last) != report
+            (isGone && !driver.IsUnloaded) || device != opened || last is null || last.IdAt(host) != report
                 ? ReleaseOutcome.Overtaken
             : last.TimeoutMs is null ? ReleaseOutcome.NobodyWaits
             : last.IsOver(host.Clock) ? ReleaseOutcome.Late
@@ -97,29 +97,5 @@ internal sealed class DeviceReader(Cluster cluster, Host host, AgentProcess proc
             reads = true;
             cluster.Agenda.After(delay, Read);
         }
-    }
-
-    private ReportId IdOf(DeviceRecord record) =>
-        ReportId.ForDevice(host.Node, host.Life.Boot, record.Kind, record.Msgid, record.StartNs);
-
-    private Report ReportOf(DeviceRecord record)
-    {
-        var isLocal = record.Eid is null;
-        var start = new Instant((long)record.StartNs);
-        var words = new Words(
-            IdOf(record),
-            record.Eid,
-            record.Cna,
-            isLocal ? host.Node : null,
-            isLocal ? host.Life.Boot : default,
-            isLocal ? host.Life.Tag : (int)((record.TimeoutMs ?? 0) % 1000),
-            record.TimeoutMs is null ? Waiter.Nobody
-                : isLocal ? Waiter.StockLocal
-                : Waiter.StockRemote,
-            record.TimeoutMs,
-            record.Detail
-        );
-        var ends = record.TimeoutMs is { } timeout ? start + TimeSpan.FromMilliseconds(timeout) : (Instant?)null;
-        return new Report(words, start, ends);
     }
 }

@@ -1,5 +1,6 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Simulator.World;
 
 namespace ClusterRas.Simulator.Kernel;
 
@@ -17,7 +18,45 @@ internal sealed record DeviceRecord(
     EventDetail? Detail
 )
 {
+    /// <summary>An event of the machine itself.</summary>
+    /// <param name="windowMs">0: nobody waits.</param>
+    public static DeviceRecord OfLocal(EventKind kind, ulong msgid, Instant now, int windowMs)
+    {
+        EventDetail? detail = kind switch
+        {
+            EventKind.OutOfMemory => new EventDetail.OutOfMemory([0], windowMs > 0, windowMs, windowMs > 0 ? 1 : 0),
+            EventKind.MemoryFault => new EventDetail.MemoryFault(0x1000, 0, true, 1),
+            EventKind.LinkChange => new EventDetail.LinkChange(1, new Cna(1), false),
+            _ => null,
+        };
+        return new(kind, msgid, (ulong)now.Nanoseconds, windowMs > 0 ? windowMs : null, null, null, detail);
+    }
+
     /// <summary>The driver's own arithmetic: strictly more than the timeout, in whole ms.</summary>
     public bool IsOver(Instant now) =>
         TimeoutMs is { } timeout && (now.Nanoseconds - (long)StartNs) / 1_000_000 > timeout;
+
+    public ReportId IdAt(Host host) => ReportId.ForDevice(host.Node, host.Life.Boot, Kind, Msgid, StartNs);
+
+    /// <summary>What the agent of this machine makes of it.</summary>
+    public Report ReportAt(Host host)
+    {
+        var isLocal = Eid is null;
+        var start = new Instant((long)StartNs);
+        var words = new Words(
+            IdAt(host),
+            Eid,
+            Cna,
+            isLocal ? host.Node : null,
+            isLocal ? host.Life.Boot : default,
+            isLocal ? host.Life.Tag : (int)((TimeoutMs ?? 0) % 1000),
+            TimeoutMs is null ? Waiter.Nobody
+                : isLocal ? Waiter.StockLocal
+                : Waiter.StockRemote,
+            TimeoutMs,
+            Detail
+        );
+        var ends = TimeoutMs is { } timeout ? start + TimeSpan.FromMilliseconds(timeout) : (Instant?)null;
+        return new Report(words, start, ends);
+    }
 }

@@ -1,4 +1,3 @@
-using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Simulator.World;
 
@@ -15,22 +14,7 @@ internal sealed class LocalWork(Cluster cluster, Host host, HostKernel kernel)
     /// <param name="windowMs">0: nobody waits, and the record is shown once.</param>
     public void Tell(EventKind kind, int windowMs)
     {
-        EventDetail? detail = kind switch
-        {
-            EventKind.OutOfMemory => new EventDetail.OutOfMemory([0], windowMs > 0, windowMs, windowMs > 0 ? 1 : 0),
-            EventKind.MemoryFault => new EventDetail.MemoryFault(0x1000, 0, true, 1),
-            EventKind.LinkChange => new EventDetail.LinkChange(1, new Cna(1), false),
-            _ => null,
-        };
-        var record = new DeviceRecord(
-            kind,
-            driver.NewMsgid(),
-            (ulong)host.Clock.Nanoseconds,
-            windowMs > 0 ? windowMs : null,
-            null,
-            null,
-            detail
-        );
+        var record = DeviceRecord.OfLocal(kind, driver.NewMsgid(), host.Clock, windowMs);
         cluster.See(new Sighting.Claimed(cluster.Now, host.Node, host.Life, kind, windowMs));
         if (windowMs == 0)
         {

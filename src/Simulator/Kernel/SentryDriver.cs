@@ -12,12 +12,13 @@ internal sealed class SentryDriver(Host host)
     private readonly Dictionary<ulong, DeviceRecord> ackWaiting = [];
     private readonly Dictionary<ulong, (DeviceRecord Record, ulong Result)> answered = [];
     private DeviceReader? reader;
-    private ulong lastMsgid;
+
+    public ulong LastMsgid { get; private set; }
 
     /// <summary>Whatever it still had to do is not done.</summary>
     public bool IsUnloaded { get; private set; }
 
-    public ulong NewMsgid() => ++lastMsgid;
+    public ulong NewMsgid() => ++LastMsgid;
 
     public void Attach(DeviceReader opened) => reader = opened;
 

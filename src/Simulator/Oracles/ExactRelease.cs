@@ -7,7 +7,7 @@ namespace ClusterRas.Simulator.Oracles;
 internal sealed class ExactRelease : IOracle
 {
     private readonly Dictionary<NodeId, BootId> boots = [];
-    private readonly Dictionary<NodeId, DeviceRef> reopened = [];
+    private readonly Dictionary<(NodeId Node, int Run, int Source), DeviceRef> reopened = [];
     private readonly Dictionary<(NodeId Node, int Source, ulong Msgid), ReportId> taken = [];
     private readonly HashSet<(NodeId Node, EventKind Kind)> ackedHere = [];
     private readonly Dictionary<(NodeId Node, EventKind Kind, ulong Msgid, ulong StartNs), Trail> trails = [];
@@ -33,10 +33,10 @@ internal sealed class ExactRelease : IOracle
                 taken[(sighting.Node, device.Source, report.Id.High)] = report.Id;
                 return null;
             case Sighting.Took { Input: Input.DeviceReopened { Device: var device } }:
-                reopened[sighting.Node] = device;
+                reopened[(sighting.Node, chronicle.Run(sighting.Node), device.Source)] = device;
                 return null;
             case Sighting.Decided { Effect: Effect.Release { Device: { } device } release }:
-                return Decided(sighting.Node, release, device);
+                return Decided(sighting.Node, chronicle.Run(sighting.Node), release, device);
             case Sighting.Shown shown:
                 if (
                     trails.TryGetValue(
@@ -70,16 +70,15 @@ internal sealed class ExactRelease : IOracle
 
     private void Start(NodeId node)
     {
-        reopened.Remove(node);
         foreach (var number in taken.Keys.Where(number => number.Node == node).ToArray())
         {
             taken.Remove(number);
         }
     }
 
-    private string? Decided(NodeId node, Effect.Release release, DeviceRef device)
+    private string? Decided(NodeId node, int run, Effect.Release release, DeviceRef device)
     {
-        if (reopened.TryGetValue(node, out var now) && device.Source == now.Source && device != now)
+        if (reopened.TryGetValue((node, run, device.Source), out var now) && device != now)
         {
             return $"{node} lets go {release.Report} at the device of opening {device.Epoch}, and it is opening {now.Epoch} now (D1)";
         }

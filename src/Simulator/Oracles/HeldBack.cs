@@ -10,10 +10,10 @@ internal sealed class HeldBack(RelayedCopies copies) : IOracle
     private readonly NodeTable<(ReportId Report, TimeSpan Left)> due = new();
     private readonly HashSet<(NodeId Node, int Run, ReportId Report)> answered = [];
     private readonly Instant?[] startedAt = new Instant?[Limits.NodeCountMax];
-    private readonly NodeTable<int> openings = new();
+    private readonly Dictionary<(NodeId Node, int Run, int Source), int> openings = [];
 
     // As the process has taken them in: while it stands still its kernel may show others.
-    private readonly Dictionary<(NodeId Node, ulong Msgid), ReportId> lastRead = [];
+    private readonly Dictionary<(NodeId Node, int Source, ulong Msgid), ReportId> lastRead = [];
 
     public string Name => "S7";
 
@@ -27,7 +27,6 @@ internal sealed class HeldBack(RelayedCopies copies) : IOracle
         {
             case Sighting.Started:
                 startedAt[sighting.Node.Value] = null;
-                openings.Remove(sighting.Node);
                 break;
             case Sighting.Stopped:
                 due.Remove(sighting.Node);
@@ -73,11 +72,11 @@ internal sealed class HeldBack(RelayedCopies copies) : IOracle
 
         if (took.Input is Input.DeviceReopened reopened)
         {
-            openings[took.Node] = reopened.Device.Epoch;
+            openings[(took.Node, chronicle.Run(took.Node), reopened.Device.Source)] = reopened.Device.Epoch;
         }
-        else if (took.Input is Input.Raised { Device: not null, Report.Id: var read })
+        else if (took.Input is Input.Raised { Device.Source: var source, Report.Id: var read })
         {
-            lastRead[(took.Node, read.High)] = read;
+            lastRead[(took.Node, source, read.High)] = read;
         }
 
         if (
@@ -112,7 +111,8 @@ internal sealed class HeldBack(RelayedCopies copies) : IOracle
 
     // By this process, which took the first copy of the record itself (D1).
     private bool IsFirstTakenHere(CaughtWord word, Sighting.Took took, Chronicle chronicle) =>
-        word.Run == chronicle.Run(took.Node) && word.Report.RaisedAt >= startedAt[took.Node.Value];
+        word.Run == chronicle.Run(took.Node)
+        && (word.Device is { KeepsCopies: false } || word.Report.RaisedAt >= startedAt[took.Node.Value]);
 
     // Null: nobody waits for it any more, or its kernel does not stand by the record (D1, D2).
     private TimeSpan? LeftOf(CaughtWord word, Sighting.Took took) =>
@@ -123,8 +123,8 @@ internal sealed class HeldBack(RelayedCopies copies) : IOracle
         && (
             word.Device is not { } device
             || (
-                device.Epoch == openings.GetValueOrDefault(took.Node, 1)
-                && lastRead.GetValueOrDefault((took.Node, word.Report.Id.High)) == word.Report.Id
+                device.Epoch == openings.GetValueOrDefault((took.Node, word.Run, device.Source), 1)
+                && lastRead.GetValueOrDefault((took.Node, device.Source, word.Report.Id.High)) == word.Report.Id
             )
         )
             ? ends - took.Now

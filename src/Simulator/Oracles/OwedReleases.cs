@@ -44,13 +44,13 @@ internal sealed class OwedReleases : IOracle
     private sealed class Reader
     {
         private readonly Dictionary<ReportId, Instant> firstRead = [];
-        private readonly Dictionary<ulong, ReportId?> waiterByMsgid = [];
+        private readonly Dictionary<(int Source, ulong Msgid), ReportId?> waiterByMsgid = [];
         private Instant? runsSince;
         private Instant wake = Instant.Never;
         private Instant pausedUntil;
         private bool isToldByRunner;
 
-        public bool IsOwed(ReportId word) => !isToldByRunner && waiterByMsgid.GetValueOrDefault(word.High) == word;
+        public bool IsOwed(ReportId word) => !isToldByRunner && waiterByMsgid.ContainsValue(word);
 
         public void Take(Sighting.Took took)
         {
@@ -58,17 +58,26 @@ internal sealed class OwedReleases : IOracle
             pausedUntil = took.Now - Hearing.StoodStill > wake ? took.Now : pausedUntil;
             wake = took.NextWake;
             isToldByRunner = took.Input is Input.Released;
-            if (took.Input is Input.DeviceReopened)
+            if (took.Input is Input.DeviceReopened reopened)
             {
-                waiterByMsgid.Clear();
+                Forget(reopened.Device.Source);
             }
-            else if (took.Input is Input.Raised { Device: not null, Report: var report })
+            else if (took.Input is Input.Raised { Device: { } device, Report: var report })
             {
                 firstRead.TryAdd(report.Id, took.Now);
                 var waits =
-                    report.RaisedAt >= runsSince
+                    !device.KeepsCopies
+                    || report.RaisedAt >= runsSince
                     || took.Now - Instant.Max(firstRead[report.Id], pausedUntil) > CopiesEnd;
-                waiterByMsgid[report.Id.High] = waits ? report.Id : null;
+                waiterByMsgid[(device.Source, report.Id.High)] = waits ? report.Id : null;
+            }
+        }
+
+        private void Forget(int source)
+        {
+            foreach (var number in waiterByMsgid.Keys.Where(number => number.Source == source).ToArray())
+            {
+                waiterByMsgid.Remove(number);
             }
         }
     }

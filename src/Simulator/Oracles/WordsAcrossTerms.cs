@@ -1,7 +1,6 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Simulator.Faults;
-using ClusterRas.Simulator.World;
 
 namespace ClusterRas.Simulator.Oracles;
 
@@ -37,7 +36,7 @@ internal sealed class WordsAcrossTerms(ProtocolOptions options) : IOracle
                     && PromptQuestions.IsOf(word.Report, open, chronicle);
                 return null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.MasterChanged changed } }:
-                here.KeepsWord = here.HasWord && IsBehind(here.Heard, chronicle.Disk(sighting.Node));
+                here.KeepsWord = here.HasWord && IsBehind(here.Heard, sighting.Node, chronicle);
                 (here.Master, here.HasWord) = (changed.Master, false);
                 return null;
             case Sighting.Decided { Effect: Effect.Send send } decided:
@@ -68,10 +67,9 @@ internal sealed class WordsAcrossTerms(ProtocolOptions options) : IOracle
         }
     }
 
-    private static bool IsBehind(Message? heard, DiskImage? disk) =>
+    private static bool IsBehind(Message? heard, NodeId voter, Chronicle chronicle) =>
         heard is Message.RequestVote { Transfer: false } request
-        && request.LastTerm == disk?.LastTerm
-        && request.LastIndex.CompareTo(disk.LastIndex) < 0;
+        && chronicle.HasNewerLog(voter, request.LastTerm, request.LastIndex);
 
     // Elsewhere a voter may rightly take the word for one about another life; and of the questions that wait for a full disk only the last leaves.
     private static bool IsPlainDeath(NodeId voter, Chronicle chronicle) =>

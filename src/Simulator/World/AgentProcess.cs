@@ -74,6 +74,8 @@ internal sealed class AgentProcess
     /// <summary>What it goes by for life.</summary>
     public ProtocolOptions Options { get; }
 
+    public FifoReader Fifo => hands.Fifo;
+
     public bool IsPaused => paused;
 
     public bool HasEnded => ended;

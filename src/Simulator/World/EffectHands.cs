@@ -19,6 +19,8 @@ internal sealed class EffectHands(Cluster cluster, Host host, AgentProcess proce
 
     private TimeSpan handlersBackAt;
 
+    public FifoReader Fifo { get; } = new(host, process);
+
     /// <summary>The programs of its handlers lose their connections, and make new ones after a while.</summary>
     public void DropHandlers(TimeSpan away)
     {
@@ -152,7 +154,8 @@ internal sealed class EffectHands(Cluster cluster, Host host, AgentProcess proce
     {
         // A caller reads its answer unless it has hung up.
         var outcome =
-            release.Device is { } opened ? device.Release(release.Report, opened, release.Result)
+            release.Device is { Source: FifoReader.Source } fifo ? Fifo.Release(fifo)
+            : release.Device is { } opened ? device.Release(release.Report, opened, release.Result)
             : chance.Chance(1, 30) ? ReleaseOutcome.Failed
             : ReleaseOutcome.Acked;
         AnswerAfter(TimeSpan.FromMilliseconds(1), new Input.Released(release.Report, outcome));

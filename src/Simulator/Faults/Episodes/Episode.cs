@@ -26,6 +26,7 @@ internal sealed record Episode(string Name, ImmutableArray<Fault> Faults)
         .. TimingEpisodes.All,
         .. RetryEpisodes.All,
         .. SeatEpisodes.All,
+        .. SourceEpisodes.All,
     ];
 
     private static readonly EpisodeLots Lots = new(Names);

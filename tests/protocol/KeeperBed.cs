@@ -1,0 +1,91 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol.Tests;
+
+/// <summary>The keeper of an elected master of three voters among seven nodes.</summary>
+internal sealed class KeeperBed
+{
+    public KeeperBed(ProtocolOptions? options = null)
+    {
+        Master = new RaftBed(voters: 3, nodes: 7, options: options);
+        var map = new MapInForce(new NodeId(0), new MiniCluster(7, 1, dies: 1).Topology);
+        Keeper = new GroupKeeper(new NodeId(0), map, Master.Options, Master.Outlet, Master.Raft)
+        {
+            Book = () => Fold(Master.Committed),
+            Appended = () => Fold([.. Master.Committed, .. Master.Raft.Uncommitted]),
+            IsHeard = node => !Master.Unheard.Contains(node.Value),
+            IsLinked = node => !Unlinked.Contains(node.Value),
+            IsAgentDown = node => AgentsDown.Contains(node.Value),
+            ToldLife = static _ => null,
+            IsSilentHere = node => Silent.Contains(node.Value),
+            IsSilentAt = (_, node) => Silent.Contains(node.Value),
+        };
+        Master.IsElected();
+    }
+
+    public RaftBed Master { get; }
+
+    public GroupKeeper Keeper { get; }
+
+    public HashSet<int> Silent { get; } = [];
+
+    public HashSet<int> Unlinked { get; } = [];
+
+    public HashSet<int> AgentsDown { get; } = [];
+
+    public int[] Seats => [.. Master.Raft.Voters.Select(voter => voter.Node.Value).Order()];
+
+    public static IncidentBook Fold(IEnumerable<Entry> entries) =>
+        entries.Aggregate(IncidentBook.Empty, (book, entry) => book.Apply(entry, default));
+
+    /// <summary>These answer the master's beats, and have all that it has.</summary>
+    public void Beats(int times, params int[] answering) => Beats(times, answering, () => Master.Last);
+
+    /// <summary>These answer, and have only what is committed.</summary>
+    public void BeatsWithoutCommit(int times, params int[] answering) =>
+        Beats(times, answering, () => Master.Raft.CommitIndex);
+
+    private void Beats(int times, int[] answering, Func<LogIndex> upTo)
+    {
+        for (var beat = 0; beat < times; beat++)
+        {
+            Master.Wakes(100, isHeartbeat: true);
+            Array.ForEach(answering, node => Master.Has(node, upTo().Value));
+            Master.Does(0, Keeper.Wake);
+        }
+    }
+
+    public void IsToldToDie(int node, ReportDoor door = ReportDoor.Device)
+    {
+        var words = RaftBed.Word(node).Words;
+        words = words with { Id = words.Id with { Door = door } };
+        var opened = new EntryPayload.Opened(new NodeId(node), default, 0, words.Kind, words, 0, null, []);
+        Master.Does(0, () => Master.Raft.Propose(opened).ShouldBeTrue());
+    }
+
+    /// <summary>What was seen behind so many beats.</summary>
+    public int CountOf(int beats, Func<int> seen, params int[] answering) =>
+        Enumerable
+            .Range(0, beats)
+            .Sum(_ =>
+            {
+                Beats(1, answering.Length > 0 ? answering : [1, 2]);
+                return seen();
+            });
+
+    /// <summary>Another has been master for a moment.</summary>
+    public void LeadsAnew()
+    {
+        Master.Leads(1, (int)Master.Raft.Term.Value + 1, committed: 0);
+        Master.Does(0, Keeper.Wake);
+        Master.IsElected();
+        Master.Has(1, Master.Last.Value);
+    }
+
+    public EntryPayload.StopPlanned IsToStop(int node, bool isOff = false)
+    {
+        var stop = new EntryPayload.StopPlanned(new NodeId(node), default, isOff, new Warrant("anna", "", 0));
+        Master.Does(0, () => Master.Raft.Propose(stop).ShouldBeTrue());
+        return stop;
+    }
+}
