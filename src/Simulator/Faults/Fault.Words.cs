@@ -9,6 +9,7 @@ internal abstract partial record Fault
     private static readonly Eid ForeignEid = new(0xfd00_0000_0000_0000, 0xffff);
 
     /// <summary>A caller says a word at a node: about itself, or by mistake about another.</summary>
+    /// <param name="WindowMs">0: it waits for no answer.</param>
     internal sealed record Said(TimeSpan At, NodeId Node, NodeId Victim, EventKind Word, int WindowMs) : Fault(At)
     {
         /// <summary>An operator tries the road.</summary>
@@ -100,6 +101,9 @@ internal abstract partial record Fault
     /// <param name="WindowMs">0: nobody waits.</param>
     internal sealed record Local(TimeSpan At, NodeId Node, EventKind Word, int WindowMs) : Fault(At)
     {
+        /// <summary>The record has its window, and yet nobody waits: as when kswapd finds no memory.</summary>
+        public bool IsAsync { get; init; }
+
         internal override string Kind => "local event";
 
         internal override NodeId Place => Node;
@@ -111,7 +115,7 @@ internal abstract partial record Fault
         internal override bool Begin(Cluster cluster)
         {
             var ran = cluster.Host(Node).Kernel is { Runs: true };
-            cluster.Host(Node).Kernel?.Tell(Word, WindowMs);
+            cluster.Host(Node).Kernel?.Tell(Word, WindowMs, IsAsync);
             return ran;
         }
     }

@@ -73,7 +73,9 @@ internal sealed class OperatorStory(Dice dice, List<Fault> faults)
             // And its victim dies in earnest meanwhile, with a word or without.
             var (at, victim) = (Some(), dice.SomeNode());
             faults.Add(
-                new Fault.Said(at, dice.SomeNode(), victim, EventKind.Panic, dice.WindowMs()) { IsDrill = true }
+                WordKinds.Vary(
+                    new Fault.Said(at, dice.SomeNode(), victim, EventKind.Panic, dice.WindowMs()) { IsDrill = true }
+                )
             );
             var (dies, back) = (at + dice.Between(100, 2_000), dice.Between(1_000, 15_000));
             faults.Add(

@@ -65,7 +65,7 @@ internal sealed class DeviceReader(Cluster cluster, Host host, AgentProcess proc
         var outcome =
             (isGone && !driver.IsUnloaded) || device != opened || last is null || last.IdAt(host) != report
                 ? ReleaseOutcome.Overtaken
-            : last.TimeoutMs is null ? ReleaseOutcome.NobodyWaits
+            : !last.IsWaitedFor ? ReleaseOutcome.NobodyWaits
             : last.IsOver(host.Clock) ? ReleaseOutcome.Late
             // A driver may refuse a write for reasons of its own: whoever waits goes on doing so.
             : chance.Chance(1, 40) ? Refusal(report)

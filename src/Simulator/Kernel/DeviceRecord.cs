@@ -18,13 +18,16 @@ internal sealed record DeviceRecord(
     EventDetail? Detail
 )
 {
+    internal bool IsWaitedFor => TimeoutMs is not null && Detail is not EventDetail.OutOfMemory { Sync: false };
+
     /// <summary>An event of the machine itself.</summary>
     /// <param name="windowMs">0: nobody waits.</param>
-    public static DeviceRecord OfLocal(EventKind kind, ulong msgid, Instant now, int windowMs)
+    public static DeviceRecord OfLocal(EventKind kind, ulong msgid, Instant now, int windowMs, bool isAsync = false)
     {
+        var waits = windowMs > 0 && !isAsync;
         EventDetail? detail = kind switch
         {
-            EventKind.OutOfMemory => new EventDetail.OutOfMemory([0], windowMs > 0, windowMs, windowMs > 0 ? 1 : 0),
+            EventKind.OutOfMemory => new EventDetail.OutOfMemory([0], waits, windowMs, waits ? 1 : 0),
             EventKind.MemoryFault => new EventDetail.MemoryFault(0x1000, 0, true, 1),
             EventKind.LinkChange => new EventDetail.LinkChange(1, new Cna(1), false),
             _ => null,
@@ -50,7 +53,7 @@ internal sealed record DeviceRecord(
             isLocal ? host.Node : null,
             isLocal ? host.Life.Boot : default,
             isLocal ? host.Life.Tag : (int)((TimeoutMs ?? 0) % 1000),
-            TimeoutMs is null ? Waiter.Nobody
+            !IsWaitedFor ? Waiter.Nobody
                 : isLocal ? Waiter.StockLocal
                 : Waiter.StockRemote,
             TimeoutMs,

@@ -97,11 +97,11 @@ internal sealed class HostKernel
     }
 
     /// <summary>An event of this machine alone.</summary>
-    public void Tell(EventKind kind, int windowMs)
+    public void Tell(EventKind kind, int windowMs, bool isAsync = false)
     {
         if (Runs)
         {
-            local.Tell(kind, windowMs);
+            local.Tell(kind, windowMs, isAsync);
         }
     }
 

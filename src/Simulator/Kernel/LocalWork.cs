@@ -12,11 +12,11 @@ internal sealed class LocalWork(Cluster cluster, Host host, HostKernel kernel)
 
     /// <summary>Shows one event.</summary>
     /// <param name="windowMs">0: nobody waits, and the record is shown once.</param>
-    public void Tell(EventKind kind, int windowMs)
+    public void Tell(EventKind kind, int windowMs, bool isAsync)
     {
-        var record = DeviceRecord.OfLocal(kind, driver.NewMsgid(), host.Clock, windowMs);
+        var record = DeviceRecord.OfLocal(kind, driver.NewMsgid(), host.Clock, windowMs, isAsync);
         cluster.See(new Sighting.Claimed(cluster.Now, host.Node, host.Life, kind, windowMs));
-        if (windowMs == 0)
+        if (!record.IsWaitedFor)
         {
             driver.Enqueue(record);
         }

@@ -59,7 +59,7 @@ internal sealed class SentryDriver(Host host)
             var record = next.Record;
             if (!record.IsOver(host.Clock))
             {
-                if (record.TimeoutMs is not null)
+                if (record.IsWaitedFor)
                 {
                     ackWaiting.TryAdd(record.Msgid, record);
                 }

@@ -187,6 +187,7 @@ internal sealed class Host
     }
 
     /// <summary>A caller says a word here.</summary>
+    /// <param name="windowMs">0: it waits for no answer.</param>
     /// <returns>False: there is nobody to say it to.</returns>
     public bool Say(NodeId victim, ReportDoor door, EventKind kind, int windowMs)
     {
@@ -202,12 +203,12 @@ internal sealed class Host
             null,
             victim,
             victim == Node ? life.Boot : default,
-            0,
-            Waiter.Ours,
-            windowMs,
+            victim == Node ? life.Tag : 0,
+            windowMs > 0 ? Waiter.Ours : Waiter.Nobody,
+            windowMs > 0 ? windowMs : null,
             new EventDetail.Text("said")
         );
-        var ends = Clock + TimeSpan.FromMilliseconds(windowMs);
+        Instant? ends = windowMs > 0 ? Clock + TimeSpan.FromMilliseconds(windowMs) : null;
         cluster.See(new Sighting.Claimed(cluster.Now, victim, life, kind, windowMs));
         process.Give(new Input.Raised(new Report(words, Clock, ends), null));
         return true;

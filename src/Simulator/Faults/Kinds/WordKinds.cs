@@ -15,12 +15,8 @@ internal static class WordKinds
             static (dice, at) =>
             {
                 var node = dice.SomeNode();
-                return new Fault.Said(
-                    at,
-                    node,
-                    node,
-                    DrawFatalKind(dice),
-                    dice.WindowMs() + (int)dice.Chance.Below(1_000)
+                return Vary(
+                    new Fault.Said(at, node, node, DrawFatalKind(dice), dice.WindowMs() + (int)dice.Chance.Below(1_000))
                 );
             }
         ),
@@ -31,7 +27,7 @@ internal static class WordKinds
             {
                 var node = dice.SomeNode();
                 var windowMs = dice.WindowMs() + (int)dice.Chance.Below(1_000);
-                return new Fault.Said(at, node, dice.SomeOther(node), DrawFatalKind(dice), windowMs);
+                return Vary(new Fault.Said(at, node, dice.SomeOther(node), DrawFatalKind(dice), windowMs));
             }
         ),
         new(
@@ -53,6 +49,23 @@ internal static class WordKinds
         ),
     ];
 
+    /// <summary>Now and then another word that the door takes: one without a window, or of a local kind.</summary>
+    /// <remarks>By a chance of its own, so that the rest of a plan does not hang on it.</remarks>
+    public static Fault.Said Vary(Fault.Said said)
+    {
+        var chance = new Prng((ulong)said.At.Ticks);
+        return said with
+        {
+            WindowMs = chance.Chance(1, 4) ? 0 : said.WindowMs,
+            Word = chance.Below(8) switch
+            {
+                0 => EventKind.MemoryFault,
+                1 or 2 when said.IsDrill || said.Victim == said.Node => EventKind.PowerOff,
+                _ => said.Word,
+            },
+        };
+    }
+
     private static Fault.Local DrawLocal(Dice dice, TimeSpan at)
     {
         var kind = dice.Chance.Below(4) switch
@@ -63,7 +76,8 @@ internal static class WordKinds
             _ => EventKind.OutOfMemory,
         };
         var waits = kind == EventKind.PowerOff || (kind == EventKind.OutOfMemory && dice.Chance.Chance(1, 2));
-        return new Fault.Local(at, dice.SomeNode(), kind, waits ? dice.WindowMs() : 0);
+        var local = new Fault.Local(at, dice.SomeNode(), kind, waits ? dice.WindowMs() : 0);
+        return kind == EventKind.OutOfMemory && !waits ? local with { WindowMs = 5_000, IsAsync = true } : local;
     }
 
     private static EventKind DrawFatalKind(Dice dice) =>
