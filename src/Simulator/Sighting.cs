@@ -101,6 +101,9 @@ internal abstract record Sighting(TimeSpan At, NodeId Node, Topic Topic = Topic.
     /// <summary>Near the end somebody asks a node what it knows, as people do.</summary>
     internal sealed record Told(TimeSpan At, NodeId Node, NodeStatus Status) : Sighting(At, Node);
 
+    /// <summary>An operator asks a node what a lost majority has left.</summary>
+    internal sealed record Surveyed(TimeSpan At, SurvivorState State) : Sighting(At, State.Node);
+
     /// <summary>An operator who has asked the survivors is shown no plan.</summary>
     /// <param name="Why">The first thing that is against one.</param>
     internal sealed record NoRecovery(

@@ -1,5 +1,6 @@
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Text;
 
 namespace ClusterRas.Mutants;
@@ -122,6 +123,7 @@ internal sealed class Room
         return
             !becomes.ContainsDiagnostics
             && Schemata.Bodies(was).Zip(Schemata.Bodies(becomes)).Where(Differ).ToArray() is [var (body, changed)]
+            && (body is BlockSyntax) == (changed is BlockSyntax)
             && was.ReplaceNode(body, changed).IsEquivalentTo(becomes, topLevel: false)
             ? Mutation.Of(body, file, changed.ToString())
             : null;

@@ -160,7 +160,7 @@ internal abstract partial record Fault
                 var off = cluster
                     .Topology.Nodes.Select(node => node.Id)
                     .Where(node => cluster.Host(node).Kernel is null);
-                cluster.Operator.Recover([.. off], cluster.Now + GivesUpAfter, static () => { });
+                cluster.Operator.Recover([.. off], cluster.Now + GivesUpAfter, static () => { }, cluster.Epoch);
                 return true;
             }
 
@@ -169,7 +169,12 @@ internal abstract partial record Fault
                 Destroy(cluster.Host(node));
             }
 
-            cluster.Operator.Recover(new([.. lost]), cluster.Now + GivesUpAfter, () => ComeBack(cluster, lost, chance));
+            cluster.Operator.Recover(
+                new([.. lost]),
+                cluster.Now + GivesUpAfter,
+                () => ComeBack(cluster, lost, chance),
+                cluster.Epoch
+            );
             return true;
         }
 

@@ -20,7 +20,8 @@ internal sealed class OwedRecovery : IOracle
         return look.Said.Count + look.Lost.Count == nodeCount
             && look.Said.Select(state => state.Cluster).Where(cluster => !cluster.IsNone).Distinct().Count() == 1
             && look.Said.All(state =>
-                state is { Master: null, IsRetired: false, EpochHeard: 0 }
+                state is { Master: null, IsRetired: false }
+                && look.Said.Any(other => other.Epoch >= state.EpochHeard)
                 && !state.Hears.Any(look.Lost.Contains)
                 && state.Voters.Count(held.Contains) <= state.Voters.Count / 2
             );

@@ -3,9 +3,12 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>S9 while the timing changes: nobody is called silent whom the master has heard within the silence time that he goes by himself.</summary>
+/// <summary>S9 while the timing changes: nobody is called silent whom the master, or a peer that has just said so, has heard within the silence time that he goes by himself.</summary>
 internal sealed class SlowerPeers(Hearing hearing) : IOracle
 {
+    // What was said within this is fresh by every rhythm.
+    private static readonly TimeSpan JustNow = TimeSpan.FromMilliseconds(100);
+
     private readonly ProcessTable<Agent> agents = new(static started => new Agent(started.SilentAfter));
 
     public string Name => "S9";
@@ -37,17 +40,36 @@ internal sealed class SlowerPeers(Hearing hearing) : IOracle
                 FalseSilence.SilentBy(entry, chronicle) is { } victim
                 && agents.Of(victim) is { } agent
                 && agent.LinkedBy.GetValueOrDefault(sighting.Node) == chronicle.Run(sighting.Node)
-                && hearing.Of(sighting.Node)?.HeardAgo(victim) is { } ago
+                && hearing.Of(sighting.Node) is { } ears
+                && HeardAgo(ears, victim, chronicle) is { } ago
                 && ago < agent.SilentAfter - Hearing.Blur
             )
             {
                 return FormattableString.Invariant(
-                    $"{sighting.Node} calls {victim} silent, whom it heard {ago.TotalMilliseconds:0} ms ago, and whose silence time is {agent.SilentAfter.TotalMilliseconds:0} ms"
+                    $"{sighting.Node} calls {victim} silent, whom it or a peer heard {ago.TotalMilliseconds:0} ms ago, and whose silence time is {agent.SilentAfter.TotalMilliseconds:0} ms"
                 );
             }
         }
 
         return null;
+    }
+
+    private static TimeSpan? HeardAgo(Hearing.Ears ears, NodeId victim, Chronicle chronicle)
+    {
+        var least = ears.HeardAgo(victim);
+        foreach (var (peer, (at, vector)) in ears.Told.All)
+        {
+            if (peer != victim && !chronicle.Maps.IsOut(peer) && ears.Ran - at <= JustNow)
+            {
+                least = vector
+                    .Where(said => said.Node == victim && said.AgoMs >= 0)
+                    .Select(static said => (TimeSpan?)TimeSpan.FromMilliseconds(said.AgoMs))
+                    .Append(least)
+                    .Min();
+            }
+        }
+
+        return least;
     }
 
     private sealed record Agent(TimeSpan SilentAfter)

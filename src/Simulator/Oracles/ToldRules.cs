@@ -7,6 +7,8 @@ namespace ClusterRas.Simulator.Oracles;
 /// <remarks>Folded here by the rules alone: where all nodes fold wrongly, they agree.</remarks>
 internal sealed class ToldRules : IOracle
 {
+    private const int MutesKept = 64;
+
     public string Name => "S5";
 
     public Topic Sees => Topic.None;
@@ -29,6 +31,10 @@ internal sealed class ToldRules : IOracle
                 EntryPayload.ChannelDeclared declared => channels.Add(declared.Name),
                 _ => false,
             };
+            if (mutes.Count > MutesKept)
+            {
+                mutes.Remove(mutes.MinBy(static mute => mute.Value.UntilUnixMs).Key);
+            }
         }
 
         var book = status.Book;

@@ -348,6 +348,10 @@ internal sealed class Cluster : IDisposable
         return isKept && !lost.Any(node => MayFoundAnew(node, lost) || MayCommitYet(node, lost)) ? lost : null;
     }
 
+    /// <summary>Of the newest recovery that is committed; 0: none.</summary>
+    public long Epoch =>
+        chronicle.Log.UpTo(chronicle.Log.Last).Count(static entry => entry.Payload is EntryPayload.Recovered);
+
     /// <summary>Some other disk has all that is committed.</summary>
     public bool IsKeptWithout(NodeId[] lost) =>
         chronicle.Log.Find(chronicle.Log.Last) is { } last

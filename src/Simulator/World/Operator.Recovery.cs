@@ -12,7 +12,8 @@ internal sealed partial class Operator
     /// <summary>Looks, and orders what was seen, again and again until it is done or given up.</summary>
     /// <param name="lost">Destroyed.</param>
     /// <param name="done">Called once it is done.</param>
-    public void Recover(EquatableArray<NodeId> lost, TimeSpan until, Action done)
+    /// <param name="epochBefore">Of the recovery before this one.</param>
+    public void Recover(EquatableArray<NodeId> lost, TimeSpan until, Action done, long epochBefore = 0)
     {
         if (cluster.Now > until)
         {
@@ -20,7 +21,7 @@ internal sealed partial class Operator
         }
 
         var said = Ask(lost);
-        if (said.Any(state => state is { Epoch: > 0, EpochHeard: > 0 }))
+        if (said.Any(state => state.Epoch > epochBefore))
         {
             done();
             return;
@@ -37,7 +38,7 @@ internal sealed partial class Operator
             cluster.See(new Sighting.NoRecovery(cluster.Now, said, lost, problems[0]));
         }
 
-        cluster.Agenda.After(AskEvery, () => Recover(lost, until, done));
+        cluster.Agenda.After(AskEvery, () => Recover(lost, until, done, epochBefore));
     }
 
     /// <summary>Looks once, and orders what was seen when it is true no more: a majority is there, and can be heard.</summary>
@@ -95,13 +96,22 @@ internal sealed partial class Operator
         }
     }
 
-    private EquatableArray<SurvivorState> Ask(EquatableArray<NodeId> lost) =>
+    private EquatableArray<SurvivorState> Ask(EquatableArray<NodeId> lost)
+    {
+        EquatableArray<SurvivorState> said =
         [
             .. cluster
                 .Topology.Nodes.Where(node => !lost.Contains(node.Id))
                 .Select(node => cluster.Host(node.Id).Process?.Survivor)
                 .OfType<SurvivorState>(),
         ];
+        foreach (var state in said)
+        {
+            cluster.See(new Sighting.Surveyed(cluster.Now, state));
+        }
+
+        return said;
+    }
 
     // First with a slip of the hand, and at a node that was not chosen; and now and then he does not wait for the right order.
     private void OrderCarelessly(RecoveryPlan plan, EquatableArray<SurvivorState> said, EquatableArray<NodeId> lost)

@@ -27,6 +27,8 @@ internal sealed record Episode(string Name, ImmutableArray<Fault> Faults)
         .. RetryEpisodes.All,
         .. SeatEpisodes.All,
         .. SourceEpisodes.All,
+        .. RecoveryEpisodes.All,
+        .. PairEpisodes.All,
     ];
 
     private static readonly EpisodeLots Lots = new(Names);

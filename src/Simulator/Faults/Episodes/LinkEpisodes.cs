@@ -9,6 +9,7 @@ internal static class LinkEpisodes
     public static readonly Func<Cast, Episode>[] All =
     [
         AgentDownBehindABridge,
+        AnswersOverABridge,
         WornRailAlone,
         HelloOfAShortBoot,
         PresenceOfAShortBoot,
@@ -176,5 +177,26 @@ internal static class LinkEpisodes
         )
         {
             Fits = cast.Dice.Shape.DieCount == 2,
+        };
+
+    // A handler's failure, and the refusal of a wish, are passed on by a peer that has no part in either.
+    private static Episode AnswersOverABridge(Cast cast) =>
+        new(
+            "answers over a bridge",
+            [
+                Cast.Part(cast.Master, cast.Witness, cast.Between(14_000, 15_000)),
+                new Fault.Local(cast.Between(4_000, 7_000), cast.Victim, EventKind.PowerOff, 8_000),
+                .. Enumerable.Range(0, 6).Select(_ => new Fault.Handover(cast.Between(7_000, 12_000), cast.Spare)),
+            ]
+        )
+        {
+            Handlers =
+            [
+                HandlerEpisodes.Handler(cast, "drain", cast.Witness, EventKind.PowerOff) with
+                {
+                    FailsPermille = 1_000,
+                },
+            ],
+            Fits = cast.HasSpare,
         };
 }

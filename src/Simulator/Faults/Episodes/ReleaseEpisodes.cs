@@ -169,6 +169,7 @@ internal static class ReleaseEpisodes
                 {
                     TurnsToPanic = true,
                 },
+                new Fault.Local(cast.Between(1_250, 1_500), cast.Witness, EventKind.LinkChange, 0),
             ]
         );
 

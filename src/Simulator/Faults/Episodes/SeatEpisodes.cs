@@ -2,10 +2,28 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Faults.Episodes;
 
-/// <summary>Episodes in which a voter dies, and the node that its master would turn to first is the wrong one.</summary>
+/// <summary>Episodes in which a voter dies, and something is in the way of a change of seats.</summary>
 internal static class SeatEpisodes
 {
-    public static readonly Func<Cast, Episode>[] All = [SpareThatAsksToGo, FirstWitnessParted];
+    public const string OneRail = "seat by one rail";
+
+    public static readonly Func<Cast, Episode>[] All = [SpareThatAsksToGo, FirstWitnessParted, SeatByOneRail];
+
+    // The master has lost the other one (G4).
+    private static Episode SeatByOneRail(Cast cast) =>
+        new(
+            OneRail,
+            [
+                cast.Isolate(cast.Master, default, cast.Between(22_000, 24_000)) with
+                {
+                    DieMask = 1 << (int)cast.Dice.Chance.Below(2),
+                },
+                new Fault.Panic(cast.Between(5_000, 6_000), cast.Victim, 2_000, cast.Between(13_000, 15_000)),
+            ]
+        )
+        {
+            Fits = cast.Dice.Shape is { NodeCount: > 5, DieCount: > 1 },
+        };
 
     // Its request for a power-off waits for a handler that hangs (G4).
     private static Episode SpareThatAsksToGo(Cast cast) =>

@@ -5,7 +5,13 @@ namespace ClusterRas.Simulator.Faults.Episodes;
 /// <summary>Episodes in which some agents keep the rhythm that the map had before, or have lost time.</summary>
 internal static class TimingEpisodes
 {
-    public static readonly Func<Cast, Episode>[] All = [DeathBesideAnotherRhythm, SlowerNodeIsDeaf, FrozenMachine];
+    public static readonly Func<Cast, Episode>[] All =
+    [
+        DeathBesideAnotherRhythm,
+        SlowerNodeIsDeaf,
+        SlowerNodeBehindABridge,
+        FrozenMachine,
+    ];
 
     // By its clock all that it sends from then on was held for as long as it stood still (S9, L3).
     private static Episode FrozenMachine(Cast cast) =>
@@ -30,6 +36,23 @@ internal static class TimingEpisodes
         {
             Profile = from,
             Length = TimeSpan.FromSeconds(35),
+        };
+    }
+
+    // It answers no probe, and one peer alone hears its heartbeats.
+    private static Episode SlowerNodeBehindABridge(Cast cast)
+    {
+        var deaf = SlowerNodeIsDeaf(cast);
+        var cut = deaf.Faults.OfType<Fault.Cut>().Single();
+        var others = cast.Dice.All.Nodes().Except([cast.Spare, cast.Witness]);
+        return deaf with
+        {
+            Name = "slower node behind a bridge",
+            Faults =
+            [
+                .. deaf.Faults,
+                .. others.Select(node => Cast.Part(node, cast.Spare, cut.Lasts) with { At = cut.At }),
+            ],
         };
     }
 
