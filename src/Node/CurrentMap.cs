@@ -11,6 +11,9 @@ internal sealed class CurrentMap(MapStatus start)
     /// <summary>The map itself.</summary>
     public Topology Topology => map.Topology;
 
+    /// <summary>Who has left it.</summary>
+    public EquatableArray<FormerNode> Former => map.Former;
+
     /// <summary>Host names and addresses of the nodes, and with their ports: where consoles of this cluster may be asked for.</summary>
     public IReadOnlySet<string> Hosts()
     {

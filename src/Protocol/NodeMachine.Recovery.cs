@@ -25,7 +25,10 @@ public sealed partial class NodeMachine
             raft.Voters,
             raft.LeaderFollowedAt is { } at && now - at <= options.ElectionTimeoutMax * 2 ? raft.Leader : null,
             new([
-                .. map.Topology.Nodes.Select(node => node.Id).Where(node => node != self && links.IsHeard(now, node)),
+                .. map
+                    .Topology.Nodes.Select(node => node.Id)
+                    .Union(raft.Voters.Select(voter => voter.Node))
+                    .Where(node => node != self && links.IsHeard(now, node)),
             ]),
             raft.IsOut
         );
@@ -77,7 +80,7 @@ public sealed partial class NodeMachine
         }
 
         EquatableArray<SurvivorState> now = new([.. order.Said.Select(state => state.Node == self ? here : state)]);
-        (plan, var problems) = RecoveryPlan.Draw(map.Topology, now, order.Lost);
+        (plan, var problems) = RecoveryPlan.Draw(map.Topology, now, order.Lost, map.Former);
         if (plan is null)
         {
             return string.Join("; ", problems);

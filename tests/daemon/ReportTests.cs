@@ -128,6 +128,32 @@ public sealed class ReportTests : IAsyncLifetime
         incidents[0].Reports.Single().Text.ShouldBe("only to see");
     }
 
+    // Without its boot a late word would be taken for one of the next life, and handlers would be started against that.
+    [Fact]
+    public async Task PowerOff_OfItselfByAnAddress_NamesItsBoot()
+    {
+        var drain = new SubscribeRequest
+        {
+            Name = "drain",
+            Kinds = { EventKind.PowerOff },
+            DeadlineMs = 20_000,
+        };
+        using var handler = await Subscriber.ConnectAsync(cluster.Live.First(node => node != follower), drain);
+        await follower.Programs.ReportAsync(
+            new() { Kind = EventKind.PowerOff, Cna = ClusterMap.CnaOf(follower.Number).Value }
+        );
+        (await handler.NextAsync()).Words.VictimBoot.ShouldNotBeEmpty();
+    }
+
+    [Fact]
+    public async Task PowerOff_OfAnotherNode_IsRefusedUnlessItIsADrill()
+    {
+        var word = new ReportRequest { Kind = EventKind.PowerOff, NodeName = "n4" };
+        (await RefusedAsync(word)).ShouldBe(StatusCode.InvalidArgument);
+        word.Drill = true;
+        (await follower.Programs.ReportAsync(word)).HasIncident.ShouldBeTrue();
+    }
+
     [Fact]
     public async Task Report_ThatCannotBe_IsRefused()
     {

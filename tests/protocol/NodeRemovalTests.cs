@@ -237,6 +237,34 @@ public class NodeRemovalTests : MapChangeBed
         cluster.Master.ShouldBe(back);
     }
 
+    // Its disk may have what was committed last, and nobody would have fenced it.
+    [Fact]
+    public void Voter_ThatHasItsSeatYet_MustBeNamedInARecovery_AndIsNotLostWhileItIsHeard()
+    {
+        var cluster = Joined(5);
+        var master = cluster.Master;
+        var (leaver, survivor) = ((master + 1) % 5, (master + 2) % 5);
+        int[] lost = [master, (master + 3) % 5, (master + 4) % 5];
+        var without = cluster.MapOf(Enumerable.Range(0, 5).Where(node => node != leaver));
+        cluster.Freeze(leaver);
+        Apply(cluster, survivor, cluster.Topology, without).ShouldBeEmpty();
+        cluster.Thaw(leaver);
+        RecoveryStory.Lose(cluster, lost);
+        SeatsOf(cluster, survivor).ShouldContain(leaver);
+
+        Refusal(lost, nonce: 901).ShouldContain($"n{leaver:00} is out of the map, and has still a vote");
+        Refusal([.. lost, leaver], nonce: 902).ShouldContain("on its links: it is not lost");
+        RecoveryStory.Recover(cluster, [survivor, leaver], lost, nonce: 903);
+        cluster.RunUntil(() => SeatsOf(cluster, survivor).SequenceEqual([survivor]), 20).ShouldBeTrue();
+
+        string Refusal(int[] named, ulong nonce)
+        {
+            RecoveryStory.Order(cluster, survivor, RecoveryStory.Said(cluster, survivor), named, "", nonce);
+            cluster.RunUntil(() => RecoveryStory.Answer(cluster, nonce) is not null, 1).ShouldBeTrue();
+            return RecoveryStory.Answer(cluster, nonce)!;
+        }
+    }
+
     [Fact]
     public void SecondVoter_IsNotRemoved_WhileTheFirstIsOnItsWay()
     {

@@ -61,6 +61,13 @@ internal sealed class EventsService(
             );
         }
 
+        if (kind == EventKind.PowerOff && victim != self && !request.Drill)
+        {
+            throw Refused(
+                "POWER_OFF is said of another node; expected this one, as only it knows which boot asks: say it at the node that is to go off"
+            );
+        }
+
         UInt128? nonce =
             request.Nonce.Length == 0
                 ? null
@@ -69,7 +76,10 @@ internal sealed class EventsService(
             .SayAsync(
                 kind,
                 request.Drill ? ReportDoor.Drill : ReportDoor.Said,
-                node,
+                // By whichever address: a word of this node on itself names its boot.
+                victim == self
+                    ? self
+                    : node,
                 eid,
                 cna,
                 windowMs,

@@ -29,7 +29,7 @@ internal sealed class RecoveryDoor(
     public V1.PlanRecoveryReply Plan(V1.PlanRecoveryRequest request)
     {
         var (said, lost) = Read(request);
-        var (plan, problems) = RecoveryPlan.Draw(map.Topology, said, lost);
+        var (plan, problems) = RecoveryPlan.Draw(map.Topology, said, lost, map.Former);
         var reply = new V1.PlanRecoveryReply();
         reply.Problems.AddRange(problems);
         if (plan is not null)

@@ -20,11 +20,13 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
     /// <summary>Draws the plan, or says everything that is against one.</summary>
     /// <param name="said">What each survivor says of itself.</param>
     /// <param name="lost">Nodes that are gone for ever, by the operator's word.</param>
+    /// <param name="former">Names of the nodes that have left the map.</param>
     /// <returns>A plan and no problems, or none and at least one.</returns>
     public static (RecoveryPlan? Plan, EquatableArray<string> Problems) Draw(
         Topology topology,
         EquatableArray<SurvivorState> said,
-        EquatableArray<NodeId> lost
+        EquatableArray<NodeId> lost,
+        EquatableArray<FormerNode> former = default
     )
     {
         var problems = new List<string>();
@@ -57,6 +59,15 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
             problems.Add(
                 $"{Name(topology, state.Node)} has heard of recovery {state.EpochHeard}, which no survivor has in its log: who went on then must "
                     + "come back; if it is gone for ever, too, name it as lost, stop rasd on all survivors, and only then start it again"
+            );
+        }
+
+        var mapOrNamed = topology.Nodes.Select(node => node.Id).Concat(said.Select(state => state.Node)).Concat(lost);
+        foreach (var leaver in newest.Voters.Select(voter => voter.Node).Except(mapOrNamed))
+        {
+            problems.Add(
+                $"{FormerNode.NameOf(leaver, topology, former)} is out of the map, and has still a vote: "
+                    + "say whether it is a survivor or lost, with a topology file that has it"
             );
         }
 

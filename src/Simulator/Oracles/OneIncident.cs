@@ -218,7 +218,7 @@ internal sealed class OneIncident : IOracle
             ? null
             : log
                 .Incidents.Where(story =>
-                    story.Opened.Kind == EventKind.PowerOff
+                    story.Opened is { Kind: EventKind.PowerOff, Words.IsDrill: false }
                     && story.Opened.Victim == silence.Victim
                     && story.Opened.Life == silence.Life
                     && story.Closed is null
