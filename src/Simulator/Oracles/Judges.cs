@@ -2,6 +2,7 @@ using System.Numerics;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Simulator.Faults;
+using ClusterRas.Simulator.Faults.Episodes;
 
 namespace ClusterRas.Simulator.Oracles;
 
@@ -48,8 +49,17 @@ internal sealed class Judges
                 new UnkeptCommits(),
                 new RetiredNodes()
             )
-        : plan.IsRetimed ? new(plan.Shape, OfAnyRhythm((plan with { Profile = TimingProfile.Calm }).Options))
+        : plan.IsRetimed ? new(plan.Shape, OfRetimed(plan))
         : Sworn(plan.Shape, plan.Options);
+
+    // In one episode all have a quick rhythm again before anybody dies.
+    private static IOracle[] OfRetimed(FaultPlan plan)
+    {
+        var oracles = OfAnyRhythm((plan with { Profile = TimingProfile.Calm }).Options);
+        return plan.Faults.Any(static fault => fault.Kind == $"episode: {TimingEpisodes.QuickAgain}")
+            ? [.. oracles, new PromptSilence()]
+            : oracles;
+    }
 
     /// <summary>For a life in which the timing changes: those that are told no rhythm, and those that need only know the slowest.</summary>
     public static IOracle[] OfAnyRhythm(ProtocolOptions slowest)

@@ -11,7 +11,24 @@ internal static class RetryEpisodes
         SilentTimeAndAgain,
         EvidenceAtAFailedHandover,
         DiskGoesBackTwice,
+        LongBacklog,
     ];
+
+    // Nothing is committed for many turns, and all links stay up (S12).
+    private static Episode LongBacklog(Cast cast) =>
+        new(
+            "long backlog",
+            [
+                .. cast.StallFollowers(default, 4_000, 5_000),
+                new Fault.Storm(default, cast.Between(500, 1_000), cast.Witness, EventKind.LinkChange, 260)
+                {
+                    IsSteady = true,
+                },
+            ]
+        )
+        {
+            Fits = cast.Dice.Shape.NodeCount == 3,
+        };
 
     // The death is committed; its removal waits for disks, and so does the undo of that (G2).
     private static Episode UndoThatWaits(Cast cast) =>

@@ -5,13 +5,30 @@ namespace ClusterRas.Simulator.Faults.Episodes;
 /// <summary>Episodes in which some agents keep the rhythm that the map had before, or have lost time.</summary>
 internal static class TimingEpisodes
 {
+    public const string QuickAgain = "death behind a slower rhythm";
+
     public static readonly Func<Cast, Episode>[] All =
     [
         DeathBesideAnotherRhythm,
         SlowerNodeIsDeaf,
         SlowerNodeBehindABridge,
         FrozenMachine,
+        DeathBehindASlowerRhythm,
     ];
+
+    // The others have known the victim as slower than they are, and it has their rhythm when it dies (S9).
+    private static Episode DeathBehindASlowerRhythm(Cast cast) =>
+        new(
+            QuickAgain,
+            [
+                new Fault.Retime(default, TimingProfile.Fast.Name, NodeSet.One(cast.Spare), cast.Between(7_000, 8_000)),
+                new Fault.PowerCut(cast.Between(20_000, 22_000), cast.Spare, cast.Between(6_000, 8_000)),
+            ]
+        )
+        {
+            Profile = TimingProfile.Calm,
+            Length = TimeSpan.FromSeconds(32),
+        };
 
     // By its clock all that it sends from then on was held for as long as it stood still (S9, L3).
     private static Episode FrozenMachine(Cast cast) =>
