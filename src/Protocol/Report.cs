@@ -89,7 +89,7 @@ public abstract record EventDetail
 /// <param name="Id">Names it.</param>
 /// <param name="VictimEid">The victim's DIE as the witness's kernel says it; null: said by name or CNA.</param>
 /// <param name="VictimCna">The victim's CNA as the kernel says it; null: none.</param>
-/// <param name="VictimNode">The victim where user space named it; null: by address.</param>
+/// <param name="VictimNode">The victim where user space named it, or it is the witness; null: by address.</param>
 /// <param name="VictimBoot">The victim's boot where the sender knows it; zero: unknown.</param>
 /// <param name="Tag">Life tag from the last three digits of the window; 0: none.</param>
 /// <param name="Waiter">Who waits for the answer.</param>

@@ -35,7 +35,7 @@ internal sealed class Backlogs : IRegister
 
         public int Count => all.Count;
 
-        /// <summary>Those that nobody has ever waited for.</summary>
+        /// <summary>Those that nobody has ever waited for, and that are no last words.</summary>
         public HashSet<ReportId> WithoutWindow { get; } = [];
 
         public void Take(EquatableArray<StoredReport> put, EquatableArray<ReportId> dropped)
@@ -43,7 +43,7 @@ internal sealed class Backlogs : IRegister
             foreach (var (report, _) in put)
             {
                 all.Add(report.Id);
-                if (report.WindowEnds is null)
+                if (report.WindowEnds is null && report.Words.Kind.IsOnlyNoted())
                 {
                     WithoutWindow.Add(report.Id);
                 }

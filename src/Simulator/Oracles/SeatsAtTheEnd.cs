@@ -135,6 +135,7 @@ internal sealed class SeatsAtTheEnd(ProtocolOptions options) : IOracle
     private static bool MayBeToldToDie(NodeId node, LogIndex longCommitted, Chronicle chronicle) =>
         chronicle.Log.Incidents.Any(story =>
             story.Opened.Victim == node
+            && !story.IsDrill
             && (story.Closed is not { } closed || closed.Index.CompareTo(longCommitted) > 0)
             && (story.Opened.Kind.IsFatal() || story.Opened.Kind == EventKind.PowerOff)
         );
