@@ -27,7 +27,7 @@ internal sealed class PromptHandover(ProtocolOptions options) : IOracle
     // A master that is to stop looks with its heartbeats whether somebody can take over.
     private readonly TimeSpan leavesWithin = (options.HeartbeatEvery * 3) + options.ElectionTimeoutMin;
 
-    // When the master has last appended a word of a death, and since when it has done so without a gap in which a voter could catch up.
+    // When the master has last appended or committed a word of a death, and since when it has done so without a gap in which a voter could catch up.
     private (TimeSpan Since, TimeSpan Last) deathsCome;
 
     public string Name => "L4";
@@ -57,25 +57,16 @@ internal sealed class PromptHandover(ProtocolOptions options) : IOracle
                             ? (sighting.Node, null, sighting.At, leavesWithin)
                             : null;
                     }
+                    else if (IsOfADeath(entry))
+                    {
+                        NoteDeath(sighting.At);
+                    }
                 }
 
                 return null;
             case Sighting.Decided { Effect: Effect.Persist persist }
                 when chronicle.IsMaster(sighting.Node) && persist.Write.Append.Any(IsOfADeath):
-                deathsCome = (
-                    sighting.At - deathsCome.Last < CatchesUpWithin ? deathsCome.Since : sighting.At,
-                    sighting.At
-                );
-
-                // Those are never held back for a handover, which is refused if they leave it no time (ADR 48).
-                if (
-                    deathsCome.Since < wished?.At + CatchesUpWithin
-                    && sighting.At > wished?.At + within - CatchesUpWithin
-                )
-                {
-                    wished = null;
-                }
-
+                NoteDeath(sighting.At);
                 return null;
             case Sighting.Decided { Effect: Effect.Send send }
                 when send.SaidBy(sighting.Node).Message is Message.TimeoutNow:
@@ -103,6 +94,17 @@ internal sealed class PromptHandover(ProtocolOptions options) : IOracle
                     : null;
             default:
                 return null;
+        }
+    }
+
+    private void NoteDeath(TimeSpan at)
+    {
+        deathsCome = (at - deathsCome.Last < CatchesUpWithin ? deathsCome.Since : at, at);
+
+        // Those are never held back for a handover, which is refused if they leave it no time (ADR 48).
+        if (deathsCome.Since < wished?.At + CatchesUpWithin && at > wished?.At + within - CatchesUpWithin)
+        {
+            wished = null;
         }
     }
 
