@@ -253,7 +253,7 @@ public class NodeRemovalTests : MapChangeBed
         SeatsOf(cluster, survivor).ShouldContain(leaver);
 
         Refusal(lost, nonce: 901).ShouldContain($"n{leaver:00} is out of the map, and has still a vote");
-        Refusal([.. lost, leaver], nonce: 902).ShouldContain("on its links: it is not lost");
+        Refusal([.. lost, leaver], nonce: 902).ShouldContain($"hears n{leaver:00} on its links: it is not lost");
         RecoveryStory.Recover(cluster, [survivor, leaver], lost, nonce: 903).ShouldBe(leaver);
         cluster.RunUntil(() => SeatsOf(cluster, survivor).SequenceEqual([survivor]), 20).ShouldBeTrue();
 

@@ -37,7 +37,7 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
             .ThenByDescending(state => state.Voters.Contains(new Voter(state.Node, state.Disk)))
             .ThenBy(state => state.Node)
             .FirstOrDefault();
-        FindMistakes(topology, newest, said, lost, problems);
+        FindMistakes(Name, newest, said, lost, problems);
         if (newest is null)
         {
             problems.Add("no survivor has the log of a cluster on its disk");
@@ -45,11 +45,11 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
         }
 
         var seats = newest.Voters.Where(voter => said.Any(state => Holds(state, voter))).ToArray();
-        FindUnnamed(topology, newest, said, lost, problems);
+        FindUnnamed(topology, Name, newest, said, lost, problems);
         if (seats.Length > newest.Voters.Count / 2)
         {
             problems.Add(
-                $"a majority of the control group survives ({Names(topology, seats)} of {newest.Voters.Count} seats): "
+                $"a majority of the control group survives ({Names(Name, seats)} of {newest.Voters.Count} seats): "
                     + "it elects a master by itself as soon as its nodes reach each other"
             );
         }
@@ -57,17 +57,8 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
         foreach (var state in said.Where(state => state.EpochHeard > newest.Epoch))
         {
             problems.Add(
-                $"{Name(topology, state.Node)} has heard of recovery {state.EpochHeard}, which no survivor has in its log: who went on then must "
+                $"{Name(state.Node)} has heard of recovery {state.EpochHeard}, which no survivor has in its log: who went on then must "
                     + "come back; if it is gone for ever, too, name it as lost, stop rasd on all survivors, and only then start it again"
-            );
-        }
-
-        var mapOrNamed = topology.Nodes.Select(node => node.Id).Concat(said.Select(state => state.Node)).Concat(lost);
-        foreach (var leaver in newest.Voters.Select(voter => voter.Node).Except(mapOrNamed))
-        {
-            problems.Add(
-                $"{FormerNode.NameOf(leaver, topology, former)} is out of the map, and has still a vote: "
-                    + "say whether it is a survivor or lost, with a topology file that has it"
             );
         }
 
@@ -84,10 +75,12 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
         EquatableArray<Voter> gone = new([.. newest.Voters.Except(seats)]);
         var epoch = newest.Epoch + 1;
         return (new RecoveryPlan(epoch, newest, gone, Confirm(topology, epoch, newest, said, gone)), []);
+
+        string Name(NodeId node) => FormerNode.NameOf(node, topology, former);
     }
 
     private static void FindMistakes(
-        Topology topology,
+        Func<NodeId, string> nameOf,
         SurvivorState? newest,
         EquatableArray<SurvivorState> said,
         EquatableArray<NodeId> lost,
@@ -97,12 +90,12 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
         var named = said.Select(state => state.Node).ToHashSet();
         foreach (var twice in said.GroupBy(state => state.Node).Where(group => group.Count() > 1))
         {
-            problems.Add($"{Name(topology, twice.Key)} is named twice among the survivors");
+            problems.Add($"{nameOf(twice.Key)} is named twice among the survivors");
         }
 
         foreach (var node in lost.Where(named.Contains).Distinct())
         {
-            problems.Add($"{Name(topology, node)} is named as survivor and as lost, and it answers: it is not lost");
+            problems.Add($"{nameOf(node)} is named as survivor and as lost, and it answers: it is not lost");
         }
 
         var clusters = said.Select(state => state.Cluster).Where(cluster => !cluster.IsNone).Distinct().ToArray();
@@ -113,7 +106,7 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
 
         foreach (var state in said)
         {
-            var name = Name(topology, state.Node);
+            var name = nameOf(state.Node);
             if (state.IsRetired)
             {
                 problems.Add($"the disk of {name} was declared lost: stop rasd there and empty its data folder first");
@@ -122,46 +115,46 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
             // Others hear also one that stays alone of two. It goes on itself, and says in the very step whether it leads anybody.
             if (state.Master is { } master && (newest?.Node != master || newest.Master is not null))
             {
-                problems.Add(
-                    $"{name} hears {Name(topology, master)} as master: the cluster works, or did a moment ago"
-                );
+                problems.Add($"{name} hears {nameOf(master)} as master: the cluster works, or did a moment ago");
             }
 
             foreach (var node in state.Hears)
             {
                 if (lost.Contains(node) && !named.Contains(node))
                 {
-                    problems.Add($"{name} hears {Name(topology, node)} on its links: it is not lost");
+                    problems.Add($"{name} hears {nameOf(node)} on its links: it is not lost");
                 }
                 else if (!lost.Contains(node) && !named.Contains(node))
                 {
                     problems.Add(
-                        $"{name} hears {Name(topology, node)}, which is not named: its log may be the newest, so name it as survivor"
+                        $"{name} hears {nameOf(node)}, which is not named: its log may be the newest, so name it as survivor"
                     );
                 }
             }
         }
     }
 
-    /// <summary>Every node of the map is one or the other. The group may have changed without any survivor's hearing of it, so a node
+    /// <summary>Every node of the map, and every voter, is one or the other. The group may have changed without any survivor's hearing of it, so a node
     /// that seems to follow may hold what was committed last.</summary>
     private static void FindUnnamed(
         Topology topology,
+        Func<NodeId, string> nameOf,
         SurvivorState newest,
         EquatableArray<SurvivorState> said,
         EquatableArray<NodeId> lost,
         List<string> problems
     )
     {
-        foreach (var node in topology.Nodes.Select(node => node.Id))
+        var voters = newest.Voters.Select(voter => voter.Node).ToArray();
+        var named = said.Select(state => state.Node).Concat(lost);
+        foreach (var node in topology.Nodes.Select(node => node.Id).Concat(voters).Except(named))
         {
-            if (!lost.Contains(node) && !said.Any(state => state.Node == node))
-            {
-                var why = newest.Voters.Any(voter => voter.Node == node)
-                    ? "has a vote"
-                    : "may have entries that no survivor has";
-                problems.Add($"{Name(topology, node)} {why}: say whether it is a survivor or lost");
-            }
+            var (why, how) =
+                topology.FindNode(node) is null
+                    ? ("is out of the map, and has still a vote", ", with a topology file that has it")
+                : voters.Contains(node) ? ("has a vote", "")
+                : ("may have entries that no survivor has", "");
+            problems.Add($"{nameOf(node)} {why}: say whether it is a survivor or lost{how}");
         }
     }
 
@@ -196,8 +189,6 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
         return $"{topology.Cluster}-{hash[..ConfirmationDigits]}";
     }
 
-    private static string Names(Topology topology, IEnumerable<Voter> voters) =>
-        string.Join(", ", voters.Select(voter => Name(topology, voter.Node)));
-
-    private static string Name(Topology topology, NodeId node) => topology.NameOf(node);
+    private static string Names(Func<NodeId, string> nameOf, IEnumerable<Voter> voters) =>
+        string.Join(", ", voters.Select(voter => nameOf(voter.Node)));
 }
