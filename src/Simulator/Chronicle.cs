@@ -116,7 +116,7 @@ internal sealed class Chronicle
     /// <summary>The word is about a node that some committed map has not, or none ever had.</summary>
     public bool WasNobodys(ReportId id) =>
         words.TryGetValue(id, out var word)
-        && (MapHistory.VictimOf(word.Report.Words, Shape.Topology) is not { } victim || Maps.WasOut(victim));
+        && (MapHistory.VictimOf(word.Report.Words, Shape.Topology) is null || Maps.WasNobodys(word.Report.Words));
 
     /// <summary>Its witness had no room for it once, knows it no more, and takes what the kernel shows again for news (S12).</summary>
     public bool WasShed(ReportId word) => shed.Contains(word);
@@ -208,6 +208,9 @@ internal sealed class Chronicle
                 break;
             case Sighting.FaultBegan began:
                 faults.Add(began.Fault);
+                break;
+            case Sighting.AddedAgain { Removal: var removal }:
+                faults[faults.IndexOf(removal)] = removal with { BackAfter = sighting.At - removal.At };
                 break;
             default:
                 break;

@@ -43,6 +43,14 @@ internal sealed class MapHistory
     public bool Knows(NodeId node, NodeId other) =>
         goByFile.Contains(node) || Find(VersionAt(node))?.Former.Any(former => former.Node == other) != true;
 
+    /// <summary>The map with which a node runs has the victim of these words, at the address that they name.</summary>
+    public bool KnowsVictim(NodeId node, Words words, Topology first) =>
+        HasVictim((goByFile.Contains(node) ? null : Read(Find(VersionAt(node))?.Text)) ?? first, words);
+
+    /// <summary>Some map that was committed has nobody whom these words are about.</summary>
+    public bool WasNobodys(Words words) =>
+        committed.Values.Any(change => Read(change.Text) is { } map && !HasVictim(map, words));
+
     /// <summary>Whom words are about, by a map that has them all; null: nobody.</summary>
     public static NodeId? VictimOf(Words words, Topology map) =>
         words.VictimNode
@@ -66,6 +74,9 @@ internal sealed class MapHistory
 
     /// <summary>Some map that was committed has no such node.</summary>
     public bool WasOut(NodeId node) => committed.Values.Any(change => change.Former.Any(former => former.Node == node));
+
+    private static bool HasVictim(Topology map, Words words) =>
+        VictimOf(words, map) is { } victim && map.FindNode(victim) is not null;
 
     private void Start(Sighting.Started started)
     {

@@ -52,12 +52,15 @@ internal sealed record Shape(int NodeCount, int VoterCount, int DieCount, bool U
             .Select(id => new TopologyNode(
                 new NodeId(id),
                 $"n{id}",
-                new Cna((uint)(100 + id)),
+                CnaOf(id),
                 [.. Enumerable.Range(0, key.Dies).Select(die => DieOf(id, die))]
             ));
         var name = key.Foreign is { } node ? $"foreign{node}" : "sim";
         return Topology.Create(name, [.. nodes], [.. Enumerable.Range(0, key.Voters).Select(id => new NodeId(id))]);
     }
+
+    /// <summary>As the first map has it.</summary>
+    public static Cna CnaOf(int node) => new((uint)(100 + node));
 
     /// <summary>A DIE as the first map has it.</summary>
     public static TopologyDie DieOf(int node, int die)

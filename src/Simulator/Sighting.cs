@@ -101,6 +101,9 @@ internal abstract record Sighting(TimeSpan At, NodeId Node, Topic Topic = Topic.
     /// <summary>Near the end somebody asks a node what it knows, as people do.</summary>
     internal sealed record Told(TimeSpan At, NodeId Node, NodeStatus Status) : Sighting(At, Node);
 
+    /// <summary>An operator sees the node that he had removed in a committed map again.</summary>
+    internal sealed record AddedAgain(TimeSpan At, Fault.Apply Removal) : Sighting(At, Removal.Place);
+
     /// <summary>An operator asks a node what a lost majority has left.</summary>
     internal sealed record Surveyed(TimeSpan At, SurvivorState State) : Sighting(At, State.Node);
 

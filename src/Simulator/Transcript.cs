@@ -36,6 +36,7 @@ internal sealed class Transcript(TextWriter writer)
             Sighting.Refused refused => $"## frame of {refused.Link} refused: {refused.Why}",
             Sighting.Broke broke => $"## {broke.What}",
             Sighting.Surveyed { State: var said } => $"== survives with {said.LastIndex} of term {said.LastTerm}",
+            Sighting.AddedAgain => "== is in the map again",
             Sighting.NoRecovery refused => $"== no recovery: {refused.Why}",
             Sighting.Told told => $"== is asked: master {told.Status.Master}, committed {told.Status.CommitIndex}",
             Sighting.Settled settled => $"== the end; running {settled.Running}",

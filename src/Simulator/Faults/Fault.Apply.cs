@@ -18,12 +18,17 @@ internal abstract partial record Fault
         /// <summary>One person applies it, at this node; null: as above.</summary>
         public NodeId? AskedAt { get; init; }
 
+        /// <summary>Nobody adds it again.</summary>
+        public bool StaysOut { get; init; }
+
+        /// <summary>When a removed one was in the map again. That hangs on whoever is master then, so only a chronicle knows it.</summary>
+        internal TimeSpan? BackAfter { get; init; }
+
         internal override string Kind => "apply";
 
         internal override TimeSpan Lasts => Act == MapAct.Remove ? For : default;
 
-        // How long it takes to be added again hangs on whoever is master then.
-        internal override Unrest Unrest => Act == MapAct.Remove ? UnrestHere(Unrest.ForGood) : Unrest.None;
+        internal override Unrest Unrest => Act == MapAct.Remove ? UnrestUntilBack(StartsIn, BackAfter) : Unrest.None;
 
         protected override bool Begin(Cluster cluster, Host host)
         {
@@ -32,19 +37,20 @@ internal abstract partial record Fault
                 Act == MapAct.Move && AskedAt is null
                     ? cluster.Operator.ApplyTwice(host.Node, Act, cluster.EndOf(cluster.Now + For))
                     : cluster.Operator.Apply(host.Node, Act, AskedAt);
-            if (Act == MapAct.Remove)
+            if (Act == MapAct.Remove && !StaysOut)
             {
                 cluster.Agenda.At(
                     cluster.EndOf(At + For),
-                    () => cluster.Operator.AddAgain(host.Node, begun ? newest : 0, map => Restart(host, map))
+                    () => cluster.Operator.AddAgain(host.Node, begun ? newest : 0, map => Return(cluster, host, map))
                 );
             }
 
             return begun;
         }
 
-        private void Restart(Host host, Topology map)
+        private void Return(Cluster cluster, Host host, Topology map)
         {
+            cluster.See(new Sighting.AddedAgain(cluster.Now, this));
             host.File = map;
             if (RunsOn)
             {

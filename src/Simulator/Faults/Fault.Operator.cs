@@ -1,10 +1,52 @@
 using ClusterRas.Fabric;
+using ClusterRas.Protocol;
 using ClusterRas.Simulator.World;
 
 namespace ClusterRas.Simulator.Faults;
 
 internal abstract partial record Fault
 {
+    /// <summary>Each node that runs is given its map in force as the file for its next start, if it is in that map.</summary>
+    internal sealed record NewFiles(TimeSpan At) : Fault(At)
+    {
+        internal override string Kind => "new files";
+
+        internal override Unrest Unrest => Unrest.None;
+
+        internal override bool Begin(Cluster cluster)
+        {
+            foreach (var host in cluster.Topology.Nodes.Select(node => cluster.Host(node.Id)))
+            {
+                if (host.Process?.Map?.Topology is { } map && map.FindNode(host.Node) is not null)
+                {
+                    host.File = map;
+                }
+            }
+
+            return true;
+        }
+    }
+
+    /// <summary>A daemon that is told to stop sees that it leads, and wishes a successor for that term. Its end is a fault of its own.</summary>
+    /// <param name="After">From the look to the wish.</param>
+    internal sealed record LeavingMaster(TimeSpan At, NodeId? Node, TimeSpan After) : OfNode(At, Node)
+    {
+        internal override string Kind => "leaving master";
+
+        internal override Unrest Unrest => Unrest.None;
+
+        protected override bool Begin(Cluster cluster, Host host)
+        {
+            if (host.Process?.Status is not { Role: RaftRole.Leader, Term: var term })
+            {
+                return false;
+            }
+
+            cluster.Agenda.After(After, () => cluster.Operator.HandOver(null, host.Node, term));
+            return true;
+        }
+    }
+
     /// <summary>A node is started with a map of another digest, and after a while with the right one.</summary>
     internal sealed record WrongTopology(TimeSpan At, NodeId? Node, TimeSpan For) : OfNode(At, Node)
     {

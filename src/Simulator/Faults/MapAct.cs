@@ -15,7 +15,7 @@ internal enum MapAct
     /// <summary>A node and another one have each other's name, by mistake: it is to be refused.</summary>
     Rename,
 
-    /// <summary>A node has an id that was free. This and all below are mistakes, too.</summary>
+    /// <summary>A node has an id that was free. This and the next three are mistakes, too.</summary>
     Renumber,
 
     /// <summary>It is the file of another cluster.</summary>
@@ -26,4 +26,10 @@ internal enum MapAct
 
     /// <summary>Nothing.</summary>
     Same,
+
+    /// <summary>A node has eids and a CNA that no machine has. Nobody can tell, so it is taken.</summary>
+    Misaddress,
+
+    /// <summary>A node has the eids and the CNA of its machine.</summary>
+    Readdress,
 }

@@ -63,13 +63,9 @@ internal sealed class FreshDeaths : IOracle
 
         var saidAt = appends.At - age;
         // Words on a life that is not registered are given its name.
-        if (
-            entry.Payload is EntryPayload.Opened opened
-            && registered.Contains(opened.Life)
-            && words.WindowMs is { } windowMs
-        )
+        if (entry.Payload is EntryPayload.Opened opened && registered.Contains(opened.Life))
         {
-            var repeatsFor = TimeSpan.FromMilliseconds(windowMs) + Slack + (chronicle.Shape.Uvb ? UvbSlack : default);
+            var repeatsFor = ClaimWindow.Of(words) + Slack + (chronicle.Shape.Uvb ? UvbSlack : default);
             claims[(new IncidentId(entry.Index), entry.Term)] = (opened, saidAt + repeatsFor);
         }
 

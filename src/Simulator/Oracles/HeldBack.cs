@@ -106,8 +106,7 @@ internal sealed class HeldBack(RelayedCopies copies) : IOracle
     // The node knows the victim, and so does not believe that it is nobody's (M5).
     private static bool IsByAnotherMap(NodeId node, Message.Answering answer, CaughtWord word, Chronicle chronicle) =>
         answer.Verdict == Verdict.UnknownVictim
-        && MapHistory.VictimOf(word.Report.Words, chronicle.Shape.Topology) is { } victim
-        && chronicle.Maps.Knows(node, victim);
+        && chronicle.Maps.KnowsVictim(node, word.Report.Words, chronicle.Shape.Topology);
 
     // By this process, which took the first copy of the record itself (D1).
     private bool IsFirstTakenHere(CaughtWord word, Sighting.Took took, Chronicle chronicle) =>

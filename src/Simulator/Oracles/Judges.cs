@@ -284,6 +284,8 @@ internal sealed class Judges
             new KeptWords(),
             new TrueVictims(),
             new TrueWords(),
+            new ReturnedNodes(),
+            new WishesOfATerm(),
         ];
     }
 

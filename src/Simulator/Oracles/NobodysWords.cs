@@ -63,6 +63,7 @@ internal sealed class NobodysWords : IOracle
     private sealed class Voter
     {
         private EquatableArray<FormerNode> former;
+        private Topology? map;
 
         public Dictionary<ReportId, TimeSpan> HeardAt { get; } = [];
 
@@ -75,7 +76,14 @@ internal sealed class NobodysWords : IOracle
                 AddedAt[back.Node] = at;
             }
 
-            former = taken.Former;
+            foreach (
+                var node in taken.Map.Nodes.Where(node => map?.FindNode(node.Id) is { } was && was.Cna != node.Cna)
+            )
+            {
+                AddedAt[node.Id] = at;
+            }
+
+            (former, map) = (taken.Former, taken.Map);
         }
     }
 }

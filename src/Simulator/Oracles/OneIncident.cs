@@ -131,8 +131,7 @@ internal sealed class OneIncident : IOracle
     // Whatever is said after a victim has outlived a claim is news, and somebody must hear of it; but the first may be said again (F3).
     // A master that has started since reckons from then, as it knows no other time.
     private string? Outlived(EntryPayload.Reported reported, Entry entry, Chronicle chronicle) =>
-        chronicle.Log.Find(reported.Incident)
-            is { Closed: { } closed, Opened.Words: { WindowMs: { } windowMs } first } story
+        chronicle.Log.Find(reported.Incident) is { Closed: { } closed, Opened.Words: { } first } story
         && (
             story.IsOutlived
             || closed.Reason is CloseReason.Contradicted or CloseReason.HeardAgain or CloseReason.Cancelled
@@ -142,7 +141,7 @@ internal sealed class OneIncident : IOracle
         && chronicle.Master is { } master
         && chronicle.MasterTerm == entry.Term
         && startedAt.GetValueOrDefault(master) <= earlier.SaidAt
-        && later.SaidAt > earlier.SaidAt + TimeSpan.FromMilliseconds(windowMs) + RepeatsFor
+        && later.SaidAt > earlier.SaidAt + ClaimWindow.Of(first) + RepeatsFor
             ? $"{reported.Words.Id} is put to incident {reported.Incident} by entry {entry.Index}, which its victim has outlived"
             : null;
 
@@ -292,14 +291,12 @@ internal sealed class OneIncident : IOracle
         return second.Life == first.Opened.Life
             // Also where they have come to a silence.
             && chronicle.Log.WordsOf(first.Id).FirstOrDefault(said => said.Index.CompareTo(secondIndex) < 0).Words
-                is { WindowMs: { } windowMs } firstWords
+                is { } firstWords
             && second.Words is { } secondWords
             && chronicle.Words.TryGetValue(firstWords.Id, out var earlier)
             && chronicle.Words.TryGetValue(secondWords.Id, out var later)
             && later.SaidAt
-                <= earlier.SaidAt
-                    + TimeSpan.FromMilliseconds(windowMs)
-                    + (chronicle.Shape.Uvb ? UvbSlack : TimeSpan.Zero);
+                <= earlier.SaidAt + ClaimWindow.Of(firstWords) + (chronicle.Shape.Uvb ? UvbSlack : TimeSpan.Zero);
     }
 
     // A false word passes for a namesake's death (ADR 64): its life has truly gone on for 2 s, and registers next, with another disk than the last.

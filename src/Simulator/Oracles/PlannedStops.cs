@@ -39,8 +39,19 @@ internal sealed class PlannedStops
     public bool HasPlan(NodeId node) => stopping.GetValueOrDefault(node) != default;
 
     /// <summary>As <see cref="HasPlan"/>, for who has read the log up to a place only.</summary>
-    public bool HadPlanAt(NodeId node, LogIndex upTo) =>
-        plans.FindLast(said => said.Plan.Node == node && said.Index.CompareTo(upTo) <= 0).Plan is { IsOff: false };
+    public bool HadPlanAt(NodeId node, LogIndex upTo) => LastPlan(node, upTo).Plan is { IsOff: false };
+
+    /// <summary>As <see cref="HadPlanAt"/>, and no other life of the node has joined between the plan and that place.</summary>
+    public bool WasStoppingAt(NodeId node, LogIndex upTo, Chronicle chronicle) =>
+        LastPlan(node, upTo) is (var since, { IsOff: false } plan)
+        && !chronicle
+            .Log.UpTo(upTo)
+            .Any(entry =>
+                entry.Index.CompareTo(since) > 0
+                && entry.Payload is EntryPayload.Joined joined
+                && joined.Node == node
+                && joined.Life != plan.Life
+            );
 
     /// <summary>Be it taken back, or void by now.</summary>
     public bool EverHadPlan(NodeId node) => stopping.ContainsKey(node);
@@ -52,4 +63,7 @@ internal sealed class PlannedStops
     /// <summary>In the life in which it runs.</summary>
     public bool IsStopping(NodeId node, Chronicle chronicle) =>
         stopping.TryGetValue(node, out var life) && chronicle.Running(node)?.Life == life;
+
+    private (LogIndex Index, EntryPayload.StopPlanned? Plan) LastPlan(NodeId node, LogIndex upTo) =>
+        plans.FindLast(said => said.Plan.Node == node && said.Index.CompareTo(upTo) <= 0);
 }

@@ -6,15 +6,15 @@ namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>L4, the first question: once all voters have a master's last words and miss its beats, one of them asks at once, whatever is said of
 /// the others, and whether or not the map has that master still (ADR 53).</summary>
-/// <remarks>Judged where nothing but words and maps came before the panic, so that all hear each other and run.</remarks>
+/// <remarks>Judged where nothing but words, maps and restarts that are long over came before the panic, so that all hear each other and run.</remarks>
 internal sealed class PromptQuestions(ProtocolOptions options) : IOracle
 {
     // The slowest network of any life, and clocks drift.
     private static readonly TimeSpan BeatTravels = TimeSpan.FromMilliseconds(25);
 
-    private readonly HashSet<NodeId> told = [];
+    private readonly HashSet<(Succession Of, NodeId Voter)> told = [];
     private TimeSpan toldAt;
-    private bool isJudged;
+    private Succession? judged;
 
     public string Name => "L4";
 
@@ -23,20 +23,24 @@ internal sealed class PromptQuestions(ProtocolOptions options) : IOracle
     public string? See(Sighting sighting, Chronicle chronicle)
     {
         if (
-            isJudged
-            || chronicle.Successions.Open is not [var succession]
+            chronicle.Successions.Open is not [var succession]
+            || succession == judged
             || sighting is not Sighting.Decided { Effect: Effect.Note { Fact: var fact } }
         )
         {
             return null;
         }
 
-        if (fact is Fact.WordReceived word && IsOf(word.Report, succession, chronicle) && told.Add(sighting.Node))
+        if (
+            fact is Fact.WordReceived word
+            && IsOf(word.Report, succession, chronicle)
+            && told.Add((succession, sighting.Node))
+        )
         {
             toldAt = sighting.At;
         }
 
-        isJudged = fact is Fact.RoleChanged;
+        judged = fact is Fact.RoleChanged ? succession : null;
         if (fact is not Fact.RoleChanged { Role: RaftRole.PreCandidate } || !IsOwed(sighting, succession, chronicle))
         {
             return null;
@@ -59,8 +63,12 @@ internal sealed class PromptQuestions(ProtocolOptions options) : IOracle
     private bool IsOwed(Sighting asks, Succession succession, Chronicle chronicle) =>
         chronicle.Faults.Count(static fault => fault is Fault.Panic) == 1
         && chronicle.Faults.All(fault =>
-            fault is Fault.Handover or Fault.Series or Fault.ForgedRecord or Fault.Panic
+            fault is Fault.Handover or Fault.Series or Fault.ForgedRecord or Fault.Panic or Fault.NewFiles
+            || fault is Fault.Apply { Act: MapAct.Misaddress or MapAct.Readdress }
+            || (fault is Fault.ProcessCrash && fault.At + fault.Unrest.For + Unrest.BackIn < succession.LastBeat)
             || (fault is Fault.Apply { Act: MapAct.Remove } apply && apply.Node == succession.Master)
         )
-        && chronicle.Groups.Of(asks.Node).All(voter => voter.Node == succession.Master || told.Contains(voter.Node));
+        && chronicle
+            .Groups.Of(asks.Node)
+            .All(voter => voter.Node == succession.Master || told.Contains((succession, voter.Node)));
 }

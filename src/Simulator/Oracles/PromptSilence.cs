@@ -15,6 +15,7 @@ internal sealed class PromptSilence(TimeSpan within) : IOracle
 
     // With each map all listen anew (M6), so the master's time begins anew.
     private TimeSpan mappedAt;
+    private List<NodeId> former = [];
 
     /// <summary>Under the default rhythms: over twice what the slowest of hundreds of silent deaths takes (--detection).</summary>
     public PromptSilence()
@@ -41,11 +42,13 @@ internal sealed class PromptSilence(TimeSpan within) : IOracle
     {
         switch (entry.Payload)
         {
-            case EntryPayload.Joined now:
+            case EntryPayload.Joined now when !former.Contains(now.Node):
                 joined[now.Node] = (now.Life, entry.Index);
                 break;
-            case EntryPayload.MapChanged:
+            case EntryPayload.MapChanged map:
                 mappedAt = at;
+                former = [.. map.Former.Select(static gone => gone.Node)];
+                former.ForEach(node => joined.Remove(node));
                 break;
             case EntryPayload.FellSilent fell:
                 silent.Add(fell.Incident);
@@ -68,13 +71,12 @@ internal sealed class PromptSilence(TimeSpan within) : IOracle
 
         foreach (var (node, (life, from)) in watch.Off)
         {
-            // A life that never registered is not missed, and neither is a node that is in no map.
+            // A life that never registered is not missed, and neither is a node that has left the map, until it has registered anew.
             if (
                 from < since
                 && node != master
                 && joined.GetValueOrDefault(node) is var (registered, index)
                 && registered == life
-                && !chronicle.Maps.WasOut(node)
                 && !chronicle.Log.Incidents.Any(story =>
                     story.Opened.Victim == node
                     // An operator who closes it knows, and knows nothing of a later life.

@@ -1,15 +1,13 @@
-using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>G4: nobody is seated behind a map that has it not, be that map in force by then or only appended; nor behind its planned stop.</summary>
+/// <summary>G4: nobody is seated behind a map that has it not, be that map in force by then or only appended.</summary>
 /// <remarks>The seat has to be taken again, and counts against every majority until it is.</remarks>
 internal sealed class SeatsInTheMap : IOracle
 {
     // As of the entry that is looked at: one commit may bring both.
     private EntryPayload.MapChanged? map;
-    private readonly NodeTable<Life> stopping = new();
 
     public string Name => "G";
 
@@ -35,33 +33,8 @@ internal sealed class SeatsInTheMap : IOracle
             {
                 return $"G4: {node} is seated by entry {entry.Index}, and map {map.Version} before it has no such node";
             }
-            else if (SeatedBehindItsStop(entry) is { } drained)
-            {
-                return $"G5: {drained} is seated by entry {entry.Index}, and is to stop";
-            }
         }
 
         return null;
-    }
-
-    private NodeId? SeatedBehindItsStop(Entry entry)
-    {
-        switch (entry.Payload)
-        {
-            case EntryPayload.StopPlanned { IsOff: false } stop:
-                stopping[stop.Node] = stop.Life;
-                return null;
-            case EntryPayload.StopPlanned off:
-                stopping.Remove(off.Node);
-                return null;
-            case EntryPayload.Joined joined when stopping.GetValueOrDefault(joined.Node) != joined.Life:
-                stopping.Remove(joined.Node);
-                return null;
-            case EntryPayload.GroupChanged { Cause: GroupCause.Seated, Changed.Node: var node }
-                when stopping.TryGetValue(node, out _):
-                return node;
-            default:
-                return null;
-        }
     }
 }

@@ -4,7 +4,7 @@ using ClusterRas.Simulator.Faults;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>G5: who is to stop keeps its seat until somebody else has one in its place, as long as there is anybody.</summary>
+/// <summary>G5: who is to stop keeps its seat until somebody else has one in its place, as long as there is anybody; and it is given none.</summary>
 /// <remarks>Else the group is smaller for a while than it need be, and one more death may be one too many.</remarks>
 internal sealed class StoppedVoters : IOracle
 {
@@ -30,13 +30,29 @@ internal sealed class StoppedVoters : IOracle
                 return null;
             case Sighting.Decided { Effect: Effect.Committed }:
                 stops.Take(chronicle);
-                return null;
+                return SeatedBehindAStop(chronicle);
             case Sighting.Decided { Effect: Effect.Persist { Write.Append: { Count: > 0 } entries } }:
                 NoteStops(entries);
                 return Appended(sighting, chronicle);
             default:
                 return null;
         }
+    }
+
+    private string? SeatedBehindAStop(Chronicle chronicle)
+    {
+        foreach (var entry in chronicle.Log.Fresh)
+        {
+            if (
+                entry.Payload is EntryPayload.GroupChanged { Cause: GroupCause.Seated, Changed.Node: var node }
+                && stops.WasStoppingAt(node, entry.Index, chronicle)
+            )
+            {
+                return $"G5: {node} is seated by entry {entry.Index}, and is to stop";
+            }
+        }
+
+        return null;
     }
 
     private void NoteStops(EquatableArray<Entry> appended)

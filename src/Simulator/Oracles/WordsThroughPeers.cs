@@ -4,7 +4,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>L2, for words, where roads are cut: one that is caught leaves at once also for a voter to whom no road is up, through a peer that hears him; and so
-/// does its answer for the witness.</summary>
+/// does its answer for the witness. So do wishes, calls of handlers and what answers them.</summary>
 /// <remarks>A connection into a silent cut stays open for a quarter of an hour, and is no road.</remarks>
 internal sealed class WordsThroughPeers(ProtocolOptions options, OpenRoads roads, Hearing hearing) : IOracle
 {
@@ -15,6 +15,7 @@ internal sealed class WordsThroughPeers(ProtocolOptions options, OpenRoads roads
     private readonly RoadTable<Instant> toldAt = new();
     private Instant before;
     private readonly NodeTable<List<(ReportId Word, NodeId To)>> leaving = new();
+    private readonly NodeTable<List<(Message Message, NodeId To)>> inDoubt = new();
 
     public string Name => "L2";
 
@@ -28,7 +29,10 @@ internal sealed class WordsThroughPeers(ProtocolOptions options, OpenRoads roads
         {
             case Sighting.Started or Sighting.Stopped:
                 leaving.Remove(sighting.Node);
+                inDoubt.Remove(sighting.Node);
                 return null;
+            case Sighting.Took when inDoubt.Remove(sighting.Node, out var lost) && lost is [var first, ..]:
+                return $"{sighting.Node} has no road to {first.To}, and gives its {first.Message.GetType().Name} to nobody who hears him";
             case Sighting.Took took:
                 if (took.Input is Input.Arrived arrived)
                 {
@@ -54,16 +58,32 @@ internal sealed class WordsThroughPeers(ProtocolOptions options, OpenRoads roads
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.AnswerSent answer } } decided:
                 Await(decided, answer.Report, answer.Report.Witness);
                 return null;
-            case Sighting.Decided { Effect: Effect.Send { Frame.Message: Message.Relayed relayed } }
-                when leaving.TryGetValue(sighting.Node, out var awaited):
+            case Sighting.Decided { Effect: Effect.Send { Frame.Message: Message.Relayed relayed } }:
                 var about =
                     (relayed.Inner as Message.Reporting)?.Report.Id ?? (relayed.Inner as Message.Answering)?.Report;
-                awaited.Remove((about ?? default, relayed.Destination));
+                leaving.GetValueOrDefault(sighting.Node)?.Remove((about ?? default, relayed.Destination));
+                inDoubt.GetValueOrDefault(sighting.Node)?.Remove((relayed.Inner, relayed.Destination));
+                return null;
+            case Sighting.Decided { Effect: Effect.Send send } decided
+                when IsErrand(send.Frame.Message) && IsOnlyBehindAPeer(decided, send.Link.Peer):
+                // Once for both rails.
+                inDoubt[decided.Node] =
+                [
+                    .. (inDoubt.GetValueOrDefault(decided.Node) ?? []).Union([(send.Frame.Message, send.Link.Peer)]),
+                ];
                 return null;
             default:
                 return null;
         }
     }
+
+    private static bool IsErrand(Message message) =>
+        message
+            is Message.Asking
+                or Message.Granting
+                or Message.HandlerStart
+                or Message.HandlerAnswer
+                or Message.Releasing;
 
     private void Await(Sighting.Decided decided, ReportId word, NodeId to)
     {

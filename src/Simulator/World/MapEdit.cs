@@ -18,11 +18,9 @@ internal static class MapEdit
                 MapAct.Remove => now.Nodes.Length == 1
                     ? null
                     : With(now, [.. now.Nodes.Where(other => other != known)]),
-                MapAct.Move => With(
-                    now,
-                    [.. now.Nodes.Select(other => other == known ? Moved(other, chance) : other)],
-                    now.ControlGroup
-                ),
+                MapAct.Move => Replacing(now, Moved(known, chance)),
+                MapAct.Misaddress => Replacing(now, Addressed(known, node.Value + Limits.NodeCountMax)),
+                MapAct.Readdress => Replacing(now, Addressed(known, node.Value)),
                 MapAct.Seat => Seated(now, node, chance),
                 MapAct.Rename => Renamed(now, known, chance),
                 MapAct.Renumber when now.FindNode(FreeId) is not null => null,
@@ -91,6 +89,17 @@ internal static class MapEdit
         IReadOnlyCollection<TopologyNode> nodes,
         IReadOnlyCollection<NodeId>? control = null
     ) => Topology.Create(now.Cluster, nodes, control, now.Ub, now.Tuning);
+
+    private static Topology Replacing(Topology now, TopologyNode node) =>
+        With(now, [.. now.Nodes.Select(other => other.Id == node.Id ? node : other)], now.ControlGroup);
+
+    // It listens where it did, so its links stay.
+    private static TopologyNode Addressed(TopologyNode node, int machine) =>
+        node with
+        {
+            Cna = Shape.CnaOf(machine),
+            Dies = [.. node.Dies.Select(die => die with { Eid = Shape.DieOf(machine, die.Die.Value).Eid })],
+        };
 
     private static TopologyNode Moved(TopologyNode node, Prng chance)
     {

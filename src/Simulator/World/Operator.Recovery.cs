@@ -21,7 +21,7 @@ internal sealed partial class Operator
         }
 
         var said = Ask(lost);
-        if (said.Any(state => state.Epoch > epochBefore))
+        if (said.Any(state => state.Epoch > epochBefore && state.EpochHeard > epochBefore))
         {
             done();
             return;

@@ -45,11 +45,12 @@ internal sealed partial class Operator(Cluster cluster, Prng chance)
 
     /// <summary>Has another node made master.</summary>
     /// <param name="at">Whom he asks; null: somebody.</param>
-    public void HandOver(NodeId? to, NodeId? at = null)
+    /// <param name="onlyIn">As in <see cref="Input.Asked.OnlyIn"/>.</param>
+    public void HandOver(NodeId? to, NodeId? at = null, Term onlyIn = default)
     {
         var nonce = chance.NextBits();
         open.Add(nonce, new EntryPayload.HandoverAsked(to, Signed(nonce)));
-        AskOnce(nonce, at);
+        AskOnce(nonce, at, onlyIn);
     }
 
     /// <summary>Asks somebody, once.</summary>
@@ -274,10 +275,10 @@ internal sealed partial class Operator(Cluster cluster, Prng chance)
         );
     }
 
-    private void AskOnce(ulong nonce, NodeId? at = null)
+    private void AskOnce(ulong nonce, NodeId? at = null, Term onlyIn = default)
     {
         var node = at ?? new NodeId((int)chance.Below(cluster.Plan.Shape.NodeCount));
-        cluster.Host(node).Process?.Give(new Input.Asked(nonce, open[nonce]));
+        cluster.Host(node).Process?.Give(new Input.Asked(nonce, open[nonce]) { OnlyIn = onlyIn });
     }
 
     private void Ask(ulong nonce)

@@ -29,6 +29,7 @@ internal sealed record Episode(string Name, ImmutableArray<Fault> Faults)
         .. SourceEpisodes.All,
         .. RecoveryEpisodes.All,
         .. PairEpisodes.All,
+        .. MapEpisodes.All,
     ];
 
     private static readonly EpisodeLots Lots = new(Names);

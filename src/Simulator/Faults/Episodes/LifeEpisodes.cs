@@ -20,7 +20,19 @@ internal static class LifeEpisodes
         DeathOfANamesake,
         KeptWordBesideAClaim,
         HeirOfAnOpenClaim,
+        OldDeathFromBehindACut,
     ];
+
+    // The only witness knows the age of its word, and is heard when the victim has long been back.
+    private static Episode OldDeathFromBehindACut(Cast cast) =>
+        new(
+            "old death from behind a cut",
+            [
+                new Fault.PowerCut(default, cast.Victim, cast.Between(4_000, 6_000)),
+                cast.Isolate(cast.Witness, default, cast.Between(11_000, 14_000)),
+                Untagged(cast, cast.Between(10, 200), cast.Witness),
+            ]
+        );
 
     // It dies unregistered with tag 2, and is next heard with tag 2 of another disk: by that master, or by one that has just read the claim (ADR 64).
     private static Episode HeirOfAnOpenClaim(Cast cast)

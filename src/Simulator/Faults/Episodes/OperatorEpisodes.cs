@@ -19,7 +19,62 @@ internal static class OperatorEpisodes
         RestartsBehindAReturn,
         QuestionFromBeforeARecovery,
         MapWithoutAMajority,
+        DeposedAsItLeaves,
+        RefusedBehindAnotherMap,
+        ErrandsThroughAPeer,
     ];
+
+    // That map is taken back, and then the refused wish comes over the other rail, and fits (S10).
+    private static Episode RefusedBehindAnotherMap(Cast cast) =>
+        new(
+            "refused behind another map",
+            [
+                Cast.Part(cast.Witness, cast.Master, cast.Between(1_800, 2_200)) with
+                {
+                    DieMask = 1,
+                    OneWay = true,
+                    Holds = true,
+                },
+                .. cast.StallFollowers(default, 150, 200),
+                new Fault.Apply(cast.Between(1, 10), cast.Victim, MapAct.Misaddress, default) { AskedAt = cast.Master },
+                new Fault.Apply(cast.Between(20, 50), cast.Witness, MapAct.Move, default) { AskedAt = cast.Witness },
+                new Fault.Apply(cast.Between(900, 1_200), cast.Victim, MapAct.Readdress, default)
+                {
+                    AskedAt = cast.Master,
+                },
+            ]
+        )
+        {
+            Fits = cast.Dice.Shape.DieCount > 1,
+        };
+
+    // A wish, its refusal, a call, its answer and an ending all have to go round a silent cut (L2).
+    private static Episode ErrandsThroughAPeer(Cast cast) =>
+        new(
+            "errands through a peer",
+            [
+                Cast.Part(cast.Master, cast.Witness, cast.Between(8_000, 10_000)),
+                new Fault.Apply(cast.Between(1_000, 2_500), cast.Victim, MapAct.Same, default)
+                {
+                    AskedAt = cast.Witness,
+                },
+                new Fault.Said(cast.Between(1_000, 2_500), cast.Witness, cast.Witness, EventKind.MemoryFault, 8_000),
+            ]
+        )
+        {
+            Handlers = [HandlerEpisodes.Handler(cast, "drain", cast.Witness, EventKind.MemoryFault)],
+        };
+
+    // Its wish for a successor comes before that of an operator, beside it, or when it has one.
+    private static Episode DeposedAsItLeaves(Cast cast) =>
+        new(
+            "deposed as it leaves",
+            [
+                new Fault.LeavingMaster(default, cast.Master, cast.Between(1, 300)),
+                new Fault.Handover(cast.Between(1, 150), cast.Witness),
+                new Fault.ProcessCrash(cast.Between(1_000, 1_500), cast.Master, cast.Between(300, 3_000), 0),
+            ]
+        );
 
     // The victim is all that makes the voters who answer a majority (M2).
     private static Episode MapWithoutAMajority(Cast cast) =>

@@ -18,7 +18,20 @@ internal static class ReleaseEpisodes
         ReopenedUnderAWord,
         TaskLetGoTwice,
         SlowOptionalHandler,
+        ReopenedUnderATask,
     ];
+
+    // Its handler hangs, so its record is read at the next opening, too, before the clock lets it go (D1).
+    private static Episode ReopenedUnderATask(Cast cast) =>
+        TaskLetGoTwice(cast) with
+        {
+            Name = "reopened under a task",
+            Faults =
+            [
+                new Fault.WaitingTask(default, 5_000),
+                new Fault.FailedRead(cast.Between(100, 600), cast.Witness),
+            ],
+        };
 
     // The kernel is let go when the required one is done (H4).
     private static Episode SlowOptionalHandler(Cast cast)

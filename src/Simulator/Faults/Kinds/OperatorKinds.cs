@@ -27,7 +27,7 @@ internal static class OperatorKinds
         var (node, act, length) = (dice.AnyNode(), (MapAct)dice.Chance.Below(4), dice.Between(500, 6_000));
 
         // By what is drawn already, so that all else of a seed is as it would be with one mistake only.
-        var mistake = length.Milliseconds % (Enum.GetValues<MapAct>().Length - (int)MapAct.Rename);
+        var mistake = length.Milliseconds % (MapAct.Same - MapAct.Rename + 1);
         return new(at, node, act == MapAct.Rename ? act + mistake : act, length);
     }
 }

@@ -1,0 +1,12 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Simulator.Oracles;
+
+/// <summary>For how long a victim may repeat its first word (F3).</summary>
+internal static class ClaimWindow
+{
+    // No life tunes it.
+    private static readonly TimeSpan Default = new ProtocolOptions().WindowDefault;
+
+    public static TimeSpan Of(Words first) => first.WindowMs is { } ms ? TimeSpan.FromMilliseconds(ms) : Default;
+}
