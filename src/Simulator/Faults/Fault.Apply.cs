@@ -28,7 +28,9 @@ internal abstract partial record Fault
 
         internal override TimeSpan Lasts => Act == MapAct.Remove ? For : default;
 
-        internal override Unrest Unrest => Act == MapAct.Remove ? UnrestUntilBack(StartsIn, BackAfter) : Unrest.None;
+        // Who runs on has no links until it is told of that map, and no time is promised for that.
+        internal override Unrest Unrest =>
+            Act == MapAct.Remove ? UnrestUntilBack(StartsIn, RunsOn ? null : BackAfter) : Unrest.None;
 
         protected override bool Begin(Cluster cluster, Host host)
         {

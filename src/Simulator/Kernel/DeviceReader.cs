@@ -46,6 +46,15 @@ internal sealed class DeviceReader(Cluster cluster, Host host, AgentProcess proc
         Read();
     }
 
+    /// <summary>Its thread may have the device open again before the effects that a pause has held are looked at.</summary>
+    public void ResumeAhead()
+    {
+        if (isGone && chance.Chance(1, 2))
+        {
+            OpenAgain();
+        }
+    }
+
     /// <summary>Reads all that is there.</summary>
     public void Read()
     {

@@ -5,6 +5,9 @@ namespace ClusterRas.Simulator.Oracles;
 /// <summary>For how long a victim may repeat its first word (F3).</summary>
 internal static class ClaimWindow
 {
+    /// <summary>So much longer a kernel with many dead peers needs over UVB.</summary>
+    public static readonly TimeSpan UvbSlack = TimeSpan.FromSeconds(40);
+
     // No life tunes it.
     private static readonly TimeSpan Default = new ProtocolOptions().WindowDefault;
 

@@ -2,7 +2,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>L5: a window that ends without an answer is told to be over in the first step after its end.</summary>
+/// <summary>L5: a window that ends without an answer is told to be over in the first step after its end, and none before.</summary>
 /// <remarks>A program that waits learns it by nothing else. The word itself ends all the same, when a master is back.</remarks>
 internal sealed class EndedWindows : IOracle
 {
@@ -23,6 +23,9 @@ internal sealed class EndedWindows : IOracle
         {
             case Sighting.Took took:
                 return witness.Take(took);
+            case Sighting.Decided { Effect: Effect.WindowOver over, Now: var now }
+                when witness.Ends.TryGetValue(over.Report, out var end) && now < end:
+                return $"{sighting.Node} calls the window of {over.Report} over, {(end - now).TotalMilliseconds} ms before its end";
             case Sighting.Decided decided when EndedBy(decided.Effect) is { } word:
                 witness.Waiting.Remove(word);
                 return null;
@@ -50,6 +53,9 @@ internal sealed class EndedWindows : IOracle
         /// <summary>Words without an answer, and the ends of their windows.</summary>
         public Dictionary<ReportId, Instant> Waiting { get; } = [];
 
+        /// <summary>Of all that it was first to take, answered or not.</summary>
+        public Dictionary<ReportId, Instant> Ends { get; } = [];
+
         public string? Take(Sighting.Took took)
         {
             foreach (var (word, ends) in Waiting)
@@ -62,14 +68,15 @@ internal sealed class EndedWindows : IOracle
 
             steppedAt = took.Now;
 
-            // A task that waits for memory is answered at its own node.
-            if (
-                took.Input
-                    is Input.Raised { Report: { WindowEnds: { } end, Id: { Kind: not EventKind.OutOfMemory } id } }
-                && seen.Add(id)
-            )
+            if (took.Input is Input.Raised { Report: { WindowEnds: { } end, Id: var id } } && seen.Add(id))
             {
-                Waiting.Add(id, end);
+                Ends.Add(id, end);
+
+                // A task that waits for memory is answered at its own node.
+                if (id.Kind != EventKind.OutOfMemory)
+                {
+                    Waiting.Add(id, end);
+                }
             }
 
             return null;

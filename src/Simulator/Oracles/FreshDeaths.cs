@@ -9,7 +9,6 @@ namespace ClusterRas.Simulator.Oracles;
 internal sealed class FreshDeaths : IOracle
 {
     private static readonly TimeSpan Slack = TimeSpan.FromSeconds(2) + Hearing.Blur;
-    private static readonly TimeSpan UvbSlack = TimeSpan.FromSeconds(40);
 
     private readonly FirstContacts contacts = new();
     private readonly HashSet<Life> registered = [];
@@ -65,7 +64,7 @@ internal sealed class FreshDeaths : IOracle
         // Words on a life that is not registered are given its name.
         if (entry.Payload is EntryPayload.Opened opened && registered.Contains(opened.Life))
         {
-            var repeatsFor = ClaimWindow.Of(words) + Slack + (chronicle.Shape.Uvb ? UvbSlack : default);
+            var repeatsFor = ClaimWindow.Of(words) + Slack + (chronicle.Shape.Uvb ? ClaimWindow.UvbSlack : default);
             claims[(new IncidentId(entry.Index), entry.Term)] = (opened, saidAt + repeatsFor);
         }
 

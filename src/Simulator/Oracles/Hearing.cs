@@ -69,6 +69,9 @@ internal sealed class Hearing(ProtocolOptions options) : IRegister
         /// <summary>When each rail of a peer was last heard.</summary>
         public RailTable<TimeSpan?> Heard { get; } = new();
 
+        /// <summary>When any frame was last taken from each rail, since the world began.</summary>
+        public RailTable<TimeSpan> CameAt { get; } = new();
+
         /// <summary>What each peer last said of whom it hears, and when; be it late.</summary>
         public NodeTable<Said> Told { get; } = new();
 
@@ -96,6 +99,11 @@ internal sealed class Hearing(ProtocolOptions options) : IRegister
             Ran += since < runsAtLeastEvery ? since : runsAtLeastEvery;
             lastAt = took.At;
             last = null;
+            if (took.Input is Input.Arrived any)
+            {
+                CameAt[any.Link] = took.At;
+            }
+
             switch (took.Input)
             {
                 case Input.LinkOpened opened:

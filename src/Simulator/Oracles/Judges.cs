@@ -284,6 +284,7 @@ internal sealed class Judges
             new KeptWords(),
             new TrueVictims(),
             new TrueWords(),
+            new TrueVectors(hearing),
             new ReturnedNodes(),
             new WishesOfATerm(),
         ];

@@ -10,7 +10,6 @@ internal sealed class OneIncident : IOracle
 
     // The slack of F3 with that of UVB, and what clocks drift.
     private static readonly TimeSpan RepeatsFor = TimeSpan.FromSeconds(44);
-    private static readonly TimeSpan UvbSlack = TimeSpan.FromSeconds(40);
     private static readonly TimeSpan Outlives = TimeSpan.FromSeconds(2) - Hearing.Blur;
 
     private readonly Dictionary<ReportId, (IncidentId Incident, LogIndex Index)> words = [];
@@ -296,7 +295,9 @@ internal sealed class OneIncident : IOracle
             && chronicle.Words.TryGetValue(firstWords.Id, out var earlier)
             && chronicle.Words.TryGetValue(secondWords.Id, out var later)
             && later.SaidAt
-                <= earlier.SaidAt + ClaimWindow.Of(firstWords) + (chronicle.Shape.Uvb ? UvbSlack : TimeSpan.Zero);
+                <= earlier.SaidAt
+                    + ClaimWindow.Of(firstWords)
+                    + (chronicle.Shape.Uvb ? ClaimWindow.UvbSlack : TimeSpan.Zero);
     }
 
     // A false word passes for a namesake's death (ADR 64): its life has truly gone on for 2 s, and registers next, with another disk than the last.

@@ -14,6 +14,7 @@ internal sealed class PromptCommit : IOracle
     private readonly PriorityQueue<(ReportId Word, bool Answer), TimeSpan> due = new();
     private readonly HashSet<ReportId> seen = [];
     private readonly HashSet<ReportId> answered = [];
+    private readonly HashSet<ReportId> nobodys = [];
     private readonly Dictionary<(NodeId Node, int Source), int> openings = [];
 
     public string Name => "L1";
@@ -37,6 +38,17 @@ internal sealed class PromptCommit : IOracle
             } when chronicle.WasNobodys(done.Report):
                 // A node that left the map (F5): nothing is committed of it, nor let go where the device was opened anew meanwhile.
                 answered.Add(done.Report);
+                if (
+                    !chronicle.Maps.KnowsVictim(
+                        sighting.Node,
+                        chronicle.Words[done.Report].Report.Words,
+                        chronicle.Shape.Topology
+                    )
+                )
+                {
+                    nobodys.Add(done.Report);
+                }
+
                 break;
             case Sighting.Took { Input: Input.DeviceReopened { Device: var device } }:
                 openings[(sighting.Node, device.Source)] = device.Epoch;
@@ -93,7 +105,7 @@ internal sealed class PromptCommit : IOracle
             ? answered.Contains(id)
             : chronicle.Log.Find(id) is not null || (id.Kind.IsFatal() && answered.Contains(id));
         // Or a full outbox has given it up: so it ends (S12).
-        if (kept || chronicle.WasShed(id))
+        if (kept || nobodys.Contains(id) || chronicle.WasShed(id))
         {
             return null;
         }

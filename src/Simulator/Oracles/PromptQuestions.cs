@@ -65,7 +65,7 @@ internal sealed class PromptQuestions(ProtocolOptions options) : IOracle
         && chronicle.Faults.All(fault =>
             fault is Fault.Handover or Fault.Series or Fault.ForgedRecord or Fault.Panic or Fault.NewFiles
             || fault is Fault.Apply { Act: MapAct.Misaddress or MapAct.Readdress }
-            || (fault is Fault.ProcessCrash && fault.At + fault.Unrest.For + Unrest.BackIn < succession.LastBeat)
+            || (fault is Fault.ProcessCrash && fault.At + fault.Unrest.For < succession.LastBeat)
             || (fault is Fault.Apply { Act: MapAct.Remove } apply && apply.Node == succession.Master)
         )
         && chronicle

@@ -1,3 +1,4 @@
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
@@ -6,7 +7,7 @@ namespace ClusterRas.Simulator.Oracles;
 internal sealed class ReturnedNodes : IOracle
 {
     // Since the last map.
-    private readonly HashSet<EntryPayload.Joined> joined = [];
+    private readonly Dictionary<NodeId, Life> joined = [];
 
     public string Name => "L2";
 
@@ -31,9 +32,14 @@ internal sealed class ReturnedNodes : IOracle
             {
                 joined.Clear();
             }
-            else if (entry.Payload is EntryPayload.Joined now && !joined.Add(now))
+            else if (entry.Payload is EntryPayload.Joined now)
             {
-                return $"{now.Node} registers again by entry {entry.Index}, in the same life and under the same map";
+                if (joined.GetValueOrDefault(now.Node) == now.Life)
+                {
+                    return $"{now.Node} registers again by entry {entry.Index}, in the same life and under the same map";
+                }
+
+                joined[now.Node] = now.Life;
             }
         }
 

@@ -189,6 +189,7 @@ internal sealed class AgentProcess
         var late = held.ToArray();
         held.Clear();
         stepping = true;
+        hands.ResumeAhead();
         foreach (var effect in late)
         {
             if (IsStale(effect))

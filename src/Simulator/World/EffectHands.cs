@@ -45,6 +45,8 @@ internal sealed class EffectHands(Cluster cluster, Host host, AgentProcess proce
     /// <summary>The process runs again after a pause.</summary>
     public void Resume() => device.Resume();
 
+    public void ResumeAhead() => device.ResumeAhead();
+
     public void CarryOut(Effect effect)
     {
         switch (effect)

@@ -263,22 +263,29 @@ internal static class LifeEpisodes
         );
 
     // A kernel with many dead peers repeats itself for up to 40 s beyond its window.
-    private static Episode LateWordOverUvb(Cast cast) =>
-        new(
+    private static Episode LateWordOverUvb(Cast cast)
+    {
+        var word = cast.Dice.Chance.Chance(1, 2) ? EventKind.Panic : EventKind.KernelReboot;
+        return new(
             "late word over UVB",
             [
                 new Fault.PowerCut(default, cast.Victim, cast.Between(52_000, 54_000)),
                 Untagged(cast, default, cast.Witness) with
                 {
+                    Word = word,
                     WindowMs = 10_000,
                 },
-                Untagged(cast, cast.Between(41_000, 50_000), cast.Master),
+                Untagged(cast, cast.Between(41_000, 50_000), cast.Master) with
+                {
+                    Word = word,
+                },
             ]
         )
         {
             Fits = cast.Dice.Shape.Uvb,
             Length = TimeSpan.FromSeconds(55),
         };
+    }
 
     private static Fault.ForgedRecord Untagged(Cast cast, TimeSpan at, NodeId witness) =>
         new(at, witness, cast.Victim, EventKind.Panic, 2_000, IsTagged: false);

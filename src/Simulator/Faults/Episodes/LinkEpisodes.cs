@@ -17,7 +17,29 @@ internal static class LinkEpisodes
         RailCutUnderASnapshot,
         CatchUpOutOfOrder,
         DeathBesideAStoppedAgent,
+        SnapshotLostUnnoticed,
     ];
+
+    // The cut is too short for a link to end, and nothing but the master's patience has it sent again (L3).
+    private static Episode SnapshotLostUnnoticed(Cast cast) =>
+        RailCutUnderASnapshot(cast) with
+        {
+            Name = "snapshot lost unnoticed",
+            Faults =
+            [
+                new Fault.ProcessCrash(default, cast.Victim, cast.Between(3_000, 4_000), 0),
+                new Fault.Storm(
+                    cast.Between(300, 500),
+                    cast.Between(1_500, 2_000),
+                    cast.Master,
+                    EventKind.LinkChange,
+                    60
+                ),
+                new Fault.CutUnderASnapshot(cast.Between(2_600, 2_900), cast.Between(5, 50)),
+            ],
+            Length = TimeSpan.FromSeconds(10),
+            Fits = true,
+        };
 
     // One machine refuses every connection, and another one answers none.
     private static Episode DeathBesideAStoppedAgent(Cast cast) =>

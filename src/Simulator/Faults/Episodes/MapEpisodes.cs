@@ -98,7 +98,12 @@ internal static class MapEpisodes
                 {
                     HasForeignEid = true,
                 },
-                new Fault.Panic(cast.Between(18_000, 20_000), cast.Master, 3_000, null),
+                new Fault.Panic(
+                    cast.Between(18_000, 20_000),
+                    cast.Master,
+                    3_000,
+                    cast.HasSpare ? null : cast.Between(3_000, 4_000)
+                ),
             ]
         )
         {

@@ -19,7 +19,37 @@ internal static class ReleaseEpisodes
         TaskLetGoTwice,
         SlowOptionalHandler,
         ReopenedUnderATask,
+        ReopenedUnderARelease,
+        VictimThatHearsNoAck,
     ];
+
+    // It goes on saying its word, and each witness is shown that again right behind the copy of its ack (D3).
+    private static Episode VictimThatHearsNoAck(Cast cast) =>
+        new(
+            "victim that hears no ack",
+            [
+                cast.Deafen(cast.Victim, cast.Between(5_000, 7_000)),
+                new Fault.Panic(cast.Between(1, 50), cast.Victim, 10_000, cast.Between(2_000, 4_000)),
+            ]
+        )
+        {
+            Handlers = [],
+            Fits = cast.Dice.Shape.Uvb,
+        };
+
+    // It comes back as too old, before or behind the news of the next opening (D1).
+    private static Episode ReopenedUnderARelease(Cast cast) =>
+        new(
+            "reopened under a release",
+            [
+                new Fault.HeldRelease(default, cast.Between(1_500, 2_500)) { IsFromNow = true },
+                new Fault.ForgedRecord(cast.Between(1, 50), cast.Witness, cast.Victim, EventKind.Panic, 10_000, true),
+                new Fault.FailedRead(cast.Between(600, 1_200), cast.Witness),
+            ]
+        )
+        {
+            Handlers = [],
+        };
 
     // Its handler hangs, so its record is read at the next opening, too, before the clock lets it go (D1).
     private static Episode ReopenedUnderATask(Cast cast) =>
