@@ -234,7 +234,14 @@ public sealed class AnswerOracleTests
     public void PromptCommit_WordAnsweredAsNobodys_IsFineOnlyIfItsVictimLeftTheMap(bool hasLeft)
     {
         var left = new FormerNode(C, "gone");
-        var change = new EntryPayload.MapChanged(1, default, "", hasLeft ? [left] : [], new Warrant("anna", "", 0));
+        var map = Simulator.World.MapEdit.Of(Three.Topology, C, hasLeft ? MapAct.Remove : MapAct.Move, new Prng(1))!;
+        var change = new EntryPayload.MapChanged(
+            1,
+            default,
+            TopologyFile.Write(map),
+            hasLeft ? [left] : [],
+            new Warrant("anna", "", 0)
+        );
         var told = new Fact.ReleaseDone(OfB.Id, Verdict.UnknownVictim, ReleaseOutcome.Overtaken, LeftMs: 5000);
         var late = Founded()
             .Commit(A, Entry(2, change))

@@ -15,15 +15,21 @@ internal sealed class TrueVectors(Hearing hearing) : IOracle
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
 
     private readonly TimeSpan[] lookedAt = new TimeSpan[Limits.NodeCountMax];
+    private readonly NodeTable<TimeSpan> wokeAt = new();
 
     public string Name => "S9";
 
     public IReadOnlyList<IRegister> Reads { get; } = [hearing];
 
-    public Topic Sees => Topic.BeatDecided;
+    public Topic Sees => Topic.BeatDecided | Topic.Note;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
+        if (sighting is Sighting.Decided { Effect: Effect.Note { Fact: Fact.Paused } })
+        {
+            wokeAt[sighting.Node] = sighting.At;
+        }
+
         if (
             sighting is not Sighting.Decided { Effect: Effect.Send { Frame.Message: Message.Heartbeat beat } }
             || sighting.At - lookedAt[sighting.Node.Value] < LookEvery
@@ -48,7 +54,8 @@ internal sealed class TrueVectors(Hearing hearing) : IOracle
     }
 
     // The time in which it stood still, or was behind its own queue, is not counted.
-    private static bool HasListened(Sighting beats, TimeSpan since, Chronicle chronicle) =>
-        !Calm.IsDisturbed(chronicle.Faults, beats.Node, since, beats.At)
+    private bool HasListened(Sighting beats, TimeSpan since, Chronicle chronicle) =>
+        wokeAt.GetValueOrDefault(beats.Node) <= since
+        && !Calm.IsDisturbed(chronicle.Faults, beats.Node, since, beats.At)
         && !chronicle.Faults.OfType<Fault.Noise>().Any(noise => noise.At + noise.For + noise.DelayMax > since);
 }
