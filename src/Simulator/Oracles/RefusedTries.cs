@@ -55,7 +55,7 @@ internal sealed class RefusedTries(ProtocolOptions options, RelayedCopies copies
                     && here.Question.Take() is { } question:
                 var hasLasted = ask.Because?.Id == here.Reason;
                 (here.IsByWord, here.Reason) = (ask.Because is not null, ask.Because?.Id);
-                return here.IsByWord ? WhyNot(sighting.Node, hasLasted ? question : question with { By = null }) : null;
+                return here.IsByWord && hasLasted ? WhyNot(sighting.Node, question) : null;
             default:
                 return null;
         }
