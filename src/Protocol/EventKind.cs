@@ -39,10 +39,6 @@ public static class EventKindRules
     public static bool MayBecome(this EventKind kind, EventKind other) =>
         other == kind || (kind.IsFatal() && other.IsFatal() && other > kind);
 
-    /// <summary>Said by the victim's own node only; each word is an event of its own.</summary>
-    public static bool IsLocal(this EventKind kind) =>
-        kind is EventKind.PowerOff or EventKind.OutOfMemory or EventKind.MemoryFault or EventKind.LinkChange;
-
     /// <summary>Nobody decides anything about it: its incident is over as soon as it is told.</summary>
     public static bool IsOnlyNoted(this EventKind kind) =>
         kind is EventKind.OutOfMemory or EventKind.MemoryFault or EventKind.LinkChange;

@@ -17,9 +17,6 @@ internal sealed partial class RaftMachine
     /// <summary>The own disk says that it takes nothing; set by the node machine.</summary>
     public required Func<bool> IsDiskStalled { get; init; }
 
-    /// <summary>The entry that the present group stands in.</summary>
-    public LogIndex GroupFrom => log.GroupFrom;
-
     /// <summary>The group as far as it is committed.</summary>
     public EquatableArray<Voter> CommittedVoters => log.VotersAt(CommitIndex);
 
