@@ -83,11 +83,11 @@ internal sealed class StartsMadeAnew(ProtocolOptions options, Hearing hearing) :
         foreach (var ((incident, handler), since) in master.Owed)
         {
             if (
-                NeedsSilence(incident, handler, chronicle)
+                MayBeBack(incident, handler, chronicle)
                 && IsHeardAtAll(chronicle.Log.Find(incident)!.Opened.Victim, took.Node)
             )
             {
-                // Be it by a late frame: it waits for the silence anew, and may be given up meanwhile (H4).
+                // Be it by a late frame: it waits for the silence anew, and may be given up meanwhile (H4). Peers may hear it for longer.
                 master.Owed.Remove((incident, handler));
             }
             else if (
@@ -133,7 +133,9 @@ internal sealed class StartsMadeAnew(ProtocolOptions options, Hearing hearing) :
         master.Present.Contains(handler)
         && chronicle.Log.Find(incident) is { Closed: null, Opened: var opened }
         && !chronicle.Log.IsForgotten(incident)
-        && !(MayBeBack(incident, handler, chronicle) && IsHeard(opened.Victim, node));
+        && !(MayBeBack(incident, handler, chronicle) && IsHeard(opened.Victim, node))
+        // Its next life may be heard through peers alone.
+        && !(IsFollowed(opened, chronicle) && chronicle.Running(opened.Victim) is not null);
 
     // Who has had another life since, or was only silent, may be heard again: a master that has stood still listens first.
     private static bool MayBeBack(IncidentId incident, string handler, Chronicle chronicle) =>
