@@ -407,6 +407,29 @@ public sealed class StandingOracleTests
         trace.Reports(new GrowingTries(Options), "times in a row").ShouldBe(isReported);
     }
 
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void Try_CutShortByAnotherWitnessesWord_IsReportedUnlessTheMasterWasBack(bool wasBack, bool isReported)
+    {
+        var trace = Founded();
+
+        // The first try may be short.
+        Stand(WordsOf(B, A));
+        Stand(WordsOf(B, A));
+        Stand(WordsOf(C, A), isBack: wasBack);
+        trace.Reports(new RefusedTries(Options, new RelayedCopies()), "too little").ShouldBe(isReported);
+
+        void Stand(Words words, bool isBack = false)
+        {
+            (isBack ? trace.After(0.001).Start(A, tag: 8) : trace).After(0.001).Raise(words);
+            var word = new Report(words, trace.Now, null);
+            Run(trace, B, new Input.Woke())
+                .Decide(B, new Effect.Note(new Fact.RoleChanged(RaftRole.PreCandidate, new Term(1))))
+                .Send(B, C, new Message.PreVote(new Term(2), DiskOf(B), new LogIndex(1), new Term(1), word));
+        }
+    }
+
     private static void Says(Trace trace, string? says, long lastIndex)
     {
         var ask = new Message.PreVote(new Term(2), DiskOf(C), new LogIndex(lastIndex), new Term(1), null);

@@ -5,7 +5,7 @@ namespace ClusterRas.Simulator.Oracles;
 
 /// <summary>L4, after a no: who stands because of its master's last words and is refused at its first try asks again after its turn, and gives
 /// every later try its whole time (ADR 52). Its yes to another begins that turn anew (ADR 63).</summary>
-/// <remarks>Judged when it does ask again with the same word, which shows that its reason has lasted.</remarks>
+/// <remarks>Judged when it does ask again because of the same death, which shows that its reason has lasted.</remarks>
 internal sealed class RefusedTries(ProtocolOptions options, RelayedCopies copies) : IOracle
 {
     // Clocks drift.
@@ -53,13 +53,26 @@ internal sealed class RefusedTries(ProtocolOptions options, RelayedCopies copies
                 when send.SaidBy(sighting.Node).Message is Message.PreVote ask
                     && here.Asked.Add(ask)
                     && here.Question.Take() is { } question:
-                var hasLasted = ask.Because?.Id == here.Reason;
-                (here.IsByWord, here.Reason) = (ask.Because is not null, ask.Because?.Id);
-                return here.IsByWord && hasLasted ? WhyNot(sighting.Node, question) : null;
+                var isSameDeath = IsSameDeath(here.Reason, ask.Because?.Words, chronicle);
+                (here.IsByWord, here.Reason) = (ask.Because is not null, ask.Because?.Words);
+                return isSameDeath ? WhyNot(sighting.Node, question) : null;
             default:
                 return null;
         }
     }
+
+    // Another witness's word gives no new try; a victim that is back and dies again does.
+    private static bool IsSameDeath(Words? before, Words? now, Chronicle chronicle) =>
+        before is not null
+        && now is not null
+        && (
+            before.Id == now.Id
+            || (
+                MapHistory.VictimOf(before, chronicle.Shape.Topology) is { } victim
+                && MapHistory.VictimOf(now, chronicle.Shape.Topology) == victim
+                && chronicle.LastBoot(victim)?.At <= chronicle.Words.GetValueOrDefault(before.Id)?.SaidAt
+            )
+        );
 
     private static string? WhyNot(NodeId node, Question asks) =>
         asks.At > asks.By
@@ -140,8 +153,8 @@ internal sealed class RefusedTries(ProtocolOptions options, RelayedCopies copies
         /// <summary>Its last question is known to have carried a word.</summary>
         public bool IsByWord { get; set; }
 
-        /// <summary>That word. Another one may be of the master's next death.</summary>
-        public ReportId? Reason { get; set; }
+        /// <summary>That word.</summary>
+        public Words? Reason { get; set; }
 
         /// <summary>For a pre-vote, in this step.</summary>
         public bool IsAsked { get; set; }
