@@ -1,3 +1,4 @@
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
@@ -9,7 +10,13 @@ internal static class ClaimWindow
     public static readonly TimeSpan UvbSlack = TimeSpan.FromSeconds(40);
 
     // No life tunes it.
-    private static readonly TimeSpan Default = new ProtocolOptions().WindowDefault;
+    private static readonly TimeSpan Default = TimeSpan.FromMilliseconds(ClusterOption.WindowDefaultMs.Default);
 
     public static TimeSpan Of(Words first) => first.WindowMs is { } ms ? TimeSpan.FromMilliseconds(ms) : Default;
+
+    /// <summary>For how long after it was said a word is believed against the heartbeats of its victim.</summary>
+    public static TimeSpan BelievedFor(Words words) =>
+        words.Kind == EventKind.Panic
+            ? Of(words) + TimeSpan.FromSeconds(10)
+            : (Of(words) * 2) + TimeSpan.FromSeconds(60);
 }

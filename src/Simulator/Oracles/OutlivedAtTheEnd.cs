@@ -92,8 +92,6 @@ internal sealed class OutlivedAtTheEnd(ProtocolOptions options) : IOracle
     // An entry says how old a word was when it was appended, and is counted from when it was read: that may be much later.
     private bool IsLongOver(Words words, LogIndex index, TimeSpan started, TimeSpan by, Chronicle chronicle) =>
         chronicle.Words.TryGetValue(words.Id, out var word)
-        && (word.SaidAt > started ? word.SaidAt : started) + BelievedFor(words) < by
-        && readAt.GetValueOrDefault(index) + BelievedFor(words) < by;
-
-    private TimeSpan BelievedFor(Words words) => TrueRefutations.BelievedFor(words.Kind, words.WindowMs, options);
+        && (word.SaidAt > started ? word.SaidAt : started) + ClaimWindow.BelievedFor(words) < by
+        && readAt.GetValueOrDefault(index) + ClaimWindow.BelievedFor(words) < by;
 }

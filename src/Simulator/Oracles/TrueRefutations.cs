@@ -16,13 +16,6 @@ internal sealed class TrueRefutations(ProtocolOptions options) : IOracle
 
     public string Name => "L5";
 
-    /// <summary>For how long after it was said a word is believed against the heartbeats of its victim.</summary>
-    public static TimeSpan BelievedFor(EventKind kind, long? windowMs, ProtocolOptions options)
-    {
-        var window = windowMs is { } ms ? TimeSpan.FromMilliseconds(ms) : options.WindowDefault;
-        return kind == EventKind.Panic ? window + TimeSpan.FromSeconds(10) : (window * 2) + TimeSpan.FromSeconds(60);
-    }
-
     public Topic Sees => Topic.Persist | Topic.Commit;
 
     public string? See(Sighting sighting, Chronicle chronicle)
@@ -69,7 +62,7 @@ internal sealed class TrueRefutations(ProtocolOptions options) : IOracle
     // Counted from the youngest word of the claim's last kind, which need not be the one that opened it: a panic may be
     // told long after a reboot that did not come, or after a forged word, and a node's older word of a panic may be heard
     // after its later word of a reboot. When it is committed, for only then are all words before it known.
-    private string? TooEarly(Entry entry, TimeSpan at, Chronicle chronicle)
+    private static string? TooEarly(Entry entry, TimeSpan at, Chronicle chronicle)
     {
         if (entry.Payload is not EntryPayload.Closed { Reason: CloseReason.Contradicted, Incident: var incident })
         {
@@ -87,7 +80,8 @@ internal sealed class TrueRefutations(ProtocolOptions options) : IOracle
         }
 
         var after = at - last.Max(words => chronicle.Words[words.Id].SaidAt);
-        return after < BelievedFor(last.Key, last.Min(words => words.WindowMs), options) - Hearing.Blur
+        return
+            after < ClaimWindow.BelievedFor(last.MinBy(static words => words.WindowMs ?? long.MaxValue)!) - Hearing.Blur
             ? $"incident {incident} is called contradicted by entry {entry.Index}, {after.TotalSeconds} s after a word of {last.Key}"
             : null;
     }

@@ -14,8 +14,9 @@ internal sealed class WordsThroughPeers(ProtocolOptions options, OpenRoads roads
     // Over any rail, in the place of the first one.
     private readonly RoadTable<Instant> toldAt = new();
     private Instant before;
-    private readonly NodeTable<List<(ReportId Word, NodeId To)>> leaving = new();
-    private readonly NodeTable<List<(Message Message, NodeId To)>> inDoubt = new();
+
+    // In this step: words and their answers by their id, errands as they are.
+    private readonly NodeTable<HashSet<(object What, NodeId To)>> leaving = new();
 
     public string Name => "L2";
 
@@ -29,10 +30,7 @@ internal sealed class WordsThroughPeers(ProtocolOptions options, OpenRoads roads
         {
             case Sighting.Started or Sighting.Stopped:
                 leaving.Remove(sighting.Node);
-                inDoubt.Remove(sighting.Node);
                 return null;
-            case Sighting.Took when inDoubt.Remove(sighting.Node, out var lost) && lost is [var first, ..]:
-                return $"{sighting.Node} has no road to {first.To}, and gives its {first.Message.GetType().Name} to nobody who hears him";
             case Sighting.Took took:
                 if (took.Input is Input.Arrived arrived)
                 {
@@ -41,9 +39,7 @@ internal sealed class WordsThroughPeers(ProtocolOptions options, OpenRoads roads
                     told = arrived.Frame.Message is Message.Heartbeat ? took.Now : told;
                 }
 
-                return leaving.Remove(took.Node, out var said) && said is [var (word, to), ..]
-                    ? $"{took.Node} has no road to {to}, and gives {(word.Witness == took.Node ? "" : "the answer to ")}{word} to nobody who hears him"
-                    : null;
+                return leaving.Remove(took.Node, out var left) && left.Count > 0 ? Lost(took.Node, left.First()) : null;
             case Sighting.Decided { Effect: Effect.Note { Fact: Fact.FrameDropped dropped } }:
                 // Of a peer that is not let in: nobody has told anything.
                 toldAt[sighting.Node, dropped.Link.Peer, default] = before;
@@ -61,20 +57,26 @@ internal sealed class WordsThroughPeers(ProtocolOptions options, OpenRoads roads
             case Sighting.Decided { Effect: Effect.Send { Frame.Message: Message.Relayed relayed } }:
                 var about =
                     (relayed.Inner as Message.Reporting)?.Report.Id ?? (relayed.Inner as Message.Answering)?.Report;
-                leaving.GetValueOrDefault(sighting.Node)?.Remove((about ?? default, relayed.Destination));
-                inDoubt.GetValueOrDefault(sighting.Node)?.Remove((relayed.Inner, relayed.Destination));
+                leaving
+                    .GetValueOrDefault(sighting.Node)
+                    ?.Remove(((object?)about ?? relayed.Inner, relayed.Destination));
                 return null;
-            case Sighting.Decided { Effect: Effect.Send send } decided
-                when IsErrand(send.Frame.Message) && IsOnlyBehindAPeer(decided, send.Link.Peer):
-                // Once for both rails.
-                inDoubt[decided.Node] =
-                [
-                    .. (inDoubt.GetValueOrDefault(decided.Node) ?? []).Union([(send.Frame.Message, send.Link.Peer)]),
-                ];
+            case Sighting.Decided { Effect: Effect.Send send } decided when IsErrand(send.Frame.Message):
+                Await(decided, send.Frame.Message, send.Link.Peer);
                 return null;
             default:
                 return null;
         }
+    }
+
+    private static string Lost(NodeId node, (object What, NodeId To) lost)
+    {
+        var what = lost.What switch
+        {
+            ReportId word => word.Witness == node ? $"{word}" : $"the answer to {word}",
+            var errand => $"its {errand.GetType().Name}",
+        };
+        return $"{node} has no road to {lost.To}, and gives {what} to nobody who hears him";
     }
 
     private static bool IsErrand(Message message) =>
@@ -85,11 +87,11 @@ internal sealed class WordsThroughPeers(ProtocolOptions options, OpenRoads roads
                 or Message.HandlerAnswer
                 or Message.Releasing;
 
-    private void Await(Sighting.Decided decided, ReportId word, NodeId to)
+    private void Await(Sighting.Decided decided, object what, NodeId to)
     {
         if (IsOnlyBehindAPeer(decided, to))
         {
-            (leaving[decided.Node] = leaving.GetValueOrDefault(decided.Node) ?? []).Add((word, to));
+            (leaving[decided.Node] = leaving.GetValueOrDefault(decided.Node) ?? []).Add((what, to));
         }
     }
 
