@@ -35,6 +35,7 @@ internal sealed class Chronicle
         disks = new DiskImage?[shape.NodeCount];
         running = new NodeIdentity?[shape.NodeCount];
         Groups = new GroupHistory(shape.NodeCount);
+        Maps = new MapHistory(shape.Topology);
     }
 
     /// <summary>The control group as each log has it.</summary>
@@ -43,7 +44,7 @@ internal sealed class Chronicle
     public Shape Shape { get; }
 
     /// <summary>The maps that were applied.</summary>
-    public MapHistory Maps { get; } = new();
+    public MapHistory Maps { get; }
 
     /// <summary>Who was awaited when a master had died, and for how long.</summary>
     public Successions Successions { get; } = new();
@@ -103,6 +104,13 @@ internal sealed class Chronicle
                 ?.Life
         : null;
 
+    /// <summary>The tag of a word; 0 also where it is near none that its victim has had, as it is the fraction of somebody else's timeout.</summary>
+    public int TagOf(Words words) =>
+        MapHistory.VictimOf(words, Shape.Topology) is { } victim
+        && Boots(victim).All(boot => Math.Abs(boot.Life.Tag - words.Tag) is > 8 and < Life.TagMax - 8)
+            ? 0
+            : words.Tag;
+
     /// <summary>When a word was said at the latest, for all its witness knows: of one that it kept through a reboot, only that it is older than that boot.</summary>
     public TimeSpan LatestSaidAt(CaughtWord word) =>
         LastBoot(word.Node) is { } boot && boot.At > word.SaidAt ? boot.At : word.SaidAt;
@@ -113,10 +121,9 @@ internal sealed class Chronicle
     /// <summary>Up to where the agent's present or last run at a node knows the log to be committed.</summary>
     public LogIndex CommitIndex(NodeId node) => commitIndexes[node.Value];
 
-    /// <summary>The word is about a node that some committed map has not, or none ever had.</summary>
+    /// <summary>Some map that was in force since the word was said has nobody whom it is about.</summary>
     public bool WasNobodys(ReportId id) =>
-        words.TryGetValue(id, out var word)
-        && (MapHistory.VictimOf(word.Report.Words, Shape.Topology) is null || Maps.WasNobodys(word.Report.Words));
+        words.TryGetValue(id, out var word) && Maps.WasNobodys(word.Report.Words, word.SaidAt);
 
     /// <summary>Its witness had no room for it once, knows it no more, and takes what the kernel shows again for news (S12).</summary>
     public bool WasShed(ReportId word) => shed.Contains(word);

@@ -42,6 +42,9 @@ internal sealed class IncidentStory(Entry entry, EntryPayload.Opened opened)
 /// <summary>The committed entries of the cluster, each as it was first said to be committed.</summary>
 internal sealed class CommittedLog
 {
+    /// <summary>Of one incident. As the design has it, and not as the core does.</summary>
+    public const int WordsStoredMax = 64;
+
     private readonly List<(Entry? Entry, TimeSpan At)> entries = [];
     private readonly List<Entry> fresh = [];
     private readonly HashSet<Term> terms = [];
@@ -101,7 +104,7 @@ internal sealed class CommittedLog
 
     /// <summary>It stores no more words; those that come are answered all the same.</summary>
     public bool IsFull(IncidentId incident) =>
-        evidence.TryGetValue(incident, out var words) && words.Count >= Incident.EvidenceMax;
+        evidence.TryGetValue(incident, out var words) && words.Count >= WordsStoredMax;
 
     /// <summary>It was closed, and some node keeps it no more: a word of it that is said again is a new one there (S12).</summary>
     public bool IsForgotten(IncidentId incident) => forgotten.Contains(incident);

@@ -5,13 +5,17 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Simulator;
 
 /// <summary>The maps that were committed, as the nodes say, and with which each node runs. Judges nothing.</summary>
-internal sealed class MapHistory
+/// <param name="first">With which all begin.</param>
+internal sealed class MapHistory(Topology first)
 {
     private static readonly ConditionalWeakTable<string, TopologyReading> Readings = [];
 
     private readonly SortedDictionary<long, EntryPayload.MapChanged> committed = [];
     private readonly Dictionary<NodeId, long> runs = [];
-    private readonly HashSet<NodeId> goByFile = [];
+    private readonly NodeTable<Topology> inForce = new();
+
+    // When a process last had each of the others.
+    private readonly Dictionary<Topology, TimeSpan> givenUp = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>The newest that was committed; null: none was.</summary>
     public EntryPayload.MapChanged? Newest => committed.Count > 0 ? committed[committed.Keys.Max()] : null;
@@ -40,16 +44,22 @@ internal sealed class MapHistory
             : null;
 
     /// <summary>The map with which a node runs has another node.</summary>
-    public bool Knows(NodeId node, NodeId other) =>
-        goByFile.Contains(node) || Find(VersionAt(node))?.Former.Any(former => former.Node == other) != true;
+    public bool Knows(NodeId node, NodeId other) => inForce.GetValueOrDefault(node, first).FindNode(other) is not null;
 
     /// <summary>The map with which a node runs has the victim of these words, at the address that they name.</summary>
-    public bool KnowsVictim(NodeId node, Words words, Topology first) =>
-        HasVictim((goByFile.Contains(node) ? null : Read(Find(VersionAt(node))?.Text)) ?? first, words);
+    public bool KnowsVictim(NodeId node, Words words) => HasVictim(inForce.GetValueOrDefault(node, first), words);
 
-    /// <summary>Some map that was committed has nobody whom these words are about.</summary>
-    public bool WasNobodys(Words words) =>
-        committed.Values.Any(change => Read(change.Text) is { } map && !HasVictim(map, words));
+    /// <summary>The newest map, or one with which a process has run since then, has nobody whom these words are about.</summary>
+    public bool WasNobodys(Words words, TimeSpan since) =>
+        !HasVictim(Read(Newest?.Text) ?? first, words)
+        || inForce.All.Any(run => !HasVictim(run.Value, words))
+        || givenUp.Any(map => map.Value >= since && !HasVictim(map.Key, words));
+
+    /// <summary>The newest committed map that has this node has it at addresses that are not its machine's.</summary>
+    public bool IsMisaddressed(NodeId node) =>
+        committed.Values.Select(change => Read(change.Text)?.FindNode(node)).LastOrDefault(one => one is not null)
+            is { } listed
+        && listed.Dies[0].Eid != first[node].Dies[0].Eid;
 
     /// <summary>Whom words are about, by a map that has them all; null: nobody.</summary>
     public static NodeId? VictimOf(Words words, Topology map) =>
@@ -78,16 +88,18 @@ internal sealed class MapHistory
     private static bool HasVictim(Topology map, Words words) =>
         VictimOf(words, map) is { } victim && map.FindNode(victim) is not null;
 
-    private void Start(Sighting.Started started)
+    private void GiveUp(Sighting sighting)
     {
-        var map = Of(started.State);
-        runs[started.Node] = map?.Version ?? 0;
-        goByFile.Remove(started.Node);
-        if (map?.Former.Any(former => former.Node == started.Node) == true)
+        if (inForce.Remove(sighting.Node, out var map))
         {
-            // Who is in the map no more starts with its file's, which has all.
-            goByFile.Add(started.Node);
+            givenUp[map] = sighting.At;
         }
+    }
+
+    private void Run(Sighting sighting, Topology map, long version)
+    {
+        GiveUp(sighting);
+        (inForce[sighting.Node], runs[sighting.Node]) = (map, version);
     }
 
     public void Take(Sighting sighting)
@@ -95,7 +107,10 @@ internal sealed class MapHistory
         switch (sighting)
         {
             case Sighting.Started started:
-                Start(started);
+                Run(started, started.Map ?? first, Of(started.State)?.Version ?? 0);
+                break;
+            case Sighting.Stopped:
+                GiveUp(sighting);
                 break;
             case Sighting.Decided { Effect: Effect.Committed effect }:
                 foreach (var entry in effect.Entries)
@@ -108,8 +123,7 @@ internal sealed class MapHistory
 
                 break;
             case Sighting.Decided { Effect: Effect.MapTaken taken }:
-                runs[sighting.Node] = taken.Version;
-                goByFile.Remove(sighting.Node);
+                Run(sighting, taken.Map, taken.Version);
                 break;
             default:
                 break;

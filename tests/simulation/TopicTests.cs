@@ -45,6 +45,7 @@ public sealed class TopicTests
             .All(new ProtocolOptions())
             .UnionBy(Judges.OfAnyRhythm(new ProtocolOptions()), oracle => oracle.GetType())
             .Select(oracle => oracle.GetType())
+            .Append(typeof(TrueTuning))
             .ShouldBe(
                 typeof(IOracle).Assembly.GetTypes().Where(type => type.IsClass && type.IsAssignableTo(typeof(IOracle))),
                 ignoreOrder: true

@@ -119,10 +119,30 @@ internal abstract partial record Fault
         }
     }
 
+    /// <summary>The next witness that has told its master how a word ended is cut off before it can read that in the log.</summary>
+    internal sealed record CutOffAtAnEnding(TimeSpan At, TimeSpan For) : Fault(At)
+    {
+        internal override string Kind => "cut off at an ending";
+
+        internal override TimeSpan Lasts => For;
+
+        // The cut brings its own.
+        internal override Unrest Unrest => Unrest.None;
+
+        internal override bool Begin(Cluster cluster)
+        {
+            cluster.Next.Ending.Await(witness => cluster.BeginNow(Cut.Isolate(cluster.Plan.Shape, witness, For)));
+            return true;
+        }
+    }
+
     /// <summary>Whoever starts a handler next stands still before that leaves the process, for about as long as a master may without losing its
     /// place: the start comes back as too old, and nobody else makes it.</summary>
     internal sealed record HeldStart(TimeSpan At, TimeSpan For) : Fault(At)
     {
+        /// <summary>One for a task that waits for memory, and not for an incident.</summary>
+        public bool IsForMemory { get; init; }
+
         internal override string Kind => "held start";
 
         // As above.
@@ -130,7 +150,8 @@ internal abstract partial record Fault
 
         internal override bool Begin(Cluster cluster)
         {
-            cluster.Next.Start.Await(node => cluster.BeginNow(new Pause(default, node, For, BeforeEffects: true)));
+            var start = IsForMemory ? cluster.Next.Reclaim : cluster.Next.Start;
+            start.Await(node => cluster.BeginNow(new Pause(default, node, For, BeforeEffects: true)));
             return true;
         }
     }

@@ -28,6 +28,9 @@ internal abstract partial record Fault
         /// <summary>True: drawn as the master's; by now the node has a name.</summary>
         public bool IsOfMaster { get; init; } = Node is null;
 
+        /// <summary>Somebody else has armed a kernel without a tag, with a fraction of a second that is near none of its tags.</summary>
+        public bool HasFraction { get; init; }
+
         internal override string Kind => IsOfMaster ? "panic of the master" : "panic";
 
         internal override TimeSpan Lasts => Ms(WindowMs) + (RebootAfter ?? default);
@@ -37,7 +40,8 @@ internal abstract partial record Fault
         protected override bool Begin(Cluster cluster, Host host)
         {
             var ran = host.Kernel is { Runs: true };
-            host.Kernel?.Panic(WindowMs, RebootAfter);
+            var fractionMs = host.Life.Tag < 500 ? 750 : 250;
+            host.Kernel?.Panic(WindowMs + (HasFraction ? fractionMs : 0), RebootAfter);
             return ran;
         }
     }

@@ -27,6 +27,26 @@ internal abstract partial record Fault
         }
     }
 
+    /// <summary>A map is applied of which only the first half has come.</summary>
+    internal sealed record TornMap(TimeSpan At, NodeId? Node) : OfNode(At, Node)
+    {
+        internal override string Kind => "torn map";
+
+        internal override Unrest Unrest => Unrest.None;
+
+        protected override bool Begin(Cluster cluster, Host host)
+        {
+            if (host.Process?.Map?.Topology is not { } map)
+            {
+                return false;
+            }
+
+            var whole = MapEdit.Wish(map, map, (ulong)At.Ticks);
+            cluster.Operator.Try(whole with { Text = whole.Text[..(whole.Text.Length / 2)] }, host.Node);
+            return true;
+        }
+    }
+
     /// <summary>A daemon that is told to stop sees that it leads, and wishes a successor for that term. Its end is a fault of its own.</summary>
     /// <param name="After">From the look to the wish.</param>
     internal sealed record LeavingMaster(TimeSpan At, NodeId? Node, TimeSpan After) : OfNode(At, Node)

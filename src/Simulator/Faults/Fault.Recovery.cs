@@ -124,6 +124,26 @@ internal abstract partial record Fault
         }
     }
 
+    /// <summary>Two operators, of whom each finds one voter cut off from all others, recover it. Then the cuts end.</summary>
+    internal sealed record RecoveredApart(TimeSpan At, TimeSpan For, NodeSet Halves) : Fault(At)
+    {
+        internal override string Kind => "recovered apart";
+
+        internal override TimeSpan Lasts => For;
+
+        internal override bool Begin(Cluster cluster)
+        {
+            var all = NodeSet.All(cluster.Plan.Shape.NodeCount);
+            foreach (var half in Halves.Nodes())
+            {
+                cluster.BeginNow(Cut.Isolate(cluster.Plan.Shape, half, For));
+                cluster.Operator.Recover([.. all.Without(NodeSet.One(half)).Nodes()], At + For, static () => { });
+            }
+
+            return true;
+        }
+    }
+
     /// <summary>A majority of the voters is destroyed, and operators recover the rest. The machines get new disks; one comes back with its
     /// old disk first, and is refused.</summary>
     /// <remarks>Struck only where what is committed is on a disk that is left: only then must every promise hold.</remarks>

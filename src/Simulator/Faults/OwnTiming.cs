@@ -71,6 +71,10 @@ internal static class OwnTiming
         }
     }
 
+    /// <summary>The rhythms of a name that is known to be one.</summary>
+    public static TimingProfile Of(string name) =>
+        Find(name) ?? throw new ArgumentException($"no map may have the timing {name}", nameof(name));
+
     private static TimingProfile Draw(Prng chance)
     {
         while (true)

@@ -140,20 +140,15 @@ internal sealed class ExactRelease : IOracle
                 : $"{freed.Node} goes on from {freed.Kind}, but nobody there acked it";
         }
 
-        if (chronicle.Maps.WasOut(freed.Node))
-        {
-            // While it was in no map its word was about nobody, and was answered so (F5).
-            return null;
-        }
-
         // All claims of one boot have one number at a witness: an answer that its kernel never fetched for the reboot
         // frees the panic that follows. Whether the ack itself was right is judged where it is written (D2).
         var said = chronicle.Words.Values.Any(word =>
             word.Node == freed.By
             && word.Report.Words.Kind.IsFatal()
-            && (word.Report.Words.Tag == 0 || word.Report.Words.Tag == freed.Life.Tag)
+            && (chronicle.TagOf(word.Report.Words) == 0 || word.Report.Words.Tag == freed.Life.Tag)
             && IsAbout(word.Report.Words, freed.Node, chronicle)
-            && IsCommitted(word.Report.Id, freed.Node, chronicle)
+            // While it was in no map its word was about nobody, and was answered so (F5).
+            && (IsCommitted(word.Report.Id, freed.Node, chronicle) || chronicle.WasNobodys(word.Report.Id))
         );
         return said
             ? null

@@ -71,7 +71,7 @@ internal sealed class FreshDeaths : IOracle
         // A life that is over takes all as evidence (F4), and of a word that was kept through a reboot nobody knows the age.
         return
             entry.Payload is EntryPayload.Reported { Incident: var incident }
-            && words.Tag == 0
+            && chronicle.TagOf(words) == 0
             && words.VictimBoot == default
             && claims.TryGetValue((incident, entry.Term), out var claim)
             && saidAt > claim.EndsAt + Doubt(appends, words.Id.Witness, chronicle)

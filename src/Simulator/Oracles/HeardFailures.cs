@@ -2,10 +2,12 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Oracles;
 
-/// <summary>H3: a handler whose failure has reached the master soon after its start is not waited for until it is late.</summary>
+/// <summary>H3: a handler whose failure has reached the master soon after its start is not waited for until it is late; nor one that has left the only
+/// node that ever had it (H1).</summary>
 internal sealed class HeardFailures(RelayedCopies copies) : IOracle
 {
     private readonly Dictionary<(IncidentId Incident, string Handler, Term Term), Run> runs = [];
+    private readonly Dictionary<string, NodeSet> places = [];
     private Run? justHeard;
 
     public string Name => "H";
@@ -18,10 +20,19 @@ internal sealed class HeardFailures(RelayedCopies copies) : IOracle
     {
         switch (sighting)
         {
+            case Sighting.Took { Input: Input.HandlersPresent present }:
+                justHeard = null;
+                foreach (var name in present.Names)
+                {
+                    places[name] = places.GetValueOrDefault(name).With(sighting.Node);
+                }
+
+                return null;
             case Sighting.Took took:
                 justHeard =
                     runs.Count > 0
-                    && copies.NewsIn(took) is Message.HandlerAnswer { Result.Outcome: HandlerOutcome.Failed } answer
+                    && copies.NewsIn(took) is Message.HandlerAnswer answer
+                    && IsTheEnd(answer.Result)
                     && chronicle.IsMaster(took.Node)
                     && answer.Term == chronicle.MasterTerm
                     && runs.GetValueOrDefault((answer.Incident, answer.Result.Handler, answer.Term))
@@ -44,6 +55,10 @@ internal sealed class HeardFailures(RelayedCopies copies) : IOracle
                 return null;
         }
     }
+
+    private bool IsTheEnd(HandlerResult result) =>
+        result.Outcome == HandlerOutcome.Failed
+        || (result.Outcome == HandlerOutcome.Absent && places.GetValueOrDefault(result.Handler).Count == 1);
 
     // Only where it is the one handler: beside another it may have been given up long before the verdict, for a witness with less time.
     private string? Judge(DiskWrite write)

@@ -105,8 +105,7 @@ internal sealed class HeldBack(RelayedCopies copies) : IOracle
 
     // The node knows the victim, and so does not believe that it is nobody's (M5).
     private static bool IsByAnotherMap(NodeId node, Message.Answering answer, CaughtWord word, Chronicle chronicle) =>
-        answer.Verdict == Verdict.UnknownVictim
-        && chronicle.Maps.KnowsVictim(node, word.Report.Words, chronicle.Shape.Topology);
+        answer.Verdict == Verdict.UnknownVictim && chronicle.Maps.KnowsVictim(node, word.Report.Words);
 
     // By this process, which took the first copy of the record itself (D1).
     private bool IsFirstTakenHere(CaughtWord word, Sighting.Took took, Chronicle chronicle) =>

@@ -150,7 +150,7 @@ internal sealed class HeldWords(ProtocolOptions options) : IOracle
                     && at <= to
                     && !isForgotten
                     && !written.Contains(word)
-                    && !stored.CountBy(pair => pair.Incident).Any(words => words.Value >= Incident.EvidenceMax)
+                    && !stored.CountBy(pair => pair.Incident).Any(words => words.Value >= CommittedLog.WordsStoredMax)
                 )
                 {
                     return word;

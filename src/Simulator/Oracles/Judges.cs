@@ -38,7 +38,8 @@ internal sealed class Judges
 
     /// <summary>Those whose promises hold in a life.</summary>
     public static Judges Sworn(FaultPlan plan) =>
-        FaultPlan.Has<Fault.LossyRecovery>(plan.Faults)
+        FaultPlan.Has<Fault.RecoveredApart>(plan.Faults) ? new(plan.Shape, new DriverRules(), new SeparateHalves())
+        : FaultPlan.Has<Fault.LossyRecovery>(plan.Faults)
             ? new(
                 plan.Shape,
                 new DriverRules(),
@@ -49,8 +50,10 @@ internal sealed class Judges
                 new UnkeptCommits(),
                 new RetiredNodes()
             )
-        : plan.IsRetimed ? new(plan.Shape, OfRetimed(plan))
-        : Sworn(plan.Shape, plan.Options);
+        : new(
+            plan.Shape,
+            [new TrueTuning(plan.Profile.Tuning), .. plan.IsRetimed ? OfRetimed(plan) : All(plan.Options)]
+        );
 
     // In one episode all have a quick rhythm again before anybody dies.
     private static IOracle[] OfRetimed(FaultPlan plan)
@@ -287,6 +290,9 @@ internal sealed class Judges
             new TrueVectors(hearing),
             new ReturnedNodes(),
             new WishesOfATerm(),
+            new TrueKinds(),
+            new SeparateHalves(),
+            new UnwrittenSnapshots(),
         ];
     }
 

@@ -107,7 +107,8 @@ internal sealed class OneAnswer : IOracle
         if (verdict == Verdict.UnknownVictim)
         {
             return incident is not null ? "an unknown victim has no incident"
-                : chronicle.Words.ContainsKey(report) && !chronicle.WasNobodys(report) ? "its victim is in every map"
+                : chronicle.Words.ContainsKey(report) && !chronicle.WasNobodys(report)
+                    ? "its victim is in every map since it was said"
                 : null;
         }
 

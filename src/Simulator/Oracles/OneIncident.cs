@@ -13,6 +13,7 @@ internal sealed class OneIncident : IOracle
     private static readonly TimeSpan Outlives = TimeSpan.FromSeconds(2) - Hearing.Blur;
 
     private readonly Dictionary<ReportId, (IncidentId Incident, LogIndex Index)> words = [];
+    private readonly Dictionary<ReportId, IncidentId> endings = [];
     private readonly HashSet<(IncidentId Incident, string Handler)> started = [];
     private readonly HashSet<IncidentId> alarmed = [];
     private readonly Dictionary<(NodeId Victim, Life Life, int Claim), LogIndex> claims = [];
@@ -63,18 +64,19 @@ internal sealed class OneIncident : IOracle
             EntryPayload.Opened opened => (
                 opened.Words is { } first
                     ? Placed(first.Id, new IncidentId(entry.Index), entry.Index, chronicle.Log)
-                        ?? Misplaced(first, opened, entry.Index, chronicle.Log)
+                        ?? Misplaced(first, opened, entry.Index, chronicle)
                     : null
             )
                 ?? SecondOf(entry, opened, chronicle)
                 ?? Announced(entry, opened, chronicle.Log)
                 ?? Numbered(opened, entry.Index, chronicle.Log),
             EntryPayload.Reported reported => Placed(reported.Words.Id, reported.Incident, entry.Index, chronicle.Log)
-                ?? Misplaced(reported.Words, chronicle.Log.Find(reported.Incident)?.Opened, entry.Index, chronicle.Log)
+                ?? Misplaced(reported.Words, chronicle.Log.Find(reported.Incident)?.Opened, entry.Index, chronicle)
                 ?? Outlived(reported, entry, chronicle)
                 ?? Contradicted(reported, entry, chronicle)
                 ?? Mixed(reported, entry, chronicle.Log)
                 ?? Refuted(reported, entry, chronicle),
+            EntryPayload.Released released => Ended(released),
             _ => null,
         };
 
@@ -95,7 +97,7 @@ internal sealed class OneIncident : IOracle
     }
 
     // F1, F2: words that say which life they are about stand in an incident of that life.
-    private static string? Misplaced(Words said, EntryPayload.Opened? opened, LogIndex index, CommittedLog log)
+    private static string? Misplaced(Words said, EntryPayload.Opened? opened, LogIndex index, Chronicle chronicle)
     {
         if (opened is null)
         {
@@ -106,10 +108,10 @@ internal sealed class OneIncident : IOracle
         var isOther =
             said.VictimBoot != default && life.Boot != default
                 ? said.VictimBoot != life.Boot
-                : said.Tag != 0
+                : chronicle.TagOf(said) != 0
                     && life.Tag != 0
                     && said.Tag != life.Tag
-                    && !IsOfADiskLongGone(said.Tag, opened.Victim, index, log);
+                    && !IsOfADiskLongGone(said.Tag, opened.Victim, index, chronicle.Log);
         return isOther
             ? $"{said.Id} is about the life {new Life(said.VictimBoot, said.Tag)} of {opened.Victim}, and entry {index} puts it to the life {life}"
             : null;
@@ -173,7 +175,17 @@ internal sealed class OneIncident : IOracle
         // By what was known before this entry: one that was forgotten may be told anew (S12).
         var isSecond = words.TryGetValue(word, out var first) && !log.IsForgotten(first.Incident);
         words[word] = (incident, index);
-        return isSecond ? $"{word} stands in the log twice, at {first.Index} and {index}" : null;
+        return isSecond ? $"{word} stands in the log twice, at {first.Index} and {index}"
+            : endings.TryGetValue(word, out var full) && full != incident && !log.IsForgotten(full)
+                ? $"{word} is put to incident {incident}, and has ended in {full}"
+            : null;
+    }
+
+    // A full incident does not store a word, but how it ended.
+    private string? Ended(EntryPayload.Released released)
+    {
+        endings[released.Report] = released.Incident;
+        return null;
     }
 
     private string? SecondOf(Entry entry, EntryPayload.Opened opened, Chronicle chronicle)
@@ -271,7 +283,7 @@ internal sealed class OneIncident : IOracle
             return false;
         }
 
-        if (second.Words is null || second.Words.Tag != 0 || second.Words.VictimBoot != default)
+        if (second.Words is null || chronicle.TagOf(second.Words) != 0 || second.Words.VictimBoot != default)
         {
             var life = LifeOf(first, secondIndex, chronicle.Log);
             return life.Tag != 0

@@ -96,7 +96,7 @@ internal sealed class OneMap : IOracle
 
         if (MapHistory.Read(change.Text) is not { } map)
         {
-            return null;
+            return $"{node} commits map version {change.Version}, which is no map";
         }
 
         var first = chronicle.Shape.Topology;

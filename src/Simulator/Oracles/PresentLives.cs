@@ -81,7 +81,7 @@ internal sealed class PresentLives : IOracle
 
     // A word without a tag or boot says no life, and is told by its time alone (section 13).
     private string? Judge(Sighting stands, Report word, Chronicle chronicle) =>
-        (word.Words.Tag != 0 || word.Words.VictimBoot != default)
+        (chronicle.TagOf(word.Words) != 0 || word.Words.VictimBoot != default)
         && hears.TryGetValue(stands.Node, out var heard)
         && MapHistory.VictimOf(word.Words, chronicle.Shape.Topology) == heard.Master
         && leadsSince.TryGetValue(heard.Master, out var since)

@@ -38,13 +38,7 @@ internal sealed class PromptCommit : IOracle
             } when chronicle.WasNobodys(done.Report):
                 // A node that left the map (F5): nothing is committed of it, nor let go where the device was opened anew meanwhile.
                 answered.Add(done.Report);
-                if (
-                    !chronicle.Maps.KnowsVictim(
-                        sighting.Node,
-                        chronicle.Words[done.Report].Report.Words,
-                        chronicle.Shape.Topology
-                    )
-                )
+                if (!chronicle.Maps.KnowsVictim(sighting.Node, chronicle.Words[done.Report].Report.Words))
                 {
                     nobodys.Add(done.Report);
                 }

@@ -62,6 +62,7 @@ internal sealed class PromptQuestions(ProtocolOptions options) : IOracle
 
     private bool IsOwed(Sighting asks, Succession succession, Chronicle chronicle) =>
         chronicle.Faults.Count(static fault => fault is Fault.Panic) == 1
+        && !chronicle.Maps.IsMisaddressed(succession.Master)
         && chronicle.Faults.All(fault =>
             fault is Fault.Handover or Fault.Series or Fault.ForgedRecord or Fault.Panic or Fault.NewFiles
             || fault is Fault.Apply { Act: MapAct.Misaddress or MapAct.Readdress }

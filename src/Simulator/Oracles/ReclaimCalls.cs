@@ -80,6 +80,14 @@ internal sealed class ReclaimCalls : IOracle
             {
                 present = now.Names;
             }
+            else if (took.Input is Input.Returned { Effect: Effect.StartHandler { Call: var call } })
+            {
+                // It has not run, and has what is left of the time.
+                if (call is { Incident.Index.Value: < 0, Words.Id: var task } && IsWaiting(task, took.Now))
+                {
+                    Owed.Add(call.Handler);
+                }
+            }
             else if (
                 took.Input
                     is Input.Raised
@@ -114,5 +122,8 @@ internal sealed class ReclaimCalls : IOracle
                 }
             }
         }
+
+        private bool IsWaiting(ReportId task, Instant now) =>
+            !LetGo.Contains(task) && AckBy.TryGetValue(task, out var by) && now < by;
     }
 }

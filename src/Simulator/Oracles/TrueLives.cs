@@ -106,7 +106,7 @@ internal sealed class TrueLives : IOracle
             IsKnown(registered, life, since)
             || (
                 life == chronicle.LastBoot(victim)?.Life
-                && IsKnown(word.Report.Words.Tag == 0 ? here.Kept : here.Ever, life, since)
+                && IsKnown(chronicle.TagOf(word.Report.Words) == 0 ? here.Kept : here.Ever, life, since)
             )
         )
             ? life

@@ -32,6 +32,14 @@ internal sealed class NextSights(Chronicle chronicle)
                 : null
         );
 
+    /// <summary>Who starts one next for a task of its own that waits for memory.</summary>
+    public NextSight<NodeId> Reclaim { get; } =
+        new(static sighting =>
+            sighting is Sighting.Decided { Effect: Effect.StartHandler { Call.Incident.Index.Value: < 0 } }
+                ? sighting.Node
+                : null
+        );
+
     /// <summary>Who lets a waiter go next, and what is left of its window.</summary>
     public NextSight<(NodeId Node, TimeSpan Left)> Release { get; } =
         new(sighting =>
@@ -39,6 +47,16 @@ internal sealed class NextSights(Chronicle chronicle)
             && chronicle.Words.GetValueOrDefault(release.Report)?.Report.WindowEnds is { } ends
             && ends > now
                 ? (sighting.Node, ends - now)
+                : null
+        );
+
+    /// <summary>The witness of the next word whose ending somebody else appends.</summary>
+    public NextSight<NodeId> Ending { get; } =
+        new(static sighting =>
+            sighting is Sighting.Decided { Effect: Effect.Persist { Write.Append: [.., var last] } }
+            && last.Payload is EntryPayload.Released { Report.Witness: var witness }
+            && witness != sighting.Node
+                ? witness
                 : null
         );
 
@@ -101,7 +119,9 @@ internal sealed class NextSights(Chronicle chronicle)
         Seat.See(sighting);
         Heir.See(sighting);
         Start.See(sighting);
+        Reclaim.See(sighting);
         Release.See(sighting);
+        Ending.See(sighting);
         Term.See(sighting);
         Admission.See(sighting);
         Loss.See(sighting);
@@ -115,7 +135,9 @@ internal sealed class NextSights(Chronicle chronicle)
         Seat.Forget();
         Heir.Forget();
         Start.Forget();
+        Reclaim.Forget();
         Release.Forget();
+        Ending.Forget();
         Term.Forget();
         Admission.Forget();
         Loss.Forget();

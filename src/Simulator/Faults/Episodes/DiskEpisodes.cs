@@ -1,3 +1,4 @@
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Faults.Episodes;
@@ -20,7 +21,50 @@ internal static class DiskEpisodes
         StuckUnderATrickle,
         LostDiskUnderANewMaster,
         AllVotersWiped,
+        SnapshotsForAStalledDisk,
+        AnswerOfAFormerDisk,
     ];
+
+    // It is behind every log, and is sent one snapshot after the other (S12).
+    private static Episode SnapshotsForAStalledDisk(Cast cast) =>
+        new(
+            "snapshots for a stalled disk",
+            [
+                new Fault.StalledDisk(default, cast.Victim, cast.Between(22_000, 24_000)),
+                new Fault.Storm(default, cast.Between(20_000, 22_000), cast.Master, EventKind.LinkChange, 80),
+            ]
+        )
+        {
+            Tables = new TableLimits(1_000, 4, 2, 4),
+            CompactsAlone = NodeSet.One(cast.Master).With(cast.Witness),
+            Profile = TimingProfile.Default,
+            Fits = cast.Dice.Shape.NodeCount == 3,
+        };
+
+    // What a peer has passed on for the old one is held, and comes behind the hello of the new one (B5).
+    private static Episode AnswerOfAFormerDisk(Cast cast)
+    {
+        var lost = cast.Between(3_000, 3_100);
+        var others = cast.Dice.All.Nodes().Except([cast.Victim, cast.Witness]);
+        return new(
+            "answer of a former disk",
+            [
+                .. others.Select(node => Cast.Part(node, cast.Victim, lost)),
+                Cast.Part(cast.Witness, cast.Master, cast.Between(900, 1_500)) with
+                {
+                    At = lost - cast.Between(120, 150),
+                    OneWay = true,
+                    Holds = true,
+                },
+                new Fault.LostDisk(lost, cast.Victim, cast.Between(100, 200)),
+            ]
+        )
+        {
+            Profile = TimingProfile.Default,
+            Length = TimeSpan.FromSeconds(10),
+            Fits = cast.Dice.Shape.NodeCount == 5,
+        };
+    }
 
     // Only nodes without a seat can tell that this is no first start (B3). While a term waits for their disks they say no more than hello.
     private static Episode AllVotersWiped(Cast cast) =>

@@ -30,6 +30,8 @@ internal sealed record Episode(string Name, ImmutableArray<Fault> Faults)
         .. RecoveryEpisodes.All,
         .. PairEpisodes.All,
         .. MapEpisodes.All,
+        .. OwnTimingEpisodes.All,
+        .. CallEpisodes.All,
     ];
 
     private static readonly EpisodeLots Lots = new(Names);

@@ -21,7 +21,18 @@ internal static class LifeEpisodes
         KeptWordBesideAClaim,
         HeirOfAnOpenClaim,
         OldDeathFromBehindACut,
+        FractionForATag,
     ];
+
+    // Two lives die, and both timeouts end alike where a tag would stand (F3).
+    private static Episode FractionForATag(Cast cast)
+    {
+        var panic = new Fault.Panic(default, cast.Victim, 2_000, cast.Between(1_000, 3_000)) { HasFraction = true };
+        return new("fraction for a tag", [panic, panic with { At = cast.Between(12_000, 16_000) }])
+        {
+            Untagged = NodeSet.One(cast.Victim),
+        };
+    }
 
     // The only witness knows the age of its word, and is heard when the victim has long been back.
     private static Episode OldDeathFromBehindACut(Cast cast) =>

@@ -14,7 +14,22 @@ internal static class MapEpisodes
         WordBeforeItsAddress,
         GapInTheIds,
         BackAtOnce,
+        TornMap,
     ];
+
+    // It changes nothing, and the next one is taken (S10).
+    private static Episode TornMap(Cast cast) =>
+        new(
+            "torn map",
+            [
+                new Fault.TornMap(default, cast.Witness),
+                new Fault.Apply(cast.Between(2_000, 3_000), cast.Victim, MapAct.Move, default),
+            ]
+        )
+        {
+            Length = TimeSpan.FromSeconds(5),
+            Fits = cast.Dice.Shape.NodeCount <= 5,
+        };
 
     private static Episode NewcomerDies(Cast cast)
     {

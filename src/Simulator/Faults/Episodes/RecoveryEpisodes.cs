@@ -1,11 +1,24 @@
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Faults.Episodes;
 
-/// <summary>Episodes of a cluster that has been recovered before.</summary>
+/// <summary>Episodes of a cluster that is recovered more than once.</summary>
 internal static class RecoveryEpisodes
 {
-    public static readonly Func<Cast, Episode>[] All = [SecondRecovery, RecoveriesLongAgo];
+    public static readonly Func<Cast, Episode>[] All = [SecondRecovery, RecoveriesLongAgo, RecoveredApart];
+
+    // Each half has declared the other's disk lost; a third node meets both (R5).
+    private static Episode RecoveredApart(Cast cast) =>
+        new(
+            "recovered apart",
+            [new Fault.RecoveredApart(default, cast.Between(6_000, 8_000), NodeSet.One(cast.Master).With(cast.Victim))]
+        )
+        {
+            Profile = TimingProfile.Default,
+            Length = TimeSpan.FromSeconds(10),
+            Fits = cast.HasSpare && cast.Dice.Shape.NodeCount == 4,
+        };
 
     // The same nodes are lost twice, and then operators do more than the audit keeps: nothing else holds the first recovery in a snapshot.
     private static Episode RecoveriesLongAgo(Cast cast)

@@ -1,3 +1,4 @@
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Simulator.Faults.Episodes;
@@ -19,7 +20,97 @@ internal static class WordEpisodes
         UnderRepair,
         LastWordAtAFailedHandover,
         WordsForTheNextMaster,
+        ClaimWithoutAWindow,
+        FullIncidentForgotten,
+        EndedWordOfAFullIncident,
     ];
+
+    // Voters hold words of it that no book ever had, and one of them leads when the books have dropped it (S6).
+    private static Episode FullIncidentForgotten(Cast cast) =>
+        new(
+            "full incident forgotten",
+            [
+                .. Crowd(cast, Incident.EvidenceMax + 4),
+                new Fault.PowerCut(cast.Between(1_600, 1_700), cast.Victim, cast.Between(200, 500)),
+                .. Enumerable
+                    .Range(0, 3)
+                    .Select(turn => new Fault.Panic(
+                        Second(5 + (4 * turn)),
+                        cast.Victim,
+                        2_000,
+                        cast.Between(200, 500)
+                    )),
+                new Fault.Handover(cast.Between(19_000, 20_000), cast.Witness),
+            ]
+        )
+        {
+            Tables = new TableLimits(1_000, 1, 64, 1_024),
+            CompactsAlone = cast.Dice.All,
+            Untagged = default(NodeSet),
+            Profile = TimingProfile.Default,
+            Fits = cast.Dice.Shape.NodeCount == 3,
+        };
+
+    // The log has how it ended and not the word. Its witness never read that, and says it again after a boot: to a master that has started
+    // since, when the victim has another claim.
+    private static Episode EndedWordOfAFullIncident(Cast cast)
+    {
+        var (said, cut) = (cast.Between(2_500, 2_600), cast.Between(7_000, 8_000));
+        return new(
+            "ended word of a full incident",
+            [
+                .. Crowd(cast, Incident.EvidenceMax),
+                new Fault.Said(said, cast.Witness, cast.Victim, EventKind.KernelReboot, 8_000),
+                new Fault.CutOffAtAnEnding(said, cut),
+                new Fault.PowerCut(said + Second(1), cast.Victim, cast.Between(200, 500)),
+                .. cast
+                    .Followers.Append(cast.Master)
+                    .Where(voter => voter != cast.Witness)
+                    .Select(voter => new Fault.ProcessCrash(said + Second(3), voter, cast.Between(20, 100), 0)),
+                new Fault.Panic(said + Second(5), cast.Victim, 2_000, cast.Between(8_000, 9_000)),
+                new Fault.PowerCut(said + Second(6), cast.Witness, cast.Between(200, 500)),
+            ]
+        )
+        {
+            Fits = cast.Dice.Shape.NodeCount == 5,
+        };
+    }
+
+    // So many say within a second and a half that the victim reboots.
+    private static IEnumerable<Fault> Crowd(Cast cast, int count) =>
+        Enumerable
+            .Range(0, count)
+            .Select(_ => new Fault.Said(
+                cast.Between(0, 1_500),
+                cast.Dice.SomeOther(cast.Victim),
+                cast.Victim,
+                EventKind.KernelReboot,
+                8_000
+            ));
+
+    private static TimeSpan Second(int second) => TimeSpan.FromSeconds(second);
+
+    // It has the default one. The next word comes within that, just behind it, or when the first was contradicted (F3).
+    private static Episode ClaimWithoutAWindow(Cast cast)
+    {
+        var again = cast.Dice.Chance.Below(3) switch
+        {
+            0 => cast.Between(5_000, 34_000),
+            1 => cast.Between(38_000, 44_000),
+            _ => cast.Between(47_000, 50_000),
+        };
+        return new(
+            "claim without a window",
+            [
+                new Fault.Said(default, cast.Witness, cast.Victim, EventKind.Panic, 0),
+                new Fault.Said(again, cast.Master, cast.Victim, EventKind.Panic, 2_000),
+            ]
+        )
+        {
+            Length = again + TimeSpan.FromSeconds(3),
+            Fits = cast.Dice.Shape is { Uvb: false, NodeCount: <= 5 },
+        };
+    }
 
     // One master has called it silent, and the word that calls for its fence comes to the next one (H2, H3).
     private static Episode WordsForTheNextMaster(Cast cast)
@@ -146,15 +237,7 @@ internal static class WordEpisodes
         new(
             "panic into a full incident",
             [
-                .. Enumerable
-                    .Range(0, Incident.EvidenceMax - 1 + (int)cast.Dice.Chance.Below(6))
-                    .Select(_ => new Fault.Said(
-                        cast.Between(0, 1_500),
-                        cast.Dice.SomeOther(cast.Victim),
-                        cast.Victim,
-                        EventKind.KernelReboot,
-                        8_000
-                    )),
+                .. Crowd(cast, Incident.EvidenceMax - 1 + (int)cast.Dice.Chance.Below(6)),
                 new Fault.Panic(cast.Between(1_400, 3_000), cast.Victim, 4_000, cast.Between(1_000, 4_000)),
             ]
         );
