@@ -16,6 +16,7 @@ usage: ./x build            build everything, Release, warnings are errors
        ./x replay FILE...   what 'rasd --record FILE' has written, through the same core: does it decide the same again?
        ./x bench [name ...] run the benchmark in bench/NAME with its options; no name: list them
        ./x mutants [options] slips of the hand in src/Protocol, drawn by seed: which ones no test and no oracle notices
+       ./x reach [options]  which lines of src/Protocol the default sweep, or one with these options, never runs
        ./x native           build the native parts and run their own tests: under sanitizers, and for aarch64
        ./x check            what a change must pass: format, words, build, test
        ./x format           write C# as it is written here
@@ -425,6 +426,9 @@ case $verb in
         # A sweep of minutes also has time to be compiled anew for what it does most.
         [[ " $* " != *" --for "* ]] || export DOTNET_TieredCompilation=1
         build && DOTNET_GCgen0size=0xC000000 DOTNET_ReadyToRun=0 exec "$(program ClusterRas.Simulator)" "$@" ;;
+    reach)
+        find_sqlite
+        build && exec tests/simulation/reach/run "$@" ;;
     mutants)
         build && exec "$(program ClusterRas.Mutants)" "$@" ;;
     bench)
