@@ -57,6 +57,12 @@ public abstract record Message
 
         /// <summary>The speaker's wall clock, in ms since 1970, for people to compare; set where frames leave the core. Decides nothing. 0: not said.</summary>
         public long WallUnixMs { get; init; }
+
+        /// <summary>The sender's state, for display; set outside the core.</summary>
+        public PanicReportingState PanicReporting { get; init; }
+
+        /// <summary>The 32-bit ids of up to two cluster keys that the sender accepts; set outside the core. 0: none.</summary>
+        public ulong KeyIds { get; init; }
     }
 
     /// <summary>"Do you live? Nobody has told me so for a while." Through peers, and over every rail.</summary>

@@ -74,6 +74,9 @@ public sealed record NodeStatus(
     /// <summary>What the peers run, as far as they were heard directly in this process; by node.</summary>
     public EquatableArray<ProgramOfPeer> Programs { get; init; } = [];
 
+    /// <summary>Whether each node would report a panic; filled in by the daemon.</summary>
+    public PanicReportingStatus PanicReporting { get; init; } = PanicReportingStatus.None;
+
     /// <summary>What this node goes by until it begins anew; the map in force may have other timing.</summary>
     public ProtocolOptions Options { get; init; } = new();
 

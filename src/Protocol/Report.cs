@@ -17,6 +17,15 @@ public enum ReportDoor
 
     /// <summary>A drill of an operator; carried like a real one and always called a drill.</summary>
     Drill = 3,
+
+    /// <summary>A signed datagram from the victim's kernel module.</summary>
+    KernelModule = 4,
+
+    /// <summary>systemd-logind announced a shutdown of the witness itself.</summary>
+    Logind = 5,
+
+    /// <summary>A line in the witness's own kernel log.</summary>
+    KernelLog = 6,
 }
 
 /// <summary>Who waits for the answer; decides how early it must leave (protocol.md 3).</summary>

@@ -14,6 +14,9 @@ public sealed partial record IncidentBook
     /// <summary>The cluster and its first group; null: the log is empty.</summary>
     public Entry? Founding { get; init; }
 
+    /// <summary>The cluster's feature level: see <see cref="FeatureLevels"/>.</summary>
+    public int FeatureLevel { get; init; } = FeatureLevels.Initial;
+
     /// <summary>What the log says about the control group.</summary>
     public GroupRecord Group { get; init; } = GroupRecord.Empty;
 

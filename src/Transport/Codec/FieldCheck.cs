@@ -93,7 +93,7 @@ internal struct FieldCheck
         (EventKind)Choice((int)value, (int)EventKind.LinkChange, "kind");
 
     public ReportDoor Door(ClusterRas.Wire.V1.ReportDoor value) =>
-        (ReportDoor)Choice((int)value, (int)ReportDoor.Drill, "door");
+        (ReportDoor)Choice((int)value, (int)ReportDoor.KernelLog, "door");
 
     /// <summary>The vocabulary's zero is a real value, so the wire's numbers are one higher.</summary>
     public Waiter Waiter(ClusterRas.Wire.V1.Waiter value) =>

@@ -213,6 +213,12 @@ internal static class MessageReader
         {
             MapVersion = check.Index(wire.MapVersion, "map version").Value,
             TakesTurns = wire.TakesTurns,
+            // A state from a newer release must not cost the heartbeat.
+            PanicReporting =
+                wire.PanicReporting <= (uint)PanicReportingState.Failed
+                    ? (PanicReportingState)wire.PanicReporting
+                    : PanicReportingState.Unknown,
+            KeyIds = wire.KeyIds,
             // A clock that is wrong costs nobody a heartbeat: what is no time is as if it were not said.
             WallUnixMs = wire.WallUnixMs <= CodecLimits.UnixMsMax ? (long)wire.WallUnixMs : 0,
         };

@@ -210,6 +210,8 @@ internal static class MessageWriter
             MapVersion = (ulong)heartbeat.MapVersion,
             WallUnixMs = (ulong)heartbeat.WallUnixMs,
             TakesTurns = heartbeat.TakesTurns,
+            PanicReporting = (uint)heartbeat.PanicReporting,
+            KeyIds = heartbeat.KeyIds,
         };
         VectorFields.Write(heartbeat.Vector.AsSpan(), wire.Vector);
         return wire;

@@ -1,0 +1,18 @@
+namespace ClusterRas.Protocol;
+
+/// <summary>Cluster feature levels. A format is written only once the cluster has committed the level that introduces it.</summary>
+public static class FeatureLevels
+{
+    /// <summary>The formats of release 0.1.0.</summary>
+    public const int Initial = 1;
+
+    /// <summary>Reports name the kernel module, logind or the kernel log as their origin.</summary>
+    public const int HostOrigins = 2;
+
+    /// <summary>The highest level that this build supports.</summary>
+    public const int Supported = HostOrigins;
+
+    /// <summary>The origin to record at a cluster level: itself, or the one that every release accepts.</summary>
+    public static ReportDoor AtLevel(this ReportDoor origin, int level) =>
+        origin > ReportDoor.Drill && level < HostOrigins ? ReportDoor.Said : origin;
+}

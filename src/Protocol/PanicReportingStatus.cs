@@ -1,0 +1,56 @@
+using System.Collections.Immutable;
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>Whether a node's kernel module would report a panic, and if not, why.</summary>
+public enum PanicReportingState
+{
+    /// <summary>No heartbeat has carried a state: the node is down or runs an older release.</summary>
+    Unknown = 0,
+
+    /// <summary>The kernel reports on every rail and waits for the ack.</summary>
+    Armed = 1,
+
+    /// <summary>The kernel reports and waits for the ack, but not on every rail.</summary>
+    Degraded = 2,
+
+    /// <summary>The kernel reports but cannot receive the ack, so it does not wait for handlers.</summary>
+    SendOnly = 3,
+
+    /// <summary>The module source, or the panic kind, is not enabled in the node's configuration.</summary>
+    Disabled = 4,
+
+    /// <summary>The kernel module is not loaded.</summary>
+    ModuleMissing = 5,
+
+    /// <summary>No interface that leads to a peer supports netpoll.</summary>
+    NoNetpoll = 6,
+
+    /// <summary>No peer can receive the report: none has a route, a next-hop MAC address and the same cluster key.</summary>
+    NoPeers = 7,
+
+    /// <summary>A crash kernel is loaded without <c>crash_kexec_post_notifiers</c>, so panic notifiers never run.</summary>
+    CrashKernelFirst = 8,
+
+    /// <summary>Arming failed for another reason, which the node logs.</summary>
+    Failed = 9,
+}
+
+/// <summary>Panic reporting across the cluster, as one node sees it. For display; the core neither sets nor reads it.</summary>
+/// <param name="Nodes">This node's state and the last one heard from each peer.</param>
+/// <param name="LocalDetail">What limits this node's reporting, such as an interface and its error; empty: nothing.</param>
+/// <param name="Datagrams">Kernel datagrams received by this process, by result.</param>
+public sealed record PanicReportingStatus(
+    ImmutableDictionary<NodeId, PanicReportingState> Nodes,
+    string LocalDetail,
+    ImmutableSortedDictionary<string, long> Datagrams
+)
+{
+    /// <summary>Nothing is known.</summary>
+    public static PanicReportingStatus None { get; } =
+        new(ImmutableDictionary<NodeId, PanicReportingState>.Empty, "", ImmutableSortedDictionary<string, long>.Empty);
+
+    /// <summary>The state of one node.</summary>
+    public PanicReportingState Of(NodeId node) => Nodes.GetValueOrDefault(node);
+}
