@@ -7,7 +7,8 @@ usage() {
     cat <<'USAGE'
 usage: ./x build            build everything, Release, warnings are errors
        ./x test [part...]   build, run the test projects (those whose name has one of the parts)
-       ./x demo [options]   sixteen real nodes on this machine
+       ./x demo [options]   sixteen real nodes on this machine; --kernel: a real Linux guest panics and is acked
+       ./x e2e SUITE [...]  end-to-end tests with QEMU guests (tests/e2e/README.md; --help)
        ./x chaos [options]  sixteen real nodes whose links are cut while nodes panic (docs/chaos.md; --help)
        ./x containers       nodes in containers on a Docker engine of its own (docs/containers.md; --help)
        ./x sim [seed|...]   whole clusters by seed: a sweep (--for 8h), one life with its transcript, or where
@@ -207,6 +208,26 @@ compile_ahead() {
     unlock
 }
 
+# Builds only what the guest tests run: their driver, rasctl and the NativeAOT rasd.
+build_e2e() {
+    local project status=0 needed=(tests/e2e)
+    find_sqlite
+    find_dotnet
+    run 900 tests/e2e/prepare tools || return # includes the linker that NativeAOT needs
+    if [ "${X_BUILT:-}" != "$root" ]; then
+        [ -n "${CLUSTERRAS_RASCTL:-}" ] || needed+=(src/Ctl)
+        lock
+        fetch_page_packages
+        for project in "${needed[@]}"; do
+            run 1200 "${unprofiled[@]}" "$DOTNET" build "$project" -c Release -nologo -v q -clp:NoSummary -tl:off -nodeReuse:false \
+                -p:UseSharedCompilation=true "-p:SharedCompilationId=clusterras-$$" || { status=$?; break; }
+        done
+        rm -f "/tmp/clusterras-$$"
+        unlock
+    fi
+    [ "$status" = 0 ] && compile_ahead
+}
+
 # projects FOLDER: "name path" of each project of the solution below it.
 projects() {
     awk -F'"' -v folder="$1/" '/^Project\(/ { gsub(/\\/, "/", $6); if (index($6, folder) == 1) print $4, $6 }' ClusterRas.sln
@@ -396,6 +417,7 @@ verb=${1:-}
 case " $* " in *" -h "* | *" --help "*)
     case $verb in
         demo) exec demo/run --help ;;
+        e2e) exec tests/e2e/run --help ;;
         chaos) exec tests/chaos/run --help ;;
         containers) exec tests/integration/run --help ;;
     esac
@@ -406,7 +428,14 @@ case $verb in
     native) build && exec native/test ;;
     check) check; finish ;;
     format) find_dotnet; formatted format ;;
+    e2e)
+        [ $# -gt 0 ] || exec tests/e2e/run
+        build_e2e && exec tests/e2e/run "$@" ;;
     demo)
+        if [[ " $* " == *" --kernel "* ]]; then
+            build_e2e && exec demo/run "$@"
+            exit
+        fi
         find_sqlite
         build && compile_ahead && exec demo/run "$@" ;;
     chaos)
