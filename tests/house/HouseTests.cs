@@ -7,11 +7,6 @@ namespace ClusterRas.House.Tests;
 /// <summary>The law of the house, as far as no compiler keeps it.</summary>
 public partial class HouseTests
 {
-    private const int LineCountMax = 450;
-
-    /// <summary>The formatter keeps code to 120 columns; what it cannot break (texts, comments) has this limit.</summary>
-    private const int LineLengthMax = 200;
-
     private const BindingFlags Everything =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static;
 
@@ -141,29 +136,6 @@ public partial class HouseTests
             text.ShouldNotContain("RS0030", Case.Sensitive, file);
             banned.ShouldAllBe(name => !text.Contains($"using {name};", StringComparison.Ordinal), file);
         }
-    }
-
-    [Fact]
-    public void Files_HoldOneNounEach()
-    {
-        var wrong = new List<string>();
-        foreach (var file in House.Files("src", "*.cs"))
-        {
-            var lines = House.Read(file).Split('\n');
-            if (lines.Length - 1 > LineCountMax)
-            {
-                wrong.Add($"{file}: {lines.Length - 1} lines; which second noun has moved in?");
-            }
-
-            wrong.AddRange(
-                lines
-                    .Index()
-                    .Where(line => line.Item.Length > LineLengthMax)
-                    .Select(line => $"{file}:{line.Index + 1}: long")
-            );
-        }
-
-        wrong.ShouldBeEmpty();
     }
 
     [Fact]

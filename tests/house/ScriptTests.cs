@@ -103,8 +103,8 @@ public sealed class ScriptTests : IDisposable
                 100 killed masters, 1,000 words on mixed wires, full outboxes: 
             """.TrimEnd()
         );
-        end.ShouldContain("\nFAILED planted bugs: exit code 127\n");
-        end.ShouldEndWith("No such file or directory\n4 passed, 12 failed, 0 skipped\n");
+        end.ShouldContain("\nFAILED chaos: exit code 127\n");
+        end.ShouldEndWith("No such file or directory\n4 passed, 11 failed, 0 skipped\n");
     }
 
     [Fact]
@@ -127,19 +127,14 @@ public sealed class ScriptTests : IDisposable
     }
 
     [Fact]
-    public void Ci_ASuiteThatOnlyComputes_GivesWayToRealNodesAndIsCounted()
+    public void Ci_SuiteThatReportsTotals_IsCountedAndItsFailuresNamed()
     {
-        script.AddScript(
-            "tests/simulation/bugs/run",
-            Meet("bugs", "chaos") + "echo FAILED one; echo 700 passed, 1 failed, 0 skipped; exit 1"
-        );
-        script.AddScript("tests/chaos/run", Meet("chaos", "bugs") + "echo 20 passed, 0 failed, 0 skipped");
+        script.AddScript("tests/chaos/run", "echo FAILED one; echo 700 passed, 1 failed, 0 skipped; exit 1");
 
         var (_, output, _) = script.RunCi();
 
-        output.ShouldContain("\n--- planted bugs\nbugs 19\n");
-        output.ShouldContain("\nFAILED planted bugs: one\n");
-        output.ShouldMatch(@"\n720 passed, \d+ failed, 0 skipped\n$");
+        output.ShouldContain("\nFAILED chaos: one\n");
+        output.ShouldMatch(@"\n700 passed, \d+ failed, 0 skipped\n$");
     }
 
     [Fact]

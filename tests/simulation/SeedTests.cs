@@ -15,7 +15,7 @@ public sealed class SeedTests(ITestOutputHelper output)
     public void Seed_PlayedTwice_GivesTheSameTranscript(ulong seed) => TranscriptOf(seed).ShouldBe(TranscriptOf(seed));
 
     // The same lives each time, so that a change that breaks one is told from chance; fresh ones are played by
-    // ./x sim and, new with every commit, by .ci/run. Small clusters meet the same faults, and are played five times as fast.
+    // ./x sim. Small clusters meet the same faults, and are played five times as fast.
     [Theory]
     [InlineData(300, null)]
     [InlineData(1700, 3)]

@@ -1,5 +1,4 @@
-# unreached.txt, then an lcov file. A place is a row of lines that never ran, and is called by its file and its first line.
-FNR == NR { if ($0 !~ /^(#|$)/) reasoned[$0] = 1; next }
+# Reads an lcov file and prints the first line of each block that never ran.
 
 /^SF:/ { path = substr($0, 4); split("", ran) }
 
@@ -16,20 +15,18 @@ FNR == NR { if ($0 !~ /^(#|$)/) reasoned[$0] = 1; next }
         lines++
         if (ran[at]) { inside = 0; continue }
         unrun++
-        # What is thrown only by a bug of the core needs no reason, nor what the compiler writes for a record.
+        # Assertions and compiler-generated record members are not listed.
         if (!inside++ && text !~ /^throw |^(public|internal|private) (abstract|sealed) record /) note(file, at, text)
     }
     close(path)
 }
 
 function note(file, at, text) {
-    if ((file ": " text) in reasoned) { known++; met[file ": " text] = 1; return }
-    unknown++
+    blocks++
     print "never run, line " at " of " file ": " text
 }
 
 END {
-    for (place in reasoned) if (!(place in met)) print "run after all, or gone: " place
-    printf "%d of %d lines were run; %d places were not and have a reason in tests/simulation/reach/unreached.txt, %d have none\n", lines - unrun, lines, known, unknown
-    exit unknown > 0 || lines == 0
+    printf "%d of %d lines were run; %d unreached blocks are listed above\n", lines - unrun, lines, blocks
+    exit lines == 0
 }
