@@ -38,6 +38,15 @@ internal sealed record NodeOptions
     /// <summary>Kinds that are raised; all others are counted and dropped. None by default, as in sysSentry.</summary>
     public ImmutableHashSet<EventKind> EventsOn { get; init; } = [];
 
+    /// <summary>The enabled host sources.</summary>
+    public ImmutableHashSet<HostSource> Sources { get; init; } = [];
+
+    /// <summary>The kinds that host sources report: those of <c>--events</c> if it is given, otherwise all.</summary>
+    public ImmutableHashSet<EventKind> HostEvents { get; init; } = [.. EventWords.All.Select(known => known.Kind)];
+
+    /// <summary>Up to two cluster keys of 32 bytes. The first signs; both verify.</summary>
+    public ImmutableArray<ImmutableArray<byte>> ClusterKeys { get; init; } = [];
+
     /// <summary>Programs that react to events on this node.</summary>
     public ImmutableArray<ExecutableHandlerOptions> Handlers { get; init; } = [];
 

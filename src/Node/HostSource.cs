@@ -1,0 +1,14 @@
+namespace ClusterRas.Node;
+
+/// <summary>A source of events on an ordinary Linux host. Its name in <c>--sources</c> is the member's, in lower case.</summary>
+internal enum HostSource
+{
+    /// <summary>The ClusterRas kernel module: panics and reboots.</summary>
+    Module,
+
+    /// <summary>systemd-logind: orderly shutdowns.</summary>
+    Logind,
+
+    /// <summary>The kernel log: OOM kills and memory errors.</summary>
+    Kmsg,
+}
