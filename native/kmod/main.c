@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: MIT OR GPL-2.0-only
+/* The notifiers, and /dev/clusterras, through which rasd arms them. The configuration outlives rasd. */
+#include <linux/kdebug.h>
+#include <linux/miscdevice.h>
+#include <linux/module.h>
+#include <linux/nsproxy.h>
+#include <linux/panic_notifier.h>
+#include <linux/reboot.h>
+#include <linux/rtnetlink.h>
+
+#include "link.h"
+#include "report.h"
+#include "wire.h"
+
+static DEFINE_MUTEX(config_lock);
+static struct cras_config __rcu *active;
+
+static char oops_name[64];
+static unsigned long oops_address;
+
+static struct cras_config *locked_config(void)
+{
+	return rcu_dereference_protected(active, lockdep_is_held(&config_lock));
+}
+
+static bool reports(const struct cras_config *config, u16 event)
+{
+	return config && config->target_count && (config->events & event);
+}
+
+static int on_die(struct notifier_block *block, unsigned long event, void *data)
+{
+	const struct die_args *oops = data;
+
+	if (event == DIE_OOPS && oops->regs) {
+		strscpy(oops_name, oops->str ?: "Oops", sizeof(oops_name));
+		oops_address = instruction_pointer(oops->regs);
+	}
+	return NOTIFY_DONE;
+}
+
+static int on_panic(struct notifier_block *block, unsigned long event, void *data)
+{
+	static char message[CRAS_MESSAGE_MAX + 1];
+	static atomic_t entered;
+	const struct cras_config *config = rcu_dereference(active);
+	const char *reason = data ?: "";
+
+	/* If a driver faults under us, the second panic must get past. */
+	if (atomic_xchg(&entered, 1) || !reports(config, CRAS_ON_PANIC))
+		return NOTIFY_DONE;
+
+	/* The panic that follows an oops does not say where the oops was. */
+	if (oops_name[0] && strstr(reason, "Fatal exception")) {
+		snprintf(message, sizeof(message), "%s (%s at %pS)", reason, oops_name, (void *)oops_address);
+		reason = message;
+	}
+	cras_report_panic(config, reason);
+	return NOTIFY_DONE;
+}
+
+static int on_reboot(struct notifier_block *block, unsigned long event, void *command)
+{
+	const char *message = event == SYS_POWER_OFF ? "kernel: poweroff" :
+			      event == SYS_HALT	     ? "kernel: halt" :
+						       "kernel: restart";
+
+	mutex_lock(&config_lock);
+	if (reports(locked_config(), CRAS_ON_REBOOT))
+		cras_report_reboot(locked_config(), message);
+	mutex_unlock(&config_lock);
+	return NOTIFY_DONE;
+}
+
+static bool is_valid(const struct cras_config *config)
+{
+	if (config->abi != CRAS_ABI || config->target_count > CRAS_TARGETS_MAX ||
+	    config->panic_window_ms > CRAS_WINDOW_MS_MAX || config->reboot_window_ms > CRAS_WINDOW_MS_MAX)
+		return false;
+
+	for (u32 i = 0; i < config->target_count; i++) {
+		const struct cras_target *target = &config->targets[i];
+
+		if ((target->ip_version != 4 && target->ip_version != 6) || target->name[sizeof(target->name) - 1])
+			return false;
+	}
+	return true;
+}
+
+static int device_open(struct inode *inode, struct file *file)
+{
+	/* Interface indices are those of the initial network namespace. */
+	if (!capable(CAP_NET_ADMIN) || !net_eq(current->nsproxy->net_ns, &init_net))
+		return -EPERM;
+	return nonseekable_open(inode, file);
+}
+
+static ssize_t device_write(struct file *file, const char __user *data, size_t len, loff_t *position)
+{
+	struct cras_config *config, *old;
+
+	if (len != sizeof(*config))
+		return -EINVAL;
+	config = memdup_user(data, len);
+	if (IS_ERR(config))
+		return PTR_ERR(config);
+	if (!is_valid(config)) {
+		kfree_sensitive(config);
+		return -EINVAL;
+	}
+
+	/* In this order, a panic at any moment finds a configuration and its interfaces. */
+	mutex_lock(&config_lock);
+	rtnl_lock();
+	cras_links_attach(config);
+	old = locked_config();
+	rcu_assign_pointer(active, config);
+	cras_links_detach_unused(config);
+	rtnl_unlock();
+	mutex_unlock(&config_lock);
+
+	synchronize_rcu();
+	kfree_sensitive(old);
+	return len;
+}
+
+static ssize_t device_read(struct file *file, char __user *data, size_t len, loff_t *position)
+{
+	struct cras_status status = { .abi = CRAS_ABI };
+	const struct cras_config *config;
+
+	rtnl_lock();
+	config = rtnl_dereference(active);
+	if (config) {
+		status.cookie = config->cookie;
+		status.target_count = config->target_count;
+		for (u32 i = 0; i < config->target_count; i++)
+			status.links[i] = cras_link_state(config->targets[i].ifindex);
+	}
+	rtnl_unlock();
+	return simple_read_from_buffer(data, len, position, &status, sizeof(status));
+}
+
+static const struct file_operations device_operations = {
+	.owner = THIS_MODULE,
+	.open = device_open,
+	.read = device_read,
+	.write = device_write,
+};
+
+static struct miscdevice device = {
+	.minor = MISC_DYNAMIC_MINOR,
+	.name = KBUILD_MODNAME,
+	.fops = &device_operations,
+	.mode = 0600,
+};
+
+static struct notifier_block die_notifier = { .notifier_call = on_die };
+/* First, because other notifiers stop devices or the machine. */
+static struct notifier_block panic_notifier = { .notifier_call = on_panic, .priority = INT_MAX };
+static struct notifier_block reboot_notifier = { .notifier_call = on_reboot, .priority = INT_MAX };
+
+static int __init clusterras_init(void)
+{
+	int error = cras_links_init();
+
+	if (error)
+		return error;
+	error = misc_register(&device);
+	if (error) {
+		cras_links_exit();
+		return error;
+	}
+	cras_report_init();
+	register_die_notifier(&die_notifier);
+	atomic_notifier_chain_register(&panic_notifier_list, &panic_notifier);
+	register_reboot_notifier(&reboot_notifier);
+	return 0;
+}
+
+static void __exit clusterras_exit(void)
+{
+	unregister_reboot_notifier(&reboot_notifier);
+	atomic_notifier_chain_unregister(&panic_notifier_list, &panic_notifier);
+	unregister_die_notifier(&die_notifier);
+	misc_deregister(&device);
+	cras_links_exit();
+	kfree_sensitive(rcu_dereference_protected(active, true));
+}
+
+module_init(clusterras_init);
+module_exit(clusterras_exit);
+
+MODULE_DESCRIPTION("Reports a panic or reboot to ClusterRas peers and waits for their ack");
+MODULE_LICENSE("Dual MIT/GPL");
+MODULE_VERSION("0.1.0");

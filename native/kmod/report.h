@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: MIT OR GPL-2.0-only */
+/* Reports one event and waits for its ack, at most for the window. */
+#ifndef CRAS_REPORT_H
+#define CRAS_REPORT_H
+
+#include "config.h"
+
+void cras_report_init(void);
+
+/* Neither sleeps nor allocates. Call once, with the RCU read lock held. */
+void cras_report_panic(const struct cras_config *config, const char *message);
+
+/* Sleeps. The caller keeps the configuration alive. */
+void cras_report_reboot(const struct cras_config *config, const char *message);
+
+#endif

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: MIT OR GPL-2.0-only
+#include "wire.h"
+
+#define HASH_BLOCK 64
+#define FLAG_WAITS 1
+
+enum {
+	AT_TYPE = 5,
+	AT_KIND = 6,
+	AT_FLAGS = 7,
+	AT_NODE = 8,
+	AT_WITNESS = 12,
+	AT_BOOT = 16,
+	AT_EVENT = 32,
+	AT_COUNTER = 48,
+	AT_LENGTH = 50,
+	AT_SEQUENCE = 52,
+	AT_WINDOW = 56,
+	AT_REMAINING = 60,
+	AT_INCIDENT = 64,
+};
+
+static const u8 magic_and_version[] = { 0, 'R', 'A', 'S', 1 };
+
+static void hash_with_key(const u8 *key, u8 pad, const u8 *data, size_t len, u8 *out)
+{
+	u8 input[HASH_BLOCK + CRAS_HEADER_LEN + CRAS_MESSAGE_MAX];
+
+	for (size_t i = 0; i < HASH_BLOCK; i++)
+		input[i] = i < CRAS_KEY_LEN ? key[i] ^ pad : pad;
+	memcpy(input + HASH_BLOCK, data, len);
+	sha256(input, (unsigned int)(HASH_BLOCK + len), out);
+}
+
+/* HMAC-SHA256 on the library hash: the crypto API may use the FPU, whose state a panic cannot trust. */
+static void sign(const u8 *key, const u8 *data, size_t len, u8 *mac)
+{
+	hash_with_key(key, 0x36, data, len, mac);
+	hash_with_key(key, 0x5c, mac, CRAS_MAC_LEN, mac);
+}
+
+size_t cras_wire_write(u8 *out, const struct cras_event *event, enum cras_type type, u32 witness)
+{
+	const struct cras_config *config = event->config;
+	size_t text = type == CRAS_REPORT ? strnlen(event->message, CRAS_MESSAGE_MAX) : 0;
+
+	memcpy(out, magic_and_version, sizeof(magic_and_version));
+	out[AT_TYPE] = (u8)type;
+	out[AT_KIND] = (u8)event->kind;
+	out[AT_FLAGS] = event->waits ? FLAG_WAITS : 0;
+	cras_put(out + AT_NODE, 4, config->node);
+	cras_put(out + AT_WITNESS, 4, witness);
+	memcpy(out + AT_BOOT, config->boot_id, sizeof(config->boot_id));
+	memcpy(out + AT_EVENT, event->id, sizeof(event->id));
+	cras_put(out + AT_COUNTER, 2, config->boot_counter);
+	cras_put(out + AT_LENGTH, 2, text);
+	cras_put(out + AT_SEQUENCE, 4, event->sequence);
+	cras_put(out + AT_WINDOW, 4, event->window_ms);
+	cras_put(out + AT_REMAINING, 4, event->remaining_ms);
+	cras_put(out + AT_INCIDENT, 8, 0);
+	memcpy(out + CRAS_HEADER_LEN, event->message, text);
+	sign(config->key, out, CRAS_HEADER_LEN + text, out + CRAS_HEADER_LEN + text);
+	return CRAS_HEADER_LEN + text + CRAS_MAC_LEN;
+}
+
+bool cras_wire_read_ack(const u8 *data, size_t len, const struct cras_event *event, struct cras_ack *ack)
+{
+	const struct cras_config *config = event->config;
+	u8 mac[CRAS_MAC_LEN];
+	volatile u8 difference = 0; /* volatile: compare in constant time */
+
+	if (len != CRAS_HEADER_LEN + CRAS_MAC_LEN || memcmp(data, magic_and_version, sizeof(magic_and_version)) ||
+	    data[AT_TYPE] != CRAS_ACK || data[AT_KIND] != event->kind || cras_get(data + AT_NODE, 4) != config->node ||
+	    memcmp(data + AT_BOOT, config->boot_id, sizeof(config->boot_id)) ||
+	    memcmp(data + AT_EVENT, event->id, sizeof(event->id)))
+		return false;
+
+	sign(config->key, data, CRAS_HEADER_LEN, mac);
+	for (size_t i = 0; i < CRAS_MAC_LEN; i++)
+		difference |= mac[i] ^ data[CRAS_HEADER_LEN + i];
+	if (difference)
+		return false;
+
+	ack->witness = (u32)cras_get(data + AT_WITNESS, 4);
+	ack->incident = cras_get(data + AT_INCIDENT, 8);
+	return true;
+}
