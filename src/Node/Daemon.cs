@@ -59,6 +59,8 @@ internal sealed class Daemon : IAsyncDisposable
     private readonly TelemetryExport? telemetry;
     private readonly Notifier notifier;
     private readonly TimingWatch timing;
+    private readonly HostSources hostSources;
+    private Task hostSourcesRunning = Task.CompletedTask;
 
     /// <summary>Opens the ledger and puts the rooms together; nothing runs yet. May wait some seconds for an address of this machine.</summary>
     /// <param name="stopped">Ends when this process is to end.</param>
@@ -155,7 +157,9 @@ internal sealed class Daemon : IAsyncDisposable
             TimeProvider.System,
             logs
         );
-        host = NewHost(new WordDesk(self, life, callers, Post));
+        var reports = new WordDesk(self, life, callers, Post);
+        host = NewHost(reports);
+        hostSources = new HostSources(options, map, Feed, reports, logs.CreateLogger("source"));
         AddSources();
     }
 
@@ -194,6 +198,7 @@ internal sealed class Daemon : IAsyncDisposable
         // After the sources: a sick driver is waited for, and a kernel may speak as soon as a port is open.
         await wires.All.StartAsync(new LoopSink(loop, clocks, log), stopping.Token).ConfigureAwait(false);
         OtherTiming = timing.ChangedAsync(stopping.Token);
+        hostSourcesRunning = hostSources.RunAsync(stopping.Token);
         notifier.Start(stopping.Token);
         foreach (var handler in options.Handlers)
         {
@@ -263,6 +268,7 @@ internal sealed class Daemon : IAsyncDisposable
             await source.DisposeAsync().ConfigureAwait(false);
         }
 
+        await hostSourcesRunning.ConfigureAwait(false);
         await Task.WhenAll(declaring).ConfigureAwait(false);
         await OtherTiming.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await notifier.EndAsync().ConfigureAwait(false);

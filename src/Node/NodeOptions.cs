@@ -44,6 +44,9 @@ internal sealed record NodeOptions
     /// <summary>The kinds that host sources report: those of <c>--events</c> if it is given, otherwise all.</summary>
     public ImmutableHashSet<EventKind> HostEvents { get; init; } = [.. EventWords.All.Select(known => known.Kind)];
 
+    /// <summary>The kernel log device.</summary>
+    public string KmsgPath { get; init; } = "";
+
     /// <summary>Up to two cluster keys of 32 bytes. The first signs; both verify.</summary>
     public ImmutableArray<ImmutableArray<byte>> ClusterKeys { get; init; } = [];
 

@@ -27,68 +27,77 @@ internal sealed class NodeOptionsReader
 
     private NodeOptions? ReadAll(RawOptions raw)
     {
-        var topology = ReadTopology(raw.Topology);
+        var topology = ReadTopology(raw.Text("topology"));
         var node = topology is null ? null : FindNode(topology, raw);
-        var listening = new ListenPlan(raw.Listen, raw.Insecure);
+        var listening = new ListenPlan(raw.List("listen"), raw.IsOn("insecure"));
         var listen = node is null ? [] : listening.For(node, problems);
-        var events = ReadEvents(raw.Events);
-        var handlers =
-            raw.Handlers.Count > 0 || raw.FileHandlers.IsEmpty
-                ? HandlerOptionsReader.Read(raw.Handlers, problems)
-                : HandlerOptionsReader.Of(raw.FileHandlers, problems);
-        var channels = ChannelOptionsReader.Read(raw.Notifications, raw.NameOf("--notifications"), problems);
+        var events = ReadSet(raw, "events");
+        var sources = (ReadSet(raw, "sources") ?? [])
+            .Select(name => Enum.Parse<HostSource>(name, ignoreCase: true))
+            .ToImmutableHashSet();
+        var keys = ReadKeys(raw, sources.Contains(HostSource.Module));
+        var handlers = raw.File is { Handlers.IsEmpty: false } file
+            ? HandlerOptionsReader.Of(file.Handlers, problems)
+            : HandlerOptionsReader.Read(raw.List("handlers"), problems);
+        var channels = ChannelOptionsReader.Read(raw.Text("notifications"), raw.NameOf("notifications"), problems);
         CheckFile(topology, raw);
-        var boot = ReadBootId(raw.BootIdPath);
-        var wires = ReadWires(raw.Wires, topology, node);
-        if (raw.Data is null)
+        var bootIdPath = raw.Text("boot_id_file") ?? NodeOption.Of("boot_id_file").Default;
+        var boot = ReadBootId(bootIdPath);
+        var wires = ReadWires(raw, topology, node);
+        var data = raw.Text("data");
+        if (data is null)
         {
             problems.Add(
                 "--data is missing: expected a folder for this node's ledger, e.g. --data /var/lib/clusterras, or \"data\" in the file"
             );
         }
 
-        if (raw.Data is "" || File.Exists(raw.Data))
+        if (data is "" || File.Exists(data))
         {
             problems.Add(
-                $"--data \"{raw.Data}\" is {(raw.Data is "" ? "empty" : "a file")}; expected a folder for this node's ledger"
+                $"--data \"{data}\" is {(data is "" ? "empty" : "a file")}; expected a folder for this node's ledger"
             );
         }
 
-        foreach (var device in raw.Devices.GroupBy(path => path).Where(group => group.Count() > 1))
+        foreach (var device in raw.List("devices").GroupBy(path => path).Where(group => group.Count() > 1))
         {
             problems.Add(
-                $"{raw.NameOf("--device")} {device.Key} is given {device.Count()} times; expected once: a kernel has one reader"
+                $"{raw.NameOf("devices")} {device.Key} is given {device.Count()} times; expected once: a kernel has one reader"
             );
         }
 
-        if (raw.Record is { } record && Path.Exists(record))
+        if (raw.Text("record") is { } record && Path.Exists(record))
         {
-            problems.Add($"{raw.NameOf("--record")} {record}: there is such a file; expected the name of a new one");
+            problems.Add($"{raw.NameOf("record")} {record}: there is such a file; expected the name of a new one");
         }
 
-        return topology is null || node is null || raw.Data is null || problems.Count > 0
+        return topology is null || node is null || data is null || problems.Count > 0
             ? null
             : new NodeOptions
             {
                 Topology = topology,
                 TopologyWarnings = warnings,
-                TopologyPath = raw.Topology!,
+                TopologyPath = raw.Text("topology")!,
                 Node = node,
-                DataFolder = raw.Data,
+                DataFolder = data,
                 Listen = listen,
                 Listening = listening,
-                Devices = [.. raw.Devices],
-                EventsOn = events,
+                Devices = raw.List("devices"),
+                EventsOn = KindsOf(events ?? []),
+                HostEvents = KindsOf(events ?? NodeOption.EventWords),
+                Sources = sources,
+                KmsgPath = raw.Text("kmsg_file") ?? NodeOption.Of("kmsg_file").Default,
+                ClusterKeys = keys,
                 Handlers = handlers,
                 Channels = channels,
                 Boot = boot,
-                TagPath = BootTag.PathOf(raw.BootIdPath, topology.Cluster, node.Name),
+                TagPath = BootTag.PathOf(bootIdPath, topology.Cluster, node.Name),
                 Protocol = TunedProtocol.Of(topology),
-                RecordPath = raw.Record,
+                RecordPath = raw.Text("record"),
                 Wires = wires,
-                UrmaLibrary = raw.UrmaLibrary,
-                UvbLibrary = raw.UvbLibrary,
-                IsVerbose = raw.Verbose,
+                UrmaLibrary = raw.Text("urma_library"),
+                UvbLibrary = raw.Text("uvb_library"),
+                IsVerbose = raw.IsOn("verbose"),
             };
     }
 
@@ -97,7 +106,7 @@ internal sealed class NodeOptionsReader
     {
         if (topology is not null && raw.File is { } file)
         {
-            var found = NodeFileRule.Check(file, topology, raw.Topology!);
+            var found = NodeFileRule.Check(file, topology, raw.Text("topology")!);
             problems.AddRange(
                 found.Where(problem => problem.Severity >= TopologySeverity.Error).Select(problem => problem.ToString())
             );
@@ -138,7 +147,7 @@ internal sealed class NodeOptionsReader
 
     private TopologyNode? FindNode(Topology topology, RawOptions raw)
     {
-        var name = raw.Node ?? Dns.GetHostName().Split('.')[0];
+        var name = raw.Text("node") ?? Dns.GetHostName().Split('.')[0];
         if (topology.FindNode(name) is { } node)
         {
             return node;
@@ -152,50 +161,69 @@ internal sealed class NodeOptionsReader
 
         var known = string.Join(", ", topology.Nodes.Take(NodeNameShownMax).Select(known => known.Name));
         problems.Add(
-            raw.Node is null
-                ? $"this machine's name \"{name}\" is not in {raw.Topology}; say which node it is with --node: {known}"
-                : $"{raw.NameOf("--node")} {name}: not in {raw.Topology}; expected one of: {known}"
+            raw.Text("node") is null
+                ? $"this machine's name \"{name}\" is not in {raw.Text("topology")}; say which node it is with --node: {known}"
+                : $"{raw.NameOf("node")} {name}: not in {raw.Text("topology")}; expected one of: {known}"
         );
         return null;
     }
 
-    private ImmutableHashSet<EventKind> ReadEvents(string? text)
+    /// <returns>Null: the option is not set.</returns>
+    private ImmutableArray<string>? ReadSet(RawOptions raw, string name)
     {
-        var kinds = ImmutableHashSet.CreateBuilder<EventKind>();
-        foreach (
-            var word in (text ?? "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-        )
+        if (raw.Text(name) is not { } text)
         {
-            if (word == "all")
-            {
-                kinds.UnionWith(EventWords.All.Select(known => known.Kind));
-            }
-            else if (EventWords.TryParse(word, out var kind))
-            {
-                kinds.Add(kind);
-            }
-            else
-            {
-                problems.Add(
-                    $"--events {word}: no such kind; expected all, or some of {string.Join(',', EventWords.All.Select(known => known.Word))}"
-                );
-            }
+            return null;
         }
 
-        return kinds.ToImmutable();
-    }
-
-    private ImmutableArray<TransportKind> ReadWires(string? text, Topology? topology, TopologyNode? node)
-    {
-        var words = (text ?? "grpc").Split(',');
-        if (
-            words[^1] != "grpc"
-            || words.Distinct().Count() < words.Length
-            || !words.All(word => word is "urma" or "uvb" or "grpc")
-        )
+        var choices = NodeOption.Of(name).Choices;
+        var values = text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        foreach (var unknown in values.Except([.. choices, "all"]))
         {
             problems.Add(
-                $"--wires {text}: expected grpc, or urma,grpc, uvb,grpc or urma,uvb,grpc: gRPC is there on every machine, so it is the last"
+                $"{raw.NameOf(name)} {Spelling.Plain(unknown, int.MaxValue)}: no such kind; expected all, or some of {string.Join(',', choices)}"
+            );
+        }
+
+        return values.Contains("all") ? choices : [.. choices.Intersect(values)];
+    }
+
+    private static ImmutableHashSet<EventKind> KindsOf(ImmutableArray<string> names) =>
+        [.. EventWords.All.Where(known => names.Contains(known.Word)).Select(known => known.Kind)];
+
+    private ImmutableArray<ImmutableArray<byte>> ReadKeys(RawOptions raw, bool required)
+    {
+        var path = raw.Text("cluster_key");
+        if (path is null && !Path.Exists(ClusterKeyFile.PathDefault))
+        {
+            if (required)
+            {
+                problems.Add(
+                    $"{raw.NameOf("sources")}: module needs a cluster key; run \"rasctl key create {ClusterKeyFile.PathDefault}\" once and copy the file to every node, or name one with --cluster-key"
+                );
+            }
+
+            return [];
+        }
+
+        var (keys, error) = ClusterKeyFile.Read(path ?? ClusterKeyFile.PathDefault);
+        if (error is not null)
+        {
+            problems.Add($"{raw.NameOf("cluster_key")}: {error}");
+        }
+
+        return keys;
+    }
+
+    private ImmutableArray<TransportKind> ReadWires(RawOptions raw, Topology? topology, TopologyNode? node)
+    {
+        var option = NodeOption.Of("wires");
+        var text = raw.Text(option.Name) ?? option.Default;
+        var words = text.Split(',');
+        if (!option.IsValidPreference(words))
+        {
+            problems.Add(
+                $"{raw.NameOf(option.Name)} {text}: expected grpc, or urma,grpc, uvb,grpc or urma,uvb,grpc: gRPC is there on every machine, so it is the last"
             );
             return [];
         }
@@ -204,13 +232,15 @@ internal sealed class NodeOptionsReader
         if (words.Contains("urma") && topology is { Ub.Jetty: null })
         {
             problems.Add(
-                $"--wires {text}: the map says no jetty, which all nodes must have alike; say \"jetty\" in it"
+                $"{raw.NameOf(option.Name)} {text}: the map says no jetty, which all nodes must have alike; say \"jetty\" in it"
             );
         }
 
         if (words.Contains("uvb") && node is { Cna: null })
         {
-            problems.Add($"--wires {text}: the map says no CNA of {node.Name}; say \"cna\" of each node in it");
+            problems.Add(
+                $"{raw.NameOf(option.Name)} {text}: the map says no CNA of {node.Name}; say \"cna\" of each node in it"
+            );
         }
 
         return problems.Count > before

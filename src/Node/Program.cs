@@ -2,111 +2,22 @@ using System.CommandLine;
 using System.Runtime.InteropServices;
 using ClusterRas.Master;
 using ClusterRas.Node;
-using ClusterRas.Options;
 
-var topology = new Option<string?>("--topology") { Description = "The cluster's map, the same file on every node." };
-var node = new Option<string?>("--node") { Description = "Which node this is. Default: this machine's name." };
-var data = new Option<string?>("--data") { Description = "Folder of this node's ledger; made if missing." };
-var device = new Option<string[]>("--device")
-{
-    Description =
-        "sysSentry's device, or a FIFO that stands for it (made if missing; acks go to PATH.ack). May be repeated.",
-};
-var events = new Option<string?>("--events")
-{
-    Description = "Kinds to raise: all, or some of poweroff,oom,panic,reboot,memory,link. Default: none.",
-};
-var handler = new Option<string[]>("--handler")
-{
-    Description =
-        "NAME:KINDS:DEADLINE_MS[:required][:idempotent][:silence]=PROGRAM [ARG…], started for each incident. May be repeated.",
-};
-var listen = new Option<string[]>("--listen")
-{
-    Description = "DIE=HOST:PORT: listen there instead of the topology's address. May be repeated.",
-};
-var notifications = new Option<string?>("--notifications")
-{
-    Description = "File of channels by which people are told of incidents, the same on every node that can be master.",
-};
-var bootIdFile = new Option<string?>("--boot-id-file")
-{
-    Description = "File with this boot's id. Default: /proc/sys/kernel/random/boot_id",
-};
-var config = new Option<string?>("--config")
-{
-    Description =
-        $"File with these options, for editors and for keeping; what is said here wins. Default: {NodeFile.PathDefault}, if it is there.",
-};
-var insecure = new Option<bool>("--insecure") { Description = "Allow addresses that are not loopback without TLS." };
-var record = new Option<string?>("--record")
-{
-    Description =
-        "New file for all that the core is given, with a digest of what it decides; at most 1 GiB. Replayed by './x replay FILE'.",
-};
-var wires = new Option<string?>("--wires")
-{
-    Description = "Wires that may carry links, best first, grpc last: e.g. urma,uvb,grpc. Default: grpc.",
-};
-var urmaLibrary = new Option<string?>("--urma-library")
-{
-    Description = "The file of liburma, where it is not the installed one (a simulated one is told as such).",
-};
-var uvbLibrary = new Option<string?>("--uvb-library")
-{
-    Description = "The file of libcras_uvb, where the loader does not find it (always told as simulated).",
-};
+var root = new RootCommand(
+    "The ClusterRas daemon: reports this node's panics, reboots and other events to the cluster."
+);
+var commandLine = new NodeCommandLine(root);
 var restore = new Option<string?>("--restore")
 {
-    Description = "Make this node's ledger of a copy that was kept elsewhere, with a disk id of its own, and end.",
+    HelpName = "BACKUP",
+    Description = "Restore this node's ledger from a backup, give it a new disk id, and exit.",
 };
-var check = new Option<bool>("--check") { Description = "Check the options and the map, and end." };
-var verbose = new Option<bool>("--verbose") { Description = "Log what is ordinary, too." };
-
-var root = new RootCommand("ClusterRas reporter: takes this node's last words to the cluster, and the answer back.")
-{
-    config,
-    topology,
-    node,
-    data,
-    device,
-    events,
-    handler,
-    listen,
-    notifications,
-    bootIdFile,
-    insecure,
-    record,
-    restore,
-    check,
-    verbose,
-    wires,
-    urmaLibrary,
-    uvbLibrary,
-};
+var check = new Option<bool>("--check") { Description = "Check the options and the topology, and exit." };
+root.Add(restore);
+root.Add(check);
 root.SetAction(async parsed =>
 {
-    var raw = new RawOptions(
-        parsed.GetValue(topology),
-        parsed.GetValue(node),
-        parsed.GetValue(data),
-        parsed.GetValue(device) ?? [],
-        parsed.GetValue(listen) ?? [],
-        parsed.GetValue(events),
-        parsed.GetValue(handler) ?? [],
-        parsed.GetValue(bootIdFile),
-        parsed.GetValue(insecure),
-        parsed.GetValue(record)
-    )
-    {
-        FilePath = parsed.GetValue(config),
-        Verbose = parsed.GetValue(verbose),
-        Notifications = parsed.GetValue(notifications),
-        Wires = parsed.GetValue(wires),
-        UrmaLibrary = parsed.GetValue(urmaLibrary),
-        UvbLibrary = parsed.GetValue(uvbLibrary),
-    };
-    var (options, problems) = NodeOptionsReader.Read(raw);
+    var (options, problems) = NodeOptionsReader.Read(commandLine.Read(parsed));
     if (options is null)
     {
         foreach (var problem in problems)

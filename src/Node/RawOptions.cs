@@ -4,54 +4,30 @@ using ClusterRas.Options;
 
 namespace ClusterRas.Node;
 
-/// <summary>What the command line says, and where it says nothing the file, before anything of it is believed. Null: not said.</summary>
-internal sealed record RawOptions(
-    string? Topology,
-    string? Node,
-    string? Data,
-    IReadOnlyList<string> Devices,
-    IReadOnlyList<string> Listen,
-    string? Events,
-    IReadOnlyList<string> Handlers,
-    string? BootIdFile,
-    bool Insecure,
-    string? Record
-)
+/// <summary>Option values before validation, by their names in <see cref="NodeOption.All"/>. A flag overrides the file.</summary>
+/// <param name="FilePath">The value of <c>--config</c>; null: the default file, if it exists.</param>
+/// <param name="Flags">The options that were given on the command line.</param>
+internal sealed record RawOptions(string? FilePath, ImmutableDictionary<string, ImmutableArray<string>> Flags)
 {
-    /// <summary>The file that is named; null: the usual one, if it is there.</summary>
-    public string? FilePath { get; init; }
-
-    /// <summary>Log what is ordinary, too.</summary>
-    public bool Verbose { get; init; }
-
-    /// <summary>Wires, best first.</summary>
-    public string? Wires { get; init; }
-
-    /// <summary>The file of liburma.</summary>
-    public string? UrmaLibrary { get; init; }
-
-    /// <summary>The file of channels.</summary>
-    public string? Notifications { get; init; }
-
-    /// <summary>The file of libcras_uvb.</summary>
-    public string? UvbLibrary { get; init; }
-
-    /// <summary>What the file says that the command line does not; null: there is no file.</summary>
+    /// <summary>The file, without the node, addresses and handlers that flags override; null: there is none.</summary>
     public NodeFile? File { get; private init; }
 
-    /// <summary>Handlers of the file.</summary>
-    public ImmutableArray<HandlerSetting> FileHandlers { get; private init; } = [];
+    /// <summary>The option's value, with lists comma-separated; null: not set.</summary>
+    public string? Text(string name) => Find(name) is { } values ? string.Join(',', values) : null;
 
-    /// <summary>Where this boot's id is.</summary>
-    public string BootIdPath => BootIdFile ?? NodeOption.Of("boot_id_file").Default;
+    /// <summary>The values of an option that may be repeated.</summary>
+    public ImmutableArray<string> List(string name) => Find(name) ?? [];
 
-    private ImmutableDictionary<string, string> Places { get; init; } = ImmutableDictionary<string, string>.Empty;
+    /// <summary>Whether a switch is on.</summary>
+    public bool IsOn(string name) => Text(name) == bool.TrueString;
 
-    /// <summary>How messages call an option: as it was typed, or by its place in the file.</summary>
-    public string NameOf(string option) => Places.GetValueOrDefault(option, option);
+    /// <summary>How errors refer to an option: by its flag, or by its line in the file.</summary>
+    public string NameOf(string name) =>
+        !Flags.ContainsKey(name) && InFile(name) is [var first, ..]
+            ? FormattableString.Invariant($"{first.At.Text.Path}:{first.At.Line}: {name}")
+            : NodeOption.Of(name).Flag;
 
-    /// <summary>The same, with the file where the command line says nothing.</summary>
-    /// <param name="problems">Of the file; taken to.</param>
+    /// <summary>Reads the configuration file and adds its errors to <paramref name="problems"/>.</summary>
     public RawOptions WithFile(List<string> problems)
     {
         if (FilePath is null && !System.IO.File.Exists(NodeFile.PathDefault))
@@ -68,70 +44,33 @@ internal sealed record RawOptions(
 
         var (file, found) = NodeFileReader.Read(bytes, path);
         problems.AddRange(found.Select(problem => problem.ToString()));
-
-        // What is typed is seen from where it is typed; what is written, from where it is written.
-        var folder = Path.GetDirectoryName(Path.GetFullPath(path)) ?? "/";
-
-        // The command line wins, option by option.
-        file = file with
-        {
-            Topology = Topology is null ? From(folder, file.Topology) : null,
-            Node = Node is null ? file.Node : null,
-            Data = Data is null ? From(folder, file.Data) : null,
-            Devices = Devices.Count == 0 ? [.. file.Devices.Select(device => From(folder, device)!)] : [],
-            Listen = Listen.Count == 0 ? file.Listen : [],
-            Events = Events is null ? file.Events : null,
-            Handlers = Handlers.Count == 0 ? file.Handlers : [],
-            Notifications = Notifications is null ? From(folder, file.Notifications) : null,
-            BootIdFile = BootIdFile is null ? From(folder, file.BootIdFile) : null,
-            Record = Record is null ? From(folder, file.Record) : null,
-        };
         return this with
         {
-            File = file,
-            Topology = Topology ?? file.Topology?.Value,
-            Node = Node ?? file.Node?.Value,
-            Data = Data ?? file.Data?.Value,
-            Devices = Devices.Count > 0 ? Devices : [.. file.Devices.Select(device => device.Value)],
-            Listen =
-                Listen.Count > 0
-                    ? Listen
-                    :
-                    [
-                        .. file.Listen.Select(one =>
-                            FormattableString.Invariant($"{one.Die.Value}={one.Address.Value}")
-                        ),
-                    ],
-            Events = Events ?? (file.Events is { } words ? string.Join(',', words.Select(word => word.Value)) : null),
-            FileHandlers = file.Handlers,
-            Notifications = Notifications ?? file.Notifications?.Value,
-            BootIdFile = BootIdFile ?? file.BootIdFile?.Value,
-            Insecure = Insecure || file.Insecure is { Value: true },
-            Verbose = Verbose || file.Verbose is { Value: true },
-            Record = Record ?? file.Record?.Value,
-            Places = PlacesOf(file),
+            File = file with
+            {
+                Node = Flags.ContainsKey("node") ? null : file.Node,
+                Listen = Flags.ContainsKey("listen") ? [] : file.Listen,
+                Handlers = Flags.ContainsKey("handlers") ? [] : file.Handlers,
+            },
         };
     }
 
-    private static Said<string>? From(string folder, Said<string>? path) =>
-        path is null ? null : path with { Value = Path.Combine(folder, path.Value) };
-
-    private static ImmutableDictionary<string, string> PlacesOf(NodeFile file)
+    private ImmutableArray<string>? Find(string name)
     {
-        var places = ImmutableDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        Add("--node", "node", file.Node?.At);
-        Add("--device", "devices", file.Devices.FirstOrDefault()?.At);
-        Add("--listen", "listen", file.Listen.FirstOrDefault()?.Address.At);
-        Add("--record", "record", file.Record?.At);
-        Add("--notifications", "notifications", file.Notifications?.At);
-        return places.ToImmutable();
-
-        void Add(string option, string member, Place? at)
+        if (Flags.TryGetValue(name, out var values))
         {
-            if (at is { } place)
-            {
-                places[option] = FormattableString.Invariant($"{place.Text.Path}:{place.Line}: {member}");
-            }
+            return values;
         }
+
+        var folder =
+            NodeOption.Of(name).Kind is NodeOptionKind.Path or NodeOptionKind.Paths && File is not null
+                ? Path.GetDirectoryName(Path.GetFullPath(FilePath ?? NodeFile.PathDefault))
+                : null;
+        return InFile(name)
+            ?.Select(one => folder is null ? one.Value : Path.Combine(folder, one.Value))
+            .ToImmutableArray();
     }
+
+    private ImmutableArray<Said<string>>? InFile(string name) =>
+        File is not null && File.Values.TryGetValue(name, out var values) ? values : null;
 }

@@ -88,6 +88,7 @@ public sealed record Explanation(
     public static Explanation? Find(string name)
     {
         var plain = name.TrimStart('-').Split('.')[^1];
+        plain = NodeOption.All.FirstOrDefault(option => option.Aliases.Contains($"--{plain}"))?.Name ?? plain;
         return All.FirstOrDefault(one => one.Name == plain)
             ?? All.FirstOrDefault(one => one.Where.Contains($"--{plain} ", StringComparison.Ordinal));
     }

@@ -12,6 +12,10 @@ public sealed record NodeFile
     /// <summary>Where it is looked for where the command line names none.</summary>
     public const string PathDefault = "/etc/clusterras/rasd.json";
 
+    /// <summary>Every option that the file sets, except <see cref="Handlers"/>, as text by name. New options need no property of their own.</summary>
+    public ImmutableDictionary<string, ImmutableArray<Said<string>>> Values { get; init; } =
+        ImmutableDictionary<string, ImmutableArray<Said<string>>>.Empty;
+
     /// <summary>The map's path.</summary>
     public Said<string>? Topology { get; init; }
 

@@ -92,21 +92,85 @@ public sealed class NodeFileReader
     {
         var file = new JsonMembers(JsonMembers.WithoutSchema(tree, problems), "file", Forms, problems);
         CheckVersion(file);
+        var listen = Once(ReadListen(file), one => one.Die, "die");
+        var values = ImmutableDictionary.CreateBuilder<string, ImmutableArray<Said<string>>>();
+        foreach (var option in NodeOption.All)
+        {
+            if (ReadValues(file, option, listen) is { } found)
+            {
+                values[option.Name] = [.. found];
+            }
+        }
+
         return new NodeFile
         {
-            Topology = Text(file, "topology"),
-            Node = ReadNode(file),
-            Data = Text(file, "data"),
-            Devices = Once(Texts(file, "devices"), device => device, "device"),
-            Events = file.Get<JsonTree.Array>(Form("events")) is { } events ? ReadEvents(events, "file: events") : null,
-            Listen = Once(ReadListen(file), listen => listen.Die, "die"),
+            Values = values.ToImmutable(),
+            Topology = First("topology"),
+            Node = First("node"),
+            Data = First("data"),
+            Devices = values["devices"],
+            Events = values.TryGetValue("events", out var events) ? events : null,
+            Listen = listen,
             Handlers = Once(ReadHandlers(file), handler => handler.Name, "handler"),
-            Notifications = Text(file, "notifications"),
-            BootIdFile = Text(file, "boot_id_file"),
-            Record = Text(file, "record"),
-            Insecure = Flag(file, Form("insecure")),
-            Verbose = Flag(file, Form("verbose")),
+            Notifications = First("notifications"),
+            BootIdFile = First("boot_id_file"),
+            Record = First("record"),
+            Insecure = Switch("insecure"),
+            Verbose = Switch("verbose"),
         };
+
+        Said<string>? First(string name) => values.TryGetValue(name, out var found) ? found[0] : null;
+
+        Said<bool>? Switch(string name) => First(name) is { } text ? new(bool.Parse(text.Value), text.At) : null;
+    }
+
+    private IEnumerable<Said<string>>? ReadValues(
+        JsonMembers file,
+        NodeOption option,
+        ImmutableArray<ListenSetting> listen
+    )
+    {
+        var form = Form(option.Name);
+        return option.Kind switch
+        {
+            NodeOptionKind.Path when Text(file, option.Name) is { } path => [path],
+            NodeOptionKind.Paths => Once(Texts(file, option.Name), path => path, option.Flag.TrimStart('-')),
+            NodeOptionKind.Name when ReadName(file, form) is { } name => [name],
+            NodeOptionKind.Switch when Flag(file, form) is { } flag => [new(flag.Value.ToString(), flag.At)],
+            NodeOptionKind.Set when file.Get<JsonTree.Array>(form) is { } list => ReadChoices(
+                list,
+                $"file: {option.Name}",
+                option.Choices,
+                mayBeAll: true
+            ),
+            NodeOptionKind.Preference when file.Get<JsonTree.Array>(form) is { } list => ReadPreference(list, option),
+            NodeOptionKind.Listen => listen.Select(one => new Said<string>(
+                $"{one.Die.Value}={one.Address.Value}",
+                one.Address.At
+            )),
+            _ => null,
+        };
+    }
+
+    private ImmutableArray<Said<string>>? ReadPreference(JsonTree.Array list, NodeOption option)
+    {
+        var values = ReadChoices(list, $"file: {option.Name}", option.Choices, mayBeAll: false);
+        if (option.IsValidPreference([.. values.Select(one => one.Value)]))
+        {
+            return values;
+        }
+
+        if (values.Length == list.Items.Count)
+        {
+            Refuse(
+                list.Offset,
+                $"file: {option.Name} repeats a value or does not end with {option.Choices[^1]}",
+                option.Expected,
+                $"write {option.Example}"
+            );
+        }
+
+        return null;
     }
 
     private static JsonMemberForm Form(string name) => Array.Find(Forms, form => form.Name == name)!;
@@ -128,8 +192,8 @@ public sealed class NodeFileReader
         }
     }
 
-    private Said<string>? ReadNode(JsonMembers file) =>
-        file.GetLabel(Form("node")) is { } name && file.Get<JsonTree.Text>(Form("node")) is { } text
+    private Said<string>? ReadName(JsonMembers file, JsonMemberForm form) =>
+        file.GetLabel(form) is { } name && file.Get<JsonTree.Text>(form) is { } text
             ? new Said<string>(name, problems.At(text.Offset))
             : null;
 
@@ -190,26 +254,31 @@ public sealed class NodeFileReader
                 .OfType<Said<string>>(),
         ];
 
-    private ImmutableArray<Said<string>> ReadEvents(JsonTree.Array list, string what, bool mayBeAll = true)
+    private ImmutableArray<Said<string>> ReadChoices(
+        JsonTree.Array list,
+        string what,
+        ImmutableArray<string> choices,
+        bool mayBeAll
+    )
     {
         var words = ImmutableArray.CreateBuilder<Said<string>>();
         foreach (var item in list.Items.TakeWhile(_ => !problems.IsFull))
         {
             if (item is JsonTree.Text text && mayBeAll && text.Value == "all")
             {
-                words.AddRange(NodeOption.EventWords.Select(word => new Said<string>(word, problems.At(text.Offset))));
+                words.AddRange(choices.Select(word => new Said<string>(word, problems.At(text.Offset))));
             }
-            else if (item is JsonTree.Text known && NodeOption.EventWords.Contains(known.Value))
+            else if (item is JsonTree.Text known && choices.Contains(known.Value))
             {
                 words.Add(new Said<string>(known.Value, problems.At(known.Offset)));
             }
             else
             {
-                var guess = item is JsonTree.Text word ? Spelling.Closest(word.Value, NodeOption.EventWords) : null;
+                var guess = item is JsonTree.Text word ? Spelling.Closest(word.Value, choices) : null;
                 Refuse(
                     item.Offset,
                     $"{what} has {item.Shown}",
-                    $"{(mayBeAll ? "all, or " : "")}some of {string.Join(", ", NodeOption.EventWords)}",
+                    $"{(mayBeAll ? "all, or " : "")}some of {string.Join(", ", choices)}",
                     guess is null ? "write one of these" : $"did you mean \"{guess}\"?"
                 );
             }
@@ -289,7 +358,7 @@ public sealed class NodeFileReader
         }
 
         var events = one.Get<JsonTree.Array>(HandlerEvents) is { } list
-            ? ReadEvents(list, $"{one.Owner}: events", mayBeAll: false)
+            ? ReadChoices(list, $"{one.Owner}: events", NodeOption.EventWords, mayBeAll: false)
             : [];
         if (one.Get<JsonTree.Array>(HandlerEvents) is { Items.Count: 0 } none)
         {

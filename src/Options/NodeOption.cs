@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace ClusterRas.Options;
 
-/// <summary>An option of one node's <c>rasd</c>: nodes may differ in it.</summary>
+/// <summary>An option of one node's <c>rasd</c>: its flag, file member, schema and help all follow from this declaration.</summary>
 /// <param name="Name">As the file has it.</param>
 /// <param name="CommandLine">As the command line has it, which wins over the file.</param>
 /// <param name="What">What it is; a sentence without its full stop.</param>
@@ -32,74 +32,144 @@ public sealed record NodeOption(
         new(
             "topology",
             "--topology FILE",
-            "the cluster's map; the same file on every node",
+            "the cluster's topology file; the same on every node",
             "the path of a topology file",
-            "none: it is required",
+            "none (required)",
             "\"/etc/clusterras/topology.json\"",
-            "rasd does not start; with another map than its peers', they refuse it"
+            "rasd does not start; peers reject a node whose topology differs from theirs"
         ),
         new(
             "node",
             "--node NAME",
-            "which node of the map this is",
-            "a name of the map",
-            "this machine's name",
+            "this node's name in the topology",
+            "a node name from the topology",
+            "the host name",
             "\"n01\"",
-            "rasd does not start; under another node's name it listens at addresses that it does not have"
-        ),
+            "rasd does not start, or tries to listen on another node's addresses"
+        )
+        {
+            Kind = NodeOptionKind.Name,
+        },
         new(
             "data",
             "--data DIR",
-            "the folder of this node's ledger; made if missing",
-            "the path of a folder on a disk that survives a reboot",
-            "none: it is required",
+            "the directory for this node's ledger; created if missing",
+            "the path of a directory that survives a reboot",
+            "none (required)",
             "\"/var/lib/clusterras\"",
-            "a node without its disk is another voter, and its vote is taken from it"
+            "a node that loses its data directory loses its vote"
+        ),
+        new(
+            "sources",
+            "--sources SOURCES",
+            "event sources to enable on this host",
+            "a list of all, or some of module, logind, kmsg",
+            "none",
+            "[\"logind\", \"kmsg\"]",
+            "without a source or a device, a crash or reboot is only detected as silence"
+        )
+        {
+            Kind = NodeOptionKind.Set,
+            Choices = ["module", "logind", "kmsg"],
+        },
+        new(
+            "cluster_key",
+            "--cluster-key FILE",
+            "the key file that authenticates kernel module reports; the same on every node",
+            "the path of a file from rasctl key create",
+            $"{ClusterKeyFile.PathDefault}, if it exists",
+            "\"/etc/clusterras/cluster.key\"",
+            "a node without the key can neither send nor receive kernel module reports"
         ),
         new(
             "devices",
             "--device PATH",
-            "sysSentry's device, or a FIFO that stands for it (made if missing; acks go to PATH.ack)",
+            "a sysSentry device, or a FIFO in its place (created if missing; acks go to PATH.ack)",
             "a list of paths, each once",
-            "none: this node reads no kernel",
+            "none",
             "[\"/dev/sentry_msg_helper\"]",
-            "a device has one reader: a second one is refused"
-        ),
+            "a device allows one reader; a second one is refused"
+        )
+        {
+            Kind = NodeOptionKind.Paths,
+        },
         new(
             "events",
             "--events KINDS",
-            "kinds of events to raise; all others are counted and dropped",
+            "event kinds to report",
             $"a list of all, or some of {string.Join(", ", EventWords)}",
-            "none, as in sysSentry",
+            "all from sources, none from devices",
             "[\"panic\", \"reboot\"]",
-            "a kind that is off is lost, also for the cluster"
-        ),
+            "events of other kinds are dropped and never reach the cluster"
+        )
+        {
+            Kind = NodeOptionKind.Set,
+            Choices = EventWords,
+        },
         new(
             "listen",
             "--listen DIE=HOST:PORT",
-            "where a DIE listens, in place of the map's address",
+            "the address to listen on for a DIE",
             "a list of objects with die and address, each DIE once",
-            "the map's addresses",
+            "the addresses in the topology",
             "[ { \"die\": 0, \"address\": \"10.0.0.1:7400\" } ]",
-            "peers dial the map's address, and nobody answers there"
-        ),
+            "peers still connect to the address in the topology, which must lead here"
+        )
+        {
+            Kind = NodeOptionKind.Listen,
+        },
         new(
             "handlers",
             "--handler NAME:KINDS:MS[:required][:idempotent][:silence]=PROGRAM",
-            "programs that are started for each incident",
-            "a list of objects with name, events, deadline_ms and command; required, idempotent and silence are false without a word",
+            "programs to run for each incident",
+            "a list of objects with name, events, deadline_ms and command; required, idempotent and silence default to false",
             "none",
             "[ { \"name\": \"fence\", \"events\": [\"panic\"], \"deadline_ms\": 5000, \"command\": [\"/usr/bin/fence\"] } ]",
-            "a required one that outlasts its window leaves the ack without its answer"
-        ),
+            "if a required handler outlasts the window, the ack is sent without its result"
+        )
+        {
+            Kind = NodeOptionKind.Handlers,
+        },
         new(
             "notifications",
             "--notifications FILE",
-            "the file of channels by which people are told of incidents; the same on every node that can be master",
+            "the file of notification channels; the same on every node that can be master",
             "the path of a file of channels",
-            "none: nobody is told but who looks",
+            "none",
             "\"/etc/clusterras/notifications.json\"",
-            "a master without a channel cannot tell it: nobody is told, and the log says so"
+            "a master that lacks a channel logs this and does not notify it"
+        ),
+        new(
+            "wires",
+            "--wires TRANSPORTS",
+            "transports for links between nodes, in order of preference",
+            "a list of some of urma, uvb, grpc that ends with grpc",
+            "grpc",
+            "[\"urma\", \"grpc\"]",
+            "rasd does not start if the topology has no jetty for urma or no CNA for uvb"
+        )
+        {
+            Kind = NodeOptionKind.Preference,
+            Choices = ["urma", "uvb", "grpc"],
+            Aliases = ["--transports"],
+        },
+        new(
+            "urma_library",
+            "--urma-library FILE",
+            "the liburma to load",
+            "the path of a shared library",
+            "the installed library",
+            "\"/usr/lib64/liburma.so.0\"",
+            "the urma transport is unavailable if the library cannot be loaded"
+        ),
+        new(
+            "uvb_library",
+            "--uvb-library FILE",
+            "the libcras_uvb to load (always shown as simulated)",
+            "the path of a shared library",
+            "the installed library",
+            "\"/usr/local/lib/libcras_uvb.so\"",
+            "the uvb transport is unavailable if the library cannot be loaded"
         ),
         new(
             "boot_id_file",
@@ -108,36 +178,67 @@ public sealed record NodeOption(
             "the path of a file with 8-4-4-4-12 hex digits",
             "/proc/sys/kernel/random/boot_id",
             "\"/proc/sys/kernel/random/boot_id\"",
-            "two boots with one id are one life, and their incidents are one"
+            "two boots with the same id count as one, and their incidents are merged"
+        ),
+        new(
+            "kmsg_file",
+            "--kmsg-file PATH",
+            "the kernel log that the kmsg source reads",
+            "the path of the kmsg device, or of a file in its format",
+            "/dev/kmsg",
+            "\"/host/dev/kmsg\"",
+            "OOM kills and memory errors are not reported while it cannot be read"
         ),
         new(
             "record",
             "--record FILE",
-            "a new file for all that the core is given, with a digest of what it decides",
-            "the path of a file that is not there",
-            "none: nothing is recorded",
+            "a new file that records the protocol core's input for './x replay'; at most 1 GiB",
+            "the path of a file that does not exist",
+            "none",
             "\"/var/tmp/rasd.recording\"",
-            "nothing is replaced: rasd does not start"
+            "rasd does not start if the file exists"
         ),
         new(
             "insecure",
             "--insecure",
-            "true: addresses that are not loopback are taken without TLS",
+            "allow non-loopback addresses without TLS",
             "true or false",
             "false",
             "false",
-            "anybody who reaches such an address can say anything"
-        ),
+            "anyone who can reach such an address can report events and control the cluster"
+        )
+        {
+            Kind = NodeOptionKind.Switch,
+        },
         new(
             "verbose",
             "--verbose",
-            "true: what is ordinary is logged, too",
+            "enable verbose logging",
             "true or false",
             "false",
             "false",
-            "what matters is between what does not"
-        ),
+            "routine messages make the important ones harder to find"
+        )
+        {
+            Kind = NodeOptionKind.Switch,
+        },
     ];
+
+    /// <summary>The shape of its value; a path unless stated.</summary>
+    public NodeOptionKind Kind { get; init; }
+
+    /// <summary>The values that a set or preference list may contain.</summary>
+    public ImmutableArray<string> Choices { get; init; } = [];
+
+    /// <summary>Other names of the flag.</summary>
+    public ImmutableArray<string> Aliases { get; init; } = [];
+
+    /// <summary>The flag without its argument.</summary>
+    public string Flag => CommandLine.Split(' ')[0];
+
+    /// <summary>Whether the values are distinct choices and end with the fallback.</summary>
+    public bool IsValidPreference(IReadOnlyList<string> values) =>
+        values is [.., var last] && last == Choices[^1] && values.Intersect(Choices).Count() == values.Count;
 
     /// <summary>The option with this name of the file.</summary>
     public static NodeOption Of(string name) => All.First(option => option.Name == name);

@@ -101,14 +101,15 @@ public static class Schemas
 
     private static JsonObject FormOf(NodeOption option)
     {
-        var form = option.Name switch
+        var form = option.Kind switch
         {
-            "node" => TextOf("", Label),
-            "devices" => ListOf("", TextOf("", "."), 0, null),
-            "events" => ListOf("", WordOf([.. NodeOption.EventWords, "all"]), 0, null),
-            "listen" => ListOf("", Listen(), 0, Fabric.Limits.DieCountMax),
-            "handlers" => ListOf("", Handler(), 0, null),
-            "insecure" or "verbose" => new JsonObject { ["type"] = "boolean", ["default"] = false },
+            NodeOptionKind.Name => TextOf("", Label),
+            NodeOptionKind.Paths => ListOf("", TextOf("", "."), 0, null),
+            NodeOptionKind.Set => ListOf("", WordOf([.. option.Choices, "all"]), 0, null),
+            NodeOptionKind.Preference => ListOf("", WordOf([.. option.Choices]), 1, option.Choices.Length),
+            NodeOptionKind.Listen => ListOf("", Listen(), 0, Fabric.Limits.DieCountMax),
+            NodeOptionKind.Handlers => ListOf("", Handler(), 0, null),
+            NodeOptionKind.Switch => new JsonObject { ["type"] = "boolean", ["default"] = false },
             _ => TextOf("", "."),
         };
         form["description"] = $"{option.What}. Command line: {option.CommandLine}. Default: {option.Default}";

@@ -41,13 +41,7 @@ public sealed class OptionsTests : IDisposable
         var map = Written("map.json", Map(said));
 
         var (_, problems) = NodeOptionsReader.Read(
-            Raw(null) with
-            {
-                Topology = map,
-                Data = folder,
-                Node = "n2",
-                Wires = wires,
-            }
+            Raw(("--topology", map), ("--data", folder), ("--node", "n2"), ("--wires", wires))
         );
 
         problems.ShouldHaveSingleItem().ShouldContain(problem);
@@ -65,13 +59,7 @@ public sealed class OptionsTests : IDisposable
         var map = Written("map.json", withCna);
 
         var (options, problems) = NodeOptionsReader.Read(
-            Raw(null) with
-            {
-                Topology = map,
-                Data = folder,
-                Node = "n2",
-                Wires = wires,
-            }
+            Raw(("--topology", map), ("--data", folder), ("--node", "n2"), ("--wires", wires))
         );
 
         problems.ShouldBeEmpty();
@@ -83,13 +71,12 @@ public sealed class OptionsTests : IDisposable
     public void Handler_WithAKindSaidAgain_HasItOnce()
     {
         var (options, _) = NodeOptionsReader.Read(
-            Raw(null) with
-            {
-                Topology = Written("map.json", Map("")),
-                Data = folder,
-                Node = "n2",
-                Handlers = [$"x:{string.Join('+', Enumerable.Repeat("panic", 8))}:5000=/bin/true"],
-            }
+            Raw(
+                ("--topology", Written("map.json", Map(""))),
+                ("--data", folder),
+                ("--node", "n2"),
+                ("--handler", $"x:{string.Join('+', Enumerable.Repeat("panic", 8))}:5000=/bin/true")
+            )
         );
 
         options.ShouldNotBeNull().Handlers.ShouldHaveSingleItem().Declaration.Kinds.ShouldBe([EventKind.Panic]);
@@ -104,13 +91,12 @@ public sealed class OptionsTests : IDisposable
         );
 
         var (_, problems) = NodeOptionsReader.Read(
-            Raw(null) with
-            {
-                Topology = Written("map.json", Map("")),
-                Data = folder,
-                Node = "n2",
-                Notifications = file,
-            }
+            Raw(
+                ("--topology", Written("map.json", Map(""))),
+                ("--data", folder),
+                ("--node", "n2"),
+                ("--notifications", file)
+            )
         );
 
         problems.ShouldHaveSingleItem().ShouldContain("did you mean \"slack\"?");
@@ -131,7 +117,7 @@ public sealed class OptionsTests : IDisposable
             """
         );
 
-        var (options, problems) = NodeOptionsReader.Read(Raw(file) with { Events = "link" });
+        var (options, problems) = NodeOptionsReader.Read(Raw(("--config", file), ("--events", "link")));
 
         problems.ShouldBeEmpty();
         options.ShouldNotBeNull();
@@ -156,7 +142,7 @@ public sealed class OptionsTests : IDisposable
             """{ "version": 1, "topology": "map.json", "node": "n2", "data": "d", "devices": ["fifo"] }"""
         );
 
-        var (options, problems) = NodeOptionsReader.Read(Raw(file));
+        var (options, problems) = NodeOptionsReader.Read(Raw(("--config", file)));
 
         problems.ShouldBeEmpty();
         options!.Devices.ShouldBe([Path.Combine(folder, "fifo")]);
@@ -169,23 +155,23 @@ public sealed class OptionsTests : IDisposable
         var file = Written("rasd.json", """{ "version": 1, "topology": "a\u0000b", "data": "x\u0000" }""");
 
         NodeOptionsReader
-            .Read(Raw(null) with { Topology = "", FilePath = "" })
+            .Read(Raw(("--topology", ""), ("--config", "")))
             .Problems.ShouldContain(
                 "the map \"\" cannot be read: its name is empty; expected the cluster's topology file"
             );
         NodeOptionsReader
-            .Read(Raw(null) with { Topology = folder, BootIdFile = "/dev/zero", Data = folder })
+            .Read(Raw(("--topology", folder), ("--boot-id-file", "/dev/zero"), ("--data", folder)))
             .Problems.Count(problem => problem.Contains("cannot be read: it ", StringComparison.Ordinal))
             .ShouldBe(2);
         foreach (var data in new[] { "", file })
         {
             NodeOptionsReader
-                .Read(Raw(null) with { Data = data })
+                .Read(Raw(("--data", data)))
                 .Problems.ShouldContain(problem => problem.StartsWith($"--data \"{data}\" is "));
         }
 
         NodeOptionsReader
-            .Read(Raw(file))
+            .Read(Raw(("--config", file)))
             .Problems.Count(problem => problem.Contains(" has a NUL in it", StringComparison.Ordinal))
             .ShouldBe(2);
     }
@@ -202,7 +188,7 @@ public sealed class OptionsTests : IDisposable
             """
         );
 
-        var (options, problems) = NodeOptionsReader.Read(Raw(file) with { Record = map });
+        var (options, problems) = NodeOptionsReader.Read(Raw(("--config", file), ("--record", map)));
 
         options.ShouldBeNull();
         problems.Count(problem => problem.StartsWith($"{file}:1:", StringComparison.Ordinal)).ShouldBe(2);
@@ -219,7 +205,7 @@ public sealed class OptionsTests : IDisposable
     {
         var map = Written("map.json", Map("\"jetty\": 2, "));
 
-        var (_, problems) = NodeOptionsReader.Read(Raw(null) with { Topology = map, Data = folder });
+        var (_, problems) = NodeOptionsReader.Read(Raw(("--topology", map), ("--data", folder)));
 
         var problem = problems.ShouldHaveSingleItem();
         problem.ShouldStartWith($"{map}:1:");
@@ -227,11 +213,113 @@ public sealed class OptionsTests : IDisposable
         problem.ShouldEndWith("[jetty-range]");
     }
 
-    private RawOptions Raw(string? file) =>
-        new(null, null, null, [], [], null, [], Written("boot", $"{Guid.NewGuid()}\n"), false, null)
+    [Fact]
+    public void HostSources_AreOffByDefault_AndReportAllKindsUnlessEventsAreGiven()
+    {
+        var plain = Read("").Options.ShouldNotBeNull();
+        plain.Sources.ShouldBeEmpty();
+        plain.EventsOn.ShouldBeEmpty();
+        plain.HostEvents.Count.ShouldBe(EventWords.All.Length);
+
+        var chosen = Read(""" "sources": ["logind"], "events": ["oom"] """, ("--sources", "kmsg")).Options!;
+        chosen.Sources.ShouldBe([HostSource.Kmsg]);
+        chosen.HostEvents.ShouldBe([EventKind.OutOfMemory]);
+        Read(""" "events": [] """).Options!.HostEvents.ShouldBeEmpty();
+    }
+
+    [Theory]
+    [InlineData("module", "module needs a cluster key")]
+    [InlineData("kmsg,dmesg", "dmesg: no such kind; expected all, or some of module,logind,kmsg")]
+    public void HostSources_ThatCannotWork_AreRefused(string sources, string error) =>
+        Read("", ("--sources", sources)).Problems.ShouldHaveSingleItem().ShouldContain(error);
+
+    [Fact]
+    public void KeyFile_WithBomCrlfAndComments_GivesBothKeysInOrder()
+    {
+        WriteKey($"\uFEFF# new\r\n{new string('A', 64)} \r\n\r\n{new string('1', 64)} # old", "600");
+
+        var options = Read(""" "sources": ["all"], "cluster_key": "key" """).Options.ShouldNotBeNull();
+
+        options.Sources.ShouldBe(Enum.GetValues<HostSource>(), ignoreOrder: true);
+        options
+            .ClusterKeys.Select(key => Convert.ToHexString(key.AsSpan()))
+            .ShouldBe([new string('A', 64), new string('1', 64)]);
+    }
+
+    [Theory]
+    [InlineData("KEY", "604", "chmod 600")]
+    [InlineData("KEY", "640", "chmod 600")]
+    [InlineData("KEY\nKEY0", "600", "key:2: not a key")]
+    [InlineData("KEY\nKEY\nKEY", "400", "key:3: more than 2 keys")]
+    [InlineData("# KEY", "600", "contains no key")]
+    public void KeyFile_ThatIsWrong_IsRefusedWithoutShowingTheKey(string text, string mode, string error)
+    {
+        WriteKey(text.Replace("KEY", new string('a', 64), StringComparison.Ordinal), mode);
+
+        var problem = Read(""" "cluster_key": "key" """).Problems.ShouldHaveSingleItem();
+
+        problem.ShouldContain(error);
+        problem.ShouldNotContain("aaaaaaaa");
+    }
+
+    [Fact]
+    public void Transports_ComeFromTheFile_OrFromTheAlias()
+    {
+        const string members = """ "wires": ["urma", "grpc"], "urma_library": "a.so", "uvb_library": "/b.so" """;
+
+        var options = Read(members).Options.ShouldNotBeNull();
+
+        options.Wires.ShouldBe([TransportKind.Urma, TransportKind.Grpc]);
+        (options.UrmaLibrary, options.UvbLibrary).ShouldBe((Path.Combine(folder, "a.so"), "/b.so"));
+        Read(members, ("--transports", "grpc")).Options!.Wires.ShouldBe([TransportKind.Grpc]);
+        Read(""" "wires": [] """).Problems.ShouldHaveSingleItem().ShouldContain("does not end with grpc");
+    }
+
+    [Fact]
+    public void EveryOption_IsReadFromTheFile_AndOverriddenByItsFlag()
+    {
+        foreach (var option in NodeOption.All.Where(option => option.Kind != NodeOptionKind.Handlers))
         {
-            FilePath = file,
-        };
+            var file = Written("rasd.json", $$"""{ "version": 1, "{{option.Name}}": {{option.Example}} }""");
+            List<string> problems = [];
+
+            Raw(("--config", file)).WithFile(problems).List(option.Name).ShouldNotBeEmpty(option.Name);
+            Raw(("--config", file), (option.Flag, "True")).WithFile(problems).Text(option.Name).ShouldBe("True");
+            problems.ShouldBeEmpty();
+        }
+    }
+
+    private void WriteKey(string text, string mode)
+    {
+        if (!OperatingSystem.IsWindows())
+        {
+            File.SetUnixFileMode(Written("key", text), (UnixFileMode)Convert.ToInt32(mode, 8));
+        }
+    }
+
+    private (NodeOptions? Options, IReadOnlyList<string> Problems) Read(
+        string members,
+        params (string, string?)[] flags
+    )
+    {
+        Written("map.json", Map("\"jetty\": 20, "));
+        var file = Written(
+            "rasd.json",
+            $$"""{ "version": 1, "topology": "map.json", "node": "n2", "data": "d", {{members}} }"""
+        );
+        return NodeOptionsReader.Read(Raw([("--config", file), .. flags]));
+    }
+
+    private static RawOptions Raw(params (string Name, string? Value)[] flags)
+    {
+        var root = new System.CommandLine.RootCommand();
+        var commandLine = new NodeCommandLine(root);
+        var parsed = root.Parse([
+            .. flags.SelectMany(flag => flag.Value is null ? [] : new[] { flag.Name, flag.Value }),
+        ]);
+        parsed.Errors.ShouldBeEmpty();
+        return commandLine.Read(parsed);
+    }
 
     private static string Map(string more) =>
         $$"""

@@ -21,6 +21,7 @@ internal sealed class WordDesk(NodeId self, Life life, CallerDesk callers, Actio
 
     /// <summary>Says one word and waits: for the answer, the end of the window, or the caller's leaving.</summary>
     /// <param name="nonce">The sender's 128 bits; null: made here.</param>
+    /// <param name="raisedAt">When the event happened and its window began; null: now.</param>
     public async Task<WordEnding> SayAsync(
         EventKind kind,
         ReportDoor door,
@@ -30,10 +31,11 @@ internal sealed class WordDesk(NodeId self, Life life, CallerDesk callers, Actio
         long? windowMs,
         UInt128? nonce,
         EventDetail? detail,
-        CancellationToken stop
+        CancellationToken stop,
+        Instant? raisedAt = null
     )
     {
-        var now = MonotonicClock.Now;
+        var start = raisedAt ?? MonotonicClock.Now;
         var id = ReportId.ForNonce(self, life.Boot, door, kind, nonce ?? RandomNonce());
         var aboutSelf = victim == self;
         var words = new Words(
@@ -47,11 +49,11 @@ internal sealed class WordDesk(NodeId self, Life life, CallerDesk callers, Actio
             windowMs,
             detail
         );
-        Instant? ends = windowMs is { } ms ? now + TimeSpan.FromMilliseconds(ms) : null;
+        Instant? ends = windowMs is { } ms ? start + TimeSpan.FromMilliseconds(ms) : null;
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(stop);
         patience.CancelAfter(windowMs is { } window ? TimeSpan.FromMilliseconds(window) + EndHeardWithin : Patience);
         using var caller = callers.Come(id);
-        post(new Input.Raised(new Report(words, now, ends), null));
+        post(new Input.Raised(new Report(words, start, ends), null));
         try
         {
             var ending = await caller.Answer.WaitAsync(patience.Token).ConfigureAwait(false);

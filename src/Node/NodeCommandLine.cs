@@ -1,0 +1,72 @@
+using System.Collections.Immutable;
+using System.CommandLine;
+using ClusterRas.Options;
+
+namespace ClusterRas.Node;
+
+/// <summary>The flags of <c>rasd</c> and their help, generated from <see cref="NodeOption.All"/>.</summary>
+internal sealed class NodeCommandLine
+{
+    private readonly Dictionary<string, Option> flags = [];
+    private readonly Option<string?> config = new("--config")
+    {
+        HelpName = "FILE",
+        Description = $"The configuration file; flags override it. Default: {NodeFile.PathDefault}, if it exists.",
+    };
+
+    /// <summary>Adds the flags to a command.</summary>
+    public NodeCommandLine(Command command)
+    {
+        command.Add(config);
+        foreach (var option in NodeOption.All)
+        {
+            command.Add(flags[option.Name] = FlagOf(option));
+        }
+    }
+
+    /// <summary>The values that were given.</summary>
+    public RawOptions Read(ParseResult parsed) =>
+        new(
+            parsed.GetValue(config),
+            flags
+                .Select(flag => KeyValuePair.Create(flag.Key, ValuesOf(flag.Value, parsed)))
+                .Where(given => !given.Value.IsEmpty)
+                .ToImmutableDictionary()
+        );
+
+    private static ImmutableArray<string> ValuesOf(Option flag, ParseResult parsed) =>
+        flag switch
+        {
+            Option<bool> toggle when parsed.GetValue(toggle) => [bool.TrueString],
+            Option<string[]> repeated when parsed.GetValue(repeated) is { } values => [.. values],
+            Option<string?> single when parsed.GetValue(single) is { } value => [value],
+            _ => [],
+        };
+
+    private static Option FlagOf(NodeOption option)
+    {
+        string[] aliases = [.. option.Aliases];
+        var help = $"{char.ToUpperInvariant(option.What[0])}{option.What[1..]}";
+        if (option.Kind == NodeOptionKind.Switch)
+        {
+            return new Option<bool>(option.Flag, aliases) { Description = $"{help}." };
+        }
+
+        var repeats = option.Kind is NodeOptionKind.Paths or NodeOptionKind.Listen or NodeOptionKind.Handlers;
+        Option flag = repeats ? new Option<string[]>(option.Flag, aliases) : new Option<string?>(option.Flag, aliases);
+        var syntax = option.CommandLine[(option.Flag.Length + 1)..];
+        (flag.HelpName, var values) = option.Kind switch
+        {
+            // Too long for the column of flags.
+            NodeOptionKind.Handlers => ("SPEC", $": {syntax} [ARG...]"),
+            NodeOptionKind.Set => (syntax, $": all, or some of {string.Join(',', option.Choices)}"),
+            NodeOptionKind.Preference => (
+                syntax,
+                $": some of {string.Join(',', option.Choices)}, ending with {option.Choices[^1]}"
+            ),
+            _ => (syntax, ""),
+        };
+        flag.Description = $"{help}{values}.{(repeats ? " May be repeated." : "")} Default: {option.Default}.";
+        return flag;
+    }
+}

@@ -1,0 +1,26 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Sources;
+
+/// <summary>An event of this node in this boot. Reports with the same origin, kind and nonce are the same event.</summary>
+/// <param name="RaisedAtNs">When it happened, on the monotonic clock.</param>
+/// <param name="WindowMs">How long the host waits for the ack; null: it does not wait.</param>
+internal sealed record HostReport(
+    ReportDoor Origin,
+    EventKind Kind,
+    UInt128 Nonce,
+    string Text,
+    long RaisedAtNs,
+    long? WindowMs
+);
+
+/// <summary>What a host source needs from the daemon.</summary>
+internal interface IHostReporter
+{
+    /// <summary>The origin to record for a source at the cluster's current feature level.</summary>
+    Task<ReportDoor> OriginAsync(ReportDoor source, CancellationToken stop);
+
+    /// <summary>Submits a report and waits for the ack: until its window ends, or for a minute if it has none.</summary>
+    /// <returns>False: not acknowledged in that time. The daemon keeps trying to deliver it.</returns>
+    Task<bool> ReportAsync(HostReport report, CancellationToken stop);
+}

@@ -1,0 +1,151 @@
+using ClusterRas.Protocol;
+using ClusterRas.Transport;
+using Microsoft.Win32.SafeHandles;
+using Tmds.DBus.Protocol;
+
+namespace ClusterRas.Node.Sources.Logind;
+
+/// <summary>Reports the shutdowns that logind announces, and delays each until its ack or the end of its window.</summary>
+/// <param name="windowMs">The reboot window of the current topology.</param>
+internal sealed class LogindSource(string busAddress, Func<int> windowMs, IHostReporter reporter, ILogger log)
+{
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(25);
+    private static readonly TimeSpan DetailTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(2);
+
+    private readonly List<Task> reporting = [];
+    private string? lastFailure;
+
+    /// <summary>Runs until cancelled, reconnecting whenever the bus or logind goes away.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        while (!stop.IsCancellationRequested)
+        {
+            var failure = "the connection was lost";
+            try
+            {
+                using var logind = new LogindClient(busAddress);
+                await logind.ConnectAsync().WaitAsync(CallTimeout, stop).ConfigureAwait(false);
+                await WatchAsync(logind, stop).ConfigureAwait(false);
+            }
+            catch (Exception error)
+            {
+                // No failure of the bus may end the daemon or this source.
+                failure = error.Message;
+            }
+
+            if (failure != lastFailure && !stop.IsCancellationRequested)
+            {
+                LogindLog.Unavailable(log, lastFailure = failure);
+            }
+
+            await Task.Delay(RetryInterval, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await Task.WhenAll(reporting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task WatchAsync(LogindClient logind, CancellationToken stop)
+    {
+        var limitMs = await logind.DelayLimitMsAsync().WaitAsync(CallTimeout, stop).ConfigureAwait(false);
+        // Null during a shutdown: the report owns the lock then, and logind grants no new one.
+        SafeFileHandle? inhibitor = null;
+        try
+        {
+            if (await logind.IsShuttingDownAsync().WaitAsync(CallTimeout, stop).ConfigureAwait(false))
+            {
+                Report(type: null);
+            }
+            else
+            {
+                await InhibitAsync().ConfigureAwait(false);
+            }
+
+            // From systemd 255 each signal comes twice, first with metadata. The second changes nothing here.
+            await foreach (var signal in logind.Signals.ReadAllAsync(stop).ConfigureAwait(false))
+            {
+                if (signal.Starting && inhibitor is not null)
+                {
+                    Report(signal.Type);
+                }
+                else if (!signal.Starting && inhibitor is null)
+                {
+                    LogindLog.Cancelled(log);
+                    await InhibitAsync().ConfigureAwait(false);
+                }
+            }
+        }
+        finally
+        {
+            inhibitor?.Dispose();
+        }
+
+        async Task InhibitAsync()
+        {
+            inhibitor = await logind.InhibitAsync().WaitAsync(CallTimeout, stop).ConfigureAwait(false);
+            lastFailure = null;
+            var window = CappedWindowMs(limitMs);
+            LogindLog.Ready(log, window);
+        }
+
+        void Report(string? type)
+        {
+            reporting.RemoveAll(task => task.IsCompleted);
+            reporting.Add(ReportAsync(logind, inhibitor, type, limitMs, stop));
+            inhibitor = null;
+        }
+    }
+
+    private async Task ReportAsync(
+        LogindClient logind,
+        SafeFileHandle? inhibitor,
+        string? type,
+        long limitMs,
+        CancellationToken stop
+    )
+    {
+        using var held = inhibitor;
+        var now = MonotonicClock.Now.Nanoseconds;
+        try
+        {
+            type ??= await logind.ShutdownTypeAsync().WaitAsync(DetailTimeout, stop).ConfigureAwait(false);
+            // logind may have reloaded its configuration, which it does not announce.
+            limitMs = await logind.DelayLimitMsAsync().WaitAsync(DetailTimeout, stop).ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is DBusExceptionBase or TimeoutException or InvalidOperationException)
+        {
+            // The report matters more than its details.
+        }
+
+        type = string.IsNullOrEmpty(type) ? "shutdown" : type;
+        if (type == "soft-reboot")
+        {
+            LogindLog.Released(log, type, "not reported, because the kernel keeps running");
+            return;
+        }
+
+        // Always KernelReboot: PowerOff is a request that handlers can veto, and would not correlate with the module's report.
+        var origin = await reporter.OriginAsync(ReportDoor.Logind, stop).ConfigureAwait(false);
+        var report = new HostReport(
+            origin,
+            EventKind.KernelReboot,
+            (UInt128)now,
+            $"systemd: {type}",
+            now,
+            CappedWindowMs(limitMs)
+        );
+        var acked = await reporter.ReportAsync(report, stop).ConfigureAwait(false);
+        LogindLog.Released(log, type, acked ? "acknowledged by the cluster" : "the window ended without an ack");
+    }
+
+    private long CappedWindowMs(long limitMs)
+    {
+        var wanted = windowMs();
+        if (limitMs < wanted)
+        {
+            LogindLog.Capped(log, limitMs, wanted);
+        }
+
+        return Math.Min(wanted, limitMs);
+    }
+}

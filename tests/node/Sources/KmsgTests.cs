@@ -1,0 +1,154 @@
+using System.Text;
+using System.Text.Json;
+using ClusterRas.Node.Sources.Kmsg;
+using ClusterRas.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace ClusterRas.Node.Sources.Tests;
+
+public sealed class KmsgTests : IDisposable
+{
+    private readonly Scratch scratch = new();
+
+    public void Dispose() => scratch.Dispose();
+
+    [Fact]
+    public void Rules_ClassifyTheSamples()
+    {
+        using var file = JsonDocument.Parse(
+            File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "kernel-log-lines.json"))
+        );
+        var samples = file.RootElement.GetProperty("lines");
+        samples.GetArrayLength().ShouldBeGreaterThan(50);
+        foreach (var sample in samples.EnumerateArray())
+        {
+            var text = sample.GetProperty("text").GetString()!;
+            (KernelLogRule.Find(text)?.Name).ShouldBe(sample.GetProperty("rule").GetString(), text);
+            KernelLogRule.Find($"audit: {text}").ShouldBeNull();
+        }
+    }
+
+    [Fact]
+    public async Task OnlyKernelRecordsOfEnabledKinds_AreReported_OncePerKill()
+    {
+        var host = await RunAsync(
+            new Host(
+                "6,0,0,-;oom-kill:constraint=CONSTRAINT_NONE,task=awk,pid=1,uid=0\n",
+                "3,1,0,-,caller=T1;Out of memory: Killed process 1 (a;\\x1b)\n " + Kill(9),
+                "3,2,9,-;Out of memory: Killed process 1 (a;\\x1b)\n",
+                "11,3,9,-;Out of memory: Killed process 3 (written by user space)\n",
+                "4,4,9,-;EDAC MC0: 1 UE memory read error\n",
+                "junk\n;\n3,99999999999999999999,0,-;x\n"
+            )
+        );
+
+        host.Reports.ShouldHaveSingleItem().Text.ShouldBe("Out of memory: Killed process 1 (a;\\x1b)");
+        host.Warnings.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task Overrun_IsLoggedWithItsSize_AndReadingContinues()
+    {
+        var host = await RunAsync(new Host(Kill(0), null, Kill(8)));
+
+        host.Reports.Count.ShouldBe(2);
+        host.Warnings.ShouldHaveSingleItem().ShouldContain("overwrote 7 log records");
+    }
+
+    [Fact]
+    public async Task Storm_IsLimited_AndCountedInTheNextReportEvenAfterARestart()
+    {
+        string[] storm = [.. Enumerable.Range(0, 1000).Select(sequence => Kill(sequence))];
+
+        var first = await RunAsync(new Host(storm));
+        var second = await RunAsync(new Host([.. storm, Kill(1000, seconds: 59), Kill(1001, seconds: 60)]));
+
+        first.Reports.Count.ShouldBe(50);
+        first.Warnings.ShouldHaveSingleItem().ShouldContain("Too many oom-kill events");
+        second.Reports.ShouldHaveSingleItem().Text.ShouldEndWith("1001 (awk) (951 similar events suppressed)");
+    }
+
+    [Fact]
+    public async Task Restart_ResubmitsUnackedReportsUnchanged_AndANewBootStartsOver()
+    {
+        var first = await RunAsync(new Host(Kill(0)) { Acks = false, Level = FeatureLevels.Initial });
+        var second = await RunAsync(new Host(Kill(1)));
+
+        second.Reports[0].ShouldBe(first.Reports.ShouldHaveSingleItem());
+        second.Reports.Select(report => report.Origin).ShouldBe([ReportDoor.Said, ReportDoor.KernelLog]);
+        (await RunAsync(new Host(Kill(0), Kill(1)))).Reports.ShouldBeEmpty();
+        (await RunAsync(new Host(Kill(0)), boot: 2)).Reports.Count.ShouldBe(1);
+    }
+
+    [Theory]
+    [InlineData("{")]
+    [InlineData("{}")]
+    [InlineData("""{"boot":1,"next":5,"pending":[null]}""")]
+    public async Task DamagedCursor_IsLogged_AndLosesNothing(string content)
+    {
+        File.WriteAllText(scratch.Path("cursor"), content);
+
+        var host = await RunAsync(new Host(Kill(0)));
+
+        host.Reports.Count.ShouldBe(1);
+        host.Warnings.ShouldHaveSingleItem().ShouldContain("may be reported again");
+    }
+
+    private static string Kill(int sequence, long seconds = 0) =>
+        $"3,{sequence},{seconds * 1_000_000},-;Out of memory: Killed process {sequence} (awk)\n";
+
+    private async Task<Host> RunAsync(Host host, uint boot = 1)
+    {
+        using var stop = new CancellationTokenSource(Eventually.Patience);
+        host.CaughtUp = stop.Cancel;
+        var cursor = new KmsgCursor(scratch.Path("cursor"), new BootId(boot), host);
+        await new KmsgSource(() => host, new HashSet<EventKind> { EventKind.OutOfMemory }, cursor, host, host).RunAsync(
+            stop.Token
+        );
+        return host;
+    }
+
+    /// <summary>The source's surroundings. Each string is the result of one read; null is EPIPE.</summary>
+    private sealed class Host(params string?[] reads) : IKmsgDevice, IHostReporter, ILogger
+    {
+        private readonly Queue<string?> left = new(reads);
+
+        public bool Acks { get; init; } = true;
+        public int Level { get; init; } = FeatureLevels.HostOrigins;
+        public Action? CaughtUp { get; set; }
+        public List<HostReport> Reports { get; } = [];
+        public List<string> Warnings { get; } = [];
+
+        public int Read(Span<byte> buffer, out int errno)
+        {
+            errno = left.TryDequeue(out var text) ? Errno.BrokenPipe : Errno.TryAgain;
+            return text is null ? -1 : Encoding.ASCII.GetBytes(text, buffer);
+        }
+
+        public void Wait() => CaughtUp?.Invoke();
+
+        public void Dispose() { }
+
+        public Task<ReportDoor> OriginAsync(ReportDoor source, CancellationToken stop) =>
+            Task.FromResult(source.AtLevel(Level));
+
+        public Task<bool> ReportAsync(HostReport report, CancellationToken stop)
+        {
+            Reports.Add(report);
+            return Task.FromResult(Acks);
+        }
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
+
+        public void Log<TState>(
+            LogLevel logLevel,
+            EventId eventId,
+            TState state,
+            Exception? exception,
+            Func<TState, Exception?, string> formatter
+        ) => Warnings.Add(formatter(state, exception));
+    }
+}
