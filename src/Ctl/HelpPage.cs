@@ -125,6 +125,21 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                 disk where the others cannot reach it, there are two masters: that is what --i-have-fenced swears.
                 """
             ),
+            "rasctl report" => (
+                [
+                    ("rasctl report reboot --message \"firmware update\"", "announce a reboot and wait for the ack"),
+                    ("rasctl report poweroff --window 10s && poweroff -f", "power off unless a handler vetoes it"),
+                ],
+                """
+                The event is real: handlers run and notifications are sent. Only this machine's rasd is contacted.
+                Exit codes: 0 acked, 1 rasd does not answer or refuses, 2 usage, 3 no ack within the window,
+                4 a required handler failed or the power-off was vetoed.
+                """
+            ),
+            "rasctl key" or "rasctl key create" => (
+                [("rasctl key create /etc/clusterras/cluster.key", "once per cluster; then copy it to every node")],
+                "Exit codes: 0 created, 2 the file exists or cannot be written."
+            ),
             "rasctl audit" => (
                 [
                     ("rasctl audit", "transfers and closed incidents, with who did it and why"),

@@ -67,6 +67,7 @@ internal static class Rasctl
             }
         );
         root.Add(DrillCommand.Create(asking, surroundings));
+        root.Add(ReportCommand.Create(asking, surroundings));
         root.Add(TransferCommand.Create(asking, surroundings));
         root.Add(DrainCommand.Create(asking, surroundings));
         root.Add(RecoverCommand.Create(asking, surroundings));
@@ -77,6 +78,12 @@ internal static class Rasctl
             new Command("handlers", "Programs that are called for incidents; rasctl status lists them.")
             {
                 HandlersDropCommand.Create(asking, surroundings),
+            }
+        );
+        root.Add(
+            new Command("key", "The cluster key, which authenticates kernel module reports.")
+            {
+                KeyCreateCommand.Create(asking, surroundings),
             }
         );
         root.Add(AuditCommand.Create(asking, surroundings));

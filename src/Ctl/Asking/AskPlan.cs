@@ -14,6 +14,9 @@ internal sealed record AskPlan(
     (string Path, string Digest)? Map
 )
 {
+    /// <summary>What to suggest when no node answers; null: the usual advice.</summary>
+    public string? Advice { get; init; }
+
     /// <summary>The same with one door last: it has just failed.</summary>
     public AskPlan Last(Door failed) =>
         this with

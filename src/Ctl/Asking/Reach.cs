@@ -91,7 +91,7 @@ internal static class Reach
         var advice = plan.IsOneNode
             ? "is rasd running there? Another node may know more: leave --node and --address away"
             : "is rasd running on any of them, and is this the right map?";
-        return RefusedException.No($"nobody answers:\n{string.Join('\n', lines)}\n  {advice}");
+        return RefusedException.No($"nobody answers:\n{string.Join('\n', lines)}\n  {plan.Advice ?? advice}");
     }
 
     private static void CheckIdentity(ReachedNode reached, AskPlan plan, Surroundings surroundings)

@@ -22,6 +22,9 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
     /// <summary>The calls.</summary>
     public Cluster.ClusterClient Client { get; } = new(channel);
 
+    /// <summary>The service that accepts reports.</summary>
+    public Events.EventsClient Events { get; } = new(channel);
+
     /// <summary>By its own word.</summary>
     public string Name => Status.NodeName.Length > 0 ? Printable.Of(Status.NodeName) : Door.Address.ToString();
 

@@ -18,10 +18,11 @@ internal static class SpanArgument
                     return span;
                 }
 
+                var limit = max.Days > 0 ? $"{max.Days}d" : $"{max.Hours}h";
                 result.AddError(
                     string.Create(
                         CultureInfo.InvariantCulture,
-                        $"{name} takes a whole number with s, m, h or d behind it, at most {max.TotalDays:F0}d, not \"{text}\"."
+                        $"{name} takes a whole number with s, m, h or d behind it, at most {limit}, not \"{text}\"."
                     )
                 );
                 return TimeSpan.Zero;

@@ -408,6 +408,7 @@ internal static partial class LogBook
             "The lines before it say what happens so often."
         ),
         .. Device,
+        .. HostLogNames.All,
         .. Told,
         .. Asked,
     ];

@@ -1,0 +1,126 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Json;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Fabric;
+using ClusterRas.Wire.V1;
+
+namespace ClusterRas.Ctl.Commands;
+
+/// <summary><c>rasctl report KIND</c>: a real event of the local node, for scripts.</summary>
+internal static class ReportCommand
+{
+    private const int NotAcked = 3;
+    private const int HandlerRefused = 4;
+
+    private static readonly Dictionary<string, EventKind> Kinds = new()
+    {
+        ["reboot"] = EventKind.KernelReboot,
+        ["poweroff"] = EventKind.PowerOff,
+        ["panic"] = EventKind.Panic,
+        ["oom"] = EventKind.OutOfMemory,
+        ["memory"] = EventKind.MemoryFault,
+        ["link"] = EventKind.LinkChange,
+    };
+
+    public static Command Create(AskingOptions asking, Surroundings surroundings)
+    {
+        var kind = new Argument<string>("KIND") { HelpName = "KIND", Description = string.Join(", ", Kinds.Keys) };
+        kind.AcceptOnlyFromAmong([.. Kinds.Keys]);
+        var message = new Option<string?>("--message")
+        {
+            HelpName = "TEXT",
+            Description = $"The cause; cut to {FreeText.LengthMax} characters",
+        };
+        var window = SpanArgument.Option("--window", TimeSpan.FromMilliseconds(Limits.WindowMsMax));
+        window.Description =
+            $"How long to wait for the ack, such as 10s or 2m. Default: {BlockingTimeouts.MsDefault / 1000}s";
+        var command = new Command("report", "Report an event of this machine and wait for the cluster's ack.")
+        {
+            kind,
+            message,
+            window,
+        };
+        command.SetAction(
+            async (parsed, stop) =>
+            {
+                var wait = parsed.GetResult(window) is null
+                    ? TimeSpan.FromMilliseconds(BlockingTimeouts.MsDefault)
+                    : parsed.GetValue(window);
+                var request = new ReportRequest
+                {
+                    Kind = Kinds[parsed.GetRequiredValue(kind)],
+                    Text = FreeText.Clip(parsed.GetValue(message) ?? ""),
+                    WindowMs = (ulong)wait.TotalMilliseconds,
+                };
+                var plan = await LocalNode
+                    .SelectAsync(asking.Plan(parsed, surroundings), surroundings.HostName, stop)
+                    .ConfigureAwait(false);
+                using var node = await Reach
+                    .AnyAsync(
+                        plan with
+                        {
+                            Advice = "nothing was reported; is rasd running on this machine?",
+                        },
+                        surroundings,
+                        stop
+                    )
+                    .ConfigureAwait(false);
+                var reply = await node.CallAsync(
+                        (_, options) => node.Events.ReportAsync(request, options),
+                        wait,
+                        "rasctl events list shows whether the event was recorded",
+                        stop
+                    )
+                    .ConfigureAwait(false);
+                return Write(asking.IsJson(parsed), surroundings, node.Name, request.Kind, reply);
+            }
+        );
+        return command;
+    }
+
+    private static int Write(bool isJson, Surroundings surroundings, string node, EventKind kind, ReportReply reply)
+    {
+        var acked = reply.Ending == ReportEnding.Acked && reply.HasIncident;
+        if (isJson)
+        {
+            surroundings.Out.WriteLine(
+                JsonLine.Of(json =>
+                {
+                    json.WriteString("node", node);
+                    json.WriteBoolean("acked", acked);
+                    json.Number("incident", reply.HasIncident ? reply.Incident : null);
+                    json.Word("verdict", Words.Of(reply.Verdict));
+                    json.WriteNumber("result", reply.Result);
+                    json.Number("window_left_ms", reply.HasWindowLeftMs ? reply.WindowLeftMs : null);
+                })
+            );
+        }
+        else if (reply.HasIncident)
+        {
+            Page.On(surroundings)
+                .Line(
+                    $"incident {reply.Incident}: {IncidentWords.NounOf(kind)} of {node}, {IncidentWords.AnswerOf(reply.Verdict, reply.Result)}"
+                );
+        }
+
+        return reply switch
+        {
+            { Verdict: Verdict.UnknownVictim } => throw RefusedException.No($"{node} is not in the cluster's topology"),
+            { Ending: ReportEnding.RecordedLate } => throw new RefusedException(
+                NotAcked,
+                "recorded after the window ended"
+            ),
+            _ when !acked => throw new RefusedException(
+                NotAcked,
+                "no ack within the window; rasd keeps the report and delivers it later.\n  is there a master? rasctl status"
+            ),
+            { Result: > 0 } when kind == EventKind.PowerOff => throw new RefusedException(
+                HandlerRefused,
+                "the power-off was vetoed"
+            ),
+            { Verdict: Verdict.Failed } => throw new RefusedException(HandlerRefused, "a required handler failed"),
+            _ => ExitCode.Done,
+        };
+    }
+}
