@@ -11,6 +11,7 @@ using ClusterRas.Master;
 using ClusterRas.Master.Handlers;
 using ClusterRas.Node.Services;
 using ClusterRas.Node.Sources;
+using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Node.Telemetry;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
@@ -59,6 +60,8 @@ internal sealed class Daemon : IAsyncDisposable
     private readonly TelemetryExport? telemetry;
     private readonly Notifier notifier;
     private readonly TimingWatch timing;
+    private readonly PanicReportingTracker panicReporting;
+    private Task arming = Task.CompletedTask;
     private readonly HostSources hostSources;
     private Task hostSourcesRunning = Task.CompletedTask;
 
@@ -106,7 +109,16 @@ internal sealed class Daemon : IAsyncDisposable
         var callers = new CallerDesk();
         var moments = new Moments(TimeProvider.System);
         telemetry = TelemetryExport.Create(options.Node, map, () => Feed!.ReadAsync(), Version, TimeProvider.System);
-        wires = new Wires(options, map, listening, logs.CreateLogger("link"));
+        panicReporting = new PanicReportingTracker(self, options.ClusterKeys, Touch);
+        var kernelWitness = new KernelWitness(
+            options.Devices.Length + 1,
+            new Witness(self, life),
+            map,
+            options.ClusterKeys,
+            panicReporting,
+            () => Feed!.ReadAsync()
+        );
+        wires = new Wires(options, map, listening, kernelWitness.Receive, logs.CreateLogger("link"));
         roster = new HandlerRoster(Post, TimeProvider.System) { Signalled = stopped };
         clocks = new PeerClocks(options.Node.Id, TimeProvider.System);
         notifier = new Notifier(
@@ -132,6 +144,7 @@ internal sealed class Daemon : IAsyncDisposable
             Post = Post,
             Roster = roster,
             Clocks = clocks,
+            Stamp = panicReporting.Stamp,
             MapTaken = Follow,
             Noted =
                 (telemetry is null ? moments.Note : moments.Note + (Action<Fact>)telemetry.Tracing.Note)
@@ -140,7 +153,7 @@ internal sealed class Daemon : IAsyncDisposable
             Failed = Fail,
         };
         loop = new NodeLoop(machine, runner.Run, error => Fail($"a rule was broken: {error}"), recording);
-        Feed = new StatusFeed(loop);
+        Feed = new StatusFeed(loop, panicReporting.Status);
         timing = new TimingWatch(
             self,
             mapAtStart.Topology,
@@ -161,6 +174,8 @@ internal sealed class Daemon : IAsyncDisposable
         host = NewHost(reports);
         hostSources = new HostSources(options, map, Feed, reports, logs.CreateLogger("source"));
         AddSources();
+        sources.Add(kernelWitness);
+        runner.Add(kernelWitness);
     }
 
     /// <summary>What this node knows.</summary>
@@ -195,8 +210,22 @@ internal sealed class Daemon : IAsyncDisposable
             source.Start(Post);
         }
 
+        if (options.Sources.Contains(HostSource.Module))
+        {
+            arming = new ModuleArmer(
+                options.ClusterKeys[0],
+                options.HostEvents,
+                listening,
+                panicReporting,
+                Feed.ReadAsync,
+                logs.CreateLogger("source")
+            ).RunAsync(stopping.Token);
+        }
+
         // After the sources: a sick driver is waited for, and a kernel may speak as soon as a port is open.
-        await wires.All.StartAsync(new LoopSink(loop, clocks, log), stopping.Token).ConfigureAwait(false);
+        await wires
+            .All.StartAsync(new LoopSink(loop, clocks, panicReporting, log), stopping.Token)
+            .ConfigureAwait(false);
         OtherTiming = timing.ChangedAsync(stopping.Token);
         hostSourcesRunning = hostSources.RunAsync(stopping.Token);
         notifier.Start(stopping.Token);
@@ -271,6 +300,7 @@ internal sealed class Daemon : IAsyncDisposable
         await hostSourcesRunning.ConfigureAwait(false);
         await Task.WhenAll(declaring).ConfigureAwait(false);
         await OtherTiming.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await arming.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await notifier.EndAsync().ConfigureAwait(false);
         await wires.All.DisposeAsync().ConfigureAwait(false);
         await console.DisposeAsync().ConfigureAwait(false);

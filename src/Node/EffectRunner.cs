@@ -37,6 +37,9 @@ internal sealed class EffectRunner(
     /// <summary>Says in heartbeats what time it is here.</summary>
     public required PeerClocks Clocks { get; init; }
 
+    /// <summary>Adds to outgoing frames what the core does not know.</summary>
+    public Func<Frame, Frame> Stamp { get; init; } = static frame => frame;
+
     /// <summary>Told every fact, on the loop's thread: remembers it, and does no more.</summary>
     public Action<Fact> Noted { get; init; } = static _ => { };
 
@@ -70,7 +73,7 @@ internal sealed class EffectRunner(
         switch (effect)
         {
             case Effect.Send send:
-                transport.Send(send.Link, Clocks.Stamp(send.Frame));
+                transport.Send(send.Link, Stamp(Clocks.Stamp(send.Frame)));
                 break;
             case Effect.Relink relink:
                 transport.Relink(relink.Link);

@@ -1,11 +1,13 @@
 using ClusterRas.Fabric;
+using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
 
 namespace ClusterRas.Node;
 
 /// <summary>What a transport hands up goes into the loop.</summary>
-internal sealed class LoopSink(NodeLoop loop, PeerClocks clocks, ILogger log) : ITransportSink
+internal sealed class LoopSink(NodeLoop loop, PeerClocks clocks, PanicReportingTracker panicReporting, ILogger log)
+    : ITransportSink
 {
     /// <inheritdoc />
     public void Opened(LinkId link) => loop.Post(new Input.LinkOpened(link));
@@ -17,6 +19,7 @@ internal sealed class LoopSink(NodeLoop loop, PeerClocks clocks, ILogger log) : 
     public ValueTask ArrivedAsync(LinkId link, Frame frame, CancellationToken stop)
     {
         clocks.Note(link.Peer, frame);
+        panicReporting.Note(link.Peer, frame);
         loop.Post(new Input.Arrived(link, frame));
         return ValueTask.CompletedTask;
     }

@@ -3,7 +3,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Node;
 
 /// <summary>What this node knows, for whoever watches: read from the loop when something has changed, at most 20 times a second.</summary>
-internal sealed class StatusFeed(NodeLoop loop)
+internal sealed class StatusFeed(NodeLoop loop, Func<PanicReportingStatus> panicReporting)
 {
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(50);
 
@@ -11,7 +11,8 @@ internal sealed class StatusFeed(NodeLoop loop)
     private TaskCompletionSource changed = Fresh();
 
     /// <summary>The state now, from between two steps.</summary>
-    public Task<NodeStatus> ReadAsync() => loop.AskAsync((machine, now) => machine.Status(now));
+    public Task<NodeStatus> ReadAsync() =>
+        loop.AskAsync((machine, now) => machine.Status(now) with { PanicReporting = panicReporting() });
 
     /// <summary>What this node has left, for operators who recover a cluster.</summary>
     public Task<SurvivorState> ReadSurvivorAsync() => loop.AskAsync((machine, now) => machine.Survivor(now));

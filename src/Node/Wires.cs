@@ -18,11 +18,17 @@ internal sealed class Wires
     private readonly UvbTransport? uvb;
 
     /// <param name="listening">Where this node listens for gRPC.</param>
-    public Wires(NodeOptions options, CurrentMap map, ImmutableArray<HostPort> listening, ILogger log)
+    public Wires(
+        NodeOptions options,
+        CurrentMap map,
+        ImmutableArray<HostPort> listening,
+        KernelDatagramReceiver kernels,
+        ILogger log
+    )
     {
         self = options.Node.Id;
         this.listening = listening;
-        Grpc = NewGrpc(options, map.Topology, log);
+        Grpc = NewGrpc(options, map.Topology, kernels, log);
         Urma = options.Wires.Contains(TransportKind.Urma) ? NewUrma(options, map.Topology, log) : null;
         uvb = options.Wires.Contains(TransportKind.Uvb) ? NewUvb(options, map.Topology, log) : null;
         Choice =
@@ -110,7 +116,7 @@ internal sealed class Wires
         return rhythm.SuspectAfter / 2 < usual ? rhythm.SuspectAfter / 2 : usual;
     }
 
-    private GrpcTransport NewGrpc(NodeOptions options, Topology map, ILogger log) =>
+    private GrpcTransport NewGrpc(NodeOptions options, Topology map, KernelDatagramReceiver kernels, ILogger log) =>
         new(
             self,
             GrpcLinkAddress.AllOf(map, self, listening),
@@ -119,6 +125,7 @@ internal sealed class Wires
                 FreshFor = options.Protocol.ElectionTimeoutMin,
                 StandInAfter = StandInAfter(options.Protocol),
                 BeatDoors = [.. listening.Select(at => new IPEndPoint(IPAddress.Parse(at.Host), at.Port))],
+                KernelDatagrams = kernels,
                 BeatsGather = options.Protocol.BeatsGather,
                 BeatHeardFor = options.Protocol.HeartbeatEvery * 2.5 * Limits.DieCountMax,
             },

@@ -1,13 +1,14 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using ClusterRas.Wire.V1;
 using Google.Protobuf;
 
 namespace ClusterRas.Transport.Grpc;
 
 /// <summary>Where beats of one DIE come in and go out as datagrams. Nobody depends on it: without it they travel on the streams.</summary>
-internal sealed class BeatDoor : IDisposable
+internal sealed partial class BeatDoor : IDisposable
 {
     /// <summary>Fits a packet of the smallest IPv6 network, so that none is cut into pieces.</summary>
     public const int BytesMax = 1200;
@@ -15,12 +16,17 @@ internal sealed class BeatDoor : IDisposable
     // Under a flood there is always another: the beats that were read, and the other door, would wait for its end.
     private const int TakenAtOnceMax = 1024;
 
+    private const int DontWait = 0x40;
+
     private static readonly MessageParser<Beat> Parser = Beat.Parser.WithDiscardUnknownFields(true);
 
     // Apart, since a full buffer must hold up nobody who sends, and reading waits.
     private readonly Socket outgoing;
 
-    private BeatDoor(Socket incoming, Socket outgoing) => (Incoming, this.outgoing) = (incoming, outgoing);
+    private readonly SocketAddress sender;
+
+    private BeatDoor(Socket incoming, Socket outgoing) =>
+        (Incoming, this.outgoing, sender) = (incoming, outgoing, new SocketAddress(incoming.AddressFamily));
 
     /// <summary>Becomes readable when a datagram has come.</summary>
     public Socket Incoming { get; }
@@ -76,19 +82,24 @@ internal sealed class BeatDoor : IDisposable
     /// <summary>Takes what is there, without waiting. What is longer than any beat, or none, is dropped.</summary>
     /// <param name="buffer">Room for <see cref="BytesMax"/>.</param>
     /// <exception cref="ObjectDisposedException">The door is closed.</exception>
-    public void TakeAll(byte[] buffer, List<Beat> beats)
+    public void TakeAll(byte[] buffer, List<Beat> beats, KernelDatagramReceiver? kernels)
     {
         for (var count = 0; count < TakenAtOnceMax; count++)
         {
-            var length = Incoming.Receive(buffer, 0, buffer.Length, SocketFlags.None, out var error);
-            if (error is SocketError.Success)
-            {
-                Take(buffer.AsSpan(0, length), beats);
-            }
-            else if (error is not SocketError.MessageSize)
+            var length = Receive(buffer);
+            if (length < 0)
             {
                 // Nothing more, or a fault of this door: it is asked again with the next batch.
                 return;
+            }
+
+            if (length > 0 && buffer[0] == 0)
+            {
+                kernels?.Invoke(buffer.AsSpan(0, length), ReplyTo(new IPEndPoint(0, 0).Create(sender)));
+            }
+            else
+            {
+                Take(buffer.AsSpan(0, length), beats);
             }
         }
     }
@@ -99,6 +110,44 @@ internal sealed class BeatDoor : IDisposable
         Incoming.Dispose();
         outgoing.Dispose();
     }
+
+    // Socket.ReceiveFrom throws when nothing is waiting, which is how every batch ends.
+    private int Receive(byte[] buffer)
+    {
+        var senderLength = sender.Size;
+        return (int)recvfrom(
+            Incoming.SafeHandle,
+            buffer,
+            (nuint)buffer.Length,
+            DontWait,
+            sender.Buffer.Span,
+            ref senderLength
+        );
+    }
+
+    // From the port that the kernel wrote to, so that stateful firewalls pass the reply.
+    private Action<byte[]> ReplyTo(EndPoint kernel) =>
+        reply =>
+        {
+            try
+            {
+                Incoming.SendTo(reply, kernel);
+            }
+            catch (Exception e) when (e is SocketException or ObjectDisposedException)
+            {
+                // Like a datagram lost on the way: the caller resends.
+            }
+        };
+
+    [LibraryImport("libc")]
+    private static partial nint recvfrom(
+        SafeHandle socket,
+        Span<byte> buffer,
+        nuint length,
+        int flags,
+        Span<byte> sender,
+        ref int senderLength
+    );
 
     private static void Take(ReadOnlySpan<byte> bytes, List<Beat> beats)
     {

@@ -84,11 +84,11 @@ internal sealed class BeatDoors(GrpcTransportOptions options, ILogger log) : IDi
                 ready.Clear();
                 ready.AddRange(open.Select(door => door.Incoming));
                 Socket.Select(ready, null, null, Timeout.Infinite);
+
+                // Also before the pause, which a waiting kernel should not pay for.
+                TakeAll();
                 Thread.Sleep(options.BeatsGather);
-                foreach (var door in open)
-                {
-                    door.TakeAll(buffer, beats);
-                }
+                TakeAll();
             }
             catch (SocketException)
             {
@@ -107,6 +107,14 @@ internal sealed class BeatDoors(GrpcTransportOptions options, ILogger log) : IDi
             }
 
             beats.Clear();
+        }
+
+        void TakeAll()
+        {
+            foreach (var door in open)
+            {
+                door.TakeAll(buffer, beats, options.KernelDatagrams);
+            }
         }
     }
 

@@ -5,6 +5,18 @@ internal static partial class LogBook
 {
     private static IReadOnlyList<LogName> Device =>
         [
+            new(
+                "module.armed",
+                "Kernel module",
+                "rasd gave the kernel module a new configuration: peers, next hops or windows have changed.",
+                ""
+            ),
+            new(
+                "module.state",
+                "Kernel module",
+                "This node's panic reporting state has changed. The line names each rail that cannot be used, and why.",
+                "Unless the state is armed: rasctl status gives the fix."
+            ),
             new("source.opened", "Kernel device", "Records of the kernel's device are read.", ""),
             new(
                 "source.not_opened",

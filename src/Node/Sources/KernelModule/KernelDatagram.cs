@@ -1,0 +1,131 @@
+using System.Security.Cryptography;
+using System.Text;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+using static System.Buffers.Binary.BinaryPrimitives;
+
+namespace ClusterRas.Node.Sources.KernelModule;
+
+/// <summary>The three steps of the exchange between a kernel and a witness.</summary>
+internal enum DatagramType
+{
+    /// <summary>The kernel reports an event.</summary>
+    Report = 1,
+
+    /// <summary>The witness says that the cluster has committed it.</summary>
+    Ack = 2,
+
+    /// <summary>The kernel confirms that it has an ack and continues.</summary>
+    Receipt = 3,
+}
+
+/// <summary>Identifies a panic or reboot across all its datagrams and witnesses.</summary>
+internal readonly record struct KernelEventId(NodeId Node, Life Boot, EventKind Kind, UInt128 Nonce);
+
+/// <summary>A datagram of the kernel module. The layout is in docs/kernel-module.md; the other side is native/kmod/wire.c.</summary>
+/// <param name="Witness">The node that it is sent to, or that sends the ack.</param>
+/// <param name="Sequence">Counts the kernel's datagrams for this event.</param>
+/// <param name="Waits">The kernel waits for an ack.</param>
+internal sealed record KernelDatagram(
+    DatagramType Type,
+    KernelEventId Event,
+    NodeId Witness,
+    int Sequence,
+    bool Waits,
+    int WindowMs,
+    int RemainingMs,
+    string Message
+)
+{
+    /// <summary>No kernel sends this many datagrams for one event.</summary>
+    public const int SequenceMax = 1024;
+
+    private const int HeaderLength = 72;
+    private const int MessageLengthMax = 256;
+    private const int MacLength = HMACSHA256.HashSizeInBytes;
+
+    /// <summary>In an ack: the incident, for the kernel's console.</summary>
+    public long Incident { get; init; }
+
+    private static ReadOnlySpan<byte> MagicAndVersion => "\0RAS\u0001"u8;
+
+    /// <summary>Reads a datagram without checking its signature; null: it is malformed.</summary>
+    public static KernelDatagram? Parse(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.Length < HeaderLength + MacLength || !bytes.StartsWith(MagicAndVersion))
+        {
+            return null;
+        }
+
+        var message = bytes[HeaderLength..^MacLength];
+        if (message.Length > MessageLengthMax || message.Length != ReadUInt16BigEndian(bytes[50..]))
+        {
+            return null;
+        }
+
+        var datagram = new KernelDatagram(
+            (DatagramType)bytes[5],
+            new KernelEventId(
+                new NodeId(ReadInt32BigEndian(bytes[8..])),
+                new Life(new BootId(ReadUInt128BigEndian(bytes[16..])), ReadUInt16BigEndian(bytes[48..])),
+                (EventKind)bytes[6],
+                ReadUInt128BigEndian(bytes[32..])
+            ),
+            Witness: new NodeId(ReadInt32BigEndian(bytes[12..])),
+            Sequence: ReadInt32BigEndian(bytes[52..]),
+            Waits: (bytes[7] & 1) != 0,
+            WindowMs: ReadInt32BigEndian(bytes[56..]),
+            RemainingMs: ReadInt32BigEndian(bytes[60..]),
+            Encoding.UTF8.GetString(message).Trim()
+        )
+        {
+            Incident = ReadInt64BigEndian(bytes[64..]),
+        };
+        return datagram.IsInRange() ? datagram : null;
+    }
+
+    /// <summary>Checks the signature of bytes that <see cref="Parse"/> accepts.</summary>
+    public static bool IsSigned(ReadOnlySpan<byte> bytes, byte[] bootKey) =>
+        CryptographicOperations.FixedTimeEquals(HMACSHA256.HashData(bootKey, bytes[..^MacLength]), bytes[^MacLength..]);
+
+    /// <summary>The ack of this report.</summary>
+    public KernelDatagram ToAck(long incident) =>
+        this with
+        {
+            Type = DatagramType.Ack,
+            Message = "",
+            Incident = incident,
+        };
+
+    /// <summary>The bytes to send.</summary>
+    public byte[] Sign(byte[] bootKey)
+    {
+        var message = Encoding.UTF8.GetBytes(Message);
+        var result = new byte[HeaderLength + message.Length + MacLength];
+        var bytes = result.AsSpan();
+        MagicAndVersion.CopyTo(bytes);
+        (bytes[5], bytes[6], bytes[7]) = ((byte)Type, (byte)Event.Kind, Waits ? (byte)1 : (byte)0);
+        WriteInt32BigEndian(bytes[8..], Event.Node.Value);
+        WriteInt32BigEndian(bytes[12..], Witness.Value);
+        WriteUInt128BigEndian(bytes[16..], Event.Boot.Boot.Value);
+        WriteUInt128BigEndian(bytes[32..], Event.Nonce);
+        WriteUInt16BigEndian(bytes[48..], (ushort)Event.Boot.Tag);
+        WriteUInt16BigEndian(bytes[50..], (ushort)message.Length);
+        WriteInt32BigEndian(bytes[52..], Sequence);
+        WriteInt32BigEndian(bytes[56..], WindowMs);
+        WriteInt32BigEndian(bytes[60..], RemainingMs);
+        WriteInt64BigEndian(bytes[64..], Incident);
+        message.CopyTo(bytes[HeaderLength..]);
+        HMACSHA256.HashData(bootKey, bytes[..^MacLength], bytes[^MacLength..]);
+        return result;
+    }
+
+    private bool IsInRange() =>
+        Enum.IsDefined(Type)
+        && Event is { Kind: EventKind.Panic or EventKind.KernelReboot, Boot.Tag: <= Life.TagMax }
+        && Event.Boot.Boot != default
+        && Sequence is >= 0 and < SequenceMax
+        && WindowMs <= Limits.WindowMsMax
+        && RemainingMs >= 0
+        && RemainingMs <= WindowMs;
+}

@@ -1,0 +1,78 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Sources.KernelModule;
+
+/// <summary>Exchanges arming states and key ids with peers in heartbeats, and counts datagrams. Thread-safe.</summary>
+/// <param name="changed">Called when a state changes.</param>
+internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<ImmutableArray<byte>> keys, Action changed)
+{
+    private readonly ulong keyIds = keys.Reverse().Aggregate(0UL, (ids, key) => (ids << 32) | BootKey.IdOf(key));
+    private readonly ConcurrentDictionary<NodeId, Peer> peers = [];
+    private volatile ArmingResult local = new(PanicReportingState.Disabled, "");
+    private ImmutableSortedDictionary<string, long> datagrams = DatagramResult.All.ToImmutableSortedDictionary(
+        result => result,
+        _ => 0L,
+        StringComparer.Ordinal
+    );
+
+    /// <summary>This node's state.</summary>
+    public ArmingResult Local
+    {
+        get => local;
+        set
+        {
+            local = value;
+            changed();
+        }
+    }
+
+    /// <summary>Everything that operators see.</summary>
+    public PanicReportingStatus Status()
+    {
+        var own = local;
+        var nodes = peers.ToImmutableDictionary(peer => peer.Key, peer => peer.Value.State);
+        return new PanicReportingStatus(nodes.SetItem(self, own.State), own.Detail, datagrams);
+    }
+
+    /// <summary>Counts a datagram under one of <see cref="DatagramResult"/>.</summary>
+    public void Count(string result) =>
+        ImmutableInterlocked.Update(ref datagrams, counts => counts.SetItem(result, counts[result] + 1));
+
+    /// <summary>The peer has the cluster key from which this node's kernel key is derived.</summary>
+    public bool CanVerifyUs(NodeId node) =>
+        peers.TryGetValue(node, out var peer)
+        && ((uint)peer.KeyIds == (uint)keyIds || peer.KeyIds >> 32 == (uint)keyIds);
+
+    /// <summary>The boot in the peer's last heartbeat; null: none was heard.</summary>
+    public BootId? LastBootOf(NodeId node) => peers.TryGetValue(node, out var peer) ? peer.Boot : null;
+
+    /// <summary>Adds this node's state to an outgoing heartbeat.</summary>
+    public Frame Stamp(Frame frame) =>
+        frame.Message is Message.Heartbeat beat
+            ? frame with
+            {
+                Message = beat with { PanicReporting = local.State, KeyIds = keyIds },
+            }
+            : frame;
+
+    /// <summary>Reads a peer's state from an incoming heartbeat.</summary>
+    public void Note(NodeId node, Frame frame)
+    {
+        if (node == self || frame.Message is not Message.Heartbeat beat)
+        {
+            return;
+        }
+
+        var heard = new Peer(beat.PanicReporting, beat.KeyIds, beat.Life.Boot);
+        if (!peers.TryGetValue(node, out var known) || known != heard)
+        {
+            peers[node] = heard;
+            changed();
+        }
+    }
+
+    private readonly record struct Peer(PanicReportingState State, ulong KeyIds, BootId Boot);
+}

@@ -1,0 +1,44 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Sources.KernelModule;
+
+/// <summary>Recognises a correctly signed report that this process has not seen, but that is no news.</summary>
+/// <remarks>Wall clocks play no part, so a wrong clock cannot lose a panic.</remarks>
+internal static class ReplayCheck
+{
+    // Long enough for a lockup detector to turn a hang into a panic.
+    private static readonly TimeSpan HeartbeatCountsFor = TimeSpan.FromMinutes(5);
+
+    /// <summary>The event belongs to an earlier boot, or the ledger shows that its kernel has stopped waiting.</summary>
+    /// <param name="lastHeard">The boot in the victim's last heartbeat.</param>
+    public static bool IsStale(KernelEventId id, NodeStatus status, BootId? lastHeard) =>
+        !IsCurrentBoot(id, status, lastHeard)
+        || status.Book.Incidents.Values.Any(incident => incident.Victim == id.Node && IsOver(id, incident));
+
+    private static bool IsCurrentBoot(KernelEventId id, NodeStatus status, BootId? lastHeard)
+    {
+        var boot = id.Boot.Boot;
+        var registered = status.Book.Lives.GetValueOrDefault(id.Node);
+
+        // A node can panic before its boot is committed, but it is armed only after it has sent heartbeats.
+        return boot == registered?.Current.Boot
+            || (
+                boot == lastHeard
+                && boot != registered?.Previous?.Boot
+                && status.Links.Any(link => link.Link.Peer == id.Node && link.HeardAgo < HeartbeatCountsFor)
+            );
+    }
+
+    private static bool IsOver(KernelEventId id, Incident incident)
+    {
+        return incident.Reports.Exists(report =>
+                IsOfEvent(report.Words.Id) && (!incident.IsOpen || report.Words.Waiter == Waiter.Nobody)
+            )
+            // Overtaken means that a witness restarted; the kernel may still wait.
+            || incident.Releases.Exists(release =>
+                IsOfEvent(release.Report) && release.Outcome != ReleaseOutcome.Overtaken
+            );
+
+        bool IsOfEvent(ReportId report) => report.Kind == id.Kind && new UInt128(report.High, report.Low) == id.Nonce;
+    }
+}

@@ -1,0 +1,51 @@
+using System.Buffers.Binary;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace ClusterRas.Daemon.Tests;
+
+/// <summary>Sends the datagrams of one panic as docs/kernel-module.md describes them.</summary>
+internal sealed class SimulatedModule(byte[] clusterKey, string cluster, RealNode victim, LifeView boot) : IDisposable
+{
+    private readonly UdpClient socket = new(new IPEndPoint(Address(victim).Address, 0));
+    private readonly byte[] eventId = RandomNumberGenerator.GetBytes(16);
+    private readonly byte[] key = HMACSHA256.HashData(
+        clusterKey,
+        Encoding.ASCII.GetBytes($"clusterras kernel key 1 {cluster} {victim.Node.Id.Value} {boot.Boot} {boot.Tag}")
+    );
+
+    private int sequence;
+
+    public int WindowMs { get; set; } = 60_000;
+
+    public byte[] Report(RealNode witness) => Datagram(1, witness, "simulated panic");
+
+    public byte[] Receipt(RealNode witness) => Datagram(3, witness, "");
+
+    public void Send(RealNode witness, byte[] datagram) => socket.Send(datagram, Address(witness));
+
+    /// <summary>Waits for a signed ack of this event and returns its incident.</summary>
+    public async Task<ulong> AckAsync()
+    {
+        var ack = (await socket.ReceiveAsync().WaitAsync(RealCluster.Patience)).Buffer;
+        ack[5].ShouldBe((byte)2);
+        ack[32..48].ShouldBe(eventId);
+        ack[72..].ShouldBe(HMACSHA256.HashData(key, ack[..72]));
+        return BinaryPrimitives.ReadUInt64BigEndian(ack.AsSpan(64));
+    }
+
+    public void Dispose() => socket.Dispose();
+
+    private static IPEndPoint Address(RealNode node) => IPEndPoint.Parse(node.Node.Dies[0].Grpc.ToString());
+
+    private byte[] Datagram(int type, RealNode witness, string message)
+    {
+        var header =
+            $"0052415301{type:x2}0401{victim.Node.Id.Value:x8}{witness.Node.Id.Value:x8}{boot.Boot}{Convert.ToHexString(eventId)}"
+            + $"{boot.Tag:x4}{message.Length:x4}{++sequence:x8}{WindowMs:x8}{WindowMs:x8}{0:x16}";
+        byte[] body = [.. Convert.FromHexString(header), .. Encoding.ASCII.GetBytes(message)];
+        return [.. body, .. HMACSHA256.HashData(key, body)];
+    }
+}

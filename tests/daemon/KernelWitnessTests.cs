@@ -1,0 +1,137 @@
+using System.Runtime.Versioning;
+using System.Security.Cryptography;
+
+namespace ClusterRas.Daemon.Tests;
+
+/// <summary>A real rasd as the witness of a simulated kernel module. The real module is tested by ./x e2e panic.</summary>
+[SupportedOSPlatform("linux")]
+public sealed class KernelWitnessTests : IDisposable
+{
+    private readonly RealCluster cluster = new(nodeCount: 2);
+    private readonly byte[] key = RandomNumberGenerator.GetBytes(32);
+    private readonly byte[] secondKey = RandomNumberGenerator.GetBytes(32);
+    private readonly HttpClient http = new(new SocketsHttpHandler { UseProxy = false });
+
+    private RealNode Witness => cluster[1];
+
+    private RealNode Victim => cluster[2];
+
+    [Fact]
+    public async Task Panic_IsAckedUntilTheKernelConfirms_AndReplaysChangeOnlyACounter()
+    {
+        var boot = await StartAsync();
+        using var kernel = Module(secondKey, boot);
+        var report = kernel.Report(Witness);
+        Victim.Kill();
+
+        kernel.Send(Witness, report);
+        var id = await kernel.AckAsync();
+        (await kernel.AckAsync()).ShouldBe(id);
+        (await Witness.IncidentAsync(id))!.AckedCount.ShouldBe(0u);
+        kernel.Send(Witness, kernel.Receipt(Witness));
+        await cluster.SameOnAllAsync("it acked", list => list is [{ AckedCount: 1, Kind: EventKind.Panic }]);
+
+        kernel.Send(Witness, report);
+        await CountedAsync("replayed", 1);
+
+        // A reboot of the witness loses its memory and changes its report ids.
+        Witness.Kill();
+        Witness.NewBoot();
+        await cluster.StartAloneAsync(Witness);
+        await cluster.SameOnAllAsync("it restored", list => list is [{ AckedCount: 1 }]);
+        kernel.Send(Witness, report);
+        await CountedAsync("stale", 1);
+
+        Victim.NewBoot();
+        await cluster.StartAsync(Victim);
+        await cluster.SameOnAllAsync("it closed", list => list is [{ State: IncidentState.Closed }]);
+        using var leakedKey = Module(key, boot);
+        leakedKey.Send(Witness, leakedKey.Report(Witness));
+        await CountedAsync("stale", 2);
+
+        var incident = (await cluster.SameOnAllAsync("one incident", list => list.Count == 1)).Single();
+        incident.Reports.ShouldHaveSingleItem();
+        incident.ReleaseCount.ShouldBe(1u);
+    }
+
+    [Fact]
+    public async Task ForgedTruncatedAndMisaddressedDatagrams_ChangeOnlyACounter()
+    {
+        var boot = await StartAsync();
+        using var kernel = Module(key, boot);
+        using var otherCluster = Module(RandomNumberGenerator.GetBytes(32), boot);
+
+        otherCluster.Send(Witness, otherCluster.Report(Witness));
+        kernel.Send(Witness, kernel.Report(Witness)[..^1]);
+        kernel.Send(Witness, new byte[4000]);
+        kernel.Send(Witness, kernel.Report(Victim));
+
+        await CountedAsync("bad_signature", 1);
+        await CountedAsync("malformed", 2);
+        await CountedAsync("misaddressed", 1);
+        await CountedAsync("accepted", 0);
+        (await Witness.IncidentsAsync()).ShouldNotBeNull().ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task AckThatTheKernelNeverConfirms_IsNotRecordedAsAcked()
+    {
+        using var kernel = Module(key, await StartAsync());
+        kernel.WindowMs = 2000;
+
+        kernel.Send(Witness, kernel.Report(Witness));
+
+        var incidents = await cluster.SameOnAllAsync("the window over", list => list is [{ ReleaseCount: 1 }]);
+        incidents.Single().AckedCount.ShouldBe(0u);
+    }
+
+    [Fact]
+    public async Task WitnessThatRestartsDuringTheWindow_AcksTheResend()
+    {
+        using var kernel = Module(key, await StartAsync());
+        Victim.Kill();
+        kernel.Send(Witness, kernel.Report(Witness));
+        await kernel.AckAsync();
+
+        Witness.Kill();
+        await cluster.StartAloneAsync(Witness);
+        await cluster.SameOnAllAsync("the lost ack recorded", list => list is [{ ReleaseCount: 1 }]);
+        kernel.Send(Witness, kernel.Report(Witness));
+        kernel.Send(Witness, kernel.Receipt(Witness));
+
+        var incidents = await cluster.SameOnAllAsync("it acked", list => list is [{ AckedCount: 1 }]);
+        incidents.Single().Reports.ShouldHaveSingleItem();
+    }
+
+    public void Dispose()
+    {
+        http.Dispose();
+        cluster.Dispose();
+    }
+
+    private SimulatedModule Module(byte[] clusterKey, LifeView boot) =>
+        new(clusterKey, cluster.Topology.Cluster, Victim, boot);
+
+    private async Task<LifeView> StartAsync()
+    {
+        var path = Path.Combine(cluster.Folder, "cluster.key");
+        await File.WriteAllLinesAsync(path, [Convert.ToHexString(key), Convert.ToHexString(secondKey)]);
+        File.SetUnixFileMode(path, UnixFileMode.UserRead);
+        Witness.Options.AddRange("--cluster-key", path);
+        await cluster.StartAsync();
+        return await cluster.UntilAsync(
+            "the victim registered",
+            async () => (await Witness.StatusAsync())?.Members[1].Life
+        );
+    }
+
+    private Task CountedAsync(string result, int count) =>
+        cluster.UntilAsync(
+            $"{count} {result}",
+            async () =>
+                (await http.GetStringAsync(new Uri($"http://{Witness.Node.Dies[0].Grpc}/metrics"))).Contains(
+                    $"clusterras_kernel_datagrams_total{{result=\"{result}\"}} {count}\n",
+                    StringComparison.Ordinal
+                )
+        );
+}
