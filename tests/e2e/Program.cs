@@ -1,2 +1,66 @@
-await Console.Error.WriteLineAsync("e2e: no suite is implemented yet");
-return 2;
+using ClusterRas.E2e;
+using ClusterRas.E2e.Fixture;
+using ClusterRas.E2e.Panic;
+
+if (args is ["forward"])
+{
+    ExitWithCaller();
+    await ConsoleForwarder.ServeLoopbackAsync();
+    return 0;
+}
+
+Options options;
+IReadOnlyList<Scenario> scenarios;
+try
+{
+    options = Options.Parse(args);
+    scenarios = options.Suite switch
+    {
+        "panic" => options.Panics > 0 ? PanicSuite.Campaign(options) : options.Select(PanicSuite.All),
+        "demo" => [],
+        _ => throw new FormatException($"unknown suite \"{options.Suite}\"; expected panic"),
+    };
+}
+catch (FormatException e)
+{
+    await Console.Error.WriteLineAsync($"e2e: {e.Message} (see ./x e2e --help)");
+    return 2;
+}
+
+if (options.List)
+{
+    foreach (var scenario in scenarios)
+    {
+        Console.WriteLine($"{scenario.Name, -18}{(scenario.Quick ? "quick" : ""), -7}{scenario.Summary}");
+    }
+
+    return 0;
+}
+
+if (options.PrintImages)
+{
+    var guests = scenarios.Select(s => s.Guest).DefaultIfEmpty(KernelDemo.Guest);
+    Console.WriteLine(string.Join(' ', guests.SelectMany(g => g.Images).Distinct()));
+    return 0;
+}
+
+// The fixture reconfigures the network it runs in, so that must never be the host's.
+if (Environment.ProcessId != 1 || Environment.GetEnvironmentVariable("E2E_HOME") is null)
+{
+    await Console.Error.WriteLineAsync("e2e: start this program with ./x e2e, which gives it private namespaces");
+    return 2;
+}
+
+ExitWithCaller();
+return options.Suite == "demo" ? await KernelDemo.RunAsync(options) : await Runner.RunAsync(scenarios, options);
+
+// The calling script holds standard input open for as long as it lives.
+static void ExitWithCaller() =>
+    new Thread(() =>
+    {
+        Console.In.ReadToEnd();
+        Environment.Exit(130);
+    })
+    {
+        IsBackground = true,
+    }.Start();

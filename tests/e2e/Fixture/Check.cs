@@ -1,0 +1,52 @@
+using System.Diagnostics;
+
+namespace ClusterRas.E2e.Fixture;
+
+/// <summary>Assertions and bounded waits.</summary>
+internal static class Check
+{
+    /// <summary>Only there to end a hang: an emulated guest on a busy host is very slow.</summary>
+    public static readonly TimeSpan Limit = TimeSpan.FromSeconds(120);
+
+    public static void That(bool condition, string failure)
+    {
+        if (!condition)
+        {
+            throw new CheckFailedException(failure);
+        }
+    }
+
+    public static void Equal<T>(T expected, T actual, string what) =>
+        That(Equals(expected, actual), $"{what}: expected {expected}, got {actual}");
+
+    /// <summary>Repeats an assertion until it holds; reports its last failure otherwise.</summary>
+    public static async Task EventuallyAsync(Func<Task> assert)
+    {
+        var clock = Stopwatch.StartNew();
+        for (var pauseMs = 200; ; pauseMs = Math.Min(pauseMs * 3 / 2, 3000))
+        {
+            try
+            {
+                await assert();
+                return;
+            }
+            catch (CheckFailedException) when (clock.Elapsed < Limit / 2)
+            {
+                await Task.Delay(pauseMs);
+            }
+        }
+    }
+
+    /// <summary>Waits for a condition that is cheap to evaluate.</summary>
+    public static async Task UntilAsync(Func<bool> condition, string what)
+    {
+        var clock = Stopwatch.StartNew();
+        while (!condition())
+        {
+            That(clock.Elapsed < Limit, $"timed out waiting for {what}");
+            await Task.Delay(25);
+        }
+    }
+}
+
+internal sealed class CheckFailedException(string message) : Exception(message);

@@ -1,0 +1,256 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+
+namespace ClusterRas.E2e.Fixture;
+
+/// <summary>Three voters: n1 and n2 are rasd processes on this machine, n3 is the guest.</summary>
+internal sealed class Cluster : IAsyncDisposable
+{
+    private const int TailLines = 30;
+    private readonly string directory = Path.Combine(Paths.Home, Path.GetRandomFileName());
+    private readonly Options options;
+    private readonly Dictionary<int, Child> peers = [];
+    private readonly Dictionary<int, LineLog> logs = [];
+    private readonly List<Guest> boots = [];
+    private readonly List<long> expectedIncidents = [];
+
+    public Cluster(ClusterSpec spec, Options options)
+    {
+        this.options = options;
+        Spec = spec;
+        Network = new Network(directory);
+        Handler = new HeldHandler(directory);
+        Rasctl = new Rasctl(TopologyPath);
+    }
+
+    public ClusterSpec Spec { get; }
+    public Network Network { get; }
+    public HeldHandler Handler { get; }
+    public Rasctl Rasctl { get; }
+    public Guest Guest => boots[^1];
+    public IReadOnlyCollection<int> Peers => peers.Keys;
+
+    private string TopologyPath => Path.Combine(directory, "topology.json");
+    private string KeyPath => Path.Combine(directory, "cluster.key");
+
+    /// <summary>The sum of a metric's series at one node.</summary>
+    public static async Task<double> MetricAsync(int node, string name)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        var text = await http.GetStringAsync($"http://{Network.Endpoint(node, 0)}/metrics");
+        return text.Split('\n')
+            .Where(line => line.StartsWith(name, StringComparison.Ordinal))
+            .Sum(line => double.Parse(line.Split(' ')[^1], CultureInfo.InvariantCulture));
+    }
+
+    public async Task StartAsync(GuestSpec guest)
+    {
+        Directory.CreateDirectory(directory);
+        await Network.CreateAsync();
+        await Child.RunAsync(Paths.Rasctl, "key", "create", KeyPath);
+        await Child.RunAsync("mke2fs", "-q", "-t", "ext4", Path.Combine(directory, "data.img"), "512M");
+        WriteTopology(nodeCount: 3);
+        for (var node = 1; node < Guest.Node; node++)
+        {
+            await Network.AddPeerAsync(node);
+            StartPeer(node);
+        }
+
+        await BootGuestAsync(guest);
+    }
+
+    /// <summary>Adds n4, behind the router, to the running cluster.</summary>
+    public async Task AddRoutedPeerAsync()
+    {
+        await Network.AddPeerAsync(Network.RoutedNode);
+        WriteTopology(Network.RoutedNode);
+        await Rasctl.RunAsync("topology", "apply", TopologyPath);
+        StartPeer(Network.RoutedNode);
+        await WaitHealthyAsync();
+    }
+
+    public void StartPeer(int node)
+    {
+        logs.TryAdd(node, new LineLog($"n{node}", options.Verbose));
+        peers[node] = new Child(
+            [
+                .. Network.Enter(node),
+                Paths.Rasd,
+                "--insecure",
+                $"--node=n{node}",
+                $"--topology={TopologyPath}",
+                $"--cluster-key={KeyPath}",
+                $"--data={directory}/n{node}",
+                $"--boot-id-file={BootIdFile(node)}",
+                .. Spec.Handler ? Handler.Install(Spec.WindowMs - 2000) : [],
+            ],
+            logs[node]
+        );
+    }
+
+    public async Task KillPeerAsync(int node)
+    {
+        await peers[node].DisposeAsync();
+        peers.Remove(node);
+    }
+
+    /// <summary>Waits until the guest has exactly one incident more than expected so far, and that one matches.</summary>
+    public async Task<Incident> ExpectIncidentAsync(string kind, string message, params string[] origins)
+    {
+        Incident[] added = [];
+        await Check.EventuallyAsync(async () =>
+        {
+            added = [.. (await Rasctl.IncidentsAsync()).ExceptBy(expectedIncidents, incident => incident.Id)];
+            Check.That(
+                added is [var only]
+                    && only.Kind == kind
+                    && only.Message?.Contains(message, StringComparison.Ordinal) == true,
+                $"expected one new {kind} incident with \"{message}\", got [{string.Join("; ", added.AsEnumerable())}]"
+            );
+            Check.Equal(Sorted(origins), Sorted(added[0].Reports.Select(r => r.Door).Distinct()), "report origins");
+        });
+        expectedIncidents.Add(added[0].Id);
+        return added[0];
+    }
+
+    /// <summary>Boots the guest again from its data disk. The incident must close, with none lost or added.</summary>
+    public async Task RejoinAsync(GuestSpec guest, Incident incident)
+    {
+        await Guest.WaitStoppedAsync();
+        await Guest.DisposeAsync();
+        await Network.HealAsync();
+        await BootGuestAsync(guest);
+        await Check.EventuallyAsync(async () =>
+        {
+            // Asking the guest also shows that it has caught up.
+            var all = await Rasctl.IncidentsAsync(Guest.Name);
+            Check.Equal(Sorted(expectedIncidents), Sorted(all.Select(i => i.Id)), "the guest's incidents");
+            Check.Equal("rebooted", all.Single(i => i.Id == incident.Id).CloseReason, $"close reason of {incident}");
+        });
+    }
+
+    public Task WaitHealthyAsync() =>
+        Check.EventuallyAsync(async () =>
+        {
+            var status = await Rasctl.StatusAsync();
+            Check.That(status.Master is not null, "the cluster has no master");
+            Check.Equal(Guest.BootId, status[Guest.Name].Life?.Id, "the guest's boot id");
+            foreach (var member in status.Members)
+            {
+                Check.Equal("up", member.Health, $"health of {member.Name}");
+            }
+        });
+
+    public Task WaitPanicReportingAsync(string state) =>
+        Check.EventuallyAsync(async () =>
+            Check.Equal(state, (await Rasctl.StatusAsync())[Guest.Name].PanicReporting?.State, "panic reporting")
+        );
+
+    public Task MakeMasterAsync(string name) =>
+        Check.EventuallyAsync(async () =>
+        {
+            if ((await Rasctl.StatusAsync()).Master != name)
+            {
+                await Rasctl.RunAsync("transfer", "--to", name);
+            }
+        });
+
+    /// <summary>Prints the tail of each log and saves the whole logs.</summary>
+    public void DumpLogs(string name)
+    {
+        var target = Path.Combine(Paths.Logs, name);
+        if (Directory.Exists(target))
+        {
+            Directory.Delete(target, recursive: true);
+        }
+
+        Directory.CreateDirectory(target);
+        foreach (var log in boots.TakeLast(2).SelectMany(boot => new[] { boot.Console, boot.Log }).Concat(logs.Values))
+        {
+            File.WriteAllLines(Path.Combine(target, $"{log.Name}.log"), log.Lines);
+            foreach (var line in log.Lines.TakeLast(TailLines))
+            {
+                Console.WriteLine($"    {log.Name} | {line}");
+            }
+        }
+
+        Console.WriteLine($"    full logs: {target}");
+    }
+
+    public Task StayAsync()
+    {
+        Console.WriteLine("The cluster keeps running until Ctrl-C. In another terminal, try:");
+        Console.WriteLine($"  {Paths.Enter} {Paths.Rasctl} --topology {TopologyPath} status");
+        return Task.Delay(Timeout.Infinite);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var process in boots.Concat<IAsyncDisposable>(peers.Values))
+        {
+            await process.DisposeAsync();
+        }
+
+        await Network.DeleteAsync();
+    }
+
+    private static string Sorted<T>(IEnumerable<T> items) => $"[{string.Join(", ", items.Order())}]";
+
+    // With its own boot id file, rasd keeps its boot counter beside that file and not in the host's /run.
+    private string BootIdFile(int node)
+    {
+        var path = Path.Combine(directory, $"n{node}.boot_id");
+        if (!File.Exists(path))
+        {
+            File.WriteAllText(path, $"{Guid.NewGuid()}\n");
+        }
+
+        return path;
+    }
+
+    private async Task BootGuestAsync(GuestSpec spec)
+    {
+        const string etc = "/etc/clusterras";
+        boots.Add(new Guest(spec, directory, boots.Count + 1, options.Verbose));
+        await Guest.BootAsync();
+        await Guest.WriteFileAsync($"{etc}/topology.json", await File.ReadAllBytesAsync(TopologyPath));
+        await Guest.WriteFileAsync($"{etc}/cluster.key", await File.ReadAllBytesAsync(KeyPath));
+        var start =
+            $"exec /e2e/rasd --insecure --node {Guest.Name} --topology {etc}/topology.json --data /var/lib/clusterras/data "
+            + $"--cluster-key {etc}/cluster.key --sources {spec.Sources} >/dev/hvc1 2>&1";
+        await Guest.WriteFileAsync($"{etc}/start", Encoding.UTF8.GetBytes(start));
+        if (spec.Module)
+        {
+            await Guest.RunAsync("modprobe clusterras");
+        }
+
+        await Guest.RunAsync(spec.Systemd ? "systemctl start rasd" : $"sh {etc}/start & echo $! >/run/rasd.pid");
+        await Guest.WaitAsync(Guest.Log, ".");
+        await WaitHealthyAsync();
+    }
+
+    private void WriteTopology(int nodeCount)
+    {
+        var topology = new
+        {
+            version = 1,
+            cluster = "e2e",
+            timing = new { profile = options.Profile },
+            timeouts = new { panic_ms = Spec.WindowMs, kernel_reboot_ms = Spec.WindowMs },
+            nodes = Enumerable
+                .Range(1, nodeCount)
+                .Select(node => new
+                {
+                    id = node - 1,
+                    name = $"n{node}",
+                    dies = Network.Rails.Select(rail => new
+                    {
+                        eid = $"fd00:{rail:x4}:0000:0000:0000:0000:0000:{node:x4}",
+                        grpc = Network.Endpoint(node, rail),
+                    }),
+                }),
+        };
+        File.WriteAllText(TopologyPath, JsonSerializer.Serialize(topology));
+    }
+}

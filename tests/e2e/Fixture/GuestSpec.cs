@@ -1,0 +1,28 @@
+namespace ClusterRas.E2e.Fixture;
+
+/// <summary>The hardware and software of one guest boot.</summary>
+internal sealed record GuestSpec(string Kernel = "6.1", string Nic = "virtio-net", int Cpus = 1)
+{
+    /// <summary>Boot Debian with systemd instead of staying in the BusyBox initramfs.</summary>
+    public bool Systemd { get; init; }
+
+    /// <summary>Load clusterras.ko before rasd starts.</summary>
+    public bool Module { get; init; } = true;
+
+    public string Sources { get; init; } = "module";
+    public LinkKind Link { get; init; }
+
+    /// <summary>What the <c>run</c> script has to prepare.</summary>
+    public string[] Images => Systemd ? [Kernel, "debian"] : [Kernel];
+
+    public override string ToString() => $"Linux {Kernel}, {Nic}, {Cpus} vCPU";
+}
+
+/// <summary>The kind of interface that holds the guest's addresses.</summary>
+internal enum LinkKind
+{
+    Plain,
+    Bond,
+    Vlan,
+    Bridge,
+}

@@ -1,0 +1,50 @@
+namespace ClusterRas.E2e.Fixture;
+
+/// <summary>Builds the QEMU command line. It always emulates (TCG), because build machines have no usable KVM.</summary>
+internal static class Qemu
+{
+    /// <param name="directory">Holds data.img and the sockets that QEMU connects to.</param>
+    public static string[] Command(GuestSpec spec, string directory)
+    {
+        // With panic=-1 and -no-reboot, QEMU exits exactly when the kernel gets past its notifiers.
+        var kernelOptions =
+            "console=ttyS0 quiet panic=-1 no_timer_check sysrq_always_enabled mitigations=off "
+            + $"cryptomgr.notests crashkernel=128M e2e_nic={spec.Nic.Replace('-', '_')}";
+        var options = $"""
+            -accel tcg,thread=multi,tb-size=256 -cpu Westmere,+rdrand -smp {spec.Cpus} -m 768
+            -nodefaults -display none -no-reboot -serial stdio
+            -kernel ../linux-{spec.Kernel}/vmlinux -initrd ../linux-{spec.Kernel}/initramfs
+            -device virtio-serial-pci,max_ports=3
+            -chardev socket,id=agent,path=agent -device virtconsole,chardev=agent
+            -chardev socket,id=log,path=log -device virtconsole,chardev=log
+            -drive file=data.img,format=raw,if=virtio,cache=unsafe
+            {(spec.Systemd ? "-drive file=../debian.img,format=raw,if=virtio,snapshot=on" : "")}
+            {Nic(spec, 0)} {Nic(spec, 1)}
+            """;
+        return
+        [
+            "env",
+            "-C",
+            directory,
+            "qemu-system-x86_64",
+            "-append",
+            kernelOptions,
+            .. options.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries),
+        ];
+    }
+
+    private static string Nic(GuestSpec spec, int rail)
+    {
+        var tap = $"ifname={Network.SwitchPort(Guest.Node, rail)},script=no,downscript=no";
+        var device = $"-device {spec.Nic},netdev=nic{rail},mac=52:54:00:00:03:0{rail},romfile=";
+        return spec.Link != LinkKind.Vlan
+            ? $"{device} -netdev tap,id=nic{rail},{tap}"
+            : $"""
+                {device} -netdev stream,id=nic{rail},server=off,addr.type=unix,addr.path=tagged{rail}
+                -netdev stream,id=plain{rail},server=off,addr.type=unix,addr.path=untagged{rail}
+                -netdev tap,id=tap{rail},{tap}
+                -netdev hubport,id=a{rail},hubid={rail},netdev=plain{rail}
+                -netdev hubport,id=b{rail},hubid={rail},netdev=tap{rail}
+                """;
+    }
+}

@@ -1,0 +1,53 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace ClusterRas.E2e.Fixture;
+
+/// <summary>Queries the cluster as an operator does.</summary>
+internal sealed class Rasctl(string topology)
+{
+    private static readonly JsonSerializerOptions Json = new()
+    {
+        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
+    };
+
+    public Task<string> RunAsync(params string[] args) =>
+        Child.RunAsync([Paths.Rasctl, "--topology", topology, .. args]);
+
+    public Task<Status> StatusAsync() => ReadAsync<Status>("n1", "status");
+
+    /// <summary>The guest's incidents, as one node has them.</summary>
+    public async Task<Incident[]> IncidentsAsync(string node = "n1") =>
+        (await ReadAsync<IncidentList>(node, "events", "list", "--victim", Guest.Name, "--count", "1000")).Incidents;
+
+    private async Task<T> ReadAsync<T>(string node, params string[] args) =>
+        JsonSerializer.Deserialize<T>(await RunAsync(["--node", node, "--json", .. args]), Json)!;
+
+    private sealed record IncidentList(Incident[] Incidents);
+}
+
+internal sealed record Status(string? Master, Member[] Members)
+{
+    public Member this[string name] => Members.Single(member => member.Name == name);
+}
+
+internal sealed record Member(string Name, string Health, Boot? Life, PanicReporting? PanicReporting);
+
+internal sealed record Boot([property: JsonPropertyName("boot")] string? Id);
+
+internal sealed record PanicReporting(string? State);
+
+internal sealed record Report(string Witness, string Door);
+
+internal sealed record Incident(
+    long Id,
+    string Kind,
+    string? Message,
+    string? CloseReason,
+    string? Verdict,
+    int AckedCount,
+    Report[] Reports
+)
+{
+    public override string ToString() => $"incident {Id}, {Kind} \"{Message}\"";
+}

@@ -1,0 +1,96 @@
+namespace ClusterRas.E2e;
+
+/// <summary>The command line. The help text is in the <c>run</c> script.</summary>
+internal sealed class Options
+{
+    private readonly List<string> names = [];
+    private bool quick;
+
+    public string Suite { get; private set; } = "";
+    public string? Kernel { get; private set; }
+    public string? Nic { get; private set; }
+    public string Profile { get; private set; } = "calm";
+    public int Panics { get; private set; }
+    public bool List { get; private set; }
+    public bool PrintImages { get; private set; }
+    public bool Stay { get; private set; }
+    public bool Verbose { get; private set; }
+
+    public static Options Parse(string[] args)
+    {
+        var rest = new Queue<string>(args.SelectMany(arg => arg.Split('=', 2)));
+        var options = new Options { Suite = Next() };
+        while (rest.TryDequeue(out var arg))
+        {
+            switch (arg)
+            {
+                case "--kernel":
+                    options.Kernel = OneOf(arg, "6.1", "6.12");
+                    break;
+                case "--nic":
+                    options.Nic = OneOf(arg, "virtio-net", "e1000", "e1000e");
+                    break;
+                case "--profile":
+                    options.Profile = OneOf(arg, "calm", "default");
+                    break;
+                case "--panics":
+                    options.Panics =
+                        int.TryParse(Next(), out var count) && count is >= 1 and <= 500
+                            ? count
+                            : throw new FormatException("--panics takes a number from 1 to 500");
+                    break;
+                case "--quick":
+                    options.quick = true;
+                    break;
+                case "--list":
+                    options.List = true;
+                    break;
+                case "--print-images":
+                    options.PrintImages = true;
+                    break;
+                case "--stay":
+                    options.Stay = true;
+                    break;
+                case "--verbose":
+                    options.Verbose = true;
+                    break;
+                case ['-', ..]:
+                    throw new FormatException($"unknown option {arg}");
+                default:
+                    options.names.Add(arg);
+                    break;
+            }
+        }
+
+        bool[] selections = [options.quick, options.Panics > 0, options.names.Count > 0];
+        return selections.Count(given => given) <= 1
+            ? options
+            : throw new FormatException("give only one of --quick, --panics and scenario names");
+
+        string Next() => rest.TryDequeue(out var value) ? value : "";
+
+        string OneOf(string option, params string[] allowed) =>
+            Next() is var value && allowed.Contains(value)
+                ? value
+                : throw new FormatException($"{option} takes {string.Join(" or ", allowed)}, not \"{value}\"");
+    }
+
+    /// <summary>The chosen scenarios of a suite, with the kernel and NIC overrides applied.</summary>
+    public IReadOnlyList<Scenario> Select(IReadOnlyList<Scenario> all)
+    {
+        var chosen = names.Count > 0 ? names.Select(Find) : all.Where(s => s.Quick || !quick);
+        return
+        [
+            .. chosen.Select(s =>
+                s with
+                {
+                    Guest = s.Guest with { Kernel = Kernel ?? s.Guest.Kernel, Nic = Nic ?? s.Guest.Nic },
+                }
+            ),
+        ];
+
+        Scenario Find(string name) =>
+            all.FirstOrDefault(s => s.Name == name)
+            ?? throw new FormatException($"unknown scenario \"{name}\"; --list shows them");
+    }
+}

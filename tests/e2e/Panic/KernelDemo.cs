@@ -1,0 +1,59 @@
+using ClusterRas.E2e.Fixture;
+
+namespace ClusterRas.E2e.Panic;
+
+/// <summary><c>./x demo --kernel</c>: one real panic, shown from the guest's side and the cluster's.</summary>
+internal static class KernelDemo
+{
+    public static GuestSpec Guest { get; } = new();
+
+    public static async Task<int> RunAsync(Options options)
+    {
+        await using var cluster = new Cluster(new ClusterSpec(), options);
+        try
+        {
+            await ShowAsync(cluster);
+        }
+        catch (CheckFailedException e)
+        {
+            Console.WriteLine($"The demo failed: {e.Message}");
+            cluster.DumpLogs("demo");
+            return 1;
+        }
+
+        if (options.Stay)
+        {
+            Console.WriteLine($"Web console: {Paths.ConsoleUrl}");
+            await cluster.StayAsync();
+        }
+
+        Console.WriteLine("Stopping the cluster. To keep it and its web console running: ./x demo --kernel --stay");
+        return 0;
+    }
+
+    private static async Task ShowAsync(Cluster cluster)
+    {
+        Console.WriteLine($"Starting three nodes: n1 and n2 on this machine, n3 in a QEMU guest ({Guest}).");
+        await cluster.StartAsync(Guest);
+        await PanicSuite.ReadyAsync(cluster);
+        ConsoleForwarder.StartInside();
+        Console.WriteLine($"Web console: {Paths.ConsoleUrl}\n");
+        await ShowRasctlAsync(cluster, "status");
+
+        Console.WriteLine($"n3# {Trigger.Sysrq.Command}");
+        var from = cluster.Guest.Console.Lines.Length;
+        var (incident, ackTime) = await Trigger.Sysrq.RunAsync(cluster);
+        Console.WriteLine(cluster.Guest.Console.Find(".*Kernel panic.*", from));
+        Console.WriteLine(cluster.Guest.Console.Find($".*{Trigger.Sysrq.ResultPattern}", from));
+
+        Console.WriteLine("\nBooting n3 again.\n");
+        await cluster.RejoinAsync(Guest, incident);
+        await ShowRasctlAsync(cluster, "events", "show", $"{incident.Id}");
+        Console.WriteLine(
+            $"n3 panicked with \"{incident.Message}\", got its ack after {ackTime?.TotalMilliseconds:0.0} ms, and has rejoined."
+        );
+    }
+
+    private static async Task ShowRasctlAsync(Cluster cluster, params string[] args) =>
+        Console.WriteLine($"$ rasctl {string.Join(' ', args)}\n{await cluster.Rasctl.RunAsync(args)}\n");
+}

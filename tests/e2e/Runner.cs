@@ -1,0 +1,69 @@
+using System.Diagnostics;
+using ClusterRas.Beds;
+using ClusterRas.E2e.Fixture;
+
+namespace ClusterRas.E2e;
+
+/// <summary>Runs scenarios in order. The boot that proves one scenario's rejoin also serves the next scenario.</summary>
+internal static class Runner
+{
+    public static async Task<int> RunAsync(IReadOnlyList<Scenario> scenarios, Options options)
+    {
+        var passed = new List<(GuestSpec Guest, Outcome Outcome)>();
+        var failures = new List<string>();
+        Cluster? cluster = null;
+        foreach (var (index, scenario) in scenarios.Index())
+        {
+            var clock = Stopwatch.StartNew();
+            var next = scenarios.ElementAtOrDefault(index + 1);
+            var nextGuest = next?.Cluster == scenario.Cluster ? next.Guest : null;
+            var isFresh = cluster is null;
+            cluster ??= new Cluster(scenario.Cluster, options);
+            try
+            {
+                if (isFresh)
+                {
+                    await cluster.StartAsync(scenario.Guest);
+                }
+
+                var outcome = await scenario.RunAsync(cluster);
+                await cluster.RejoinAsync(nextGuest ?? new GuestSpec(scenario.Guest.Kernel), outcome.Incident);
+                passed.Add((scenario.Guest, outcome));
+                var ack = outcome.AckTime is { } time ? $", acked after {time.TotalMilliseconds:0.0} ms" : "";
+                Console.WriteLine(
+                    $"ok   {scenario.Name} ({scenario.Guest}; {clock.Elapsed.TotalSeconds:0} s): {outcome.Incident}{ack}"
+                );
+            }
+            catch (Exception e)
+            {
+                nextGuest = null;
+                failures.Add($"FAIL {scenario.Name} ({scenario.Guest}): {(e is CheckFailedException ? e.Message : e)}");
+                Console.WriteLine(failures[^1]);
+                cluster.DumpLogs(scenario.Name);
+                if (options.Stay)
+                {
+                    await cluster.StayAsync();
+                }
+            }
+
+            if (nextGuest is null)
+            {
+                await cluster.DisposeAsync();
+                cluster = null;
+            }
+        }
+
+        if (options.Panics > 0)
+        {
+            foreach (var group in passed.GroupBy(p => p.Guest.ToString()).Concat(passed.GroupBy(_ => "all")))
+            {
+                var times = new Spread(group.Select(p => p.Outcome.AckTime).OfType<TimeSpan>());
+                Console.WriteLine($"panic to ack, {group.Key}: {times}");
+            }
+        }
+
+        failures.ForEach(Console.WriteLine);
+        Console.WriteLine($"{passed.Count} passed, {failures.Count} failed, 0 skipped");
+        return failures.Count == 0 ? 0 : 1;
+    }
+}
