@@ -42,3 +42,18 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, peer: n02, die: "1" }
             exp_annotations: { summary: "a loses heartbeats of n02 on DIE 1" }
+  - interval: 1m
+    input_series:
+      - { series: 'clusterras_panic_reporting_state{instance="a",node="n01",state="armed"}', values: "1x10" }
+      - { series: 'clusterras_panic_reporting_state{instance="a",node="n02",state="module_missing"}', values: "1x10" }
+      - { series: 'clusterras_panic_reporting_state{instance="b",node="n02",state="module_missing"}', values: "1x10" }
+      - { series: 'clusterras_panic_reporting_state{instance="a",node="n03",state="disabled"}', values: "1x10" }
+      - { series: 'clusterras_panic_reporting_state{instance="a",node="n04",state="no_peers"}', values: "1x10" }
+      - { series: 'clusterras_node_state{instance="a",node="n04",state="silent"}', values: "1x10" }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: ClusterRasPanicReportingNotArmed, exp_alerts: [] }
+      - eval_time: 6m
+        alertname: ClusterRasPanicReportingNotArmed
+        exp_alerts:
+          - exp_labels: { severity: warning, node: n02, state: module_missing }
+            exp_annotations: { summary: "n02 would not report a panic (module_missing); rasctl status shows the fix" }

@@ -30,3 +30,10 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} loses heartbeats of {{ $labels.peer }} on DIE {{ $labels.die }}"
+      # Nodes with the module source disabled, and nodes that are down, do not fire this.
+      - alert: ClusterRasPanicReportingNotArmed
+        expr: max by (node, state) (clusterras_panic_reporting_state{state!~"armed|degraded|send_only|disabled|unknown"}) == 1 unless on (node) clusterras_node_state{state=~"told|silent"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.node }} would not report a panic ({{ $labels.state }}); rasctl status shows the fix"

@@ -33,7 +33,14 @@ public sealed record HandlerCall(
     Words? Words,
     TimeSpan Deadline,
     Term Term
-);
+)
+{
+    /// <summary>The incident's message, which may come from a later report than <see cref="Words"/>; empty: none.</summary>
+    public string Message {
+get => field ?? EventDetail.TextOf(Words);
+init => field = value.Length == 0 || value == EventDetail.TextOf(Words) ? null : value;
+}
+}
 
 /// <summary>What a handler answered.</summary>
 /// <param name="Result">Power-off: non-zero vetoes. OOM: pages freed. Others: its own number.</param>

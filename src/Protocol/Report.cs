@@ -78,6 +78,9 @@ public abstract record EventDetail
 {
     private EventDetail() { }
 
+    /// <summary>The text that a report carries; empty: none.</summary>
+    public static string TextOf(Words? report) => report?.Detail is Text text ? text.Value : "";
+
     /// <summary>Out of memory. Nodes: NUMA node ids; Sync: a reclaiming task waits for pages to be freed.</summary>
     public sealed record OutOfMemory(EquatableArray<int> NumaNodes, bool Sync, int TimeoutMs, int Reason) : EventDetail;
 

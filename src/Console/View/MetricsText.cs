@@ -23,7 +23,8 @@ public static class MetricsText
             }
 
             var name = measure.PrometheusName;
-            text.Append(CultureInfo.InvariantCulture, $"# HELP {name} {measure.Help}\n# TYPE {name} gauge\n");
+var type = measure.IsCounter ? "counter" : "gauge";
+            text.Append(CultureInfo.InvariantCulture, $"# HELP {name} {measure.Help}\n# TYPE {name} {type}\n");
             foreach (var sample in samples)
             {
                 Write(text, name, sample);

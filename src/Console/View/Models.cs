@@ -41,7 +41,11 @@ public sealed record MemberView(
     long? OpenIncident,
     long MapVersion,
     IReadOnlyList<string> Rails
-);
+)
+{
+    /// <summary>Whether its kernel would report a panic.</summary>
+    public PanicReportingView? PanicReporting { get; init; }
+}
 
 /// <summary>A declared handler.</summary>
 public sealed record HandlerView(
@@ -159,7 +163,11 @@ public sealed record IncidentSummary(
     string Ending,
     string Sentence,
     int Revision
-);
+)
+{
+    /// <summary>The panic message or other report text; empty: none.</summary>
+    public string Message { get; init; } = "";
+}
 
 /// <summary>One step of an incident's story.</summary>
 /// <param name="Index">Its entry in the ledger; null: it has none of its own.</param>

@@ -43,7 +43,7 @@ function fits(one) {
   if (filter.kind && one.kind !== filter.kind) return false;
   if (filter.open && (filter.open === "open") !== one.open) return false;
   const text = filter.text.trim().toLowerCase();
-  return !text || `${one.id} ${one.victim} ${one.kind} ${one.sentence} ${one.ending}`.toLowerCase().includes(text);
+  return !text || `${one.id} ${one.victim} ${one.kind} ${one.sentence} ${one.ending} ${one.message ?? ""}`.toLowerCase().includes(text);
 }
 
 const choice = (label, name, options) =>
@@ -69,7 +69,7 @@ export function Incidents() {
     h(
       "form",
       { class: "filter", role: "search", onsubmit: (event) => event.preventDefault() },
-      h("label", null, "Search", h("input", { type: "search", value: filter.text, oninput: set("text"), placeholder: "node, kind, number" })),
+      h("label", null, "Search", h("input", { type: "search", value: filter.text, oninput: set("text"), placeholder: "node, kind, number, message" })),
       choice("Kind", "kind", [["", "all"], ...kinds.map((kind) => [kind, kind])]),
       choice("State", "open", [["", "all"], ["open", "open"], ["closed", "closed"]]),
     ),
@@ -84,7 +84,7 @@ export function Incidents() {
     shown.length
       ? table(
           "Incidents, newest first",
-          ["No.", "Since", "Node", "Kind", "State", "Verdict", "Acked"],
+          ["No.", "Since", "Node", "Kind", "State", "Verdict", "Acked", "Message"],
           shown.map((one) =>
             h(
               "tr",
@@ -96,6 +96,7 @@ export function Incidents() {
               h("td", null, one.open ? badge(one.level, "open") : badge("Good", one.ending)),
               h("td", null, one.verdict),
               h("td", { class: "number" }, `${one.acked}/${one.reports}`),
+              h("td", null, h("code", { class: "excerpt", title: one.message }, one.message)),
             ),
           ),
         )
@@ -200,6 +201,7 @@ export function Incident({ id }) {
       s.drill ? " (a drill)" : "",
       s.open ? ". Open." : `. ${s.ending[0].toUpperCase()}${s.ending.slice(1)}.`,
     ),
+    s.message && h("pre", { class: "message" }, s.message),
     trouble && h("p", { class: "stale", role: "status" }, trouble),
     h(
       "p",

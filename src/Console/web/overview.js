@@ -1,5 +1,6 @@
 import { h } from "./preact.js";
 import { badge, empty, mark, table, duration } from "./words.js";
+import { panicReporting } from "./reporting.js";
 import { state } from "./store.js";
 
 const railMarks = { heard: "Good", itself: "Good", "not heard": "Bad", refused: "Bad", never: "Unknown" };
@@ -67,11 +68,14 @@ export function Overview() {
               " ",
               h("a", { href: `#/incidents/${one.id}` }, one.sentence),
               one.drill ? " (drill)" : "",
+              one.message && h("code", { class: "excerpt", title: one.message }, one.message),
             ),
           ),
           open.length > 12 && h("li", null, h("a", { href: "#/incidents" }, `and ${open.length - 12} more`)),
         )
       : empty("None."),
+    h("h2", null, "Panic reporting"),
+    panicReporting(o.members),
     h("h2", null, "Handlers"),
     o.handlers.length
       ? table(

@@ -98,6 +98,11 @@ internal static class StatusJson
         json.Number("open_incident", member.HasOpenIncident ? member.OpenIncident : null);
         json.Number("map_version", member.HasMapVersion ? member.MapVersion : null);
         json.WriteString("version", member.HasVersion ? member.Version : null);
+json.WriteStartObject("panic_reporting");
+json.Word("state", Words.Of(member.PanicReporting?.State ?? PanicReportingState.Unknown));
+json.Word("reason", member.PanicReporting?.Reason);
+json.Word("fix", member.PanicReporting?.Fix);
+json.WriteEndObject();
     }
 
     public static void WriteLink(Utf8JsonWriter json, LinkView link, NodeNames names)

@@ -5,6 +5,8 @@ namespace ClusterRas.Ctl.Text;
 /// <summary>Incidents for people: as a table, and one in full.</summary>
 internal sealed class IncidentText(Page page, NodeNames names)
 {
+    private const int ListedMessageMax = 80;
+
     private readonly IncidentWords words = new(names);
 
     public void WriteList(IReadOnlyCollection<Incident> incidents)
@@ -18,7 +20,7 @@ internal sealed class IncidentText(Page page, NodeNames names)
         var sheet = new Sheet("ID", "VICTIM", "KIND", "STATE", "VERDICT", "REPORTS", "ACKED", "OPENED", "NOTE");
         foreach (var incident in incidents)
         {
-            var notes = (string[])[incident.Drill ? "drill" : "", incident.Silent ? "silent" : ""];
+            var notes = (string[])[incident.Drill ? "drill" : "", incident.Silent ? "silent" : "", Excerpt(incident.Message)];
             sheet.Add(
                 $"{incident.Id}",
                 words.VictimOf(incident),
@@ -39,6 +41,11 @@ internal sealed class IncidentText(Page page, NodeNames names)
     public void WriteOne(Incident incident)
     {
         page.Line($"incident {incident.Id}: {words.TitleOf(incident)}, {IncidentWords.StateOf(incident)}");
+if (incident.Message.Length > 0)
+{
+page.Line($"  message   {Printable.Of(incident.Message)}");
+}
+
         page.Line($"  life      {LifeOf(incident)}");
         page.Line($"  silent    {(incident.Silent ? "yes, on our own links too" : "no, or not yet")}");
         page.Line();
@@ -79,6 +86,17 @@ internal sealed class IncidentText(Page page, NodeNames names)
         WriteNotices(incident);
         WriteEnd(incident);
     }
+
+private static string Excerpt(string message)
+{
+if (message.Length > ListedMessageMax)
+{
+var length = char.IsLowSurrogate(message[ListedMessageMax]) ? ListedMessageMax - 1 : ListedMessageMax;
+message = $"{message[..length]}...";
+}
+
+return message.Length > 0 ? $"\"{Printable.Of(message)}\"" : "";
+}
 
     private void WriteSilence(Incident incident)
     {

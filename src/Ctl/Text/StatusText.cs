@@ -26,6 +26,7 @@ internal static class StatusText
         }
 
         WriteVersions(page, status);
+PanicReportingText.Write(page, status, names);
 
         if (status.Storage != StorageCondition.Sound)
         {

@@ -89,6 +89,7 @@ public sealed class ExecutableHandler(
         start.Environment["CLUSTERRAS_DEADLINE_MS"] = ((long)call.Deadline.TotalMilliseconds).ToString(
             CultureInfo.InvariantCulture
         );
+        start.Environment["CLUSTERRAS_MESSAGE"] = InertText.OneLine(call.Message);
         start.Environment["CLUSTERRAS_TERM"] = call.Term.ToString();
         start.Environment["CLUSTERRAS_DRILL"] = call.Words is { IsDrill: true } ? "1" : "0";
 

@@ -31,7 +31,7 @@ internal static class NotificationText
                 .. reports.Select(report => report.Words.Id.Witness).Distinct().Select(node => NameOf(status, node)),
             ],
             Words =
-                reports.Select(report => report.Words.Detail).OfType<EventDetail.Text>().FirstOrDefault()?.Value ?? "",
+                incident.Message,
             At = now - (status.At - incident.ClaimedAt),
             Ended = incident.Closed,
             Master = NameOf(status, status.Node),

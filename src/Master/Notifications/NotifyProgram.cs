@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Diagnostics;
+using ClusterRas.Master.Handlers;
 
 namespace ClusterRas.Master.Notifications;
 
@@ -71,6 +72,7 @@ public sealed class NotifyProgram(ImmutableArray<string> command, TimeSpan timeo
                 ("SEVERITY", notification.Severity),
                 ("DRILL", notification.IsDrill ? "1" : "0"),
                 ("SUMMARY", notification.Summary),
+("MESSAGE", InertText.OneLine(notification.Words)),
             }
         )
         {

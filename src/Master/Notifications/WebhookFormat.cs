@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ClusterRas.Master.Handlers;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Master.Notifications;
@@ -121,7 +122,7 @@ public static class WebhookBody
         var text = one.Summary;
         if (one.Words.Length > 0)
         {
-            text += $"\n> {one.Words.ReplaceLineEndings(" ")}";
+            text += $"\n> {InertText.OneLine(one.Words)}";
         }
 
         if (one.Witnesses.Count > 0)
@@ -140,6 +141,11 @@ public static class WebhookBody
             .Replace(">", "&gt;", StringComparison.Ordinal);
         json.WriteStartObject();
         json.WriteString("text", text);
+
+        // Slack has no escape for * _ ~ and `, which are common in kernel messages.
+        json.WriteBoolean("mrkdwn", false);
+        json.WriteBoolean("unfurl_links", false);
+        json.WriteBoolean("unfurl_media", false);
         json.WriteEndObject();
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using ClusterRas.Console.View;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
@@ -81,6 +82,7 @@ internal sealed class StatusView(CurrentMap map, string version, Func<LinkId, st
             State = incident.IsOpen ? V1.IncidentState.Open : V1.IncidentState.Closed,
             CloseReason = (V1.CloseReason)(incident.Closed ?? 0),
             ClosedBy = incident.ClosedBy,
+Message = incident.Message,
             ClosedIndex = (ulong)(incident.ClosedAt?.Value ?? 0),
             Verdict = (V1.Verdict)incident.Verdict,
             Result = incident.Result,
@@ -151,6 +153,7 @@ internal sealed class StatusView(CurrentMap map, string version, Func<LinkId, st
 
     private V1.MemberView Member(NodeStatus status, TopologyNode node)
     {
+        var reporting = PanicReportingPicture.Of(status, node.Id);
         var member = new V1.MemberView
         {
             Node = (uint)node.Id.Value,
@@ -158,6 +161,7 @@ internal sealed class StatusView(CurrentMap map, string version, Func<LinkId, st
             Health = (V1.Health)((int)status.Health[status.Map.Topology.Nodes.IndexOf(node)] + 1),
             Voter = status.Voters.Any(voter => voter.Node == node.Id),
             Draining = status.Book.Group.IsStopping(node.Id),
+PanicReporting = new V1.PanicReportingView { State = (V1.PanicReportingState)status.PanicReporting.Of(node.Id), Reason = reporting.Reason, Fix = reporting.Fix },
         };
         if (node.Id == status.Node)
         {

@@ -39,6 +39,13 @@ public sealed partial record Incident
     /// <summary>The words, in order of the log; empty: declared silent and nobody has said anything.</summary>
     public ImmutableList<Evidence> Reports { get; init; } = [];
 
+    /// <summary>The panic message or other report text: the first of the current kind, else the first of any kind; empty: none.</summary>
+    public string Message =>
+        (
+            Reports.Find(report => report.Words.Kind == Kind && EventDetail.TextOf(report.Words).Length > 0)
+            ?? Reports.Find(static report => EventDetail.TextOf(report.Words).Length > 0)
+        ) is { } source ? EventDetail.TextOf(source.Words) : "";
+
     /// <summary>It has as many words as are stored.</summary>
     public bool IsFull => Reports.Count >= EvidenceMax;
 

@@ -314,7 +314,7 @@ internal static class MessageReader
                 wire.Words is null ? null : LogReader.Words(wire.Words, ref check),
                 TravelTime.Span(wire.DeadlineLeftUs, ref check),
                 check.Term(wire.Term)
-            ),
+            ) { Message = check.Text(wire.Message, "message") },
             wire.Process,
             now
         );

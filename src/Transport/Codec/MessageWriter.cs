@@ -328,6 +328,7 @@ internal static class MessageWriter
             DeadlineLeftUs = TravelTime.Remaining(call.Deadline, start.DecidedAt, now),
             Term = (ulong)call.Term.Value,
             Process = start.Process,
+Message = call.Message == EventDetail.TextOf(call.Words) ? "" : FreeText.Clip(call.Message),
         };
     }
 }

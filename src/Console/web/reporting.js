@@ -1,0 +1,33 @@
+import { h } from "./preact.js";
+import { badge, empty, table } from "./words.js";
+
+/** @typedef {{ state: string, level: string, reason: string, fix: string }} PanicReporting */
+
+/**
+ * The panic reporting table. Nodes with the same reason share a row.
+ * @param {{ name: string, panicReporting?: PanicReporting }[]} members
+ */
+export function panicReporting(members) {
+  /** @type {Map<string, PanicReporting & { nodes: string[] }>} */
+  const groups = new Map();
+  for (const { name, panicReporting: view } of members) {
+    if (!view) continue;
+    groups.set(view.reason, { ...view, nodes: [...(groups.get(view.reason)?.nodes ?? []), name] });
+  }
+  // The page can fail over to a node that has not been upgraded.
+  if (!groups.size) return empty("Unknown: the serving node runs an older release.");
+  return table(
+    "Panic reporting by node",
+    ["Nodes", "State", "Reason", "Fix"],
+    [...groups.values()].map((group) =>
+      h(
+        "tr",
+        { key: group.reason },
+        h("td", null, groups.size === 1 ? "all" : group.nodes.join(", ")),
+        h("td", null, badge(group.level, group.state.replaceAll("_", " "))),
+        h("td", null, group.reason),
+        h("td", null, group.fix || "–"),
+      ),
+    ),
+  );
+}

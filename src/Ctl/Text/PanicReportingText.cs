@@ -1,0 +1,44 @@
+using ClusterRas.Wire.V1;
+
+namespace ClusterRas.Ctl.Text;
+
+/// <summary>The panic reporting lines of the status. Nodes with the same state and reason share a line.</summary>
+internal static class PanicReportingText
+{
+    public static void Write(Page page, Status status, NodeNames names)
+    {
+        var groups = status.Members.Where(member => member.PanicReporting is not null).GroupBy(member => member.PanicReporting).ToList();
+        var known = groups.Select(group => group.Key).Where(view => view.State != PanicReportingState.Unknown).ToList();
+        if (known.Count == 0)
+        {
+            return;
+        }
+
+        if (known.TrueForAll(view => view.State == PanicReportingState.Disabled))
+        {
+            page.Line($"kernel   panic reporting disabled; {Printable.Of(known[0].Fix)}", Tone.Quiet);
+            return;
+        }
+
+        foreach (var group in groups)
+        {
+            var view = group.Key;
+            var nodes = groups.Count == 1 ? "all nodes" : string.Join(", ", group.Select(member => names.Of(member.Node, member.NodeName)));
+            var reason = view.State == PanicReportingState.Armed ? "" : $" ({view.Reason})";
+            page.Line(Printable.Of($"kernel   panic reporting on {nodes}: {Words.Plain(Words.Of(view.State))}{reason}"), ToneOf(view.State));
+            if (view.Fix.Length > 0)
+            {
+                page.Line($"         fix: {Printable.Of(view.Fix)}");
+            }
+        }
+    }
+
+    private static Tone ToneOf(PanicReportingState state) =>
+        state switch
+        {
+            PanicReportingState.Armed => Tone.Good,
+            PanicReportingState.Degraded or PanicReportingState.SendOnly => Tone.Uneasy,
+            PanicReportingState.Unknown or PanicReportingState.Disabled => Tone.Quiet,
+            _ => Tone.Bad,
+        };
+}
