@@ -192,6 +192,9 @@ public abstract record EntryPayload
     /// <param name="Mute">Its entry.</param>
     public sealed record Unmuted(LogIndex Mute, Warrant Warrant) : EntryPayload;
 
+    /// <summary>Every node supports this feature level; once this is committed, its formats may be written.</summary>
+    public sealed record FeatureLevelRaised(int Level) : EntryPayload;
+
     /// <summary>An entry of a version that this one does not know; its bytes as they came.</summary>
     public sealed record Unknown(EquatableArray<byte> Bytes) : EntryPayload;
 }

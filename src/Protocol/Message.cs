@@ -41,6 +41,9 @@ public abstract record Message
 
         /// <summary>The speaker's; all zero: it is too old to tell.</summary>
         public Rhythm Rhythm { get; init; }
+
+        /// <summary>The highest feature level that the sender supports.</summary>
+        public int SupportedFeatureLevel { get; init; } = FeatureLevels.Initial;
     }
 
     /// <summary>The hello is not accepted; says why, for the other side's log.</summary>

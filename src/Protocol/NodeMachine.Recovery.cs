@@ -9,6 +9,7 @@ public sealed partial class NodeMachine
     private ClusterId clusterJudged;
     private Lineage lineageTold;
     private long retiredTold;
+    private int featureLevelJudged = FeatureLevels.Initial;
 
     /// <summary>What this node says of itself when operators look what a lost majority has left.</summary>
     public SurvivorState Survivor(Instant now) =>
@@ -113,11 +114,12 @@ public sealed partial class NodeMachine
     /// judged anew, and told of a recovery.</summary>
     private void JudgePeers()
     {
-        if ((raft.Cluster, raft.Lineage, raft.RetiredBy) == (clusterJudged, lineageTold, retiredTold))
+        if ((raft.Cluster, raft.Lineage, raft.RetiredBy) == (clusterJudged, lineageTold, retiredTold) && book.FeatureLevel == featureLevelJudged)
         {
             return;
         }
 
+        featureLevelJudged = book.FeatureLevel;
         LearnFromPeers();
         var isRecovery = raft.Lineage != lineageTold;
         (clusterJudged, lineageTold, retiredTold) = (raft.Cluster, raft.Lineage, raft.RetiredBy);

@@ -10,6 +10,9 @@ public sealed record NodeIdentity(NodeId Node, Life Life, ulong Seed)
 {
     /// <summary>Of the program, told to peers for people to compare; decides nothing. Empty: it has none.</summary>
     public string Version { get; init; } = "";
+
+    /// <summary>The highest feature level that this node advertises and, as master, raises the cluster to.</summary>
+    public int SupportedFeatureLevel { get; init; } = FeatureLevels.Initial;
 }
 
 /// <summary>One node's whole protocol state. Not thread-safe: one loop alone calls <see cref="Step"/>.</summary>
@@ -35,6 +38,7 @@ public sealed partial class NodeMachine
     private readonly ReportFrames frames = new();
     private readonly MasterMachine master;
     private readonly GroupKeeper keeper;
+    private readonly FeatureLevelGate features;
     private readonly LocalReclaim reclaim;
     private readonly Prng founding;
     private readonly LogIndex provenMap;
@@ -125,6 +129,7 @@ public sealed partial class NodeMachine
             IsSilentHere = node => links.IsSilentHere(outlet.Now, node),
             IsSilentAt = (witness, node) => links.IsSilentAt(outlet.Now, witness, node),
         };
+features = new FeatureLevelGate(self, map, raft, node => links.IsLinked(node) && links.IsHeard(outlet.Now, node) ? peers.GetValueOrDefault(node)?.SupportedFeatureLevel : null);
         master.OnStopWish = keeper.OnWish;
         master.OnMapWish = NewMapDesk().OnWish;
         reporter = new ReporterMachine(self.Node, self.Life, stored, options, outlet, now)
@@ -311,6 +316,7 @@ public sealed partial class NodeMachine
         reporter.Wake();
         master.Wake();
         keeper.Wake();
+        features.RaiseIfSupported(master.AppendedBook);
         reclaim.Wake();
         TryFound();
         TellFirstStart();

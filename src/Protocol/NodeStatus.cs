@@ -77,6 +77,9 @@ public sealed record NodeStatus(
     /// <summary>Whether each node would report a panic; filled in by the daemon.</summary>
     public PanicReportingStatus PanicReporting { get; init; } = PanicReportingStatus.None;
 
+    /// <summary>Which feature levels the nodes support.</summary>
+    public FeatureLevelStatus Features { get; init; } = new(FeatureLevels.Initial, []);
+
     /// <summary>What this node goes by until it begins anew; the map in force may have other timing.</summary>
     public ProtocolOptions Options { get; init; } = new();
 
@@ -143,6 +146,7 @@ public sealed partial class NodeMachine
                 .. peers.OrderBy(peer => peer.Key).Select(peer => new ProgramOfPeer(peer.Key, peer.Value.Version)),
             ]),
             Options = options,
+Features = features.Status(),
             FirstStartWaits = firstStart.Reason,
             Frames = frames.ByReport,
         };

@@ -35,6 +35,7 @@ internal sealed class StatusView(CurrentMap map, string version, Func<LinkId, st
             OutboxCount = (uint)status.Outbox,
             OutReason = status.Out ?? "",
             FirstStartWaits = status.FirstStartWaits ?? "",
+FeatureLevel = new V1.FeatureLevelView { Level = (uint)status.Book.FeatureLevel, Supported = (uint)status.Features.Supported, HeldBackByNodeNames = { status.Features.HeldBackBy(status.Book.FeatureLevel).Select(Name) } },
         };
         if (status.Master is { } master)
         {
@@ -176,6 +177,11 @@ PanicReporting = new V1.PanicReportingView { State = (V1.PanicReportingState)sta
                 member.MapVersion = (ulong)heard.Version;
             }
         }
+
+if (status.Features.Nodes.FirstOrDefault(support => support.Node == node.Id).Level is { } level)
+{
+member.SupportedFeatureLevel = (uint)level;
+}
 
         foreach (var program in status.Programs)
         {

@@ -17,6 +17,9 @@ public sealed partial record IncidentBook
     /// <summary>The cluster's feature level: see <see cref="FeatureLevels"/>.</summary>
     public int FeatureLevel { get; init; } = FeatureLevels.Initial;
 
+    /// <summary>The entries that raised the level. A snapshot keeps all, so each still precedes the formats that it allows.</summary>
+    private EquatableArray<LogIndex> FeatureLevelEntries { get; init; }
+
     /// <summary>What the log says about the control group.</summary>
     public GroupRecord Group { get; init; } = GroupRecord.Empty;
 
@@ -68,6 +71,7 @@ public sealed partial record IncidentBook
                     Group = Group.Apply(entry),
                 },
             EntryPayload.MapChanged => ApplyMap(entry),
+EntryPayload.FeatureLevelRaised raised when raised.Level > FeatureLevel => this with { FeatureLevel = raised.Level, FeatureLevelEntries = [.. FeatureLevelEntries, entry.Index] },
             EntryPayload.Opened opened => ApplyOpened(entry, opened, now),
             EntryPayload.Reported reported => ApplyReported(entry.Index, reported, now),
             EntryPayload.Answered answered => Change(

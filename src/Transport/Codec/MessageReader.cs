@@ -270,6 +270,7 @@ internal static class MessageReader
             AnswersSentAt = FrameCodec.SentAt(wire.AnswersSentAtUs),
             MapKin = MapChanges.Digests(wire.MapKin, ref check),
             Version = check.Text(wire.Version, "version"),
+SupportedFeatureLevel = FeatureLevelFields.ReadSupported(wire.SupportedFeatureLevel),
             Rhythm = new Rhythm(
                 TimeSpan.FromMilliseconds(check.DurationMs(wire.HeartbeatMs, "heartbeat")),
                 TimeSpan.FromMilliseconds(check.DurationMs(wire.SuspectAfterMs, "suspect after")),

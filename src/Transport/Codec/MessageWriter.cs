@@ -288,6 +288,7 @@ internal static class MessageWriter
             WantsAnswer = hello.WantsAnswer,
             AnswersSentAtUs = (ulong)((hello.AnswersSentAt?.Nanoseconds ?? 0) / 1000),
             Version = hello.Version,
+SupportedFeatureLevel = FeatureLevelFields.WriteSupported(hello.SupportedFeatureLevel),
             HeartbeatMs = (uint)hello.Rhythm.HeartbeatEvery.TotalMilliseconds,
             SuspectAfterMs = (uint)hello.Rhythm.SuspectAfter.TotalMilliseconds,
             ProbeMs = (uint)hello.Rhythm.ProbeWithin.TotalMilliseconds,

@@ -1,0 +1,54 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The highest feature level that a node supports.</summary>
+/// <param name="Level">Null: unknown, because the node is not connected.</param>
+public readonly record struct FeatureSupport(NodeId Node, int? Level);
+
+/// <summary>What one node knows about support for feature levels. The committed level is in the <see cref="IncidentBook"/>.</summary>
+/// <param name="Supported">The highest level that this node supports.</param>
+/// <param name="Nodes">Every node that has to support a level before it is raised.</param>
+public sealed record FeatureLevelStatus(int Supported, EquatableArray<FeatureSupport> Nodes)
+{
+    /// <summary>The nodes that keep a cluster at <paramref name="level"/> from reaching <see cref="Supported"/>.</summary>
+    public IEnumerable<NodeId> HeldBackBy(int level) =>
+        Nodes.Where(node => level < Supported && (node.Level ?? level) < Supported).Select(static node => node.Node);
+}
+
+/// <summary>Raises the cluster's feature level once every node supports it, and keeps out nodes that do not.</summary>
+/// <param name="advertised">The level in a connected peer's hello. Null if it is not connected: it may have been rolled back since.</param>
+internal sealed class FeatureLevelGate(NodeIdentity self, MapInForce map, RaftMachine raft, Func<NodeId, int?> advertised)
+{
+    /// <summary>Covers the topology, and voters that were removed from it but whose votes still count.</summary>
+    public FeatureLevelStatus Status() =>
+        new(
+            self.SupportedFeatureLevel,
+            [.. map.Topology.Nodes.Select(static node => node.Id)
+                .Union(raft.Voters.Concat(raft.CommittedVoters).Select(static voter => voter.Node))
+                .Select(node => new FeatureSupport(node, node == self.Node ? self.SupportedFeatureLevel : advertised(node)))]
+        );
+
+    /// <summary>On the master, proposes the highest level that every node supports.</summary>
+    /// <param name="appended">The state including uncommitted entries.</param>
+    public void RaiseIfSupported(IncidentBook appended)
+    {
+        // An uncommitted topology change may add a node.
+        if (!raft.IsReady || appended.FeatureLevel >= self.SupportedFeatureLevel || appended.Map.Version != map.Version)
+        {
+            return;
+        }
+
+        var common = Status().Nodes.Min(static node => node.Level ?? FeatureLevels.Initial);
+        if (common > appended.FeatureLevel)
+        {
+            raft.Propose(new EntryPayload.FeatureLevelRaised(common));
+        }
+    }
+
+    /// <summary>Why a peer cannot join a cluster at this level; null: it can.</summary>
+    public string? RefusalOf(Message.Hello hello, int level) =>
+        hello.SupportedFeatureLevel < level
+            ? $"the cluster is at feature level {level}, but {map.Name(hello.Node)} supports only level {hello.SupportedFeatureLevel}: upgrade rasd on that node"
+            : null;
+}
