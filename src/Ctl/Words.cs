@@ -81,25 +81,27 @@ internal static class Words
             ReportDoor.Device => "device",
             ReportDoor.Said => "said",
             ReportDoor.Drill => "drill",
-ReportDoor.KernelModule => "kernel_module",
-ReportDoor.Logind => "logind",
-ReportDoor.KernelLog => "kernel_log",
+            ReportDoor.KernelModule => "kernel_module",
+            ReportDoor.Logind => "logind",
+            ReportDoor.KernelLog => "kernel_log",
             _ => Number((int)door),
         };
 
-public static string Of(PanicReportingState state) => state switch {
-PanicReportingState.Unknown => "unknown",
-PanicReportingState.Armed => "armed",
-PanicReportingState.Degraded => "degraded",
-PanicReportingState.SendOnly => "send_only",
-PanicReportingState.Disabled => "disabled",
-PanicReportingState.ModuleMissing => "module_missing",
-PanicReportingState.NoNetpoll => "no_netpoll",
-PanicReportingState.NoPeers => "no_peers",
-PanicReportingState.CrashKernelFirst => "crash_kernel_first",
-PanicReportingState.Failed => "failed",
-_ => Number((int)state),
-};
+    public static string Of(PanicReportingState state) =>
+        state switch
+        {
+            PanicReportingState.Unknown => "unknown",
+            PanicReportingState.Armed => "armed",
+            PanicReportingState.Degraded => "degraded",
+            PanicReportingState.SendOnly => "send_only",
+            PanicReportingState.Disabled => "disabled",
+            PanicReportingState.ModuleMissing => "module_missing",
+            PanicReportingState.NoNetpoll => "no_netpoll",
+            PanicReportingState.NoPeers => "no_peers",
+            PanicReportingState.CrashKernelFirst => "crash_kernel_first",
+            PanicReportingState.Failed => "failed",
+            _ => Number((int)state),
+        };
 
     public static string Of(Verdict verdict) =>
         verdict switch

@@ -424,6 +424,10 @@ internal static partial class FactLines
     [LoggerMessage(Level = LogLevel.Warning, EventName = "map.warning", Message = "The map works, but {Problem}")]
     public static partial void MapWarning(this ILogger log, string problem);
 
-    [LoggerMessage(Level = LogLevel.Information, EventName = "feature.raised", Message = "The cluster is now at feature level {FeatureLevel} (entry {Index})")]
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        EventName = "feature.raised",
+        Message = "The cluster is now at feature level {FeatureLevel} (entry {Index})"
+    )]
     public static partial void FeatureLevelRaised(this ILogger log, int featureLevel, long index);
 }

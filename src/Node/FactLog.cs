@@ -248,9 +248,9 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
                     entry.Index.Value
                 );
                 break;
-case EntryPayload.FeatureLevelRaised raised:
-log.FeatureLevelRaised(raised.Level, entry.Index.Value);
-break;
+            case EntryPayload.FeatureLevelRaised raised:
+                log.FeatureLevelRaised(raised.Level, entry.Index.Value);
+                break;
             case EntryPayload.Unmuted unmuted:
                 log.UnmuteAsked(unmuted.Warrant.By, unmuted.Mute.Value, unmuted.Warrant.Why, entry.Index.Value);
                 break;

@@ -18,15 +18,26 @@ public sealed record FeatureLevelStatus(int Supported, EquatableArray<FeatureSup
 
 /// <summary>Raises the cluster's feature level once every node supports it, and keeps out nodes that do not.</summary>
 /// <param name="advertised">The level in a connected peer's hello. Null if it is not connected: it may have been rolled back since.</param>
-internal sealed class FeatureLevelGate(NodeIdentity self, MapInForce map, RaftMachine raft, Func<NodeId, int?> advertised)
+internal sealed class FeatureLevelGate(
+    NodeIdentity self,
+    MapInForce map,
+    RaftMachine raft,
+    Func<NodeId, int?> advertised
+)
 {
     /// <summary>Covers the topology, and voters that were removed from it but whose votes still count.</summary>
     public FeatureLevelStatus Status() =>
         new(
             self.SupportedFeatureLevel,
-            [.. map.Topology.Nodes.Select(static node => node.Id)
-                .Union(raft.Voters.Concat(raft.CommittedVoters).Select(static voter => voter.Node))
-                .Select(node => new FeatureSupport(node, node == self.Node ? self.SupportedFeatureLevel : advertised(node)))]
+            [
+                .. map
+                    .Topology.Nodes.Select(static node => node.Id)
+                    .Union(raft.Voters.Concat(raft.CommittedVoters).Select(static voter => voter.Node))
+                    .Select(node => new FeatureSupport(
+                        node,
+                        node == self.Node ? self.SupportedFeatureLevel : advertised(node)
+                    )),
+            ]
         );
 
     /// <summary>On the master, proposes the highest level that every node supports.</summary>

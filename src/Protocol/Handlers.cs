@@ -36,10 +36,11 @@ public sealed record HandlerCall(
 )
 {
     /// <summary>The incident's message, which may come from a later report than <see cref="Words"/>; empty: none.</summary>
-    public string Message {
-get => field ?? EventDetail.TextOf(Words);
-init => field = value.Length == 0 || value == EventDetail.TextOf(Words) ? null : value;
-}
+    public string Message
+    {
+        get => field ?? EventDetail.TextOf(Words);
+        init => field = value.Length == 0 || value == EventDetail.TextOf(Words) ? null : value;
+    }
 }
 
 /// <summary>What a handler answered.</summary>

@@ -301,7 +301,7 @@ public sealed partial class NodeMachine
             Recoveries = raft.Recoveries,
             MapKin = map.Kin,
             Version = identity.Version,
-SupportedFeatureLevel = identity.SupportedFeatureLevel,
+            SupportedFeatureLevel = identity.SupportedFeatureLevel,
             Rhythm = options.Rhythm,
         };
         LinkTable.Emit(outlet.Now, link, hello, outlet);
@@ -406,7 +406,9 @@ SupportedFeatureLevel = identity.SupportedFeatureLevel,
         // Also a disk that belongs to no cluster yet may have been declared lost: it had a seat from the first entry on, and may never have read that.
         return !hello.Cluster.IsNone && !raft.Cluster.IsNone && hello.Cluster != raft.Cluster
             ? $"another cluster: theirs {hello.Cluster}, ours {raft.Cluster}"
-            : raft.WhyRetired ?? raft.WhyApart(hello.Recoveries, new Voter(hello.Node, hello.Disk)) ?? features.RefusalOf(hello, book.FeatureLevel);
+            : raft.WhyRetired
+                ?? raft.WhyApart(hello.Recoveries, new Voter(hello.Node, hello.Disk))
+                ?? features.RefusalOf(hello, book.FeatureLevel);
     }
 
     private void Refuse(Link link, string reason)

@@ -114,7 +114,10 @@ public sealed partial class NodeMachine
     /// judged anew, and told of a recovery.</summary>
     private void JudgePeers()
     {
-        if ((raft.Cluster, raft.Lineage, raft.RetiredBy) == (clusterJudged, lineageTold, retiredTold) && book.FeatureLevel == featureLevelJudged)
+        if (
+            (raft.Cluster, raft.Lineage, raft.RetiredBy) == (clusterJudged, lineageTold, retiredTold)
+            && book.FeatureLevel == featureLevelJudged
+        )
         {
             return;
         }

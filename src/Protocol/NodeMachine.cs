@@ -129,7 +129,15 @@ public sealed partial class NodeMachine
             IsSilentHere = node => links.IsSilentHere(outlet.Now, node),
             IsSilentAt = (witness, node) => links.IsSilentAt(outlet.Now, witness, node),
         };
-features = new FeatureLevelGate(self, map, raft, node => links.IsLinked(node) && links.IsHeard(outlet.Now, node) ? peers.GetValueOrDefault(node)?.SupportedFeatureLevel : null);
+        features = new FeatureLevelGate(
+            self,
+            map,
+            raft,
+            node =>
+                links.IsLinked(node) && links.IsHeard(outlet.Now, node)
+                    ? peers.GetValueOrDefault(node)?.SupportedFeatureLevel
+                    : null
+        );
         master.OnStopWish = keeper.OnWish;
         master.OnMapWish = NewMapDesk().OnWish;
         reporter = new ReporterMachine(self.Node, self.Life, stored, options, outlet, now)

@@ -146,7 +146,7 @@ public sealed partial class NodeMachine
                 .. peers.OrderBy(peer => peer.Key).Select(peer => new ProgramOfPeer(peer.Key, peer.Value.Version)),
             ]),
             Options = options,
-Features = features.Status(),
+            Features = features.Status(),
             FirstStartWaits = firstStart.Reason,
             Frames = frames.ByReport,
         };

@@ -190,7 +190,9 @@ public sealed class PageTests(Browser browser) : PageBed(browser)
         await using var tab = await OpenAsync(Address(nodes[1]));
         await nodes[2].Programs.ReportAsync(new ReportRequest { Kind = EventKind.MemoryFault, Text = hostile });
         await tab.Page.GetByRole(AriaRole.Link, new() { Name = "Incidents" }).ClickAsync();
+        (await tab.Page.Locator("tbody .excerpt").First.InnerTextAsync()).ShouldBe(hostile);
         await tab.Page.Locator("tbody a").First.ClickAsync();
+        (await tab.Page.Locator("pre.message").InnerTextAsync()).ShouldBe(hostile);
         await tab.Page.Locator("details.raw summary").ClickAsync();
         (await tab.Page.Locator("details.raw pre").InnerTextAsync()).ShouldContain("onerror");
 

@@ -32,6 +32,35 @@ public sealed class MetricsTests
         lines.ShouldContain("clusterras_node_state{node=\"n02\",state=\"told\"} 1");
     }
 
+    [Theory]
+    [InlineData(PanicReportingState.Armed, "armed", 1)]
+    [InlineData(PanicReportingState.Degraded, "degraded", 1)]
+    [InlineData(PanicReportingState.SendOnly, "send_only", 1)]
+    [InlineData(PanicReportingState.Disabled, "disabled", 0)]
+    [InlineData(PanicReportingState.ModuleMissing, "module_missing", 0)]
+    [InlineData(PanicReportingState.NoNetpoll, "no_netpoll", 0)]
+    [InlineData(PanicReportingState.NoPeers, "no_peers", 0)]
+    [InlineData(PanicReportingState.CrashKernelFirst, "crash_kernel_first", 0)]
+    [InlineData(PanicReportingState.Failed, "failed", 0)]
+    [InlineData(PanicReportingState.Unknown, "unknown", 0)]
+    public void Metrics_ShowPanicReporting(PanicReportingState state, string name, int armed)
+    {
+        var none = PanicReportingStatus.None;
+        var status = new Known().Status() with
+        {
+            PanicReporting = new(none.Nodes.Add(Known.Node(2), state), "eth1 is down", none.Datagrams.Add("forged", 3)),
+        };
+
+        var lines = MetricsText.Of(status, "1.2").Split('\n');
+
+        lines.ShouldContain($"clusterras_panic_reporting_armed{{node=\"n02\"}} {armed}");
+        lines.ShouldContain($"clusterras_panic_reporting_state{{node=\"n02\",state=\"{name}\"}} 1");
+        lines.ShouldContain("# TYPE clusterras_kernel_datagrams_total counter");
+        lines.ShouldContain("clusterras_kernel_datagrams_total{result=\"forged\"} 3");
+        PanicReportingPicture.Of(status, Known.Node(1)).Reason.ShouldContain("eth1");
+        PanicReportingPicture.Of(status, Known.Node(2)).Reason.ShouldNotContain("eth1");
+    }
+
     [Fact]
     public void Metrics_OfNobodyKnown_LeaveOutWhatIsNotKnown()
     {

@@ -23,6 +23,28 @@ public sealed class EventsTests : IAsyncLifetime
         run.Out.ShouldBeGolden("list.txt");
     }
 
+    [Theory]
+    [InlineData(ReportDoor.KernelModule, "kernel_module")]
+    [InlineData(ReportDoor.Logind, "logind")]
+    [InlineData(ReportDoor.KernelLog, "kernel_log")]
+    public async Task Message_IsEscapedInText_AndExactInJson(ReportDoor origin, string name)
+    {
+        var incident = Samples.Opened();
+        var padding = new string('x', 70);
+        incident.Message = $"Oops\e[2J\n{padding}\U0001F525 end";
+        incident.Reports[0].Door = origin;
+        node.Incidents.Add(incident);
+
+        (await AskAsync("events", "list")).Out.ShouldContain($"\"Oops\\u001b[2J\\n{padding}...\"\n");
+        (await AskAsync("events", "show", $"{incident.Id}")).Out.ShouldContain(
+            $"  message   Oops\\u001b[2J\\n{padding}\U0001F525 end\n"
+        );
+        using var json = JsonDocument.Parse((await AskAsync("events", "list", "--json")).Out);
+        var listed = json.RootElement.GetProperty("incidents")[0];
+        listed.GetProperty("message").GetString().ShouldBe(incident.Message);
+        listed.GetProperty("reports")[0].GetProperty("door").GetString().ShouldBe(name);
+    }
+
     [Fact]
     public async Task List_OfNone_SaysSo() => (await AskAsync("events", "list")).Out.ShouldBe("no incidents\n");
 

@@ -27,6 +27,38 @@ public sealed class StatusTests
         run.Out.ShouldBeGolden("status.json");
     }
 
+    [Theory]
+    [InlineData(
+        PanicReportingState.Armed,
+        PanicReportingState.ModuleMissing,
+        "module_missing",
+        "on n01, n02: armed\nkernel   panic reporting on n03: module missing (why\\u001b)\n         fix: how\n"
+    )]
+    [InlineData(PanicReportingState.Unknown, PanicReportingState.Disabled, "disabled", "disabled; how\n")]
+    public async Task Status_GroupsNodesByPanicReportingState(
+        PanicReportingState others,
+        PanicReportingState last,
+        string name,
+        string expected
+    )
+    {
+        var status = Samples.Status("n01");
+        status.Members[0].PanicReporting = status.Members[1].PanicReporting = new() { State = others };
+        status.Members[2].PanicReporting = new()
+        {
+            State = last,
+            Reason = "why\e",
+            Fix = "how",
+        };
+        await using var node = await FakeNode.StartAsync(status);
+
+        var text = await Run.OfAsync("status", "--address", $"{node.Address}");
+        var json = await Run.OfAsync("status", "--json", "--address", $"{node.Address}");
+
+        text.Out.ShouldContain($"kernel   panic reporting {expected}");
+        json.Out.ShouldContain($"\"panic_reporting\":{{\"state\":\"{name}\",\"reason\":\"why");
+    }
+
     [Fact]
     public async Task Status_WhereAHeardNodeRunsAnotherVersion_NamesItWithBoth()
     {

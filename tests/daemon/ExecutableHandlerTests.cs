@@ -27,6 +27,19 @@ public sealed class ExecutableHandlerTests : IDisposable
     }
 
     [Fact]
+    public async Task Program_GetsTheMessageAsOneInertLine()
+    {
+        await StartAsync("printenv CLUSTERRAS_MESSAGE >\"$1\"", 20_000);
+        var panic = Panic();
+        panic.Text = "Oops\0$(id)\n\e[2J";
+
+        (await Node.Programs.ReportAsync(panic)).Verdict.ShouldBe(Verdict.Handled);
+
+        (await File.ReadAllTextAsync(Note)).ShouldBe("Oops $(id)  [2J\n");
+        (await cluster.SameOnAllAsync("it", list => list.Count == 1)).Single().Message.ShouldBe(panic.Text);
+    }
+
+    [Fact]
     public async Task Program_ThatFails_IsFailedWithItsStatus()
     {
         await StartAsync("exit 3", 20_000);

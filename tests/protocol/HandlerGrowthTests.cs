@@ -49,6 +49,35 @@ public class HandlerGrowthTests
         cluster.Of<Effect.Release>(witness).Single().Verdict.ShouldBe(Verdict.Handled);
     }
 
+    [Theory]
+    [InlineData("Fatal exception", "Fatal exception")]
+    [InlineData("", "Restarting system")]
+    public void Message_OfARebootThatBecomesAPanic_IsThePanicsIfItHasOne(string text, string expected)
+    {
+        var cluster = Silent(Drain with { Kinds = [EventKind.Panic] });
+        Incident(cluster).Message.ShouldBe("");
+
+        Raise(EventKind.KernelReboot, 1, "Restarting system");
+        Incident(cluster).Message.ShouldBe("Restarting system");
+        Raise(EventKind.Panic, 2, text);
+
+        Incident(cluster).Message.ShouldBe(expected);
+        Started(cluster).Call.Message.ShouldBe(expected);
+
+        void Raise(EventKind kind, ulong msgid, string message)
+        {
+            var witness = Witness(cluster);
+            var report = cluster.Panic(4, witness, msgid);
+            var words = report.Words with
+            {
+                Id = report.Id with { Kind = kind },
+                Detail = new EventDetail.Text(message),
+            };
+            cluster.Give(witness, new Input.Raised(report with { Words = words }, new DeviceRef(0, 1)));
+            cluster.RunUntil(() => Incident(cluster).Kind == kind).ShouldBeTrue();
+        }
+    }
+
     [Fact]
     public void Panic_OfASilentNode_WhoseHandlersHaveHadTheirVerdict_StartsTheNewOnesAndWaitsForNobody()
     {

@@ -37,6 +37,9 @@ internal sealed class MiniCluster
     /// <summary>What a node goes by from its next start, where that is not what all do.</summary>
     public Dictionary<int, ProtocolOptions> OwnOptions { get; } = [];
 
+    /// <summary>The feature level that a node supports from its next start.</summary>
+    public Dictionary<int, int> SupportedLevels { get; } = [];
+
     /// <summary>The map of the first start.</summary>
     public Topology Topology { get; }
 
@@ -85,7 +88,10 @@ internal sealed class MiniCluster
                 new NodeId(node),
                 LifeOf(node),
                 (ulong)((node * 977) + Boot[node] + (starts[node]++ * 101))
-            ),
+            )
+            {
+                SupportedFeatureLevel = SupportedLevels.GetValueOrDefault(node, FeatureLevels.Initial),
+            },
             Files[node],
             OwnOptions.GetValueOrDefault(node, Options),
             Disks[node].State,

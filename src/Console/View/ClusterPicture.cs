@@ -174,7 +174,10 @@ public static class ClusterPicture
                         : Rail(status.Links.Where(link => link.Link.Peer == node.Id && link.Link.Die == die.Die))
                 ),
             ]
-        ) { PanicReporting = PanicReportingPicture.Of(status, node.Id) };
+        )
+        {
+            PanicReporting = PanicReportingPicture.Of(status, node.Id),
+        };
 
         string Rail(IEnumerable<LinkStatus> roads)
         {

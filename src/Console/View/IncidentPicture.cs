@@ -35,7 +35,10 @@ public static class IncidentPicture
                 + (incident.FellSilent ? 1 : 0)
                 + (incident.Silence is null ? 0 : 1)
                 + (incident.IsOpen ? 0 : 1)
-        ) { Message = incident.Message };
+        )
+        {
+            Message = incident.Message,
+        };
     }
 
     /// <summary>All that the ledger holds of it.</summary>

@@ -76,12 +76,37 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
                     .Links.Where(link => link.RoundTrip is not null)
                     .Select(link => Road(status, link, link.RoundTrip!.Value.TotalSeconds))
         ),
-new("clusterras.panic_reporting_armed", "", "1 if the node's kernel module would report a panic.",
-(status, _) => status.Map.Topology.Nodes.Select(node => new Sample(PanicReportingPicture.Of(status, node.Id).Armed ? 1 : 0, ("node", node.Name)))),
-new("clusterras.panic_reporting_state", "", "1 for the node's panic reporting state.",
-(status, _) => status.Map.Topology.Nodes.Select(node => new Sample(1, ("node", node.Name), ("state", PanicReportingPicture.Of(status, node.Id).State)))),
-new("clusterras.kernel_datagrams", "", "Kernel module datagrams received, by result.",
-(status, _) => status.PanicReporting.Datagrams.Select(count => new Sample(count.Value, ("result", count.Key)))) { IsCounter = true },
+        new(
+            "clusterras.panic_reporting_armed",
+            "",
+            "1 if the node's kernel module would report a panic.",
+            (status, _) =>
+                status.Map.Topology.Nodes.Select(node => new Sample(
+                    PanicReportingPicture.Of(status, node.Id).Armed ? 1 : 0,
+                    ("node", node.Name)
+                ))
+        ),
+        new(
+            "clusterras.panic_reporting_state",
+            "",
+            "1 for the node's panic reporting state.",
+            (status, _) =>
+                status.Map.Topology.Nodes.Select(node => new Sample(
+                    1,
+                    ("node", node.Name),
+                    ("state", PanicReportingPicture.Of(status, node.Id).State)
+                ))
+        ),
+        new(
+            "clusterras.kernel_datagrams",
+            "",
+            "Kernel module datagrams received, by result.",
+            (status, _) =>
+                status.PanicReporting.Datagrams.Select(count => new Sample(count.Value, ("result", count.Key)))
+        )
+        {
+            IsCounter = true,
+        },
     ];
 
     /// <summary>A monotonic counter; otherwise a gauge.</summary>
@@ -95,7 +120,8 @@ new("clusterras.kernel_datagrams", "", "Kernel module datagrams received, by res
             "s" => "_seconds",
             "1" => "_ratio",
             _ => "",
-        } + (IsCounter ? "_total" : "");
+        }
+        + (IsCounter ? "_total" : "");
 
     private static Measure One(string name, string help, Func<NodeStatus, double> take) =>
         new(name, "", help, (status, _) => [new(take(status))]);

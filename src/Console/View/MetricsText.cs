@@ -23,7 +23,7 @@ public static class MetricsText
             }
 
             var name = measure.PrometheusName;
-var type = measure.IsCounter ? "counter" : "gauge";
+            var type = measure.IsCounter ? "counter" : "gauge";
             text.Append(CultureInfo.InvariantCulture, $"# HELP {name} {measure.Help}\n# TYPE {name} {type}\n");
             foreach (var sample in samples)
             {

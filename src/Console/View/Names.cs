@@ -86,9 +86,9 @@ internal static class Names
             ReportDoor.Device => "kernel device record",
             ReportDoor.Said => "said by a program",
             ReportDoor.Drill => "drill",
-ReportDoor.KernelModule => "kernel module",
-ReportDoor.Logind => "logind",
-ReportDoor.KernelLog => "kernel log",
+            ReportDoor.KernelModule => "kernel module",
+            ReportDoor.Logind => "logind",
+            ReportDoor.KernelLog => "kernel log",
             _ => "unknown",
         };
 

@@ -17,22 +17,85 @@ public static class PanicReportingPicture
     {
         var view = Of(status.PanicReporting.Of(node));
         return node == status.Node && status.PanicReporting.LocalDetail is { Length: > 0 } detail
-            ? view with { Reason = $"{view.Reason} ({detail})" }
+            ? view with
+            {
+                Reason = $"{view.Reason} ({detail})",
+            }
             : view;
     }
 
     private static PanicReportingView Of(PanicReportingState state) =>
         state switch
         {
-PanicReportingState.Armed => new("armed", Armed: true, Level.Good, "the kernel reports on every rail and waits for the ack", ""),
-PanicReportingState.Degraded => new("degraded", Armed: true, Level.Weak, "the kernel reports, but not on every rail", "check the link, route and netpoll support of each rail; the node's rasd log has details"),
-PanicReportingState.SendOnly => new("send_only", Armed: true, Level.Weak, "the kernel reports but cannot receive the ack, so it does not wait for handlers", "use an interface on which the module can receive; the node's rasd log has details"),
-PanicReportingState.Disabled => new("disabled", Armed: false, Level.Unknown, "the module source or the panic kind is not enabled", "start rasd with --sources module --cluster-key FILE, and include panic in --events"),
-PanicReportingState.ModuleMissing => new("module_missing", Armed: false, Level.Bad, "the kernel module is not loaded", "run modprobe clusterras"),
-PanicReportingState.NoNetpoll => new("no_netpoll", Armed: false, Level.Bad, "no interface that leads to a peer supports netpoll", "route cluster traffic over an Ethernet interface whose driver supports netpoll"),
-PanicReportingState.NoPeers => new("no_peers", Armed: false, Level.Bad, "no peer can receive the report", "check that a peer is reachable and runs rasd with the same --cluster-key"),
-PanicReportingState.CrashKernelFirst => new("crash_kernel_first", Armed: false, Level.Bad, "a crash kernel is loaded and starts before the panic notifiers run", "add crash_kexec_post_notifiers=1 to the kernel command line"),
-PanicReportingState.Failed => new("failed", Armed: false, Level.Bad, "the kernel module could not be armed", "see the node's rasd log and dmesg"),
-_ => new("unknown", Armed: false, Level.Unknown, "no state received: the node is down or runs an older release", ""),
-};
+            PanicReportingState.Armed => new(
+                "armed",
+                Armed: true,
+                Level.Good,
+                "the kernel reports on every rail and waits for the ack",
+                ""
+            ),
+            PanicReportingState.Degraded => new(
+                "degraded",
+                Armed: true,
+                Level.Weak,
+                "the kernel reports, but not on every rail",
+                "check the link, route and netpoll support of each rail; the node's rasd log has details"
+            ),
+            PanicReportingState.SendOnly => new(
+                "send_only",
+                Armed: true,
+                Level.Weak,
+                "the kernel reports but cannot receive the ack, so it does not wait for handlers",
+                "use an interface on which the module can receive; the node's rasd log has details"
+            ),
+            PanicReportingState.Disabled => new(
+                "disabled",
+                Armed: false,
+                Level.Unknown,
+                "the module source or the panic kind is not enabled",
+                "start rasd with --sources module --cluster-key FILE, and include panic in --events"
+            ),
+            PanicReportingState.ModuleMissing => new(
+                "module_missing",
+                Armed: false,
+                Level.Bad,
+                "the kernel module is not loaded",
+                "run modprobe clusterras"
+            ),
+            PanicReportingState.NoNetpoll => new(
+                "no_netpoll",
+                Armed: false,
+                Level.Bad,
+                "no interface that leads to a peer supports netpoll",
+                "route cluster traffic over an Ethernet interface whose driver supports netpoll"
+            ),
+            PanicReportingState.NoPeers => new(
+                "no_peers",
+                Armed: false,
+                Level.Bad,
+                "no peer can receive the report",
+                "check that a peer is reachable and runs rasd with the same --cluster-key"
+            ),
+            PanicReportingState.CrashKernelFirst => new(
+                "crash_kernel_first",
+                Armed: false,
+                Level.Bad,
+                "a crash kernel is loaded and starts before the panic notifiers run",
+                "add crash_kexec_post_notifiers=1 to the kernel command line"
+            ),
+            PanicReportingState.Failed => new(
+                "failed",
+                Armed: false,
+                Level.Bad,
+                "the kernel module could not be armed",
+                "see the node's rasd log and dmesg"
+            ),
+            _ => new(
+                "unknown",
+                Armed: false,
+                Level.Unknown,
+                "no state received: the node is down or runs an older release",
+                ""
+            ),
+        };
 }

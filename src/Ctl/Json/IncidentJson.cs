@@ -33,7 +33,7 @@ internal static class IncidentJson
         json.WriteNumber("acked_count", incident.AckedCount);
         json.Number("opened_unix_ms", incident.HasOpenedUnixMs ? incident.OpenedUnixMs : null);
         json.Number("closed_unix_ms", incident.HasClosedUnixMs ? incident.ClosedUnixMs : null);
-json.Word("message", incident.Message);
+        json.Word("message", incident.Message);
         if (incident.Silence is { } silence)
         {
             json.WriteStartObject("silence");

@@ -27,9 +27,9 @@ internal static class StatusJson
         json.WriteNumber("map_version", status.MapVersion);
         json.Word("map_file", Words.Of(status.MapFile));
         json.Word("version", status.Version);
-json.Number("feature_level", status.FeatureLevel?.Level);
-json.Number("supported_feature_level", status.FeatureLevel?.Supported);
-json.WordList("feature_level_held_back_by", status.FeatureLevel?.HeldBackByNodeNames ?? []);
+        json.Number("feature_level", status.FeatureLevel?.Level);
+        json.Number("supported_feature_level", status.FeatureLevel?.Supported);
+        json.WordList("feature_level_held_back_by", status.FeatureLevel?.HeldBackByNodeNames ?? []);
         if (withLists)
         {
             json.List("members", status.Members, WriteMember);
@@ -101,12 +101,12 @@ json.WordList("feature_level_held_back_by", status.FeatureLevel?.HeldBackByNodeN
         json.Number("open_incident", member.HasOpenIncident ? member.OpenIncident : null);
         json.Number("map_version", member.HasMapVersion ? member.MapVersion : null);
         json.WriteString("version", member.HasVersion ? member.Version : null);
-json.Number("supported_feature_level", member.HasSupportedFeatureLevel ? member.SupportedFeatureLevel : null);
-json.WriteStartObject("panic_reporting");
-json.Word("state", Words.Of(member.PanicReporting?.State ?? PanicReportingState.Unknown));
-json.Word("reason", member.PanicReporting?.Reason);
-json.Word("fix", member.PanicReporting?.Fix);
-json.WriteEndObject();
+        json.Number("supported_feature_level", member.HasSupportedFeatureLevel ? member.SupportedFeatureLevel : null);
+        json.WriteStartObject("panic_reporting");
+        json.Word("state", Words.Of(member.PanicReporting?.State ?? PanicReportingState.Unknown));
+        json.Word("reason", member.PanicReporting?.Reason);
+        json.Word("fix", member.PanicReporting?.Fix);
+        json.WriteEndObject();
     }
 
     public static void WriteLink(Utf8JsonWriter json, LinkView link, NodeNames names)

@@ -40,7 +40,12 @@ internal static partial class LogBook
 
     private static IReadOnlyList<LogName> Asked =>
         [
-new("feature.raised", "Operators", "Every node supports a higher feature level, and the cluster has committed it. Releases that do not support it can no longer join.", ""),
+            new(
+                "feature.raised",
+                "Operators",
+                "Every node supports a higher feature level, and the cluster has committed it. Releases that do not support it can no longer join.",
+                ""
+            ),
             new("operator.transfer", "Operators", "An operator had another node made master.", "rasctl audit."),
             new(
                 "operator.drain",

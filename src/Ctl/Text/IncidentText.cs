@@ -20,7 +20,8 @@ internal sealed class IncidentText(Page page, NodeNames names)
         var sheet = new Sheet("ID", "VICTIM", "KIND", "STATE", "VERDICT", "REPORTS", "ACKED", "OPENED", "NOTE");
         foreach (var incident in incidents)
         {
-            var notes = (string[])[incident.Drill ? "drill" : "", incident.Silent ? "silent" : "", Excerpt(incident.Message)];
+            var notes = (string[])
+                [incident.Drill ? "drill" : "", incident.Silent ? "silent" : "", Excerpt(incident.Message)];
             sheet.Add(
                 $"{incident.Id}",
                 words.VictimOf(incident),
@@ -41,10 +42,10 @@ internal sealed class IncidentText(Page page, NodeNames names)
     public void WriteOne(Incident incident)
     {
         page.Line($"incident {incident.Id}: {words.TitleOf(incident)}, {IncidentWords.StateOf(incident)}");
-if (incident.Message.Length > 0)
-{
-page.Line($"  message   {Printable.Of(incident.Message)}");
-}
+        if (incident.Message.Length > 0)
+        {
+            page.Line($"  message   {Printable.Of(incident.Message)}");
+        }
 
         page.Line($"  life      {LifeOf(incident)}");
         page.Line($"  silent    {(incident.Silent ? "yes, on our own links too" : "no, or not yet")}");
@@ -87,16 +88,16 @@ page.Line($"  message   {Printable.Of(incident.Message)}");
         WriteEnd(incident);
     }
 
-private static string Excerpt(string message)
-{
-if (message.Length > ListedMessageMax)
-{
-var length = char.IsLowSurrogate(message[ListedMessageMax]) ? ListedMessageMax - 1 : ListedMessageMax;
-message = $"{message[..length]}...";
-}
+    private static string Excerpt(string message)
+    {
+        if (message.Length > ListedMessageMax)
+        {
+            var length = char.IsLowSurrogate(message[ListedMessageMax]) ? ListedMessageMax - 1 : ListedMessageMax;
+            message = $"{message[..length]}...";
+        }
 
-return message.Length > 0 ? $"\"{Printable.Of(message)}\"" : "";
-}
+        return message.Length > 0 ? $"\"{Printable.Of(message)}\"" : "";
+    }
 
     private void WriteSilence(Incident incident)
     {

@@ -42,9 +42,9 @@ internal sealed class IncidentWords(NodeNames names)
             ReportDoor.Device => $"read \"{kind}\" from its device",
             ReportDoor.Said => $"was told \"{kind}\"",
             ReportDoor.Drill => $"was told \"{kind}\" as a drill",
-ReportDoor.KernelModule => $"received \"{kind}\" from the kernel module",
-ReportDoor.Logind => $"received \"{kind}\" from logind",
-ReportDoor.KernelLog => $"read \"{kind}\" from its kernel log",
+            ReportDoor.KernelModule => $"received \"{kind}\" from the kernel module",
+            ReportDoor.Logind => $"received \"{kind}\" from logind",
+            ReportDoor.KernelLog => $"read \"{kind}\" from its kernel log",
             _ => $"says \"{kind}\" ({Plain(Words.Of(report.Door))})",
         };
         var age = $"{Spans.OfMs(report.AgeMs)} before the master had it";

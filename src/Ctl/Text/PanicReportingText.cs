@@ -7,7 +7,10 @@ internal static class PanicReportingText
 {
     public static void Write(Page page, Status status, NodeNames names)
     {
-        var groups = status.Members.Where(member => member.PanicReporting is not null).GroupBy(member => member.PanicReporting).ToList();
+        var groups = status
+            .Members.Where(member => member.PanicReporting is not null)
+            .GroupBy(member => member.PanicReporting)
+            .ToList();
         var known = groups.Select(group => group.Key).Where(view => view.State != PanicReportingState.Unknown).ToList();
         if (known.Count == 0)
         {
@@ -23,9 +26,15 @@ internal static class PanicReportingText
         foreach (var group in groups)
         {
             var view = group.Key;
-            var nodes = groups.Count == 1 ? "all nodes" : string.Join(", ", group.Select(member => names.Of(member.Node, member.NodeName)));
+            var nodes =
+                groups.Count == 1
+                    ? "all nodes"
+                    : string.Join(", ", group.Select(member => names.Of(member.Node, member.NodeName)));
             var reason = view.State == PanicReportingState.Armed ? "" : $" ({view.Reason})";
-            page.Line(Printable.Of($"kernel   panic reporting on {nodes}: {Words.Plain(Words.Of(view.State))}{reason}"), ToneOf(view.State));
+            page.Line(
+                Printable.Of($"kernel   panic reporting on {nodes}: {Words.Plain(Words.Of(view.State))}{reason}"),
+                ToneOf(view.State)
+            );
             if (view.Fix.Length > 0)
             {
                 page.Line($"         fix: {Printable.Of(view.Fix)}");

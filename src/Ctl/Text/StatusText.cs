@@ -26,8 +26,8 @@ internal static class StatusText
         }
 
         WriteVersions(page, status);
-WriteFeatureLevel(page, status);
-PanicReportingText.Write(page, status, names);
+        WriteFeatureLevel(page, status);
+        PanicReportingText.Write(page, status, names);
 
         if (status.Storage != StorageCondition.Sound)
         {
@@ -154,24 +154,30 @@ PanicReportingText.Write(page, status, names);
         }
     }
 
-private static void WriteFeatureLevel(Page page, Status status)
-{
-if (status.FeatureLevel is not { } features)
-{
-return;
-}
+    private static void WriteFeatureLevel(Page page, Status status)
+    {
+        if (status.FeatureLevel is not { } features)
+        {
+            return;
+        }
 
-var holders = string.Join("; ", features.HeldBackByNodeNames.GroupBy(Why).Select(same => $"{Printable.Of(string.Join(", ", same))} ({same.Key})"));
-var held = holders.Length > 0 ? $"; level {features.Supported} is held back by {holders}" : "";
-page.Line($"features level {features.Level}{held}", held.Length > 0 ? Tone.Uneasy : Tone.Plain);
+        var holders = string.Join(
+            "; ",
+            features
+                .HeldBackByNodeNames.GroupBy(Why)
+                .Select(same => $"{Printable.Of(string.Join(", ", same))} ({same.Key})")
+        );
+        var held = holders.Length > 0 ? $"; level {features.Supported} is held back by {holders}" : "";
+        page.Line($"features level {features.Level}{held}", held.Length > 0 ? Tone.Uneasy : Tone.Plain);
 
-string Why(string node) => status.Members.FirstOrDefault(member => member.NodeName == node) switch
-{
-null => "removed, but still a voter",
-{ HasSupportedFeatureLevel: true } => "upgrade rasd",
-_ => "not connected",
-};
-}
+        string Why(string node) =>
+            status.Members.FirstOrDefault(member => member.NodeName == node) switch
+            {
+                null => "removed, but still a voter",
+                { HasSupportedFeatureLevel: true } => "upgrade rasd",
+                _ => "not connected",
+            };
+    }
 
     private static string GroupOf(GroupView group, NodeNames names)
     {

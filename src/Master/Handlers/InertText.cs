@@ -7,6 +7,15 @@ internal static class InertText
 {
     /// <summary>Replaces NUL, line breaks, terminal escapes and direction marks with spaces.</summary>
     public static string OneLine(string text) =>
-        string.Concat(text.Select(static letter =>
-            char.GetUnicodeCategory(letter) is UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator ? ' ' : letter));
+        string.Concat(
+            text.Select(static letter =>
+                char.GetUnicodeCategory(letter)
+                    is UnicodeCategory.Control
+                        or UnicodeCategory.Format
+                        or UnicodeCategory.LineSeparator
+                        or UnicodeCategory.ParagraphSeparator
+                    ? ' '
+                    : letter
+            )
+        );
 }

@@ -30,8 +30,7 @@ internal static class NotificationText
             [
                 .. reports.Select(report => report.Words.Id.Witness).Distinct().Select(node => NameOf(status, node)),
             ],
-            Words =
-                incident.Message,
+            Words = incident.Message,
             At = now - (status.At - incident.ClaimedAt),
             Ended = incident.Closed,
             Master = NameOf(status, status.Node),

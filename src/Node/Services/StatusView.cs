@@ -35,7 +35,12 @@ internal sealed class StatusView(CurrentMap map, string version, Func<LinkId, st
             OutboxCount = (uint)status.Outbox,
             OutReason = status.Out ?? "",
             FirstStartWaits = status.FirstStartWaits ?? "",
-FeatureLevel = new V1.FeatureLevelView { Level = (uint)status.Book.FeatureLevel, Supported = (uint)status.Features.Supported, HeldBackByNodeNames = { status.Features.HeldBackBy(status.Book.FeatureLevel).Select(Name) } },
+            FeatureLevel = new V1.FeatureLevelView
+            {
+                Level = (uint)status.Book.FeatureLevel,
+                Supported = (uint)status.Features.Supported,
+                HeldBackByNodeNames = { status.Features.HeldBackBy(status.Book.FeatureLevel).Select(Name) },
+            },
         };
         if (status.Master is { } master)
         {
@@ -83,7 +88,7 @@ FeatureLevel = new V1.FeatureLevelView { Level = (uint)status.Book.FeatureLevel,
             State = incident.IsOpen ? V1.IncidentState.Open : V1.IncidentState.Closed,
             CloseReason = (V1.CloseReason)(incident.Closed ?? 0),
             ClosedBy = incident.ClosedBy,
-Message = incident.Message,
+            Message = incident.Message,
             ClosedIndex = (ulong)(incident.ClosedAt?.Value ?? 0),
             Verdict = (V1.Verdict)incident.Verdict,
             Result = incident.Result,
@@ -162,7 +167,12 @@ Message = incident.Message,
             Health = (V1.Health)((int)status.Health[status.Map.Topology.Nodes.IndexOf(node)] + 1),
             Voter = status.Voters.Any(voter => voter.Node == node.Id),
             Draining = status.Book.Group.IsStopping(node.Id),
-PanicReporting = new V1.PanicReportingView { State = (V1.PanicReportingState)status.PanicReporting.Of(node.Id), Reason = reporting.Reason, Fix = reporting.Fix },
+            PanicReporting = new V1.PanicReportingView
+            {
+                State = (V1.PanicReportingState)status.PanicReporting.Of(node.Id),
+                Reason = reporting.Reason,
+                Fix = reporting.Fix,
+            },
         };
         if (node.Id == status.Node)
         {
@@ -178,10 +188,10 @@ PanicReporting = new V1.PanicReportingView { State = (V1.PanicReportingState)sta
             }
         }
 
-if (status.Features.Nodes.FirstOrDefault(support => support.Node == node.Id).Level is { } level)
-{
-member.SupportedFeatureLevel = (uint)level;
-}
+        if (status.Features.Nodes.FirstOrDefault(support => support.Node == node.Id).Level is { } level)
+        {
+            member.SupportedFeatureLevel = (uint)level;
+        }
 
         foreach (var program in status.Programs)
         {

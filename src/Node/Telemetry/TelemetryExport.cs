@@ -60,7 +60,14 @@ internal sealed class TelemetryExport : IDisposable
         foreach (var measure in Measure.All)
         {
             var unit = measure.Unit.Length > 0 ? measure.Unit : null;
-            if (measure.IsCounter) {meter.CreateObservableCounter(measure.Name, () => Observe(measure), unit, measure.Help);} else {meter.CreateObservableGauge(measure.Name, () => Observe(measure), unit, measure.Help);}
+            if (measure.IsCounter)
+            {
+                meter.CreateObservableCounter(measure.Name, () => Observe(measure), unit, measure.Help);
+            }
+            else
+            {
+                meter.CreateObservableGauge(measure.Name, () => Observe(measure), unit, measure.Help);
+            }
         }
 
         // OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES win, as everywhere.

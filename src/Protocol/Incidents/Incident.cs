@@ -44,7 +44,10 @@ public sealed partial record Incident
         (
             Reports.Find(report => report.Words.Kind == Kind && EventDetail.TextOf(report.Words).Length > 0)
             ?? Reports.Find(static report => EventDetail.TextOf(report.Words).Length > 0)
-        ) is { } source ? EventDetail.TextOf(source.Words) : "";
+        )
+            is { } source
+            ? EventDetail.TextOf(source.Words)
+            : "";
 
     /// <summary>It has as many words as are stored.</summary>
     public bool IsFull => Reports.Count >= EvidenceMax;

@@ -71,7 +71,11 @@ public sealed partial record IncidentBook
                     Group = Group.Apply(entry),
                 },
             EntryPayload.MapChanged => ApplyMap(entry),
-EntryPayload.FeatureLevelRaised raised when raised.Level > FeatureLevel => this with { FeatureLevel = raised.Level, FeatureLevelEntries = [.. FeatureLevelEntries, entry.Index] },
+            EntryPayload.FeatureLevelRaised raised when raised.Level > FeatureLevel => this with
+            {
+                FeatureLevel = raised.Level,
+                FeatureLevelEntries = [.. FeatureLevelEntries, entry.Index],
+            },
             EntryPayload.Opened opened => ApplyOpened(entry, opened, now),
             EntryPayload.Reported reported => ApplyReported(entry.Index, reported, now),
             EntryPayload.Answered answered => Change(

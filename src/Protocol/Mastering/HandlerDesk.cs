@@ -363,7 +363,10 @@ internal sealed class HandlerDesk(ProtocolOptions options, Outlet outlet, NodeId
             words,
             deadline,
             term
-        ) { Message = incident.Message };
+        )
+        {
+            Message = incident.Message,
+        };
         if (node == self)
         {
             outlet.Emit(new Effect.StartHandler(call, new Decision(term, outlet.Now)));

@@ -17,7 +17,9 @@ internal static class FeatureLevelFields
     {
         if (wire.Level > FeatureLevels.Supported)
         {
-            check.Refuse($"the cluster is at feature level {wire.Level}, but this build supports only level {FeatureLevels.Supported}: upgrade rasd");
+            check.Refuse(
+                $"the cluster is at feature level {wire.Level}, but this build supports only level {FeatureLevels.Supported}: upgrade rasd"
+            );
         }
         else if (wire.Level <= FeatureLevels.Initial)
         {

@@ -270,7 +270,7 @@ internal static class MessageReader
             AnswersSentAt = FrameCodec.SentAt(wire.AnswersSentAtUs),
             MapKin = MapChanges.Digests(wire.MapKin, ref check),
             Version = check.Text(wire.Version, "version"),
-SupportedFeatureLevel = FeatureLevelFields.ReadSupported(wire.SupportedFeatureLevel),
+            SupportedFeatureLevel = FeatureLevelFields.ReadSupported(wire.SupportedFeatureLevel),
             Rhythm = new Rhythm(
                 TimeSpan.FromMilliseconds(check.DurationMs(wire.HeartbeatMs, "heartbeat")),
                 TimeSpan.FromMilliseconds(check.DurationMs(wire.SuspectAfterMs, "suspect after")),
@@ -315,7 +315,10 @@ SupportedFeatureLevel = FeatureLevelFields.ReadSupported(wire.SupportedFeatureLe
                 wire.Words is null ? null : LogReader.Words(wire.Words, ref check),
                 TravelTime.Span(wire.DeadlineLeftUs, ref check),
                 check.Term(wire.Term)
-            ) { Message = check.Text(wire.Message, "message") },
+            )
+            {
+                Message = check.Text(wire.Message, "message"),
+            },
             wire.Process,
             now
         );

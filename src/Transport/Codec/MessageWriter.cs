@@ -288,7 +288,7 @@ internal static class MessageWriter
             WantsAnswer = hello.WantsAnswer,
             AnswersSentAtUs = (ulong)((hello.AnswersSentAt?.Nanoseconds ?? 0) / 1000),
             Version = hello.Version,
-SupportedFeatureLevel = FeatureLevelFields.WriteSupported(hello.SupportedFeatureLevel),
+            SupportedFeatureLevel = FeatureLevelFields.WriteSupported(hello.SupportedFeatureLevel),
             HeartbeatMs = (uint)hello.Rhythm.HeartbeatEvery.TotalMilliseconds,
             SuspectAfterMs = (uint)hello.Rhythm.SuspectAfter.TotalMilliseconds,
             ProbeMs = (uint)hello.Rhythm.ProbeWithin.TotalMilliseconds,
@@ -329,7 +329,7 @@ SupportedFeatureLevel = FeatureLevelFields.WriteSupported(hello.SupportedFeature
             DeadlineLeftUs = TravelTime.Remaining(call.Deadline, start.DecidedAt, now),
             Term = (ulong)call.Term.Value,
             Process = start.Process,
-Message = call.Message == EventDetail.TextOf(call.Words) ? "" : FreeText.Clip(call.Message),
+            Message = call.Message == EventDetail.TextOf(call.Words) ? "" : FreeText.Clip(call.Message),
         };
     }
 }

@@ -119,7 +119,10 @@ internal static class PayloadReader
                 Warrant(wire.Muted.Warrant, ref check),
                 ref check
             ),
-V1.EntryPayload.PayloadOneofCase.FeatureLevelRaised => FeatureLevelFields.Read(wire.FeatureLevelRaised, ref check),
+            V1.EntryPayload.PayloadOneofCase.FeatureLevelRaised => FeatureLevelFields.Read(
+                wire.FeatureLevelRaised,
+                ref check
+            ),
             V1.EntryPayload.PayloadOneofCase.Unmuted => new EntryPayload.Unmuted(
                 check.Index(wire.Unmuted.Mute, "mute"),
                 Warrant(wire.Unmuted.Warrant, ref check)

@@ -84,7 +84,10 @@ internal static class PayloadWriter
                 ChannelDeclared = new V1.ChannelDeclared { Name = declared.Name },
             },
             EntryPayload.Muted muted => new() { Muted = NoticeEntries.Write(muted, Write(muted.Warrant)) },
-EntryPayload.FeatureLevelRaised raised => new() { FeatureLevelRaised = new V1.FeatureLevelRaised { Level = (uint)raised.Level } },
+            EntryPayload.FeatureLevelRaised raised => new()
+            {
+                FeatureLevelRaised = new V1.FeatureLevelRaised { Level = (uint)raised.Level },
+            },
             EntryPayload.Unmuted unmuted => new()
             {
                 Unmuted = new V1.Unmuted { Mute = (ulong)unmuted.Mute.Value, Warrant = Write(unmuted.Warrant) },

@@ -23,8 +23,10 @@ internal static class StepReader
                 check.Node(wire.HasNode, wire.Node, "node"),
                 LogReader.Life(wire.Life, ref check),
                 wire.Seed
-            ){SupportedFeatureLevel = FeatureLevelFields.ReadSupported(wire.SupportedFeatureLevel),
-},
+            )
+            {
+                SupportedFeatureLevel = FeatureLevelFields.ReadSupported(wire.SupportedFeatureLevel),
+            },
             Topology(wire.Topology),
             OptionsByName.Read(wire.Options),
             stored,

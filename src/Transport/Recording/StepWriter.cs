@@ -18,7 +18,7 @@ internal static class StepWriter
             Node = (uint)self.Node.Value,
             Life = LogWriter.Write(self.Life),
             Seed = self.Seed,
-SupportedFeatureLevel = FeatureLevelFields.WriteSupported(self.SupportedFeatureLevel),
+            SupportedFeatureLevel = FeatureLevelFields.WriteSupported(self.SupportedFeatureLevel),
             Topology = TopologyFile.Write(start.Topology),
             DiskHigh = LogWriter.High(stored.Disk.Value),
             DiskLow = LogWriter.Low(stored.Disk.Value),

@@ -81,6 +81,15 @@ public sealed class WebhookBodyTests
                     + "reported by n03, n04; master n01\nattempt 2: you may have this already"
             );
 
+    [Fact]
+    public void Chat_KeepsTheMessageInert()
+    {
+        var body = Parsed(Panic with { Words = "<!channel>\0*a*\n\u202e_b_" }, WebhookFormat.Slack);
+
+        body.GetProperty("text").GetString()!.Split('\n')[1].ShouldBe("&gt; &lt;!channel&gt; *a*  _b_");
+        body.GetProperty("mrkdwn").GetBoolean().ShouldBeFalse();
+    }
+
     private static string Text(Notification one, WebhookFormat format) =>
         Encoding.UTF8.GetString(WebhookBody.Of(one, format, Now));
 

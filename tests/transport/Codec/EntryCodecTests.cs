@@ -6,6 +6,17 @@ namespace ClusterRas.Transport.Tests;
 
 public sealed class EntryCodecTests
 {
+    [Theory]
+    [InlineData(FeatureLevels.Supported + 1, "upgrade rasd")]
+    [InlineData(FeatureLevels.Initial, "cannot be raised to 1")]
+    public void FeatureLevel_OutOfRange_IsRefused(int level, string expected)
+    {
+        var bytes = EntryCodec.EncodePayload(new EntryPayload.FeatureLevelRaised(level));
+
+        EntryCodec.TryDecodePayload(bytes, out _, out var reason).ShouldBeFalse();
+        reason.ShouldContain(expected);
+    }
+
     [Fact]
     public void Payload_EncodedAndDecoded_IsTheSame()
     {

@@ -151,6 +151,7 @@ internal static class Samples
             true,
             new Warrant("anna", "new memory", 1)
         ),
+        new EntryPayload.FeatureLevelRaised(FeatureLevels.Supported),
         new EntryPayload.Unmuted(new LogIndex(300), new Warrant("anna", "", 1)),
         new EntryPayload.GroupChanged(
             [new Voter(new NodeId(0), Disk)],
@@ -230,6 +231,7 @@ internal static class Samples
             MapKin = [new string('b', 64), new string('d', 64)],
             Rhythm = new ProtocolOptions().Rhythm,
             Version = "0.2.0-rc.1",
+            SupportedFeatureLevel = FeatureLevels.Supported + 1,
         },
         new Message.Heartbeat(Life, [])
         {
@@ -267,6 +269,8 @@ internal static class Samples
         new Message.Granting(77, "no such incident") { Term = new Term(6) },
         new Message.HandlerStart(Call, 77, Now),
         new Message.HandlerStart(Call with { Kind = EventKind.Silent, Words = null }, 77, Now),
+        new Message.HandlerStart(Call with { Message = "from a later report" }, 77, Now),
+        new Message.Heartbeat(Life, []) { PanicReporting = PanicReportingState.Failed, KeyIds = ulong.MaxValue },
         new Message.HandlerAnswer(Incident, Result),
         new Message.HandlerAnswer(Incident, Result) { Term = new Term(long.MaxValue) },
         new Message.PreVote(new Term(7), Disk, new LogIndex(20), new Term(6), Report),

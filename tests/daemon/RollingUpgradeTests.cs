@@ -1,0 +1,130 @@
+using System.Diagnostics;
+
+namespace ClusterRas.Daemon.Tests;
+
+/// <summary>A rolling upgrade from the real rasd of release 0.1.0. Explicit, because the first run builds that release.</summary>
+public sealed class RollingUpgradeTests : IDisposable
+{
+    private readonly RealCluster cluster = new(nodeCount: 3);
+    private int reported;
+
+    public void Dispose() => cluster.Dispose();
+
+    [Fact(Explicit = true)]
+    public async Task MixedCluster_AcksThroughFailovers_ThenRaisesTheLevelAndRefusesTheOldRelease()
+    {
+        string[] previous = ["sh", "-c", "shift; exec \"$0\" \"$@\"", await PreviousRasdAsync()];
+        foreach (var node in cluster.Nodes)
+        {
+            node.Around = previous;
+        }
+
+        await cluster.StartAsync();
+        await ReportEverywhereAsync();
+
+        // A new master fails over to an old one.
+        await UpgradeAsync(cluster[1]);
+        await StatusShowsAsync("features level 1; level 2 is held back by n2, n3 (upgrade rasd)\n");
+        await FailOverFromAsync(cluster[1]);
+
+        // An old master fails over to a new one.
+        var last = cluster[3];
+        await UpgradeAsync(cluster[2]);
+        await FailOverFromAsync(last);
+        await StatusShowsAsync(
+            "\"feature_level\":1,\"supported_feature_level\":2,\"feature_level_held_back_by\":[\"n3\"]",
+            "--json"
+        );
+        (await last.StopAsync()).ShouldBe(0);
+        await StatusShowsAsync("held back by n3 (not connected)\n");
+
+        last.Around = [];
+        last.Start();
+        await Task.WhenAll(cluster.Nodes.Select(node => cluster.SaidAsync(node, "now at feature level 2")));
+        await StatusShowsAsync("features level 2\n");
+        await ReportEverywhereAsync();
+
+        (await last.StopAsync()).ShouldBe(0);
+        last.Around = previous;
+        last.Start();
+        const string reason = "the cluster is at feature level 2, but n3 supports only level 1: upgrade rasd";
+        await cluster.SaidAsync(last, reason);
+        await StatusShowsAsync(reason, "--links");
+        (await last.StatusAsync())!.Master.HasNode.ShouldBeFalse();
+
+        await UpgradeAsync(last);
+        await ReportEverywhereAsync();
+        (await last.StatusAsync())!.FeatureLevel.Level.ShouldBe(2u);
+    }
+
+    private async Task UpgradeAsync(RealNode node)
+    {
+        (await node.StopAsync()).ShouldBe(0);
+        node.Around = [];
+        node.Start();
+        await cluster.MasterAsync();
+    }
+
+    private async Task FailOverFromAsync(RealNode master)
+    {
+        await cluster.UntilAsync(
+            $"{master.Name} is master",
+            async () =>
+            {
+                await Rasctl.RunAsync(cluster.TopologyPath, "transfer", "--to", master.Name);
+                return await cluster.MasterAsync() == master;
+            }
+        );
+        await ReportEverywhereAsync();
+        master.Kill();
+        await ReportEverywhereAsync();
+        master.Start();
+        await cluster.MasterAsync();
+    }
+
+    /// <summary>Each live node reports an event and gets its ack; then each has every event so far, once.</summary>
+    private async Task ReportEverywhereAsync()
+    {
+        foreach (var node in cluster.Live)
+        {
+            var reply = await node.Programs.ReportAsync(
+                new ReportRequest
+                {
+                    Kind = EventKind.MemoryFault,
+                    WindowMs = 60_000,
+                    Text = $"event {reported++}",
+                }
+            );
+            reply.Verdict.ShouldBe(Verdict.Recorded);
+        }
+
+        var expected = Enumerable.Range(0, reported).Select(number => $"event {number}");
+        foreach (var node in cluster.Live)
+        {
+            await cluster.UntilAsync(
+                $"{node.Name} has {reported} acked events",
+                async () =>
+                    await node.IncidentsAsync() is { } incidents
+                    && incidents.All(incident => incident.AckedCount == 1)
+                    && incidents.Select(incident => incident.Reports[0].Text).SequenceEqual(expected)
+            );
+        }
+    }
+
+    private Task StatusShowsAsync(string text, params string[] options) =>
+        cluster.UntilAsync(
+            $"the status shows {text}",
+            async () =>
+                (await Rasctl.RunAsync(cluster.TopologyPath, ["status", "--node", "n1", .. options])).Out.Contains(text)
+        );
+
+    private static async Task<string> PreviousRasdAsync()
+    {
+        var script = Path.GetFullPath("../../../../build/previous-rasd", AppContext.BaseDirectory);
+        using var process = Process.Start(new ProcessStartInfo(script) { RedirectStandardOutput = true })!;
+        var path = await process.StandardOutput.ReadLineAsync();
+        await process.WaitForExitAsync();
+        process.ExitCode.ShouldBe(0, script);
+        return path.ShouldNotBeNull();
+    }
+}

@@ -1,0 +1,138 @@
+using ClusterRas.Fabric;
+using static ClusterRas.Protocol.Tests.GroupTests;
+using static ClusterRas.Protocol.Tests.RecoveryStory;
+
+namespace ClusterRas.Protocol.Tests;
+
+public sealed class FeatureLevelTests : MapChangeBed
+{
+    [Fact]
+    public void Level_RisesOnceToTheLowestSupported_NonVotersIncluded()
+    {
+        var cluster = Joined(4, 3);
+        Install(cluster, 3, 0, 1, 2);
+        ShouldBeAt(cluster, 1);
+        cluster.Status(0).Features.HeldBackBy(1).ShouldBe([new NodeId(3)]);
+
+        Install(cluster, 2, 3);
+        ShouldBeAt(cluster, 2);
+        Install(cluster, 3, 3, cluster.Master);
+        ShouldBeAt(cluster, 3);
+
+        cluster.Status(0).Features.HeldBackBy(3).ShouldBeEmpty();
+        cluster
+            .Disks[0]
+            .Entries.Select(entry => entry.Payload)
+            .OfType<EntryPayload.FeatureLevelRaised>()
+            .Select(raised => raised.Level)
+            .ShouldBe([2, 3]);
+    }
+
+    [Fact]
+    public void UpgradedNode_ThatIsDown_HoldsTheLevelBackUntilItIsRemoved()
+    {
+        var cluster = Joined(5, 3);
+        Install(cluster, 2, 0, 1, 2, 4);
+        cluster.Stop(4);
+        Install(cluster, 2, 3);
+        ShouldBeAt(cluster, 1);
+        cluster.Status(0).Features.HeldBackBy(1).ShouldBe([new NodeId(4)]);
+
+        Apply(cluster, 0, cluster.Topology, cluster.MapOf([0, 1, 2, 3], [0, 1, 2])).ShouldBe("");
+        cluster.Run(2);
+        ShouldBeAt(cluster, 2);
+    }
+
+    [Fact]
+    public void OldNode_AfterTheRaise_IsRefusedUntilItIsUpgraded()
+    {
+        var cluster = Joined(4, 3);
+        Install(cluster, 2, 0, 1, 2, 3);
+        cluster.Stop(3);
+        cluster.Wipe(3);
+        Install(cluster, 1, 3);
+
+        cluster.Status(3).Master.ShouldBeNull();
+        cluster.Status(3).Links.ShouldAllBe(link => link.Refusal.Contains("feature level 2"));
+
+        Install(cluster, 2, 3);
+        ShouldBeAt(cluster, 2);
+    }
+
+    [Fact]
+    public void Node_RolledBackBeforeTheRaiseCommits_IsRefusedAtTheCommit()
+    {
+        var cluster = Joined(4, 3);
+        Install(cluster, 2, 0, 1, 2);
+        var master = cluster.Master;
+        var before = cluster.Status(master).LastIndex;
+        cluster.SlowFsync = TimeSpan.FromMilliseconds(300);
+        Restart(cluster, 2, 3);
+        cluster.RunUntil(() => cluster.Status(master).LastIndex != before).ShouldBeTrue();
+        Restart(cluster, 1, 3);
+        cluster.RunUntil(() => cluster.Status(master).Features.Nodes[3].Level == 1).ShouldBeTrue();
+        cluster.Status(master).Book.FeatureLevel.ShouldBe(1);
+
+        cluster.RunUntil(() => cluster.Status(master).Book.FeatureLevel == 2).ShouldBeTrue();
+        cluster
+            .Status(master)
+            .Links.Where(link => link.Link.Peer.Value == 3)
+            .ShouldAllBe(link => link.Refusal.Contains("feature level 2"));
+    }
+
+    [Fact]
+    public void Level_SurvivesSnapshotsAndRestarts()
+    {
+        var cluster = new MiniCluster(5, options: new ProtocolOptions { LogEntriesMax = 8 });
+        cluster.Run(4);
+        Install(cluster, 2, 0, 1, 2, 3, 4);
+        var raisedBy = cluster.Status(0).CommitIndex.Value;
+
+        // With a node down, a lost level could not be raised again.
+        cluster.Stop(4);
+        cluster.Stop(3);
+        cluster.Wipe(3);
+        for (var msgid = 1ul; msgid <= 20; msgid++)
+        {
+            PanicIsAcked(cluster, 4, 0, msgid);
+        }
+
+        Install(cluster, 2, 0, 1, 2, 3);
+        cluster.Disks[0].State.Snapshot.ShouldNotBeNull().LastIndex.Value.ShouldBeGreaterThan(raisedBy);
+        cluster.Of<Effect.Restored>(3).ShouldNotBeEmpty();
+        ShouldBeAt(cluster, 2);
+    }
+
+    [Fact]
+    public void Level_SurvivesRecoveryFromALostMajority()
+    {
+        var cluster = Joined();
+        Install(cluster, 2, 0, 1, 2, 3, 4);
+        Lose(cluster, 0, 1, 2);
+
+        Recover(cluster, [3, 4], [0, 1, 2]);
+        cluster.Run(3);
+
+        ShouldBeAt(cluster, 2);
+    }
+
+    private static void Install(MiniCluster cluster, int level, params int[] nodes)
+    {
+        foreach (var node in nodes)
+        {
+            Restart(cluster, level, node);
+            cluster.Run(4);
+        }
+    }
+
+    private static void Restart(MiniCluster cluster, int level, int node)
+    {
+        cluster.Stop(node, LinkLoss.Refused);
+        cluster.Run(0.01);
+        cluster.SupportedLevels[node] = level;
+        cluster.Start(node);
+    }
+
+    private static void ShouldBeAt(MiniCluster cluster, int level) =>
+        cluster.Running.Select(node => cluster.Status(node).Book.FeatureLevel).Distinct().ShouldBe([level]);
+}
