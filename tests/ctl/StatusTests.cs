@@ -81,7 +81,7 @@ public sealed class StatusTests
         node.Status.Members[1].Version = "";
         var old = await Run.OfAsync("status", "--address", $"{node.Address}");
         old.Out.ShouldContain("rasd     n02 with one that is too old to tell; n01, which says so, with 0.1.0\n");
-        (await Run.OfAsync("status", "--json", "--address", $"{node.Address}")).Out.ShouldContain("\"version\":\"\"}");
+        (await Run.OfAsync("status", "--json", "--address", $"{node.Address}")).Out.ShouldContain("\"version\":\"\",");
     }
 
     [Fact]

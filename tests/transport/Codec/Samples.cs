@@ -233,6 +233,7 @@ internal static class Samples
             Version = "0.2.0-rc.1",
             SupportedFeatureLevel = FeatureLevels.Supported + 1,
         },
+        new Message.Heartbeat(Life, []) { PanicReporting = PanicReportingState.Failed, KeyIds = ulong.MaxValue },
         new Message.Heartbeat(Life, [])
         {
             MapVersion = long.MaxValue,
@@ -270,7 +271,6 @@ internal static class Samples
         new Message.HandlerStart(Call, 77, Now),
         new Message.HandlerStart(Call with { Kind = EventKind.Silent, Words = null }, 77, Now),
         new Message.HandlerStart(Call with { Message = "from a later report" }, 77, Now),
-        new Message.Heartbeat(Life, []) { PanicReporting = PanicReportingState.Failed, KeyIds = ulong.MaxValue },
         new Message.HandlerAnswer(Incident, Result),
         new Message.HandlerAnswer(Incident, Result) { Term = new Term(long.MaxValue) },
         new Message.PreVote(new Term(7), Disk, new LogIndex(20), new Term(6), Report),
