@@ -220,13 +220,18 @@ internal sealed class Cluster : IAsyncDisposable
             $"exec /e2e/rasd --insecure --node {Guest.Name} --topology {etc}/topology.json --data /var/lib/clusterras/data "
             + $"--cluster-key {etc}/cluster.key --sources {spec.Sources} >/dev/hvc1 2>&1";
         await Guest.WriteFileAsync($"{etc}/start", Encoding.UTF8.GetBytes(start));
+        if (spec.CrashKernel)
+        {
+            await Guest.RunAsync("load-crash-kernel </e2e/vmlinuz");
+        }
+
         if (spec.Module)
         {
             await Guest.RunAsync("modprobe clusterras");
         }
 
         await Guest.RunAsync(spec.Systemd ? "systemctl start rasd" : $"sh {etc}/start & echo $! >/run/rasd.pid");
-        await Guest.WaitAsync(Guest.Log, ".");
+        await Guest.WaitAsync(Guest.Log, @"master\.changed");
         await WaitHealthyAsync();
     }
 

@@ -9,6 +9,9 @@ internal sealed record GuestSpec(string Kernel = "6.1", string Nic = "virtio-net
     /// <summary>Load clusterras.ko before rasd starts.</summary>
     public bool Module { get; init; } = true;
 
+    /// <summary>Load a crash kernel before rasd starts. Doing it later stalls the guest for seconds.</summary>
+    public bool CrashKernel { get; init; }
+
     public string Sources { get; init; } = "module";
     public LinkKind Link { get; init; }
 

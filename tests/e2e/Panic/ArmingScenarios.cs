@@ -61,8 +61,8 @@ internal static class ArmingScenarios
 
     public static async Task<Outcome> CrashKernelAsync(Cluster cluster)
     {
-        await PanicSuite.ReadyAsync(cluster);
-        await ChangeAsync(cluster, "load-crash-kernel </e2e/vmlinuz", "crash_kernel_first");
+        await cluster.MakeMasterAsync("n1");
+        await cluster.WaitPanicReportingAsync("crash_kernel_first");
         await ChangeAsync(cluster, "echo Y >/sys/module/kernel/parameters/crash_kexec_post_notifiers", "armed");
         var outcome = await Trigger.Sysrq.RunAsync(cluster);
         await cluster.Guest.WaitAsync(cluster.Guest.Console, "Command line: .*e2e_crash_kernel");

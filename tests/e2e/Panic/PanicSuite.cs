@@ -66,7 +66,10 @@ internal static class PanicSuite
                 "crash-kernel",
                 "crash_kernel_first, then an ack before the crash kernel starts",
                 ArmingScenarios.CrashKernelAsync
-            ),
+            )
+            {
+                Guest = new() { CrashKernel = true },
+            },
             new(
                 "systemd-reboot",
                 "no module: OOM kills, a service restart, systemctl reboot",
