@@ -53,7 +53,7 @@ public sealed class FeatureLevelTests : MapChangeBed
         Install(cluster, 1, 3);
 
         cluster.Status(3).Master.ShouldBeNull();
-        cluster.Status(0).Links.Where(link => link.Link.Peer.Value == 3).ShouldAllBe(link => link.Refusal.Contains("feature level 2"));
+        cluster.Status(3).Links.ShouldAllBe(link => link.Refusal.Contains("feature level 2"));
 
         Install(cluster, 2, 3);
         ShouldBeAt(cluster, 2);
@@ -127,7 +127,11 @@ public sealed class FeatureLevelTests : MapChangeBed
 
     private static void Restart(MiniCluster cluster, int level, int node)
     {
-        cluster.Stop(node, LinkLoss.Refused);
+        if (cluster.Running.Contains(node))
+        {
+            cluster.Stop(node, LinkLoss.Refused);
+        }
+
         cluster.Run(0.01);
         cluster.SupportedLevels[node] = level;
         cluster.Start(node);
