@@ -24,7 +24,7 @@ internal sealed class LedgerExam(SqliteConnection connection, LedgerCodec codec)
 
     private string? reason;
 
-    /// <summary>Throws <see cref="LedgerException"/> for a ledger of another version, and <see cref="SqliteException"/>
+    /// <summary>Throws <see cref="LedgerException"/> for entries of another version, and <see cref="SqliteException"/>
     /// for a disk that cannot be read: neither says anything against what is on it.</summary>
     /// <param name="mark">Null: a copy that was taken away has none.</param>
     internal LedgerFinding Run(HighWaterMark? mark)
@@ -35,24 +35,6 @@ internal sealed class LedgerExam(SqliteConnection connection, LedgerCodec codec)
 
     private LedgerFinding.Sound? Read(HighWaterMark? mark)
     {
-        if (connection.Number("SELECT count(*) FROM sqlite_schema WHERE name = 'meta'") is not > 0)
-        {
-            return Distrust("the database has no tables of ours");
-        }
-
-        if (connection.Number("SELECT schema_version FROM meta") is not { } version)
-        {
-            return Distrust("the database does not say which disk it is");
-        }
-
-        if (version != LedgerSchema.Version)
-        {
-            throw new LedgerException(
-                $"The ledger has schema {version} and this program knows {LedgerSchema.Version}: "
-                    + "start the version that made it, or a newer one."
-            );
-        }
-
         if (connection.Text("PRAGMA quick_check(1)") is var check && check != "ok")
         {
             return Distrust($"SQLite's own check fails: {check}");

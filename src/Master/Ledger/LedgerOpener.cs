@@ -87,7 +87,14 @@ internal sealed class LedgerOpener(LedgerOptions options, LedgerCodec codec)
                 return Create(marks, mark, ref connection);
             }
 
-            return new LedgerExam(connection, codec).Run(mark);
+            var migrator = new LedgerMigrator(connection, codec, options.Migrations);
+            var finding = migrator.Run(mark);
+            if (migrator.Note is { } note)
+            {
+                notes.Add(note);
+            }
+
+            return finding;
         }
         catch (SqliteException trouble)
             when (trouble.Code is SqliteCode.Corrupt or SqliteCode.NotADatabase or SqliteCode.Error)
@@ -109,7 +116,7 @@ internal sealed class LedgerOpener(LedgerOptions options, LedgerCodec codec)
             );
         }
 
-        LedgerSchema.Create(connection, fresh, options.Clock.GetUtcNow());
+        LedgerSchema.Create(connection, fresh, options.Clock.GetUtcNow(), options.Migrations);
         DiskSync.FlushFolder(files.Folder);
         return new LedgerFinding.Sound(StoredState.Empty(fresh.Disk), fresh);
     }

@@ -40,6 +40,9 @@ public sealed record LedgerOptions
     internal Func<DiskId> NewDisk { get; init; } =
         static () => new DiskId(BinaryPrimitives.ReadUInt128BigEndian(RandomNumberGenerator.GetBytes(16)));
 
+    /// <summary>Schema migrations; tests append their own.</summary>
+    internal IReadOnlyList<string> Migrations { get; init; } = LedgerSchema.Migrations;
+
     /// <summary>Wall clock for the names of set-aside folders and for <c>written_utc</c>; decides nothing.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 }

@@ -26,19 +26,26 @@ public static class LedgerRestore
             }
 
             var half = files.Database + ".restoring";
-            File.Delete(half);
-            using (var source = SqliteConnection.OpenForReading(copy, LedgerWriter.BusyTimeout))
+            DeleteDatabase(half);
+            try
             {
-                source.Statement("VACUUM INTO ?1").Bind(1, half).Run();
+                using (var source = SqliteConnection.OpenForReading(copy, LedgerWriter.BusyTimeout))
+                {
+                    source.Statement("VACUUM INTO ?1").Bind(1, half).Run();
+                }
+
+                var found = Adopt(half, options, codec);
+
+                // The database comes last: with it there is a ledger, and without it nothing.
+                marks.Create(found.Mark);
+                File.Move(half, files.Database);
+                DiskSync.FlushFolder(files.Folder);
+                return found.State;
             }
-
-            var found = Adopt(half, options.NewDisk(), codec);
-
-            // The database comes last: with it there is a ledger, and without it nothing.
-            marks.Create(found.Mark);
-            File.Move(half, files.Database);
-            DiskSync.FlushFolder(files.Folder);
-            return found.State;
+            finally
+            {
+                DeleteDatabase(half);
+            }
         }
         catch (Exception trouble) when (trouble is SqliteException or IOException or UnauthorizedAccessException)
         {
@@ -46,16 +53,26 @@ public static class LedgerRestore
         }
     }
 
-    private static LedgerFinding.Sound Adopt(string path, DiskId disk, LedgerCodec codec)
+    private static void DeleteDatabase(string path)
+    {
+        foreach (var suffix in (ReadOnlySpan<string>)["", "-wal", "-shm", "-journal"])
+        {
+            File.Delete(path + suffix);
+        }
+    }
+
+    private static LedgerFinding.Sound Adopt(string path, LedgerOptions options, LedgerCodec codec)
     {
         using var database = SqliteConnection.Open(path, create: false, LedgerWriter.BusyTimeout);
-        if (new LedgerExam(database, codec).Run(mark: null) is LedgerFinding.Untrusted untrusted)
+        if (
+            new LedgerMigrator(database, codec, options.Migrations).Run(mark: null) is LedgerFinding.Untrusted untrusted
+        )
         {
             throw new LedgerException($"The copy is no sound ledger: {untrusted.Reason}.");
         }
 
         database.Execute("PRAGMA synchronous=FULL; PRAGMA journal_mode=WAL; BEGIN IMMEDIATE");
-        database.Statement("UPDATE meta SET disk_id = ?1").Bind(1, LedgerSchema.Spell(disk.Value)).Run();
+        database.Statement("UPDATE meta SET disk_id = ?1").Bind(1, LedgerSchema.Spell(options.NewDisk().Value)).Run();
         database.Execute("UPDATE hard_state SET vote_node = NULL, vote_disk = NULL; COMMIT");
         return database.CheckpointAll() && new LedgerExam(database, codec).Run(mark: null) is LedgerFinding.Sound sound
             ? sound

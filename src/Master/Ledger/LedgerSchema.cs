@@ -10,8 +10,12 @@ namespace ClusterRas.Master;
 /// operators.</remarks>
 internal static class LedgerSchema
 {
-    /// <summary>Grows when a table changes; an older program refuses a newer ledger.</summary>
-    internal const int Version = 2;
+    /// <summary>The schema of release 0.1.0, which <see cref="Tables"/> creates. Later changes are migrations.</summary>
+    internal const int BaseVersion = 2;
+
+    /// <summary>SQL scripts that each raise the schema version by one. Append only; new ledgers run them too.</summary>
+    /// <remarks>They share one transaction, so none may contain BEGIN, COMMIT or VACUUM.</remarks>
+    internal static readonly IReadOnlyList<string> Migrations = [];
 
     private const string Tables = """
         CREATE TABLE meta(
@@ -144,13 +148,18 @@ internal static class LedgerSchema
         """;
 
     /// <summary>Makes all tables, in one transaction, for this disk.</summary>
-    internal static void Create(SqliteConnection connection, HighWaterMark fresh, DateTimeOffset now)
+    internal static void Create(
+        SqliteConnection connection,
+        HighWaterMark fresh,
+        DateTimeOffset now,
+        IReadOnlyList<string> migrations
+    )
     {
         connection.Execute("BEGIN IMMEDIATE");
         connection.Execute(Tables);
         connection
             .Statement("INSERT INTO meta VALUES(1, ?1, ?2, ?3, 0, 0, ?4, ?5)")
-            .Bind(1, Version)
+            .Bind(1, BaseVersion)
             .Bind(2, Spell(fresh.Disk.Value))
             .Bind(3, Spell(now))
             .Bind(4, Spell(fresh.Boot.Value))
@@ -160,7 +169,18 @@ internal static class LedgerSchema
             .Statement("INSERT INTO hard_state VALUES(1, ?1, 0, NULL, NULL, 0)")
             .Bind(1, Spell(UInt128.Zero))
             .Run();
+        Upgrade(connection, BaseVersion, migrations);
         connection.Execute("COMMIT");
+    }
+
+    /// <summary>Runs the migrations after schema <paramref name="from"/> in the caller's transaction.</summary>
+    internal static void Upgrade(SqliteConnection connection, int from, IReadOnlyList<string> migrations)
+    {
+        foreach (var script in migrations.Skip(from - BaseVersion))
+        {
+            connection.Execute(script);
+            connection.Execute("UPDATE meta SET schema_version = schema_version + 1");
+        }
     }
 
     /// <summary>32 lower-case hex digits.</summary>
