@@ -84,7 +84,28 @@ public sealed class SqliteTests : IDisposable
         var trouble = Should.Throw<SqliteException>(() => SqliteConnection.Open(path, create: true, TimeSpan.Zero));
 
         trouble.Code.ShouldBe(14);
-        trouble.SystemErrno.ShouldBe(2);
+        trouble.Message.ShouldContain("unable to open database file");
+    }
+
+    [Fact]
+    public void Open_PathWithConnectionStringSyntax_IsAFileName()
+    {
+        var path = Path.Combine(folder.Path, "a;Mode=Memory;'\"?ü ");
+        using var connection = SqliteConnection.Open(path, create: true, TimeSpan.Zero);
+
+        connection.Execute("CREATE TABLE t(a)");
+
+        Directory.GetFiles(folder.Path).ShouldBe([path]);
+    }
+
+    [Fact]
+    public void Statement_FailsAfterTheFirstRow_ThrowsTheLedgersException()
+    {
+        using var connection = Open();
+        var rows = connection.Statement("SELECT abs(column1) FROM (VALUES(1), (?1))").Bind(1, long.MinValue);
+
+        rows.Step().ShouldBeTrue();
+        Should.Throw<SqliteException>(() => rows.Step()).Message.ShouldContain("overflow");
     }
 
     public void Dispose() => folder.Dispose();

@@ -29,7 +29,6 @@ public sealed class SqliteException : Exception
     /// <summary>The primary code: the low byte, e.g. 10: SQLITE_IOERR.</summary>
     public int Code => ExtendedCode & 0xff;
 
-    /// <summary>The operating system's errno, where the code is of the kind "I/O error" or "cannot open"; else
-    /// 0.</summary>
+    /// <summary>The operating system's errno, where the code is of the kind "I/O error"; else 0.</summary>
     public int SystemErrno { get; }
 }

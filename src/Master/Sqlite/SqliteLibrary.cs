@@ -1,13 +1,16 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
+using SQLitePCL;
 
 namespace ClusterRas.Master.Sqlite;
 
-/// <summary>Says in words what is wrong with the system's SQLite, before a first call would fail without any.</summary>
+/// <summary>Loads the system's SQLite for Microsoft.Data.Sqlite, or explains why it cannot be used.</summary>
 internal static class SqliteLibrary
 {
     /// <summary>STRICT tables came with 3.37.0; Debian 12 has 3.40.1.</summary>
     internal const int VersionNumberMin = 3_037_000;
+
+    private static readonly Lazy<int> Version = new(SetProvider);
 
     /// <summary>Throws a <see cref="SqliteException"/> whose message is for the operator.</summary>
     internal static void Require(string library = SqliteNative.Library)
@@ -20,7 +23,7 @@ internal static class SqliteLibrary
             );
         }
 
-        var version = SqliteNative.VersionNumber();
+        var version = Version.Value;
         if (version < VersionNumberMin)
         {
             throw new SqliteException(
@@ -28,10 +31,22 @@ internal static class SqliteLibrary
             );
         }
 
-        if (SqliteNative.ThreadSafe() == 0)
+        if (raw.sqlite3_threadsafe() == 0)
         {
             throw new SqliteException($"{library} is built for one thread only (SQLITE_THREADSAFE=0).");
         }
+    }
+
+    // The provider imports "sqlite3", which resolves to libsqlite3.so: a link that only the -dev package installs.
+    private static int SetProvider()
+    {
+        var library = NativeLibrary.Load(SqliteNative.Library, typeof(SqliteLibrary).Assembly, searchPath: null);
+        NativeLibrary.SetDllImportResolver(
+            typeof(SQLite3Provider_sqlite3).Assembly,
+            (name, _, _) => name == "sqlite3" ? library : 0
+        );
+        raw.SetProvider(new SQLite3Provider_sqlite3());
+        return raw.sqlite3_libversion_number();
     }
 
     private static string Spell(int version) =>

@@ -1,79 +1,44 @@
-using System.Buffers;
-using System.Runtime.InteropServices;
-using System.Text;
+using Ado = Microsoft.Data.Sqlite;
 
 namespace ClusterRas.Master.Sqlite;
 
-/// <summary>One prepared statement. Places count from 1, columns from 0, as in SQLite itself.</summary>
-internal sealed class SqliteStatement : IDisposable
+/// <summary>A reusable command and its current reader. Parameters (?1, ?2, ...) count from 1, columns from 0.</summary>
+internal sealed class SqliteStatement(SqliteConnection connection, Ado.SqliteCommand command) : IDisposable
 {
-    private readonly SqliteConnection connection;
-    private readonly SqliteStatementHandle handle;
+    private Ado.SqliteDataReader? reader;
 
-    internal SqliteStatement(SqliteConnection connection, SqliteStatementHandle handle)
-    {
-        this.connection = connection;
-        this.handle = handle;
-    }
+    private Ado.SqliteDataReader Row => reader ?? throw new SqliteException($"No row for: {command.CommandText}");
 
-    internal SqliteStatement Bind(int place, long value)
-    {
-        connection.Check(SqliteNative.BindLong(handle, place, value));
-        return this;
-    }
+    internal SqliteStatement Bind(int place, long? value) => Set(place, value);
 
-    internal SqliteStatement Bind(int place, long? value) => value is { } known ? Bind(place, known) : BindNull(place);
+    internal SqliteStatement Bind(int place, bool value) => Set(place, value);
 
-    internal SqliteStatement Bind(int place, bool value) => Bind(place, value ? 1L : 0L);
+    internal SqliteStatement Bind(int place, string? value) => Set(place, value);
 
-    internal SqliteStatement Bind(int place, string? value)
-    {
-        if (value is null)
-        {
-            return BindNull(place);
-        }
+    internal SqliteStatement Bind(int place, ReadOnlySpan<byte> value) => Set(place, value.ToArray());
 
-        var bytes = ArrayPool<byte>.Shared.Rent(Encoding.UTF8.GetMaxByteCount(value.Length));
-        try
-        {
-            // The rented array is never empty, so that an empty text does not become a null pointer and so NULL.
-            var length = Encoding.UTF8.GetBytes(value, bytes);
-            connection.Check(SqliteNative.BindText(handle, place, bytes, length, SqliteNative.Transient));
-            return this;
-        }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(bytes);
-        }
-    }
-
-    internal SqliteStatement Bind(int place, ReadOnlySpan<byte> value)
-    {
-        var code = value.IsEmpty
-            ? SqliteNative.BindZeroBlob(handle, place, 0)
-            : SqliteNative.BindBlob(handle, place, value, value.Length, SqliteNative.Transient);
-        connection.Check(code);
-        return this;
-    }
-
-    internal SqliteStatement BindNull(int place)
-    {
-        connection.Check(SqliteNative.BindNull(handle, place));
-        return this;
-    }
+    internal SqliteStatement BindNull(int place) => Set(place, null);
 
     /// <summary>True: there is a row. After false or an exception the statement can be bound and run again.</summary>
     internal bool Step()
     {
-        var code = SqliteNative.Step(handle);
-        if (code == SqliteNative.Row)
+        var hasRow = false;
+        try
         {
-            return true;
+            reader ??= command.ExecuteReader();
+            return hasRow = reader.Read();
         }
-
-        var error = code == SqliteNative.Done ? null : connection.Error(code);
-        Clear();
-        return error is null ? false : throw error;
+        catch (Ado.SqliteException error)
+        {
+            throw connection.Error(error);
+        }
+        finally
+        {
+            if (!hasRow)
+            {
+                Clear();
+            }
+        }
     }
 
     /// <summary>Runs to the end.</summary>
@@ -82,40 +47,36 @@ internal sealed class SqliteStatement : IDisposable
         while (Step()) { }
     }
 
-    internal bool IsNull(int column) => SqliteNative.ColumnType(handle, column) == SqliteNative.TypeNull;
+    internal bool IsNull(int column) => Row.IsDBNull(column);
 
-    internal long Long(int column) => SqliteNative.ColumnLong(handle, column);
+    // A damaged file can have NULL in any column. It reads as empty, and the ledger's checks then reject it.
+    internal long Long(int column) => LongOrNull(column) ?? 0;
 
-    internal long? LongOrNull(int column) => IsNull(column) ? null : Long(column);
+    internal long? LongOrNull(int column) => IsNull(column) ? null : Row.GetInt64(column);
 
     internal string Text(int column) => TextOrNull(column) ?? "";
 
-    internal string? TextOrNull(int column)
-    {
-        // The text is asked for first: it may convert, and the length is that of the converted form.
-        var text = SqliteNative.ColumnText(handle, column);
-        return text == 0 ? null : Marshal.PtrToStringUTF8(text, SqliteNative.ColumnBytes(handle, column));
-    }
+    internal string? TextOrNull(int column) => IsNull(column) ? null : Row.GetString(column);
 
-    internal byte[] Blob(int column)
-    {
-        var from = SqliteNative.ColumnBlob(handle, column);
-        var bytes = new byte[from == 0 ? 0 : SqliteNative.ColumnBytes(handle, column)];
-        if (bytes.Length > 0)
-        {
-            Marshal.Copy(from, bytes, 0, bytes.Length);
-        }
-
-        return bytes;
-    }
+    internal byte[] Blob(int column) => Row.GetValue(column) as byte[] ?? [];
 
     /// <summary>Ends the current run and forgets what was bound.</summary>
     internal void Clear()
     {
-        // Repeats the last step's error, which was told then.
-        _ = SqliteNative.Reset(handle);
-        _ = SqliteNative.ClearBindings(handle);
+        reader?.Dispose();
+        reader = null;
+        command.Parameters.Clear();
     }
 
-    public void Dispose() => handle.Dispose();
+    public void Dispose()
+    {
+        Clear();
+        command.Dispose();
+    }
+
+    private SqliteStatement Set(int place, object? value)
+    {
+        command.Parameters.AddWithValue($"?{place}", value ?? DBNull.Value);
+        return this;
+    }
 }
