@@ -28,7 +28,6 @@ public partial class HouseTests
         ["Console"] = 3,
         ["LastWord"] = 3,
         ["Ctl"] = 3,
-        ["Simulator"] = 3,
         ["Node"] = 4,
     };
 

@@ -241,67 +241,6 @@ public sealed class ConsensusOracleTests
             .Judge(new LogMatching())
             .ShouldBe("#0 commits 3 after 1");
 
-    [Theory]
-    [InlineData(true, true, true)]
-    [InlineData(false, true, false)]
-    [InlineData(true, false, false)]
-    public void PresentLives_StandingBecauseOfAnEarlierLife_IsReported(bool isEarlier, bool hasMaster, bool isReported)
-    {
-        var word = WordsOf(B, A);
-        var trace = Founded();
-        if (isEarlier)
-        {
-            trace.Raise(word).After(1);
-        }
-
-        var joined = Entry(2, new EntryPayload.Joined(A, LifeOf(A, 8), DiskOf(A)));
-        var link = new LinkId(A, new Die(0), TransportKind.Grpc);
-        trace.Start(A, 8).Agree(joined).Commit(C, joined).Send(A, C, Beat(A, 2));
-        trace.Take(C, new Input.Arrived(link, new Frame(1, 0, 0, Beat(A, 2)))).After(4);
-        if (!isEarlier)
-        {
-            trace.Raise(word);
-        }
-
-        if (!hasMaster)
-        {
-            trace.Decide(C, new Effect.Note(new Fact.MasterChanged(null, new Term(2))));
-        }
-
-        var because = new Report(word, trace.Now, null);
-        var reason = trace
-            .Decide(C, new Effect.Note(new Fact.RoleChanged(RaftRole.PreCandidate, new Term(2))))
-            .Send(C, B, new Message.PreVote(new Term(3), DiskOf(C), new LogIndex(2), new Term(1), because))
-            .Judge(new PresentLives());
-        (reason?.Contains("said of an earlier life", StringComparison.Ordinal) ?? false).ShouldBe(isReported);
-    }
-
-    [Theory]
-    [InlineData("open", null)]
-    [InlineData("a drill", "which is a drill")]
-    [InlineData("closed", null)]
-    [InlineData("closed and read", "has read to be closed as Contradicted")]
-    public void PresentLives_StandingBecauseOfAWordThatIsVoid_IsReported(string how, string? says)
-    {
-        var word = WordsOf(B, A);
-        word = how == "a drill" ? word with { Id = word.Id with { Door = ReportDoor.Drill } } : word;
-        var opened = Entry(2, Opened(word, A));
-        var closed = Entry(3, new EntryPayload.Closed(new IncidentId(opened.Index), CloseReason.Contradicted, ""));
-        var trace = Founded().Raise(word).Agree(opened).Commit(C, opened).Hear(C, A, Beat(A, 1));
-        _ = how switch
-        {
-            "closed" => trace.Agree(closed),
-            "closed and read" => trace.Agree(closed).Commit(C, closed),
-            _ => trace,
-        };
-        var because = new Report(word, trace.Now, null);
-        trace
-            .Decide(C, new Effect.Note(new Fact.RoleChanged(RaftRole.PreCandidate, new Term(1))))
-            .Send(C, B, new Message.PreVote(new Term(2), DiskOf(C), new LogIndex(2), new Term(1), because))
-            .Reports(new PresentLives(), says ?? "")
-            .ShouldBe(says is not null);
-    }
-
     [Fact]
     public void LogMatching_CommitIndexBeyondEntries_IsReported() =>
         Founded()

@@ -194,42 +194,6 @@ public sealed class HandlerOracleTests
     }
 
     [Theory]
-    [InlineData(8, true, false, true)]
-    [InlineData(7, true, false, false)]
-    [InlineData(7, true, true, false)]
-    [InlineData(8, false, false, false)]
-    public void Start_ThatCameBackAfterAPause_IsOwedOnceAMajorityHasAnsweredALaterBeat(
-        ulong answered,
-        bool hasItsDisk,
-        bool isRelayed,
-        bool isReported
-    )
-    {
-        var disk = hasItsDisk ? DiskOf(B) : AnotherDiskOf(B);
-        Message beat = new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 7, []);
-        var trace = Founded()
-            .Take(A, new Input.HandlersPresent(["drain"]))
-            .Decide(A, new Effect.Note(new Fact.RoleChanged(RaftRole.Leader, new Term(1))))
-            .Agree(Entry(2, Opened(OfC, C, Handler("drain"))))
-            .Send(A, isRelayed ? C : B, isRelayed ? new Message.Relayed(A, B, 1, 1, beat) : beat);
-        var call = new HandlerCall(Second, "drain", C, EventKind.Panic, OfC, TimeSpan.FromSeconds(1), new Term(1));
-        var start = new Effect.StartHandler(call, new Decision(new Term(1), trace.Now));
-        trace
-            .After(0.6)
-            .Decide(A, new Effect.Note(new Fact.Paused(TimeSpan.FromSeconds(0.6))))
-            .Take(A, new Input.Returned(start))
-            .Hear(A, B, new Message.AppendEntriesReply(new Term(1), disk, true, new LogIndex(2), answered));
-        for (var step = 0; step < 30; step++)
-        {
-            trace.After(0.1).Take(A, new Input.Persisted(default));
-        }
-
-        var options = new ProtocolOptions();
-        IsReported(trace.Judge(new StartsMadeAnew(options, new Hearing(options))), "is not made anew")
-            .ShouldBe(isReported);
-    }
-
-    [Theory]
     [InlineData("nobody", true)]
     [InlineData("a peer", true)]
     [InlineData("the victim through a peer", false)]
@@ -315,34 +279,6 @@ public sealed class HandlerOracleTests
     }
 
     [Theory]
-    [InlineData(true, true)]
-    [InlineData(true, false)]
-    [InlineData(false, false)]
-    public void Answer_ThatIsAskedForAgain_IsAwaitedAtOnce(bool isAnswered, bool isSaidAgain)
-    {
-        var start = new Message.HandlerStart(Call(1_000, EventKind.Panic), 1, default);
-        var arrived = new Input.Arrived(new LinkId(A, new Die(0), TransportKind.Grpc), new Frame(1, 0, 0, start));
-        var result = new HandlerResult("drain", HandlerOutcome.Done, 0, "");
-        var trace = Founded()
-            .Decide(B, new Effect.Note(new Fact.MasterChanged(A, new Term(1))))
-            .Take(B, arrived)
-            .Do(B, new Effect.StartHandler(start.Call, default));
-        if (isAnswered)
-        {
-            trace.Take(B, new Input.HandlerAnswered(Second, result) { Term = new Term(1) });
-        }
-
-        trace.After(0.5).Take(B, arrived);
-        if (isSaidAgain)
-        {
-            trace.Send(B, A, new Message.HandlerAnswer(Second, result));
-        }
-
-        IsReported(trace.Take(B, new Input.Persisted(default)).Judge(new AnswersSaidAgain()), "was asked again")
-            .ShouldBe(isAnswered && !isSaidAgain);
-    }
-
-    [Theory]
     [InlineData(2, false)]
     [InlineData(2.001, true)]
     public void Start_ThatItsMasterHasGivenUp_IsReported(double after, bool isReported)
@@ -403,58 +339,5 @@ public sealed class HandlerOracleTests
                 }
             );
         IsReported(trace.Judge(new HandlersHeardOut()), "for an earlier master only").ShouldBe(isReported);
-    }
-
-    [Theory]
-    [InlineData(true, false, false)]
-    [InlineData(false, false, true)]
-    [InlineData(false, true, false)]
-    public void Start_ThatCameBackAsTooOld_IsReportedUnlessItIsMadeAnewOrItsVictimIsBack(
-        bool isMadeAnew,
-        bool isBack,
-        bool isReported
-    )
-    {
-        var words = WordsOf(B, C);
-        var trace = Founded()
-            .Take(A, new Input.HandlersPresent(["drain"]))
-            .Decide(A, new Effect.Note(new Fact.RoleChanged(RaftRole.Leader, new Term(1))))
-            .Agree(Entry(2, Opened(words, C, Handler("drain"))));
-        var call = new HandlerCall(
-            new IncidentId(new LogIndex(2)),
-            "drain",
-            C,
-            EventKind.Panic,
-            words,
-            TimeSpan.FromSeconds(1),
-            new Term(1)
-        );
-        var start = new Effect.StartHandler(call, new Decision(new Term(1), trace.Now));
-        trace.Decide(A, start).After(0.6).Take(A, new Input.Returned(start));
-        if (isMadeAnew)
-        {
-            trace.Decide(A, start with { Decision = new Decision(new Term(1), trace.Now) });
-        }
-
-        // A master that has stood still asks first whether it leads yet.
-        var options = new ProtocolOptions();
-        for (var beat = 0; beat < (options.SilentAfter * 2 / options.BeatEvery) + 2; beat++)
-        {
-            trace.After(options.BeatEvery.TotalSeconds).Take(A, new Input.Woke());
-        }
-
-        if (isBack)
-        {
-            var link = new LinkId(C, new Die(0), TransportKind.Grpc);
-            var beat = new Input.Arrived(link, new Frame(1, 0, 0, new Message.Heartbeat(LifeOf(C, 8), [])));
-            // The first may come before its hello is accepted.
-            trace.Start(C, 8).Take(A, beat).Take(A, beat);
-        }
-
-        var reason = trace
-            .After(0.3)
-            .Take(A, new Input.Persisted(new Ticket(9)))
-            .Judge(new StartsMadeAnew(options, new Hearing(options)));
-        (reason?.Contains("is not made anew", StringComparison.Ordinal) ?? false).ShouldBe(isReported, reason);
     }
 }

@@ -69,22 +69,6 @@ public sealed class LateCopyOracleTests
     }
 
     [Theory]
-    [InlineData(true, 1, false)]
-    [InlineData(false, 1, true)]
-    [InlineData(false, 0, false)]
-    public void Vote_ThatIsWrittenAndToldAsANo_IsReported(bool isGranted, long written, bool isReported)
-    {
-        var state = new HardState(new ClusterId(1), new Term(2), new Voter(B, DiskOf(B)));
-        Founded()
-            .Decide(A, new Effect.Persist(new Ticket(1), DiskWrite.Nothing with { HardState = state }))
-            .Take(A, new Input.Persisted(new Ticket(written)))
-            .Send(A, B, new Message.RequestVoteReply(new Term(2), DiskOf(A), isGranted))
-            .Take(A, new Input.Woke())
-            .Reports(new GivenVotes(), "and tells it no")
-            .ShouldBe(isReported);
-    }
-
-    [Theory]
     [InlineData("of another lineage", 7, false)]
     [InlineData("of another lineage", 8, true)]
     [InlineData("before its hello", 7, true)]

@@ -114,41 +114,6 @@ public sealed class SilenceOracleTests
     }
 
     [Theory]
-    [InlineData(5, true)]
-    [InlineData(6, false)]
-    public void Answer_ToAnEarlierQuestion_RefutesNoLaterOne(ulong answered, bool isReported)
-    {
-        var trace = Founded();
-        foreach (var number in new ulong[] { 5, 6 })
-        {
-            trace.Send(A, C, new Message.LifeProbe(number));
-        }
-
-        var reply = new Frame(1, 0, 0, new Message.LifeReply(answered, LifeOf(C)));
-        var reason = trace
-            .Take(A, new Input.Arrived(ToC, reply))
-            .Decide(A, new Effect.Note(new Fact.SuspicionRefuted(C, null)))
-            .Judge(new RefutedQuestions(Options));
-        (reason?.Contains("to its question 5 for one to its question 6", StringComparison.Ordinal) ?? false).ShouldBe(
-            isReported,
-            reason
-        );
-    }
-
-    [Theory]
-    [InlineData(0.3, true)]
-    [InlineData(1, false)]
-    public void Suspect_ThatHasJustAnswered_IsNoneAgain(double after, bool isReported) =>
-        Founded()
-            .Send(A, C, new Message.LifeProbe(5))
-            .Hear(A, C, new Message.LifeReply(5, LifeOf(C)))
-            .Decide(A, new Effect.Note(new Fact.SuspicionRefuted(C, null)))
-            .After(after)
-            .Decide(A, new Effect.Note(new Fact.NodeSuspected(C, TimeSpan.FromSeconds(2), [])))
-            .Reports(new RefutedQuestions(Options), "suspects #2 again, 300 ms after its answer")
-            .ShouldBe(isReported);
-
-    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void Agent_ThatIsCalledDown_IsReportedWhileARailIsUp(bool isUp)

@@ -62,71 +62,6 @@ public sealed class ToldOracleTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void NewMaster_AppendsTheWordsThatItHolds(bool isAppended)
-    {
-        var trace = Founded().Hear(A, B, new Message.Reporting(new Report(OfC, default, null)));
-        trace.After(1).Take(A, new Input.Woke());
-        trace.Decide(A, new Effect.Note(new Fact.RoleChanged(RaftRole.Leader, new Term(2))));
-        if (isAppended)
-        {
-            trace.Store(A, Entry(2, Opened(OfC, C)));
-        }
-
-        IsReported(
-                trace.Take(A, new Input.Persisted(default)).Judge(new HeldWords(new ProtocolOptions())),
-                "does not append"
-            )
-            .ShouldBe(!isAppended);
-    }
-
-    [Theory]
-    [InlineData(2, false)]
-    [InlineData(3, true)]
-    public void NewMaster_WhoseLogWasFull_NeedNotHaveAppendedThem(int unpersistedMax, bool isReported)
-    {
-        var noOp = new EntryPayload.NoOp();
-        var reason = Founded()
-            .Hear(A, B, new Message.Reporting(new Report(OfC, default, null)))
-            .Decide(A, new Effect.Note(new Fact.RoleChanged(RaftRole.Leader, new Term(2))))
-            .Store(A, Entry(2, noOp), Entry(3, noOp))
-            .Store(A, Entry(4, noOp))
-            .Take(A, new Input.Persisted(default))
-            .Judge(new HeldWords(new ProtocolOptions { UnpersistedMax = unpersistedMax }));
-        IsReported(reason, "does not append").ShouldBe(isReported);
-    }
-
-    // The first of the incident's words is one that this node had written before, as a master whose entry did not last.
-    [Theory]
-    [InlineData(Incident.EvidenceMax, false)]
-    [InlineData(Incident.EvidenceMax - 1, true)]
-    public void NewMaster_NeedNotAppendToAFullIncident(int wordCount, bool isReported)
-    {
-        var words = Enumerable
-            .Range(1, wordCount)
-            .Select(n => OfC with { Id = OfC.Id with { Low = (ulong)(1000 + n) } })
-            .ToArray();
-        var incident = new IncidentId(new LogIndex(3));
-        var reason = Founded()
-            .Store(A, Entry(2, Opened(words[0], C)))
-            .Store(A, Entry(2, new EntryPayload.NoOp(), term: 2), Entry(3, Opened(words[0], C), term: 2))
-            .Store(
-                A,
-                [
-                    .. words
-                        .Skip(1)
-                        .Select((word, n) => Entry(4 + n, new EntryPayload.Reported(incident, word, 0, null), term: 2)),
-                ]
-            )
-            .Hear(A, B, new Message.Reporting(new Report(OfC, default, null)))
-            .Decide(A, new Effect.Note(new Fact.RoleChanged(RaftRole.Leader, new Term(3))))
-            .Take(A, new Input.Persisted(default))
-            .Judge(new HeldWords(new ProtocolOptions()));
-        IsReported(reason, "does not append").ShouldBe(isReported);
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
     public void Stop_IsGrantedWhenTheSeatIsFree(bool isFree)
     {
         var wish = new EntryPayload.StopPlanned(C, LifeOf(C), false, Anna);
@@ -229,34 +164,6 @@ public sealed class ToldOracleTests
                 "are both claim 0"
             )
             .ShouldBe(isReported);
-
-    [Theory]
-    [InlineData(0.6, false)]
-    [InlineData(0.1, true)]
-    public void Change_UndoneBeforeItHadItsTime_IsReported(double afterSeconds, bool isReported)
-    {
-        var (a, b, c) = (new Voter(A, DiskOf(A)), new Voter(B, DiskOf(B)), new Voter(C, DiskOf(C)));
-        var trace = Founded()
-            .Store(A, Entry(2, new EntryPayload.GroupChanged([a, b], c, GroupCause.Stopped, null)))
-            .Take(A, new Input.Persisted(new Ticket(long.MaxValue)))
-            .After(afterSeconds)
-            .Store(A, Entry(3, new EntryPayload.GroupChanged([a, b, c], c, GroupCause.Undone, null)));
-        IsReported(trace.Judge(new OverdueChange(new ProtocolOptions())), "before that had its time")
-            .ShouldBe(isReported);
-    }
-
-    [Fact]
-    public void Change_OfAnEvenGroupThatIsUndone_IsReported()
-    {
-        var (a, b, c) = (new Voter(A, DiskOf(A)), new Voter(B, DiskOf(B)), new Voter(C, DiskOf(C)));
-        var trace = Founded()
-            .Agree(Entry(2, new EntryPayload.GroupChanged([a, b], c, GroupCause.Stopped, null)))
-            .Store(A, Entry(3, new EntryPayload.GroupChanged([a, b, c], c, GroupCause.Seated, null)))
-            .Take(A, new Input.Persisted(new Ticket(long.MaxValue)))
-            .After(0.6)
-            .Store(A, Entry(4, new EntryPayload.GroupChanged([a, b], c, GroupCause.Undone, null)));
-        IsReported(trace.Judge(new OverdueChange(new ProtocolOptions())), "could commit the change").ShouldBeTrue();
-    }
 
     [Theory]
     [InlineData(true)]

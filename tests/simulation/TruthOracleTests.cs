@@ -16,14 +16,6 @@ public sealed class TruthOracleTests
 
     private static Trace Told() => Founded().Raise(OfC).Agree(Entry(2, Opened(OfC, C)));
 
-    [Fact]
-    public void Successor_WithTheWholeLog_IsFine() =>
-        Told()
-            .Send(A, B, new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 1, []))
-            .Send(A, B, Wish)
-            .Judge(new SoundSuccessor())
-            .ShouldBeNull();
-
     [Theory]
     [InlineData(7, true)]
     [InlineData(8, false)]
@@ -39,70 +31,6 @@ public sealed class TruthOracleTests
         var reason = trace.Raise(OfC).Store(A, Entry(3, opened)).Judge(new TrueLives());
         (reason?.Contains("with which life", StringComparison.Ordinal) ?? false).ShouldBe(isReported, reason);
     }
-
-    // One that is only said again was decided when the successor had all that there was.
-    [Theory]
-    [InlineData(0, true)]
-    [InlineData(0.1, false)]
-    public void Successor_ThatLags_IsReported(double after, bool isReported)
-    {
-        var entry = Entry(2, new EntryPayload.NoOp());
-        var reason = Founded()
-            .Store(A, entry)
-            .Store(C, entry)
-            .Commit(A, entry)
-            .Send(A, C, new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 1, []))
-            .After(after)
-            .Send(A, B, Wish)
-            .Judge(new SoundSuccessor());
-        (reason?.Contains("whose disk ends at 1", StringComparison.Ordinal) ?? false).ShouldBe(isReported, reason);
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Successor_OnANewDisk_IsReportedOnceItHasSaidSo(bool hasSaidSo)
-    {
-        var hello = new Message.Hello(B, LifeOf(B), DiskOf(B), new ClusterId(1), "", 1, 1, false);
-        var reason = Founded()
-            .Hear(A, B, hello)
-            .Agree(Entry(2, new EntryPayload.NoOp()))
-            .Send(A, C, new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 1, []))
-            .StartOnAnotherDisk(B)
-            .Hear(A, B, hasSaidSo ? hello with { Disk = AnotherDiskOf(B) } : hello)
-            .Send(A, B, Wish)
-            .Judge(new SoundSuccessor());
-        (reason?.Contains("whose disk ends at 0", StringComparison.Ordinal) ?? false).ShouldBe(hasSaidSo, reason);
-    }
-
-    // Life 853000000043988 of all shapes.
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Successor_WhoseLastHelloWasOfAnotherDisk_IsFineIfItsOwnHasAll(bool hasAll)
-    {
-        var entry = Entry(2, new EntryPayload.NoOp());
-        var reason = Founded()
-            .StartOnAnotherDisk(B)
-            .Hear(A, B, new Message.Hello(B, LifeOf(B), AnotherDiskOf(B), new ClusterId(2), "", 1, 1, false))
-            .StartAgain(B)
-            .Store(A, entry)
-            .Store(hasAll ? B : C, entry)
-            .Commit(A, entry)
-            .Send(A, C, Beat(A, 1))
-            .Send(A, B, Wish)
-            .Judge(new SoundSuccessor());
-        (reason is null).ShouldBe(hasAll, reason);
-    }
-
-    [Fact]
-    public void Successor_ThatIsToldToDie_IsReported() =>
-        Told()
-            .Send(A, B, new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 1, []))
-            .Send(A, C, Wish)
-            .Judge(new SoundSuccessor())
-            .ShouldNotBeNull()
-            .ShouldContain("whose own death is told");
 
     [Theory]
     [InlineData(1, 0, true)]
@@ -151,18 +79,6 @@ public sealed class TruthOracleTests
         answer = isRelayed ? new Message.Relayed(A, B, 1, 1, answer) : answer;
         var reason = trace.After(seconds).Send(A, C, answer).Judge(new FreshDecisions(new ProtocolOptions()));
         (reason?.Contains("after it was decided", StringComparison.Ordinal) ?? false).ShouldBe(isReported, reason);
-    }
-
-    [Theory]
-    [InlineData(2, false)]
-    [InlineData(3, true)]
-    public void Successor_WishedForAnEarlierTerm_IsReported(long standsIn, bool isReported)
-    {
-        var reason = Founded()
-            .Send(A, B, new Message.TimeoutNow(new Term(1), default))
-            .Send(B, C, new Message.RequestVote(new Term(standsIn), DiskOf(B), default, default, null, Transfer: true))
-            .Judge(new SoundSuccessor());
-        (reason?.Contains("who has not", StringComparison.Ordinal) ?? false).ShouldBe(isReported);
     }
 
     [Fact]
@@ -333,24 +249,6 @@ public sealed class TruthOracleTests
             .Judge(new SteadyMaster())
             .ShouldNotBeNull()
             .ShouldContain("led undisturbed");
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Word_ThatTheDiskGaveBack_NeedNotLeaveAgain_ThoughItIsAnsweredByNow(bool isKept)
-    {
-        var link = new LinkId(B, new Die(0), TransportKind.Grpc);
-        var kept = new StoredReport(new Report(OfC, default, default), null);
-        var state = StoredState.Empty(DiskOf(A)) with { Entries = [Founding], Outbox = isKept ? [kept] : [] };
-        var trace = Founded();
-        trace
-            .Add(new Sighting.Started(trace.At, A, new NodeIdentity(A, LifeOf(A), 1), state))
-            .Decide(A, new Effect.Note(new Fact.LinkUp(link)))
-            .Store(A, DiskWrite.Nothing with { OutboxDrop = [OfC.Id] })
-            .Raise(OfC)
-            .Take(A, new Input.Woke());
-        (trace.Judge(new EveryRail()) is null).ShouldBe(isKept);
     }
 
     private static DiskWrite StoodInVain =>

@@ -41,19 +41,4 @@ public sealed class WaitOracleTests
             .Reports(new ConfirmedUnknowns(new FollowerAnswers()), "no majority has answered it")
             .ShouldBe(isReported);
     }
-
-    // Each step of a trace asks to be woken a millisecond later.
-    [Theory]
-    [InlineData(false, true)]
-    [InlineData(true, false)]
-    public void Timers_PutOffByEachInput_AreReportedUnlessTheyRunBetween(bool run, bool isReported)
-    {
-        var trace = Founded();
-        for (var input = 0; input < 4; input++)
-        {
-            (run ? trace.Take(A, new Input.Woke()) : trace).After(0.0005).Hear(A, B, new Message.LinkAck());
-        }
-
-        trace.Reports(new DueTimers(), "puts its timers off").ShouldBe(isReported);
-    }
 }

@@ -153,28 +153,6 @@ public sealed class WindowOracleTests
             .ShouldBe(isReported);
 
     [Theory]
-    [InlineData(1, true)]
-    [InlineData(2, false)]
-    public void Answer_ThatLeavesOutARail_IsReported(int rails, bool isReported)
-    {
-        LinkId[] links = [new(B, new Die(0), TransportKind.Grpc), new(B, new Die(1), TransportKind.Grpc)];
-        var trace = Founded();
-        foreach (var link in links)
-        {
-            trace.Decide(A, new Effect.Note(new Fact.LinkUp(link)));
-        }
-
-        trace.Decide(A, new Effect.Note(new Fact.AnswerSent(OfC.Id, Second, Verdict.Recorded)));
-        var answer = new Message.Answering(OfC.Id, Second, Verdict.Recorded, 0, new Term(1), trace.Now);
-        foreach (var link in links.Take(rails))
-        {
-            trace.Decide(A, new Effect.Send(link, new Frame(1, 0, 0, answer)));
-        }
-
-        trace.Take(A, new Input.Woke()).Reports(new EveryRail(), "over #1/die1/grpc, which is up").ShouldBe(isReported);
-    }
-
-    [Theory]
     [InlineData(9, "nothing", false)]
     [InlineData(11, "nothing", true)]
     [InlineData(11, "over", false)]

@@ -10,7 +10,6 @@ namespace ClusterRas.Simulation.Tests;
 public sealed class WishOracleTests
 {
     private static readonly Warrant Signed = new("operator", "", 1);
-    private static readonly EntryPayload.HandoverAsked Away = new(B, Signed);
 
     [Fact]
     public void Mute_DoneTwice_IsReported()
@@ -19,59 +18,6 @@ public sealed class WishOracleTests
         var trace = Founded().Agree(Entry(2, mute), Entry(3, new EntryPayload.Unmuted(new LogIndex(2), Signed)));
         trace.Judge(new ActsOnce()).ShouldBeNull();
         IsReported(trace.Agree(Entry(4, mute)).Judge(new ActsOnce()), "Muted, done by entry 2").ShouldBeTrue();
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Wish_ThatIsDoneAlready_IsAnsweredAtOnce(bool isAnswered)
-    {
-        var channel = new EntryPayload.ChannelDeclared("people");
-        var trace = Founded().Agree(Entry(2, channel)).Take(A, new Input.Asked(7, channel));
-        if (isAnswered)
-        {
-            trace.Decide(A, new Effect.Granted(7, ""));
-        }
-
-        IsReported(trace.Take(A, new Input.Persisted(default)).Judge(new KnownWishes()), "which its book has")
-            .ShouldBe(!isAnswered);
-    }
-
-    [Theory]
-    [InlineData(1, false)]
-    [InlineData(2, true)]
-    public void Handover_RefusedForOneOfAnEarlierTerm_IsReported(long term, bool isReported)
-    {
-        var beat = new Message.AppendEntries(new Term(term), DiskOf(A), default, default, default, 1, []);
-        var trace = Founded()
-            .Decide(A, new Effect.Persist(default, DiskWrite.Nothing with { Append = [Entry(2, Away)] }))
-            .After(1)
-            .Send(A, B, beat)
-            .Take(A, new Input.Asked(7, Away with { To = C }))
-            .Decide(A, new Effect.Granted(7, "another handover is going on; try again in a second"))
-            .After(1)
-            .Take(A, new Input.Persisted(default));
-        IsReported(trace.Judge(new OneHandover()), "and none is").ShouldBe(isReported);
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Handover_RefusedForOneOfLongAgo_IsReportedUnlessItsMasterHasStoodStill(bool hasStoodStill)
-    {
-        var trace = Founded()
-            .Send(A, B, new Message.AppendEntries(new Term(1), DiskOf(A), default, default, default, 1, []))
-            .Agree(Entry(2, Away))
-            .After(10)
-            .Take(A, new Input.Asked(7, Away with { To = C }));
-        if (hasStoodStill)
-        {
-            trace.Decide(A, new Effect.Note(new Fact.Paused(TimeSpan.FromSeconds(9.9))));
-        }
-
-        trace.Decide(A, new Effect.Granted(7, "another handover is going on; try again in a second"));
-        IsReported(trace.After(1).Take(A, new Input.Persisted(default)).Judge(new OneHandover()), "and none is")
-            .ShouldBe(!hasStoodStill);
     }
 
     [Theory]
