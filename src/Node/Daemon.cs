@@ -86,7 +86,10 @@ internal sealed class Daemon : IAsyncDisposable
                 self,
                 life,
                 BitConverter.ToUInt64(System.Security.Cryptography.RandomNumberGenerator.GetBytes(8))
-            ),
+            )
+            {
+                SupportedFeatureLevel = FeatureLevels.Supported,
+            },
             options.Topology,
             options.Protocol,
             opening.State,

@@ -245,6 +245,7 @@ internal sealed class EventsService(
             DeadlineMs = (ulong)Math.Max(0, call.Deadline.TotalMilliseconds),
             Term = (ulong)call.Term.Value,
             Drill = call.Words?.Id.Door == ReportDoor.Drill,
+            Message = call.Message,
         };
         if (call.Words is { } words)
         {
