@@ -105,7 +105,7 @@ internal sealed class Cluster : IAsyncDisposable
             Check.That(
                 added is [var only]
                     && only.Kind == kind
-                    && only.Message?.Contains(message, StringComparison.Ordinal) == true,
+                    && (only.Message ?? "").Contains(message, StringComparison.Ordinal),
                 $"expected one new {kind} incident with \"{message}\", got [{string.Join("; ", added.AsEnumerable())}]"
             );
             Check.Equal(Sorted(origins), Sorted(added[0].Reports.Select(r => r.Door).Distinct()), "report origins");
@@ -135,6 +135,7 @@ internal sealed class Cluster : IAsyncDisposable
         {
             var status = await Rasctl.StatusAsync();
             Check.That(status.Master is not null, "the cluster has no master");
+            Check.Equal(status.SupportedFeatureLevel, status.FeatureLevel, "feature level");
             Check.Equal(Guest.BootId, status[Guest.Name].Life?.Id, "the guest's boot id");
             foreach (var member in status.Members)
             {

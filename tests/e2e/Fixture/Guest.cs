@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using System.Text.Json;
 using System.Text.RegularExpressions;
 
 namespace ClusterRas.E2e.Fixture;
@@ -11,10 +12,12 @@ internal sealed class Guest(GuestSpec spec, string directory, int boot, bool ver
     public const string Name = "n3";
 
     private readonly LineLog replies = new("agent");
+    private readonly LineLog qmpReplies = new("qmp");
     private readonly List<IDisposable> sockets = [];
     private readonly List<Task> readers = [];
     private Child? qemu;
     private Stream agent = Stream.Null;
+    private Stream qmp = Stream.Null;
 
     public LineLog Console { get; } = new($"{Name}-boot{boot}-console", verbose);
     public LineLog Log { get; } = new($"{Name}-boot{boot}-rasd", verbose);
@@ -28,17 +31,20 @@ internal sealed class Guest(GuestSpec spec, string directory, int boot, bool ver
     public async Task BootAsync()
     {
         string[] vlan = spec.Link == LinkKind.Vlan ? ["tagged0", "untagged0", "tagged1", "untagged1"] : [];
-        var channels = vlan.Concat(["agent", "log"]).ToDictionary(name => name, AcceptAsync);
+        var channels = vlan.Concat(["agent", "log", "qmp"]).ToDictionary(name => name, AcceptAsync);
         qemu = new Child(Qemu.Command(spec, directory), Console);
         await UntilAsync(() => channels.Values.All(channel => channel.IsCompleted), "QEMU to connect");
         sockets.AddRange(await Task.WhenAll(channels.Values));
         agent = await channels["agent"];
-        readers.AddRange(replies.ReadAsync(agent), Log.ReadAsync(await channels["log"]));
+        qmp = await channels["qmp"];
+        readers.AddRange(qmpReplies.ReadAsync(qmp), replies.ReadAsync(agent), Log.ReadAsync(await channels["log"]));
         foreach (var pair in vlan.Chunk(2))
         {
             readers.Add(VlanPort.RunAsync(await channels[pair[0]], await channels[pair[1]]));
         }
 
+        await WaitAsync(qmpReplies, "QMP");
+        await QmpAsync("qmp_capabilities");
         await WaitAsync(replies, "@ready");
         BootId = await RunAsync("tr -d - </proc/sys/kernel/random/boot_id");
         await RunAsync("ip link set lo up; for f in /proc/sys/net/ipv6/conf/*/accept_dad; do echo 0 >$f; done");
@@ -78,6 +84,17 @@ internal sealed class Guest(GuestSpec spec, string directory, int boot, bool ver
     /// <summary>Starts the script that ends this boot.</summary>
     public async Task SendAsync(string script) =>
         await agent.WriteAsync(Encoding.ASCII.GetBytes(Convert.ToBase64String(Encoding.UTF8.GetBytes(script)) + "\n"));
+
+    /// <summary>Runs a QEMU monitor command that must succeed.</summary>
+    public async Task QmpAsync(string command, object? arguments = null)
+    {
+        var from = qmpReplies.Lines.Length;
+        await qmp.WriteAsync(
+            JsonSerializer.SerializeToUtf8Bytes(new { execute = command, arguments = arguments ?? new { } })
+        );
+        var reply = await WaitAsync(qmpReplies, """^\{"(return|error)".*""", from);
+        Check.That(reply.Groups[1].Value == "return", $"QMP {command}: {reply}");
+    }
 
     /// <summary>Writes a small file that only root can read.</summary>
     public Task WriteFileAsync(string path, byte[] content) =>

@@ -12,7 +12,7 @@ internal static class Qemu
             + $"cryptomgr.notests crashkernel=128M e2e_nic={spec.Nic.Replace('-', '_')}";
         var options = $"""
             -accel tcg,thread=multi,tb-size=256 -cpu Westmere,+rdrand -smp {spec.Cpus} -m 768
-            -nodefaults -display none -no-reboot -serial stdio
+            -nodefaults -display none -no-reboot -serial stdio -qmp unix:qmp
             -kernel ../linux-{spec.Kernel}/vmlinux -initrd ../linux-{spec.Kernel}/initramfs
             -device virtio-serial-pci,max_ports=3
             -chardev socket,id=agent,path=agent -device virtconsole,chardev=agent

@@ -26,7 +26,7 @@ internal sealed class Rasctl(string topology)
     private sealed record IncidentList(Incident[] Incidents);
 }
 
-internal sealed record Status(string? Master, Member[] Members)
+internal sealed record Status(string? Master, int? FeatureLevel, int? SupportedFeatureLevel, Member[] Members)
 {
     public Member this[string name] => Members.Single(member => member.Name == name);
 }

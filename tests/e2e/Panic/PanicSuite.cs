@@ -43,6 +43,16 @@ internal static class PanicSuite
             {
                 Quick = true,
             },
+            new("in-poll", "panic inside the only NIC's NAPI poll", NicScenarios.InPollAsync) { Guest = new(Cpus: 2) },
+            new("tx-locked", "panic holding one NIC's transmit lock", NicScenarios.TransmitLockAsync)
+            {
+                Guest = new("6.12", Cpus: 2),
+            },
+            new("nmi", "panic in an NMI", NicScenarios.NmiAsync) { Guest = new(Cpus: 2) },
+            new("links-down", "panic with no carrier on either rail", NicScenarios.LinksDownAsync)
+            {
+                Guest = new(Cpus: 2),
+            },
             new("bond", "addresses on bonds", c => PlainAsync(c, Trigger.Sysrq))
             {
                 Guest = new() { Link = LinkKind.Bond },
@@ -77,6 +87,7 @@ internal static class PanicSuite
             )
             {
                 Guest = WithoutModule,
+                Quick = true,
             },
             new("systemd-poweroff", "no module: systemctl poweroff", c => SystemdScenarios.ShutdownAsync(c, "poweroff"))
             {

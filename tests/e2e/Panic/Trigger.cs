@@ -13,7 +13,7 @@ internal sealed record Trigger(string Command, string Kind, string Message)
     public string[] Origins { get; init; } = ["kernel_module"];
 
     /// <summary>Matches the module's last console line, whatever the result.</summary>
-    public string ResultPattern => $"clusterras: {Kind} (acked|not acked|sent) .*";
+    public string ResultPattern => $"clusterras: {Kind} (not )?(acked|sent).*";
 
     public async Task<Outcome> RunAsync(Cluster cluster)
     {

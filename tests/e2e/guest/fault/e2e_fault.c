@@ -13,6 +13,14 @@ static bool no_netpoll;
 module_param(no_netpoll, bool, 0);
 MODULE_PARM_DESC(no_netpoll, "Mark all interfaces as not supporting netpoll, until unloaded");
 
+static bool in_poll;
+module_param(in_poll, bool, 0);
+MODULE_PARM_DESC(in_poll, "Panic inside the NAPI poll that delivers the next IPv4 packet");
+
+static char *tx_locked;
+module_param(tx_locked, charp, 0);
+MODULE_PARM_DESC(tx_locked, "Panic while holding this interface's transmit lock");
+
 static int *null_pointer;
 
 static void crash(struct irq_work *work)
@@ -21,6 +29,30 @@ static void crash(struct irq_work *work)
 }
 
 static struct irq_work crash_work = IRQ_WORK_INIT_HARD(crash);
+
+static int panic_in_poll(struct sk_buff *skb, struct net_device *dev, struct packet_type *type,
+			 struct net_device *original)
+{
+	struct napi_struct *napi;
+
+	list_for_each_entry_rcu(napi, &dev->napi_list, dev_list)
+		if (napi->poll_owner == smp_processor_id())
+			panic("e2e: inside a NAPI poll");
+	consume_skb(skb);
+	return NET_RX_SUCCESS;
+}
+
+static struct packet_type tap = { .type = cpu_to_be16(ETH_P_IP), .func = panic_in_poll };
+
+static int panic_with_tx_lock(void)
+{
+	struct net_device *dev = dev_get_by_name(&init_net, tx_locked);
+
+	if (!dev)
+		return -ENODEV;
+	__netif_tx_lock_bh(netdev_get_tx_queue(dev, 0));
+	panic("e2e: holding a transmit lock");
+}
 
 static void disable_netpoll(bool disable)
 {
@@ -38,6 +70,10 @@ static void disable_netpoll(bool disable)
 
 static int __init fault_init(void)
 {
+	if (tx_locked)
+		return panic_with_tx_lock();
+	if (in_poll)
+		dev_add_pack(&tap);
 	if (no_netpoll)
 		disable_netpoll(true);
 	if (oops)
@@ -47,6 +83,8 @@ static int __init fault_init(void)
 
 static void __exit fault_exit(void)
 {
+	if (in_poll)
+		dev_remove_pack(&tap);
 	if (no_netpoll)
 		disable_netpoll(false);
 }
