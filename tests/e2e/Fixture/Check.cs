@@ -44,7 +44,7 @@ internal static class Check
         while (!condition())
         {
             That(clock.Elapsed < Limit, $"timed out waiting for {what}");
-            await Task.Delay(25);
+            await Task.Delay(50);
         }
     }
 }

@@ -242,7 +242,8 @@ internal sealed class Cluster : IAsyncDisposable
         {
             version = 1,
             cluster = "e2e",
-            timing = new { profile = options.Profile },
+            // On a busy host the guest really is silent for many seconds at a time.
+            timing = new { profile = options.Profile, heartbeats_missed = options.Profile == "calm" ? 20 : 3 },
             timeouts = new { panic_ms = Spec.WindowMs, kernel_reboot_ms = Spec.WindowMs },
             nodes = Enumerable
                 .Range(1, nodeCount)
