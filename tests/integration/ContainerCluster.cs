@@ -3,6 +3,7 @@ using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Sentry;
 using Docker.DotNet.Models;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterRas.Integration;
 
@@ -42,9 +43,13 @@ public sealed class ContainerCluster : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
+        // Read first: without the script this fails before Testcontainers searches for an engine.
+        var engine = Stand.Engine;
         for (var die = 0; die < BedMap.DieCount; die++)
         {
             var network = new NetworkBuilder()
+                .WithDockerEndpoint(engine)
+                .WithLogger(NullLogger.Instance)
                 .WithName(NetworkOf(die))
                 .WithCreateParameterModifier(p =>
                 {
@@ -83,7 +88,7 @@ public sealed class ContainerCluster : IAsyncLifetime
             .. map.Nodes.Select(n => new ContainerNode(
                 n,
                 mapPath,
-                networks,
+                networks[0],
                 n.Id.Value == NodeCount - 1 ? SmallDiskBytes : null
             )),
         ];

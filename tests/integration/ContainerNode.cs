@@ -1,6 +1,9 @@
 using System.Text.Json;
 using ClusterRas.Fabric;
 using ClusterRas.Sentry;
+using Docker.DotNet.Models;
+using DotNet.Testcontainers.Images;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterRas.Integration;
 
@@ -15,7 +18,7 @@ internal sealed class ContainerNode : IAsyncDisposable
 
     /// <summary>Says what it is to be; nothing is made yet but its kernel.</summary>
     /// <param name="diskBytes">Of its volume, which then is in memory and gone with the container. Null: a folder of the engine.</param>
-    public ContainerNode(TopologyNode node, string mapPath, IReadOnlyList<INetwork> networks, long? diskBytes)
+    public ContainerNode(TopologyNode node, string mapPath, INetwork firstNetwork, long? diskBytes)
     {
         Node = node;
         kernelPath = Path.Combine(Stand.Home, "kernels", node.Name);
@@ -23,24 +26,27 @@ internal sealed class ContainerNode : IAsyncDisposable
         Kernel = new KernelDevice(Path.Combine(kernelPath, "sentry"), DeviceRecordLayout.A);
         door = new NodeDoor(node);
         volume = new VolumeBuilder()
+            .WithDockerEndpoint(Stand.Engine)
+            .WithLogger(NullLogger.Instance)
             .WithName(node.Name)
             .WithCreateParameterModifier(p => p.DriverOpts = diskBytes is { } size ? InMemory(size) : [])
             .Build();
         container = new ContainerBuilder(Stand.Image)
+            .WithDockerEndpoint(Stand.Engine)
+            .WithLogger(NullLogger.Instance)
+            .WithImagePullPolicy(PullPolicy.Never)
             .WithName(node.Name)
             .WithHostname(node.Name)
-            .WithNetwork(networks[0])
-            .WithNetwork(networks[1])
+            .WithNetwork(firstNetwork)
             .WithBindMount(mapPath, "/etc/clusterras/topology.json")
             .WithBindMount(kernelPath, "/run/clusterras")
             .WithVolumeMount(volume, DataPath)
             .WithCreateParameterModifier(p =>
-            {
-                foreach (var (end, die) in p.NetworkingConfig!.EndpointsConfig!.Values.Zip(node.Dies))
+                p.NetworkingConfig!.EndpointsConfig!.Values.Single().IPAMConfig = new EndpointIPAMConfig
                 {
-                    end.IPAMConfig = new Docker.DotNet.Models.EndpointIPAMConfig { IPv6Address = die.Eid.ToString() };
+                    IPv6Address = node.Dies[0].Eid.ToString(),
                 }
-            })
+            )
             .Build();
     }
 
@@ -66,6 +72,9 @@ internal sealed class ContainerNode : IAsyncDisposable
     {
         await volume.CreateAsync();
         await container.StartAsync();
+
+        // Engines before API 1.44 accept only one network when a container is created.
+        await ConnectAsync(1);
     }
 
     public Task StartAsync() => container.StartAsync();

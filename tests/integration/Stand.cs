@@ -9,6 +9,9 @@ internal static class Stand
     /// <summary>A folder of ours; gone when all is over.</summary>
     public static string Home { get; } = Of("CLUSTERRAS_HOME");
 
+    /// <summary>The private engine. Builders name it, so that Testcontainers never falls back to the machine's own.</summary>
+    public static string Engine { get; } = Of("DOCKER_HOST");
+
     /// <summary>Where the engine keeps volumes: NAME/_data below it.</summary>
     public static string Volumes { get; } = Of("CLUSTERRAS_VOLUMES");
 
