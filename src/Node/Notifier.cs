@@ -57,8 +57,8 @@ internal sealed class Notifier : IDisposable
     /// <summary>On the loop's thread.</summary>
     public void Note(Fact fact) => desk.Note(fact);
 
-    /// <summary>From now on people are told.</summary>
-    public void Start(CancellationToken stop) => running = Task.Run(() => desk.RunAsync(stop), CancellationToken.None);
+    /// <summary>Requests the channels' declarations synchronously. Call before the node loop starts, so that no incident precedes them.</summary>
+    public void Start(CancellationToken stop) => running = desk.RunAsync(stop);
 
     /// <summary>Once the token of the start is cancelled.</summary>
     public Task EndAsync() => running;

@@ -21,6 +21,12 @@ public sealed partial class NodeMachine
         public Term AskedIn { get; set; }
     }
 
+    private IEnumerable<EntryPayload.ChannelDeclared> PendingChannels() =>
+        wishes
+            .Values.Where(pending => pending.OnlyIn == default || pending.OnlyIn == raft.Term)
+            .Select(static pending => pending.Wish)
+            .OfType<EntryPayload.ChannelDeclared>();
+
     private void OnAsked(Input.Asked asked)
     {
         AskPending(asked.Nonce, wishes[asked.Nonce] = new PendingWish(asked.Wish) { OnlyIn = asked.OnlyIn });

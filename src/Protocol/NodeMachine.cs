@@ -117,6 +117,7 @@ public sealed partial class NodeMachine
             SpokeAt = SpokeAt,
             ToldLife = ToldLife,
             ToldDisk = ToldDisk,
+            PendingChannels = PendingChannels,
         };
         keeper = new GroupKeeper(self.Node, map, options, outlet, raft)
         {

@@ -61,6 +61,39 @@ public sealed class NotificationTests : IDisposable
         );
     }
 
+    [Fact]
+    public async Task Panic_ReportedBeforeTheFirstElection_IsNotified()
+    {
+        Channels(Hook("plain", "plain", ("events", new JsonArray("panic"))));
+
+        await StartWithPendingPanicAsync(FirstTag);
+
+        await cluster.SameOnAllAsync("the notification", list => list is [{ Notices: [{ Stage: NoticeStage.Sent }] }]);
+        receiver.All.Select(one => Text(one.Body, "node")).Distinct().ShouldBe(["n4"]);
+    }
+
+    [Fact]
+    public async Task ChannelAddedLater_GetsTheFirstNewIncident_AndNoHistory()
+    {
+        await StartWithPendingPanicAsync(FirstTag);
+        foreach (var node in cluster.Live.ToList())
+        {
+            (await node.StopAsync()).ShouldBe(0);
+        }
+
+        Channels(Hook("plain", "plain", ("events", new JsonArray("panic"))));
+        await StartWithPendingPanicAsync(FirstTag + 1);
+
+        var incidents = await cluster.SameOnAllAsync(
+            "the notification",
+            list =>
+                list.Where(one => one.Kind == EventKind.Panic).ToList()
+                    is [_, { Notices: [{ Stage: NoticeStage.Sent }] }]
+        );
+        incidents.First(one => one.Kind == EventKind.Panic).Notices.ShouldBeEmpty();
+        receiver.All.Select(one => one.Key).Distinct().ShouldHaveSingleItem();
+    }
+
     /// <summary>The receiver has it, and the master dies before it can write that down.</summary>
     [Fact]
     public async Task Master_KilledBetweenSendAndRecord_IsFollowedByOneThatSendsAgainAndSaysSo()
@@ -261,6 +294,16 @@ public sealed class NotificationTests : IDisposable
 
         await cluster.SaidAsync(master, "notice.no-channel");
         receiver.All.ShouldBeEmpty();
+    }
+
+    /// <summary>Reports a panic of n4 to a lone voter, then starts the other voters and waits for the ack.</summary>
+    private async Task StartWithPendingPanicAsync(int bootCounter)
+    {
+        cluster[1].Start();
+        await cluster.UntilAsync("n1 answers", async () => await cluster[1].StatusAsync() is not null);
+        var panic = cluster[1].Kernel.Tell(RealCluster.Panic(4, (ulong)(60_000 + bootCounter)));
+        await cluster.StartAsync(cluster[2], cluster[3]);
+        await cluster.AckedAsync(panic);
     }
 
     private JsonObject Hook(string name, string format, params (string Name, JsonNode Value)[] more)

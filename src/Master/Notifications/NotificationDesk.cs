@@ -55,6 +55,7 @@ public sealed class NotificationDesk(
     private readonly HashSet<(IncidentId Incident, string Channel)> missed = [];
     private bool isLeader;
     private long? masterSince;
+    private Term masterTerm;
     private volatile bool isMaster;
 
     /// <summary>A fact of the core; on its thread.</summary>
@@ -94,6 +95,7 @@ public sealed class NotificationDesk(
     }
 
     /// <summary>Until it is stopped. What is being sent then is cut off, and begun again by the next master.</summary>
+    /// <remarks>The declaration of every channel is requested before this returns its task.</remarks>
     public async Task RunAsync(CancellationToken stop)
     {
         var declaring = channels.Select(channel => DeclareAsync(channel.Name, stop)).ToList();
@@ -149,9 +151,12 @@ public sealed class NotificationDesk(
         }
 
         var now = time.GetTimestamp();
-        if (masterSince is null)
+
+        // Another master may have come and gone between two reads of the status.
+        if (masterSince is null || masterTerm != status.Term)
         {
             masterSince = now;
+            masterTerm = status.Term;
             foreach (var id in status.Book.Incidents.Keys)
             {
                 pending.TryAdd(id, now);

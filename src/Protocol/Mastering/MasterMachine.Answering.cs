@@ -55,6 +55,7 @@ internal sealed partial class MasterMachine
         switch (Decide(report))
         {
             case FoldDecision.New fresh:
+                DeclarePendingChannels();
                 isFoldRefused |= !raft.Propose(
                     new EntryPayload.Opened(
                         fresh.Victim,

@@ -2,6 +2,27 @@ namespace ClusterRas.Protocol;
 
 internal sealed partial class MasterMachine
 {
+    /// <summary>The channels that this node has asked to declare and that are not committed yet.</summary>
+    public Func<IEnumerable<EntryPayload.ChannelDeclared>> PendingChannels { get; init; } = static () => [];
+
+    /// <summary>Call before opening an incident: a channel covers only incidents that follow its declaration in the log.</summary>
+    /// <remarks>A log that refuses the declaration also refuses the incident.</remarks>
+    private void DeclarePendingChannels()
+    {
+        foreach (var channel in PendingChannels().ToArray())
+        {
+            DeclareChannel(channel);
+        }
+    }
+
+    private void DeclareChannel(EntryPayload.ChannelDeclared channel)
+    {
+        if (!appended.NoticeRules.Channels.ContainsKey(channel.Name))
+        {
+            raft.Propose(channel);
+        }
+    }
+
     /// <summary>Records of notices, and what operators want no notices of. Whoever comes first in the log has a notice.</summary>
     private string OnNoticeWish(EntryPayload wish)
     {
@@ -34,7 +55,9 @@ internal sealed partial class MasterMachine
                 var refusal = Take(notified);
                 return notified.Stage is NoticeStage.Sent or NoticeStage.Failed ? "" : refusal;
             case EntryPayload.ChannelDeclared declared:
-                return rules.Channels.ContainsKey(declared.Name) ? "" : Take(declared);
+                // Never refused: the request must stay pending on its node, which may open the next incident.
+                DeclareChannel(declared);
+                return "";
             case EntryPayload.Muted muted:
                 return appended.Audit.Find(muted) is not null ? "" : Take(muted);
             case EntryPayload.Unmuted unmuted:

@@ -103,6 +103,7 @@ internal sealed partial class MasterMachine
 
         if (claim is null)
         {
+            DeclarePendingChannels();
             raft.Propose(
                 new EntryPayload.Opened(
                     node,

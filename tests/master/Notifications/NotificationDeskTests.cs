@@ -120,6 +120,58 @@ public sealed class NotificationDeskTests
         toldByState.ShouldBe([0, 1, 1, 1, 1, 1, 2]);
     }
 
+    [Fact]
+    public async Task IncidentOfAnotherMaster_BetweenTwoReadsAsMaster_IsNotified()
+    {
+        var known = new Known();
+        known.Join(Victim);
+        known.Log(new EntryPayload.ChannelDeclared("pager"));
+        var before = known.Status();
+        var incident = known.Open(Victim, EventKind.Panic, Known.Word(3, Victim, EventKind.Panic));
+        var after = known.Status() with { Term = new Term(before.Term.Value + 2) };
+        var started = new TaskCompletionSource<EntryPayload.Notified>(
+            TaskCreationOptions.RunContinuationsAsynchronously
+        );
+        var reads = 0;
+        NotificationDesk? desk = null;
+        var doors = new NotificationDoors
+        {
+            ReadAsync = () =>
+            {
+                if (++reads > 1)
+                {
+                    return Task.FromResult(after);
+                }
+
+                desk!.Note(new Fact.RoleChanged(RaftRole.Leader, after.Term));
+                return Task.FromResult(before);
+            },
+            RecordAsync = (entry, _) =>
+            {
+                if (entry is EntryPayload.Notified notified)
+                {
+                    started.TrySetResult(notified);
+                }
+
+                return Task.FromResult("");
+            },
+        };
+        desk = new NotificationDesk(
+            [new NotificationChannel("pager", [EventKind.Panic], false, new NoDelivery())],
+            doors,
+            TimeProvider.System
+        );
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
+        desk.Note(new Fact.RoleChanged(RaftRole.Leader, before.Term));
+        var running = desk.RunAsync(stop.Token);
+
+        (await started.Task.WaitAsync(TimeSpan.FromSeconds(30), stop.Token)).Incident.Index.ShouldBe(
+            new LogIndex(incident)
+        );
+        await stop.CancelAsync();
+        await running;
+    }
+
     private sealed class NoDelivery : INotificationDelivery
     {
         public bool IsAtMostOnce => false;
