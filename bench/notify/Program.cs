@@ -129,7 +129,7 @@ static async Task<Quantiles> BareAsync(string address, int count)
     using var http = new HttpClient();
     using var heard = new Receiver(address + "bare/");
     var lasted = new List<long>();
-    for (var i = 1; i <= count; i++)
+    for (var i = 1; i <= count + WarmUps; i++)
     {
         using var body = new StringContent($$"""{ "incident": {{i}} }""", Encoding.UTF8, "application/json");
         var start = Stopwatch.GetTimestamp();

@@ -20,10 +20,7 @@ internal sealed class Comparison(PeersOptions options, IReadOnlyList<Contender> 
                 + StartTakes
                 + (options.Idle * 2)
                 + options.Load
-                + TrialsOf(c)
-                    * Enum.GetValues<Kill>().Length
-                    * ((c.Detects ? 1 : 0) + (c.FailsOver ? 1 : 0))
-                    * c.TrialTakes
+                + TrialsOf(c) * options.Kills.Count * ((c.Detects ? 1 : 0) + (c.FailsOver ? 1 : 0)) * c.TrialTakes
         );
 
     /// <summary>What was measured, as it comes.</summary>
@@ -86,7 +83,7 @@ internal sealed class Comparison(PeersOptions options, IReadOnlyList<Contender> 
     private async Task KillsAsync(Outcome outcome, CancellationToken stop)
     {
         var contender = outcome.Contender;
-        foreach (var kill in Enum.GetValues<Kill>())
+        foreach (var kill in options.Kills)
         {
             var prng = new Prng((options.Seed * 31) + (ulong)kill);
             outcome.Detections[kill] = [];

@@ -11,6 +11,7 @@ namespace ClusterRas.PeersBench;
 /// <param name="Rasd">The daemon's executable.</param>
 internal sealed record PeersOptions(
     int Trials,
+    IReadOnlyList<Kill> Kills,
     TimeSpan Idle,
     TimeSpan Load,
     IReadOnlyList<string> Names,

@@ -29,6 +29,8 @@ var settings = new Option<string>("--settings")
     DefaultValueFactory = _ => "both",
 };
 settings.AcceptOnlyFromAmong(kinds);
+var kills = new Option<Kill[]>("--kill") { Description = "How a node is stopped. May be repeated. Default: all." };
+kills.AcceptOnlyFromAmong(Enum.GetNames<Kill>());
 var without = new Option<string[]>("--without") { Hidden = true };
 var home = new Option<string>("--home") { Hidden = true, Required = true };
 var rasd = new Option<string>("--rasd") { Hidden = true, Required = true };
@@ -41,6 +43,7 @@ var root = new RootCommand("Puts rasd and its peers through the same kills in th
     seed,
     only,
     settings,
+    kills,
     without,
     home,
     rasd,
@@ -51,6 +54,7 @@ root.SetAction(
         var wanted = parsed.GetValue(only) is { Length: > 0 } some ? some : known;
         var options = new PeersOptions(
             parsed.GetValue(trials),
+            parsed.GetValue(kills) is { Length: > 0 } chosen ? [.. chosen.Distinct()] : Enum.GetValues<Kill>(),
             TimeSpan.FromSeconds(parsed.GetValue(idle)),
             TimeSpan.FromSeconds(parsed.GetValue(load)),
             [.. wanted.Except(parsed.GetValue(without) ?? [])],

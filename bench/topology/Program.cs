@@ -7,12 +7,13 @@ using ClusterRas.Fabric.Rules;
 using ClusterRas.Sentry.Settings;
 using ClusterRas.TopologyBench;
 
-// ./x bench topology [FILE]: how long the rules take; the table goes to standard output, and into FILE.
-const int Rounds = 9;
-const int Starts = 21;
+// ./x bench topology [--quick | FILE]: how long the rules take; the table goes to standard output, and into FILE.
 const int FileAimMs = 1000;
 const int StartAimMs = 150;
 
+var isQuick = args is ["--quick"];
+var rounds = isQuick ? 1 : 9;
+var startCount = isQuick ? 1 : 21;
 var root = new DirectoryInfo(AppContext.BaseDirectory);
 while (root is not null && !File.Exists(Path.Combine(root.FullName, "ClusterRas.sln")))
 {
@@ -24,7 +25,7 @@ var rasctl =
     ?? Path.Combine(root!.FullName, "artifacts", "bin", "ClusterRas.Ctl", "release", "rasctl");
 var page = new StringBuilder();
 Say(
-    $"{Environment.ProcessorCount} processors, .NET {Environment.Version}; the median of {Rounds} runs after as many to warm up"
+    $"{Environment.ProcessorCount} processors, .NET {Environment.Version}; the median of {rounds} runs after as many to warm up"
 );
 if (OperatingSystem.IsLinux())
 {
@@ -63,17 +64,17 @@ foreach (var count in new[] { 8, 16, 32, 64, 128 })
 Say("");
 var map = Path.GetTempFileName();
 File.WriteAllBytes(map, Maps.Json(16));
-var starts = Enumerable.Range(0, Starts).Select(_ => StartMs(rasctl, map)).Order().ToList();
+var starts = Enumerable.Range(0, startCount).Select(_ => StartMs(rasctl, map)).Order().ToList();
 File.Delete(map);
-Say($"`rasctl topology check`, 16 x 2, from process start to its end, {Starts} times:");
-Say(Invariant($"median {starts[Starts / 2]:0} ms, fastest {starts[0]:0} ms, slowest {starts[^1]:0} ms."));
+Say($"`rasctl topology check`, 16 x 2, from process start to its end, {startCount} times:");
+Say(Invariant($"median {starts[startCount / 2]:0} ms, fastest {starts[0]:0} ms, slowest {starts[^1]:0} ms."));
 Say("");
 Say(
     Invariant(
-        $"Aims: 1,024 x 2 under {FileAimMs} ms: {Met(largestMs < FileAimMs)}. Start under {StartAimMs} ms: {Met(starts[Starts / 2] < StartAimMs)}."
+        $"Aims: 1,024 x 2 under {FileAimMs} ms: {Met(largestMs < FileAimMs)}. Start under {StartAimMs} ms: {Met(starts[startCount / 2] < StartAimMs)}."
     )
 );
-if (args is [var target])
+if (!isQuick && args is [var target])
 {
     File.WriteAllText(target, $"# Checking maps\n\n`./x bench topology`\n\n{page}");
 }
@@ -105,17 +106,17 @@ static bool CheckLines(List<SourceText> texts, int count)
         .All(problem => problem.Code is TopologyProblemCode.ListLength or TopologyProblemCode.LargeCluster);
 }
 
-static double Median(Action work)
+double Median(Action work)
 {
     var times = new List<double>();
-    for (var round = 0; round < 2 * Rounds; round++)
+    for (var round = 0; round < 2 * rounds; round++)
     {
         var start = Stopwatch.GetTimestamp();
         work();
         times.Add(Stopwatch.GetElapsedTime(start).TotalMilliseconds);
     }
 
-    return times.Skip(Rounds).Order().ElementAt(Rounds / 2);
+    return times.Skip(rounds).Order().ElementAt(rounds / 2);
 }
 
 static double StartMs(string program, string map)

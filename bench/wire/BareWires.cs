@@ -52,7 +52,10 @@ internal static class BareWires
         var times = Meter.RoundTrips(() =>
         {
             Post(near, toFar, size);
-            back.WaitOne();
+            if (!back.WaitOne(Meter.Timeout))
+            {
+                throw new TimeoutException("bare urma: timed out waiting for an echo");
+            }
         });
         echo.Back.Dispose();
         return times;

@@ -6,12 +6,12 @@ using ClusterRas.Transport;
 namespace ClusterRas.WireBench;
 
 /// <summary>Two nodes of one process on one wire: #0 asks, #1 sends back what it gets.</summary>
-internal sealed class Ends(ITransport near, ITransport far) : IAsyncDisposable
+internal sealed class Ends(string name, ITransport near, ITransport far) : IAsyncDisposable
 {
-    private const int Frames = 20_000;
-
     private readonly NearSink atNear = new();
     private readonly FarSink atFar = new(far);
+
+    private static int Frames => Meter.IsQuick ? 2 * LinkQueue.FramesMaxDefault : 20_000;
 
     private LinkId Link => new(new NodeId(1), new Die(0), near.Kind);
 
@@ -19,7 +19,7 @@ internal sealed class Ends(ITransport near, ITransport far) : IAsyncDisposable
     {
         await far.StartAsync(atFar, CancellationToken.None);
         await near.StartAsync(atNear, CancellationToken.None);
-        await atNear.IsOpen;
+        Require(await Task.WhenAny(atNear.IsOpen, Task.Delay(Meter.Timeout)) == atNear.IsOpen, "the link did not open");
     }
 
     public double[] RoundTrips(Frame frame)
@@ -27,12 +27,8 @@ internal sealed class Ends(ITransport near, ITransport far) : IAsyncDisposable
         atFar.IsEchoing = true;
         return Meter.RoundTrips(() =>
         {
-            while (near.Send(Link, frame) != SendOutcome.Queued)
-            {
-                Thread.Yield();
-            }
-
-            atNear.Back.WaitOne();
+            Require(TrySend(frame), "the idle send queue is full");
+            Require(atNear.Back.WaitOne(Meter.Timeout), "timed out waiting for an echo");
         });
     }
 
@@ -45,18 +41,18 @@ internal sealed class Ends(ITransport near, ITransport far) : IAsyncDisposable
         var from = Stopwatch.GetTimestamp();
         for (var sent = 0; sent < Frames; )
         {
-            if (near.Send(Link, frames[sent % frames.Length]) == SendOutcome.Queued)
+            if (TrySend(frames[sent % frames.Length]))
             {
                 sent++;
             }
             else
             {
                 // Not asked again and again: that would hold the queue's lock against who empties it.
-                atFar.WaitFor(before + sent - (LinkQueue.FramesMaxDefault / 2));
+                WaitFor(before + sent - (LinkQueue.FramesMaxDefault / 2));
             }
         }
 
-        atFar.WaitFor(before + Frames);
+        WaitFor(before + Frames);
         return Frames / Stopwatch.GetElapsedTime(from).TotalSeconds;
     }
 
@@ -64,6 +60,26 @@ internal sealed class Ends(ITransport near, ITransport far) : IAsyncDisposable
     {
         await near.DisposeAsync();
         await far.DisposeAsync();
+    }
+
+    /// <returns>False: the send queue is full.</returns>
+    private bool TrySend(Frame frame)
+    {
+        var outcome = near.Send(Link, frame);
+        Require(outcome != SendOutcome.LinkDown, "the link closed");
+        return outcome == SendOutcome.Queued;
+    }
+
+    private void WaitFor(int count) => Require(atFar.WaitFor(count), "timed out waiting for frames");
+
+    // The sinks only record a drop: an exception on a transport's thread would not reach the measuring thread.
+    private void Require(bool condition, string failure)
+    {
+        if (!condition)
+        {
+            var cause = (atFar.DropReason ?? atNear.DropReason) is { } reason ? $"; a frame was dropped: {reason}" : "";
+            throw new InvalidOperationException($"{name}: {failure}{cause}");
+        }
     }
 
     private sealed class NearSink : ITransportSink
@@ -84,7 +100,9 @@ internal sealed class Ends(ITransport near, ITransport far) : IAsyncDisposable
             return ValueTask.CompletedTask;
         }
 
-        public void Dropped(LinkId link, string reason) => throw new InvalidOperationException(reason);
+        public string? DropReason { get; private set; }
+
+        public void Dropped(LinkId link, string reason) => DropReason ??= reason;
     }
 
     private sealed class FarSink(ITransport far) : ITransportSink
@@ -96,14 +114,13 @@ internal sealed class Ends(ITransport near, ITransport far) : IAsyncDisposable
 
         public int Received => Volatile.Read(ref received);
 
-        public void WaitFor(int count)
+        public bool WaitFor(int count)
         {
             lock (gate)
             {
-                while (received < count)
-                {
-                    Monitor.Wait(gate);
-                }
+                while (received < count && Monitor.Wait(gate, Meter.Timeout)) { }
+
+                return received >= count;
             }
         }
 
@@ -127,6 +144,8 @@ internal sealed class Ends(ITransport near, ITransport far) : IAsyncDisposable
             return ValueTask.CompletedTask;
         }
 
-        public void Dropped(LinkId link, string reason) => throw new InvalidOperationException(reason);
+        public string? DropReason { get; private set; }
+
+        public void Dropped(LinkId link, string reason) => DropReason ??= reason;
     }
 }

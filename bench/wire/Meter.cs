@@ -6,8 +6,15 @@ namespace ClusterRas.WireBench;
 /// <summary>Round trips of one wire, one at a time.</summary>
 internal static class Meter
 {
-    private const int WarmUp = 500;
-    private const int Rounds = 3000;
+    /// <summary>A wait this long means that a frame was lost.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
+
+    /// <summary>Runs only enough rounds to show that the benchmark works.</summary>
+    public static bool IsQuick { get; set; }
+
+    private static int WarmUp => IsQuick ? 5 : 500;
+
+    private static int Rounds => IsQuick ? 30 : 3000;
 
     /// <summary>Runs a round trip again and again; sorted, in microseconds.</summary>
     public static double[] RoundTrips(Action round)

@@ -9,6 +9,14 @@ using ClusterRas.Transport.Uvb;
 using ClusterRas.Transport.Uvb.Native;
 using ClusterRas.WireBench;
 
+Meter.IsQuick = args.Contains("--quick");
+args = [.. args.Where(argument => argument != "--quick")];
+if (args is not ([] or [[not '-', ..]]))
+{
+    await Console.Error.WriteLineAsync("usage: bench wire [--quick] [LIBRARY]");
+    return 2;
+}
+
 int[] sizes = [40, 512, 4096 - 256];
 Eid here = new(0xfd00_0000_0000_0000, 1);
 Eid there = new(0xfd00_0000_0000_0000, 2);
@@ -33,40 +41,51 @@ UvbLibrary.TryOpen(shim, out var windows, out var whyNot);
 Console.WriteLine(windows is null ? $"uvb: skipped, {whyNot}" : $"uvb: simulated {shim}");
 var device = $"shm:{Path.Combine(folder, "uvb")}";
 Console.WriteLine($"{"wire", -30} {"size", 8} {"p50", 12} {"p99", 12} {"frames/s", 12}");
-foreach (var size in sizes)
+try
 {
-    Meter.Tell("bare packet sockets", size, BareWires.Sockets(size), null);
-    if (library is not null)
+    foreach (var size in sizes)
     {
-        Meter.Tell("bare urma (simulated)", size, BareWires.Engine(library, here, there, size), null);
-        var urma = new UrmaTransportOptions { LibraryPath = path };
-        await MeasureAsync(
-            "urma (simulated)",
-            size,
-            new UrmaTransport(new NodeId(0), [new UrmaLinkAddress(Link(1, TransportKind.Urma), here, there)], urma),
-            new UrmaTransport(new NodeId(1), [new UrmaLinkAddress(Link(0, TransportKind.Urma), there, here)], urma)
-        );
-    }
+        Meter.Tell("bare packet sockets", size, BareWires.Sockets(size), null);
+        if (library is not null)
+        {
+            Meter.Tell("bare urma (simulated)", size, BareWires.Engine(library, here, there, size), null);
+            var urma = new UrmaTransportOptions { LibraryPath = path };
+            await MeasureAsync(
+                "urma (simulated)",
+                size,
+                new UrmaTransport(new NodeId(0), [new UrmaLinkAddress(Link(1, TransportKind.Urma), here, there)], urma),
+                new UrmaTransport(new NodeId(1), [new UrmaLinkAddress(Link(0, TransportKind.Urma), there, here)], urma)
+            );
+        }
 
-    if (windows is not null)
-    {
-        Meter.Tell("bare uvb call (simulated)", size, BareWires.Calls(windows, device, size), null);
-        var uvb = new UvbTransportOptions { LibraryPath = shim, DevicePath = device };
-        var (one, two) = (new Cna(1), new Cna(2));
-        await MeasureAsync(
-            "uvb (simulated)",
-            size,
-            new UvbTransport(new NodeId(0), [new UvbLinkAddress(Link(1, TransportKind.Uvb), one, two)], uvb),
-            new UvbTransport(new NodeId(1), [new UvbLinkAddress(Link(0, TransportKind.Uvb), two, one)], uvb)
-        );
-    }
+        if (windows is not null)
+        {
+            Meter.Tell("bare uvb call (simulated)", size, BareWires.Calls(windows, device, size), null);
+            var uvb = new UvbTransportOptions { LibraryPath = shim, DevicePath = device };
+            var (one, two) = (new Cna(1), new Cna(2));
+            await MeasureAsync(
+                "uvb (simulated)",
+                size,
+                new UvbTransport(new NodeId(0), [new UvbLinkAddress(Link(1, TransportKind.Uvb), one, two)], uvb),
+                new UvbTransport(new NodeId(1), [new UvbLinkAddress(Link(0, TransportKind.Uvb), two, one)], uvb)
+            );
+        }
 
-    await MeasureAsync("grpc", size, GrpcEnd.Create(0, 1), GrpcEnd.Create(1, 0));
-    var network = new LoopbackNetwork();
-    await MeasureAsync("loopback", size, Loopback(network, 0, 1), Loopback(network, 1, 0));
+        await MeasureAsync("grpc", size, GrpcEnd.Create(0, 1), GrpcEnd.Create(1, 0));
+        var network = new LoopbackNetwork();
+        await MeasureAsync("loopback", size, Loopback(network, 0, 1), Loopback(network, 1, 0));
+    }
+}
+catch (Exception error) when (error is TimeoutException or InvalidOperationException)
+{
+    await Console.Error.WriteLineAsync($"bench wire: {error.Message}");
+    return 1;
+}
+finally
+{
+    Directory.Delete(folder, recursive: true);
 }
 
-Directory.Delete(folder, recursive: true);
 return 0;
 
 static LinkId Link(int peer, TransportKind kind) => new(new NodeId(peer), new Die(0), kind);
@@ -83,7 +102,7 @@ static LoopbackTransport Loopback(LoopbackNetwork network, int self, int peer) =
 
 static async Task MeasureAsync(string wire, int size, ITransport near, ITransport far)
 {
-    await using var ends = new Ends(near, far);
+    await using var ends = new Ends(wire, near, far);
     await ends.StartAsync();
     var times = ends.RoundTrips(Sized(1, size));
     Meter.Tell(wire, size, times, ends.FramesASecond(number => Sized(number, size)));
@@ -100,7 +119,12 @@ static Frame Sized(int number, int size)
         payload[2 + at] = (byte)(((size >> (7 * at)) & 0x7f) | (at < 3 ? 0x80 : 0));
     }
 
-    var entry = new Entry(new LogIndex(1), new Term(1), new EntryPayload.Unknown(EquatableArray.Create<byte>(payload)));
+    // The decoder rejects an entry that does not follow the previous index.
+    var entry = new Entry(
+        new LogIndex(number + 1),
+        new Term(1),
+        new EntryPayload.Unknown(EquatableArray.Create<byte>(payload))
+    );
     return new Frame(
         (ulong)number,
         0,
