@@ -6,7 +6,7 @@ namespace ClusterRas.E2e.Fixture;
 internal static class Check
 {
     /// <summary>Only there to end a hang: an emulated guest on a busy host is very slow.</summary>
-    public static readonly TimeSpan Limit = TimeSpan.FromSeconds(120);
+    public static readonly TimeSpan Limit = TimeSpan.FromSeconds(240);
 
     public static void That(bool condition, string failure)
     {
@@ -30,7 +30,7 @@ internal static class Check
                 await assert();
                 return;
             }
-            catch (CheckFailedException) when (clock.Elapsed < Limit / 2)
+            catch (CheckFailedException) when (clock.Elapsed < Limit / 3)
             {
                 await Task.Delay(pauseMs);
             }

@@ -8,8 +8,9 @@ internal static class Qemu
     {
         // With panic=-1 and -no-reboot, QEMU exits exactly when the kernel gets past its notifiers.
         var kernelOptions =
-            "console=ttyS0 quiet panic=-1 no_timer_check sysrq_always_enabled mitigations=off "
-            + $"cryptomgr.notests crashkernel=128M e2e_nic={spec.Nic.Replace('-', '_')}";
+            "console=ttyS0 quiet panic=-1 no_timer_check sysrq_always_enabled "
+            + "mitigations=off cryptomgr.notests norandmaps init_on_alloc=0 tsc=reliable " // faster emulation
+            + $"crashkernel=128M e2e_nic={spec.Nic.Replace('-', '_')}";
         var options = $"""
             -accel tcg,thread=multi,tb-size=256 -cpu Westmere,+rdrand -smp {spec.Cpus} -m 768
             -nodefaults -display none -no-reboot -serial stdio -qmp unix:qmp

@@ -37,8 +37,8 @@ internal static class KernelDemo
         await cluster.StartAsync(Guest);
         await PanicSuite.ReadyAsync(cluster);
         ConsoleForwarder.StartInside();
-        Console.WriteLine($"Web console: {Paths.ConsoleUrl}\n");
-        await ShowRasctlAsync(cluster, "status");
+        Console.WriteLine($"Web console: {Paths.ConsoleUrl}");
+        Console.WriteLine("All three are up, n1 is master, and panic reporting on n3 is armed.\n");
 
         Console.WriteLine($"n3# {Trigger.Sysrq.Command}");
         var from = cluster.Guest.Console.Lines.Length;
