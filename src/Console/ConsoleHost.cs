@@ -27,6 +27,8 @@ public sealed class ConsoleHost : IAsyncDisposable
     private readonly WebApplication app;
     private readonly PageFiles page = new();
     private readonly Func<IReadOnlySet<string>> hosts;
+    private readonly ConsoleSource source;
+    private readonly Lazy<PrometheusEndpoint> metrics;
     private int streams;
 
     /// <summary>Puts it together.</summary>
@@ -41,6 +43,8 @@ public sealed class ConsoleHost : IAsyncDisposable
     {
         this.clock = clock;
         this.hosts = hosts;
+        this.source = source;
+        metrics = new(() => new PrometheusEndpoint(source.Version));
         feed = new ConsoleFeed(source, moments, clock);
         Connections = new HandedConnections(() => app!.StartAsync());
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -101,6 +105,10 @@ public sealed class ConsoleHost : IAsyncDisposable
 
         await feed.DisposeAsync().ConfigureAwait(false);
         await app.DisposeAsync().ConfigureAwait(false);
+        if (metrics.IsValueCreated)
+        {
+            metrics.Value.Dispose();
+        }
     }
 
     /// <summary>Who may ask: no page of a stranger that got a name to point here, and from another origin only another console.</summary>
@@ -213,7 +221,8 @@ public sealed class ConsoleHost : IAsyncDisposable
 
     private async Task MetricsAsync(HttpContext context)
     {
-        var text = await feed.MetricsAsync().ConfigureAwait(false);
+        var status = await source.Read().ConfigureAwait(false);
+        var text = await metrics.Value.TextAsync(status).ConfigureAwait(false);
         context.Response.ContentType = MetricsText.ContentType;
         await context.Response.WriteAsync(text, context.RequestAborted).ConfigureAwait(false);
     }

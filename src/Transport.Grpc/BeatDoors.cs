@@ -15,9 +15,17 @@ internal sealed class BeatDoors(GrpcTransportOptions options, ILogger log) : IDi
     private Thread? reading;
     private volatile bool isClosed;
 
+    /// <summary>How long heartbeats are collected into one batch.</summary>
+    public TimeSpan Gather { get; set; } = options.BeatsGather;
+
     /// <summary>Opens those that can be opened, and begins to read.</summary>
     public void Open()
     {
+        if (reading is not null)
+        {
+            return;
+        }
+
         doors = [.. options.BeatDoors.Select(Open)];
         if (doors.Any(door => door is not null))
         {
@@ -47,6 +55,9 @@ internal sealed class BeatDoors(GrpcTransportOptions options, ILogger log) : IDi
 
     /// <summary>The link has ended; its key means nothing any more.</summary>
     public void Forget(GrpcLink link) => takers.TryRemove(link.Beats.Key, out _);
+
+    /// <summary>The transport has ended; the sockets stay open for the next one.</summary>
+    public void ForgetAll() => takers.Clear();
 
     /// <summary>Nothing arrives after this has returned.</summary>
     public void Dispose()
@@ -87,13 +98,13 @@ internal sealed class BeatDoors(GrpcTransportOptions options, ILogger log) : IDi
 
                 // Also before the pause, which a waiting kernel should not pay for.
                 TakeAll();
-                Thread.Sleep(options.BeatsGather);
+                Thread.Sleep(Gather);
                 TakeAll();
             }
             catch (SocketException)
             {
                 // A door has a fault: they are asked again, and not at full speed.
-                Thread.Sleep(options.BeatsGather);
+                Thread.Sleep(Gather);
             }
             catch (ObjectDisposedException)
             {

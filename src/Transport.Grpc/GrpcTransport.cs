@@ -51,7 +51,7 @@ public sealed class GrpcTransport : ITransport
         Log = log ?? NullLogger.Instance;
         LinkService = new LinkService(this);
         selfRoad = new SelfRoad(Options.Clock);
-        Beats = new BeatDoors(Options, Log);
+        Beats = Options.Sockets?.For(Options, Log) ?? new BeatDoors(Options, Log);
         selfLane = new SelfLane(self, this);
         this.links = links.Select(NewLink).ToFrozenDictionary(link => link.Link.Id);
     }
@@ -196,7 +196,11 @@ public sealed class GrpcTransport : ITransport
         await stopping.DisposeAsync().ConfigureAwait(false);
         Stop();
         await Running.WhenEndedAsync().ConfigureAwait(false);
-        Beats.Dispose();
+        Beats.ForgetAll();
+        if (Options.Sockets is null)
+        {
+            Beats.Dispose();
+        }
     }
 
     internal bool TryFind(

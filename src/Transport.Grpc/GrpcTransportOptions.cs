@@ -37,6 +37,9 @@ public sealed record GrpcTransportOptions
     /// <summary>Where beats come in as datagrams, die0 first: the same addresses and port numbers as the streams'. Default: nowhere, they take the streams.</summary>
     public ImmutableArray<IPEndPoint> BeatDoors { get; init; } = [];
 
+    /// <summary>The owner of those sockets. Default: the transport, which closes them when it ends.</summary>
+    public DatagramSockets? Sockets { get; init; }
+
     /// <summary>Takes the datagrams that kernels send to the same ports. Default: they are dropped.</summary>
     public KernelDatagramReceiver? KernelDatagrams { get; init; }
 

@@ -240,7 +240,7 @@ internal abstract class LinkConnection(bool isDialled, LinkOpening peers, IAsync
             NoteEnd(isFrames && !isNext);
             return isNext;
         }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        catch (Exception e) when (stop.IsCancellationRequested && LinkFailure.IsLoss(e))
         {
             // This end reads no more. That is no loss: an abort now could overtake the good end that the peer is to see.
             return false;

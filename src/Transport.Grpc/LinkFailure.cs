@@ -21,5 +21,10 @@ internal static class LinkFailure
 
     /// <summary>What the peer said, or what the socket did.</summary>
     public static string TextOf(Exception failure) =>
-        failure is RpcException { Status.Detail: { Length: > 0 } detail } ? detail : failure.Message;
+        failure switch
+        {
+            RpcException { Status.DebugException: { } cause } => cause.GetBaseException().Message,
+            RpcException { Status.Detail: { Length: > 0 } detail } => detail,
+            _ => failure.Message,
+        };
 }

@@ -72,6 +72,32 @@ public sealed class MetricsTests
     }
 
     [Fact]
+    public async Task EachScrape_HasExactlyTheCurrentSeries()
+    {
+        using var endpoint = new PrometheusEndpoint("1.2");
+        var panicked = new Known { Master = null };
+        panicked.Join(2);
+        panicked.Open(2, EventKind.Panic, Known.Word(3, 2, EventKind.Panic));
+
+        foreach (var status in new[] { new Known().Status(), panicked.Status(), new Known().Status() })
+        {
+            var expected =
+                from measure in Measure.All
+                from sample in measure.Take(status, "1.2")
+                select Series(measure.PrometheusName, sample.Labels.Select(label => $"{label.Name}=\"{label.Value}\""));
+            var scraped =
+                from line in (await endpoint.TextAsync(status)).Split('\n')
+                where line is [not '#', ..]
+                let parts = line[..line.LastIndexOf(' ')].TrimEnd('}').Split('{', ',')
+                select Series(parts[0], parts.Skip(1));
+            scraped.ShouldBe(expected, ignoreOrder: true);
+        }
+
+        static string Series(string name, IEnumerable<string> labels) =>
+            $"{name} {string.Join(',', labels.Order(StringComparer.Ordinal))}";
+    }
+
+    [Fact]
     public async Task Metrics_AreAcceptedByPromtool()
     {
         var (exitCode, said) = await PromtoolAsync(

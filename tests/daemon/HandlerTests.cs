@@ -167,7 +167,8 @@ public sealed class HandlerTests : IDisposable
         await cluster.StartAloneAsync(Node);
         var request = Fence(deadlineMs);
         request.Name = name;
-        var error = await Should.ThrowAsync<RpcException>(() => Subscriber.ConnectAsync(Node, request));
+        using var subscriber = await Subscriber.ConnectAsync(Node, request);
+        var error = await Should.ThrowAsync<RpcException>(subscriber.NextAsync());
         error.StatusCode.ShouldBe(code);
     }
 

@@ -103,6 +103,23 @@ public sealed class KernelWitnessTests : IDisposable
         incidents.Single().Reports.ShouldHaveSingleItem();
     }
 
+    [Fact]
+    public async Task TimingChange_DuringTheExchange_StillRecordsTheAck()
+    {
+        using var kernel = Module(key, await StartAsync());
+        Victim.Kill();
+        kernel.Send(Witness, kernel.Report(Witness));
+        await kernel.AckAsync();
+        var mark = Witness.LogMark;
+
+        await TimingTests.ApplyAsync(cluster, Fabric.TimingProfile.Calm.Tuning);
+        await cluster.SaidAsync(Witness, "rasd.started", mark);
+        kernel.Send(Witness, kernel.Receipt(Witness));
+
+        await cluster.SameOnAllAsync("it acked", list => list is [{ AckedCount: 1, ReleaseCount: 1 }]);
+        await CountedAsync("accepted", 2);
+    }
+
     public void Dispose()
     {
         http.Dispose();

@@ -132,6 +132,23 @@ public sealed class LogindTests : IDisposable
         await await LockAsync(2);
     }
 
+    [Fact]
+    public async Task TimingChange_KeepsTheInhibitor()
+    {
+        await StartAsync();
+        var released = await LockAsync(1);
+        var mark = cluster[1].LogMark;
+
+        await TimingTests.ApplyAsync(cluster, Fabric.TimingProfile.Calm.Tuning);
+        await cluster.SaidAsync(cluster[1], "rasd.started", mark);
+
+        released.IsCompleted.ShouldBeFalse();
+        logind.Announce("reboot");
+        await released;
+        await IncidentAsync(acks: 1);
+        logind.Locks.Count.ShouldBe(1);
+    }
+
     private void Enable(RealNode node)
     {
         node.Around = ["/usr/bin/env", $"DBUS_SYSTEM_BUS_ADDRESS={logind.Address}"];

@@ -145,7 +145,7 @@ public sealed class TimingTests
         return StepReader.Read(RecordStream.Read(file)!.Start).Options;
     }
 
-    private static async Task ApplyAsync(RealCluster cluster, Tuning tuning)
+    internal static async Task ApplyAsync(RealCluster cluster, Tuning tuning)
     {
         var now = cluster.Topology;
         var next = Topology.Create(now.Cluster, now.Nodes, now.ControlGroup, now.Ub, tuning);

@@ -15,7 +15,6 @@ public partial class HouseTests
     private static readonly Dictionary<string, int> Levels = new()
     {
         ["Fabric"] = 0,
-        ["Grpc"] = 0,
         ["Wire"] = 0,
         ["Protocol"] = 1,
         ["Sentry"] = 1,
@@ -30,9 +29,6 @@ public partial class HouseTests
         ["Ctl"] = 3,
         ["Node"] = 4,
     };
-
-    /// <summary>Generated stubs stand on the gRPC API, wherever that comes from.</summary>
-    private static readonly HashSet<(string, string)> SameLevel = [("Wire", "Grpc")];
 
     [Fact]
     public void References_PointDown()
@@ -51,7 +47,7 @@ public partial class HouseTests
 
             foreach (var used in House.Items(project, "ProjectReference").Select(House.RoomOf))
             {
-                if (Levels.GetValueOrDefault(used, int.MaxValue) >= level && !SameLevel.Contains((room, used)))
+                if (Levels.GetValueOrDefault(used, int.MaxValue) >= level)
                 {
                     wrong.Add($"{project}: may not use {used}");
                 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Globalization;
 using ClusterRas.Protocol;
 
@@ -122,6 +123,28 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
             _ => "",
         }
         + (IsCounter ? "_total" : "");
+
+    /// <summary>Creates the observable instrument. It has no values while <paramref name="status"/> returns null.</summary>
+    internal void Publish(Meter meter, string name, string? unit, Func<NodeStatus?> status, string version)
+    {
+        if (IsCounter)
+        {
+            meter.CreateObservableCounter(name, Observe, unit, Help);
+        }
+        else
+        {
+            meter.CreateObservableGauge(name, Observe, unit, Help);
+        }
+
+        IEnumerable<Measurement<double>> Observe() =>
+            status() is { } now
+                ? Take(now, version)
+                    .Select(sample => new Measurement<double>(
+                        sample.Value,
+                        sample.Labels.Select(label => KeyValuePair.Create(label.Name, (object?)label.Value))
+                    ))
+                : [];
+    }
 
     private static Measure One(string name, string help, Func<NodeStatus, double> take) =>
         new(name, "", help, (status, _) => [new(take(status))]);

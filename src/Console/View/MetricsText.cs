@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Console.View;
@@ -13,42 +11,7 @@ public static class MetricsText
     /// <summary>All metrics of the node.</summary>
     public static string Of(NodeStatus status, string version)
     {
-        var text = new StringBuilder();
-        foreach (var measure in Measure.All)
-        {
-            var samples = measure.Take(status, version).ToList();
-            if (samples.Count == 0)
-            {
-                continue;
-            }
-
-            var name = measure.PrometheusName;
-            var type = measure.IsCounter ? "counter" : "gauge";
-            text.Append(CultureInfo.InvariantCulture, $"# HELP {name} {measure.Help}\n# TYPE {name} {type}\n");
-            foreach (var sample in samples)
-            {
-                Write(text, name, sample);
-            }
-        }
-
-        return text.ToString();
+        using var endpoint = new PrometheusEndpoint(version);
+        return endpoint.TextAsync(status).GetAwaiter().GetResult();
     }
-
-    private static void Write(StringBuilder text, string name, Sample sample)
-    {
-        text.Append(name);
-        if (sample.Labels.Length > 0)
-        {
-            text.Append('{')
-                .AppendJoin(',', sample.Labels.Select(label => $"{label.Name}=\"{Escaped(label.Value)}\""))
-                .Append('}');
-        }
-
-        text.Append(' ').Append(sample.Value.ToString("R", CultureInfo.InvariantCulture)).Append('\n');
-    }
-
-    private static string Escaped(string text) =>
-        text.Replace("\\", "\\\\", StringComparison.Ordinal)
-            .Replace("\"", "\\\"", StringComparison.Ordinal)
-            .Replace("\n", "\\n", StringComparison.Ordinal);
 }

@@ -25,6 +25,10 @@ internal static class FailureWords
         {
             StatusCode.DeadlineExceeded => NoAnswer,
             StatusCode.Unimplemented => "it does not know this call; its version is another one",
+            // For a local failure the detail is a chain of exception type names.
+            _ when failure.Status.DebugException?.GetBaseException() is { } cause => cause is TimeoutException
+                ? NoAnswer
+                : Printable.Of(cause.Message),
             _ when failure.Status.Detail.Length > 0 => Printable.Of(failure.Status.Detail),
             _ => failure.StatusCode.ToString(),
         };

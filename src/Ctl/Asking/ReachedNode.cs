@@ -32,25 +32,23 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
     public string Title => new Door(Name, Door.Address).ToString();
 
     /// <summary>A channel that connects with its first call, and notices a frozen peer.</summary>
-    public static GrpcChannel Open(Door door, TimeSpan within) =>
-        GrpcChannel.ForAddress(
+    public static GrpcChannel Open(Door door, TimeSpan within)
+    {
+        var handler = Wire.DirectChannel.CreateHandler();
+        handler.ConnectTimeout = within;
+        handler.KeepAlivePingDelay = TimeSpan.FromSeconds(1);
+        handler.KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests;
+        handler.KeepAlivePingTimeout = TimeSpan.FromSeconds(3);
+        return GrpcChannel.ForAddress(
             $"http://{door.Address}",
             new GrpcChannelOptions
             {
                 MaxReceiveMessageSize = MessageLengthMaxBytes,
                 DisposeHttpClient = true,
-                HttpHandler = new SocketsHttpHandler
-                {
-                    AllowAutoRedirect = false,
-                    ConnectTimeout = within,
-                    KeepAlivePingDelay = TimeSpan.FromSeconds(1),
-                    KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
-                    KeepAlivePingTimeout = TimeSpan.FromSeconds(3),
-                    UseCookies = false,
-                    UseProxy = false,
-                },
+                HttpHandler = handler,
             }
         );
+    }
 
     /// <summary>One call.</summary>
     /// <param name="call">Makes it with these options.</param>

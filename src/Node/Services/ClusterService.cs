@@ -258,8 +258,15 @@ internal sealed class ClusterService(
     )
     {
         var watcher = new Watcher(view, (int)Math.Min(request.ClosedIncidents, IncidentsMax));
+        var restarts = feed.Restarts;
         await foreach (var status in feed.WatchAsync(context.CancellationToken).ConfigureAwait(false))
         {
+            if (feed.Restarts != restarts)
+            {
+                // A new core applies the log again, which would look like news. The client starts over instead.
+                throw new CoreRestartedException();
+            }
+
             foreach (var update in watcher.Changes(status))
             {
                 await responseStream.WriteAsync(update).ConfigureAwait(false);

@@ -1,20 +1,26 @@
 using Grpc.Core;
 using Grpc.Health.V1;
+using Grpc.HealthCheck;
 
 namespace ClusterRas.Node.Services;
 
-/// <summary>The standard health service: serving means that this node's log follows a master and its disk takes writes.</summary>
-internal sealed class HealthService(StatusFeed feed) : Health.HealthBase
+/// <summary>Feeds the standard health service. SERVING means that this node knows a master and its disk takes writes.</summary>
+/// <remarks>The core is asked for every check, so a node whose core hangs never answers SERVING.</remarks>
+internal sealed class HealthService(CoreGateway core, StatusFeed feed) : HealthServiceImpl
 {
+    private static readonly string[] Names =
+    [
+        "",
+        "clusterras.v1.Cluster",
+        "clusterras.v1.Events",
+        "clusterras.v1.Link",
+    ];
+
     /// <inheritdoc />
     public override async Task<HealthCheckResponse> Check(HealthCheckRequest request, ServerCallContext context)
     {
-        if (!IsKnown(request.Service))
-        {
-            throw new RpcException(new Status(StatusCode.NotFound, $"no service \"{request.Service}\""));
-        }
-
-        return new HealthCheckResponse { Status = Of(await feed.ReadAsync().ConfigureAwait(false)) };
+        await RefreshAsync().ConfigureAwait(false);
+        return await base.Check(request, context).ConfigureAwait(false);
     }
 
     /// <inheritdoc />
@@ -24,33 +30,29 @@ internal sealed class HealthService(StatusFeed feed) : Health.HealthBase
         ServerCallContext context
     )
     {
-        if (!IsKnown(request.Service))
-        {
-            // The protocol wants the stream kept open: the service may come to be known.
-            await responseStream
-                .WriteAsync(new HealthCheckResponse { Status = HealthCheckResponse.Types.ServingStatus.ServiceUnknown })
-                .ConfigureAwait(false);
-            await Task.Delay(Timeout.Infinite, context.CancellationToken).ConfigureAwait(false);
-            return;
-        }
+        await RefreshAsync().ConfigureAwait(false);
+        await Task.WhenAll(base.Watch(request, responseStream, context), FollowAsync(context.CancellationToken))
+            .ConfigureAwait(false);
+    }
 
-        HealthCheckResponse.Types.ServingStatus? told = null;
-        await foreach (var status in feed.WatchAsync(context.CancellationToken).ConfigureAwait(false))
+    private async Task FollowAsync(CancellationToken stop)
+    {
+        await foreach (var _ in feed.WatchAsync(stop).ConfigureAwait(false))
         {
-            var now = Of(status);
-            if (told != now)
-            {
-                told = now;
-                await responseStream.WriteAsync(new HealthCheckResponse { Status = now }).ConfigureAwait(false);
-            }
+            await RefreshAsync().ConfigureAwait(false);
         }
     }
 
-    private static bool IsKnown(string service) =>
-        service is "" or "clusterras.v1.Cluster" or "clusterras.v1.Events" or "clusterras.v1.Link";
-
-    private static HealthCheckResponse.Types.ServingStatus Of(Protocol.NodeStatus status) =>
-        status.Master is not null && status.StorageStalled is null
-            ? HealthCheckResponse.Types.ServingStatus.Serving
-            : HealthCheckResponse.Types.ServingStatus.NotServing;
+    // On the core's thread, so that an older answer cannot overwrite a newer one.
+    private Task<HealthCheckResponse.Types.ServingStatus> RefreshAsync() =>
+        core.AskAsync(
+            (machine, now) =>
+            {
+                var health = machine.Status(now) is { Master: not null, StorageStalled: null }
+                    ? HealthCheckResponse.Types.ServingStatus.Serving
+                    : HealthCheckResponse.Types.ServingStatus.NotServing;
+                Array.ForEach(Names, name => SetStatus(name, health));
+                return health;
+            }
+        );
 }

@@ -33,7 +33,7 @@ internal sealed class RealNode : IDisposable
             Path.Combine(folder, "sentry"),
             Number % 2 == 0 ? DeviceRecordLayout.B : DeviceRecordLayout.A
         );
-        channel = GrpcChannel.ForAddress($"http://{node.Dies[0].Grpc}");
+        channel = ClusterRas.Wire.DirectChannel.ForAddress($"http://{node.Dies[0].Grpc}");
         Operator = new Cluster.ClusterClient(channel);
         Programs = new Events.EventsClient(channel);
         Health = new Probe.HealthClient(channel);

@@ -16,7 +16,7 @@ internal sealed class Subscriber : IDisposable
         calls = node.Programs.Subscribe(request);
     }
 
-    /// <summary>Connected when it returns: no call is missed from here on.</summary>
+    /// <summary>Connected when it returns: no call is missed from here on. A refusal is thrown by the first read.</summary>
     public static async Task<Subscriber> ConnectAsync(RealNode node, SubscribeRequest request)
     {
         var subscriber = new Subscriber(node, request);

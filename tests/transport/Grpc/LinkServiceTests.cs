@@ -58,7 +58,7 @@ public sealed class LinkServiceTests
     {
         await using var pair = new GrpcPair();
         await pair.StartAAsync();
-        using var channel = GrpcChannel.ForAddress($"http://{pair.DoorOfA}");
+        using var channel = ClusterRas.Wire.DirectChannel.ForAddress($"http://{pair.DoorOfA}");
         using var call = new Link.LinkClient(channel).Bulk(cancellationToken: Stop);
 
         await call.RequestStream.WriteAsync(new BulkChunk { Opening = FromB }, Stop);
@@ -75,7 +75,7 @@ public sealed class LinkServiceTests
     {
         await using var pair = new GrpcPair();
         await pair.StartAAsync();
-        using var channel = GrpcChannel.ForAddress($"http://{pair.DoorOfA}");
+        using var channel = ClusterRas.Wire.DirectChannel.ForAddress($"http://{pair.DoorOfA}");
         using var call = new Link.LinkClient(channel).Open(cancellationToken: Stop);
         await call.RequestStream.WriteAsync(new LinkFrame { Opening = FromB }, Stop);
         (await call.ResponseStream.MoveNext(Stop)).ShouldBeTrue();
@@ -106,7 +106,7 @@ public sealed class LinkServiceTests
     {
         await using var pair = new GrpcPair();
         await pair.StartAAsync();
-        using var channel = GrpcChannel.ForAddress($"http://{pair.DoorOfA}");
+        using var channel = ClusterRas.Wire.DirectChannel.ForAddress($"http://{pair.DoorOfA}");
         var opening = new LinkOpening(FromB) { KnowsReceipts = knowsReceipts };
         using var frames = new Link.LinkClient(channel).Open(cancellationToken: Stop);
         await frames.RequestStream.WriteAsync(new LinkFrame { Opening = opening }, Stop);
@@ -147,7 +147,7 @@ public sealed class LinkServiceTests
     {
         await using var pair = new GrpcPair();
         await pair.StartAAsync();
-        using var channel = GrpcChannel.ForAddress($"http://{pair.DoorOfA}");
+        using var channel = ClusterRas.Wire.DirectChannel.ForAddress($"http://{pair.DoorOfA}");
         using var call = new Link.LinkClient(channel).Open(cancellationToken: Stop);
         await call.RequestStream.WriteAsync(new LinkFrame { Opening = FromB }, Stop);
         await pair.AtA.WaitForLastAsync(new LinkId(new NodeId(1), new Die(0), TransportKind.Grpc), open: true);
@@ -162,7 +162,7 @@ public sealed class LinkServiceTests
     {
         await using var pair = new GrpcPair();
         await pair.StartAAsync();
-        using var channel = GrpcChannel.ForAddress($"http://{pair.DoorOfA}");
+        using var channel = ClusterRas.Wire.DirectChannel.ForAddress($"http://{pair.DoorOfA}");
         using var call = new Link.LinkClient(channel).Open(cancellationToken: Stop);
         await call.RequestStream.WriteAsync(first, Stop);
         var failure = await Should.ThrowAsync<RpcException>(() => call.ResponseStream.MoveNext(Stop));

@@ -1,0 +1,68 @@
+using System.Diagnostics.Metrics;
+using ClusterRas.Console.View;
+using ClusterRas.Protocol;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using OpenTelemetry.Metrics;
+
+namespace ClusterRas.Console;
+
+/// <summary>Serves <c>/metrics</c> with OpenTelemetry's Prometheus exporter.</summary>
+/// <remarks>It has its own meter provider, so that the OTEL_* variables, which configure OTLP, cannot change or disable it.</remarks>
+internal sealed class PrometheusEndpoint : IDisposable
+{
+    // Providers select meters by name, across the whole process.
+    private readonly Meter meter = new($"ClusterRas.Prometheus.{Guid.NewGuid():N}");
+    private readonly ServiceProvider provider;
+    private readonly RequestDelegate scrape;
+    private volatile NodeStatus? latest;
+
+    public PrometheusEndpoint(string version)
+    {
+        foreach (var measure in Measure.All)
+        {
+            measure.Publish(meter, measure.PrometheusName, unit: null, () => latest, version);
+        }
+
+        var services = new ServiceCollection();
+        services.AddSingleton<IConfiguration>(new ConfigurationBuilder().Build());
+        services
+            .AddOpenTelemetry()
+            .WithMetrics(metrics =>
+                metrics
+                    .AddMeter(meter.Name)
+                    .AddPrometheusExporter(exporter =>
+                    {
+                        exporter.ScopeInfoEnabled = false;
+                        exporter.TargetInfoEnabled = false;
+                        exporter.ScrapeResponseCacheDurationMilliseconds = 0;
+                    })
+            );
+        provider = services.BuildServiceProvider();
+        scrape = new ApplicationBuilder(provider).UseOpenTelemetryPrometheusScrapingEndpoint(_ => true).Build();
+    }
+
+    /// <summary>One scrape, in the classic text format.</summary>
+    public async Task<string> TextAsync(NodeStatus status)
+    {
+        latest = status;
+        using var body = new MemoryStream();
+        var context = new DefaultHttpContext { Response = { Body = body } };
+        await scrape(context).ConfigureAwait(false);
+        if (context.Response.StatusCode != StatusCodes.Status200OK)
+        {
+            throw new InvalidOperationException($"The Prometheus exporter answered {context.Response.StatusCode}.");
+        }
+
+        // The exporter writes "name{} 1". Prometheus accepts that, but scripts that match "name 1" would break.
+        return System.Text.Encoding.UTF8.GetString(body.ToArray()).Replace("{} ", " ", StringComparison.Ordinal);
+    }
+
+    public void Dispose()
+    {
+        provider.Dispose();
+        meter.Dispose();
+    }
+}

@@ -1,0 +1,271 @@
+using ClusterRas.Master;
+using ClusterRas.Master.Handlers;
+using ClusterRas.Node.Sources;
+using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Protocol;
+using ClusterRas.Transport;
+
+namespace ClusterRas.Node;
+
+/// <summary>One run of the state machine with fixed timing: its loop, ledger, peer links and service scope.</summary>
+internal sealed class CoreInstance : IAsyncDisposable
+{
+    private static readonly TimeSpan RecordingEndsWithin = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan HandlersEndWithin = TimeSpan.FromSeconds(30);
+
+    /// <summary>A service manager waits longer; and who cannot hand over by then will not.</summary>
+    private static readonly TimeSpan LeaveWithin = TimeSpan.FromSeconds(2);
+
+    private readonly CancellationTokenSource stopping = new();
+    private readonly TaskCompletionSource<string> failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly AsyncServiceScope scope;
+    private readonly NodeOptions options;
+    private readonly ILogger log;
+    private readonly Ledger ledger;
+    private readonly CurrentMap map;
+    private readonly CoreGateway gateway;
+    private readonly StatusFeed feed;
+    private readonly Wires wires;
+    private readonly NodeLoop loop;
+    private readonly TimingWatch timing;
+    private readonly RunRecording? recording;
+    private readonly CoreObserver[] observers;
+    private readonly Action logStarted;
+    private Task observing = Task.CompletedTask;
+
+    /// <summary>Nothing runs yet.</summary>
+    /// <exception cref="IOException">The recording cannot be created.</exception>
+    public CoreInstance(CoreState state, IEnumerable<IEventSource> sources, IServiceProvider services)
+    {
+        (options, ledger, var life, var start, var topology, var standing, var listening) = state;
+        scope = services.CreateAsyncScope();
+        log = services.Logger("rasd");
+        gateway = Service<CoreGateway>();
+        feed = Service<StatusFeed>();
+        map = Service<CurrentMap>();
+        map.Take(topology);
+        observers = [.. scope.ServiceProvider.GetServices<CoreObserver>()];
+        wires = Service<NodeLinks>().Create(options, listening);
+        NextOptions = options with { ListensAlready = listening };
+        timing = new TimingWatch(
+            options.Node.Id,
+            topology.Topology,
+            map,
+            MayRestartAsync,
+            () => MonotonicClock.Now,
+            (span, stop) => Task.Delay(span, TimeProvider.System, stop)
+        );
+
+        // The time spent starting must not count as silence of the peers.
+        start = start with
+        {
+            Now = MonotonicClock.Now,
+        };
+        recording = RunRecording.Begin(options, start, log);
+        loop = new NodeLoop(
+            start.NewMachine(),
+            NewRunner(sources).Run,
+            error => Fail($"a rule was broken: {error}"),
+            recording
+        );
+        logStarted = () =>
+        {
+            log.Started(
+                Daemon.Version,
+                options.Node.Name,
+                map.Topology.Cluster,
+                map.Topology.Nodes.Length,
+                life.Boot,
+                life.Tag,
+                string.Join(", ", listening)
+            );
+            MapStart.Tell(log, options, standing, topology);
+        };
+    }
+
+    /// <summary>The options of the core that follows this one.</summary>
+    public NodeOptions NextOptions { get; }
+
+    /// <summary>Ends, with the reason, when the process must not go on.</summary>
+    public Task<string> Failure => failure.Task;
+
+    /// <summary>Ends when the map has other timing or limits than those that this core keeps for life: another one is to take its place.</summary>
+    public Task OtherTiming { get; private set; } = Task.CompletedTask;
+
+    /// <summary>That has come well after the others have begun anew.</summary>
+    public bool IsLate => timing.IsLate;
+
+    /// <summary>Starts the ledger, the observers and the loop.</summary>
+    public void Start()
+    {
+        ledger.Start(
+            new LedgerSignals(
+                ticket => Post(new Input.Persisted(ticket)),
+                reason => Post(new Input.StorageStalled(reason)),
+                Fail
+            )
+        );
+        gateway.Attach(loop);
+
+        // Before the loop, so that notification channels are declared before any incident.
+        observing = Task.WhenAll(
+            observers.Select(observer => observer.RunAsync?.Invoke(stopping.Token) ?? Task.CompletedTask)
+        );
+        loop.Start();
+        feed.Touch();
+    }
+
+    /// <summary>Starts the peer links.</summary>
+    public async Task ConnectAsync()
+    {
+        var sink = new LoopSink(loop, Service<PeerClocks>(), Service<PanicReportingTracker>(), log);
+        await wires.All.StartAsync(sink, stopping.Token).ConfigureAwait(false);
+        OtherTiming = timing.ChangedAsync(stopping.Token);
+        logStarted();
+    }
+
+    /// <summary>Writes what still waits of the recording, if the disk takes it soon: the last step says most.</summary>
+    public async Task EndRecordingAsync()
+    {
+        try
+        {
+            var end = recording?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+            await end.WaitAsync(RecordingEndsWithin).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            // What is there can be replayed.
+        }
+    }
+
+    /// <summary>Before a stop that is wanted: whoever is master sees to it that another one is, and the cluster misses nobody.</summary>
+    public async Task LeaveAsync(string why)
+    {
+        var before = await feed.ReadAsync().WaitAsync(LeaveWithin).ConfigureAwait(false);
+        if (before.Role != RaftRole.Leader)
+        {
+            return;
+        }
+
+        var warrant = new Warrant($"rasd on {options.Node.Name}", why, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        var (refusal, after) = await Service<Handover>()
+            .LeaveAsync(before.Term, warrant, LeaveWithin, stopping.Token)
+            .ConfigureAwait(false);
+        if (refusal.Length > 0)
+        {
+            log.NotHandedOver(refusal);
+        }
+        else
+        {
+            var master = after.Master is { } node ? map.Name(node) : "nobody";
+            log.HandedOver(master, after.Term.Value);
+        }
+    }
+
+    /// <summary>Ends handler calls, observers and peer links. The loop still takes reports into the outbox.</summary>
+    public async Task DisconnectAsync()
+    {
+        if (!stopping.IsCancellationRequested)
+        {
+            await stopping.CancelAsync().ConfigureAwait(false);
+            await OtherTiming.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await observing.ConfigureAwait(false);
+            await wires.All.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    /// <inheritdoc />
+    public async ValueTask DisposeAsync()
+    {
+        await DisconnectAsync().ConfigureAwait(false);
+        gateway.Detach();
+        loop.Dispose();
+        await scope.DisposeAsync().ConfigureAwait(false);
+        await EndRecordingAsync().ConfigureAwait(false);
+        ledger.Dispose();
+        stopping.Dispose();
+        log.Stopped();
+    }
+
+    private T Service<T>()
+        where T : notnull => scope.ServiceProvider.GetRequiredService<T>();
+
+    private EffectRunner NewRunner(IEnumerable<IEventSource> sources)
+    {
+        var runner = new EffectRunner(
+            map,
+            options.Protocol,
+            log,
+            new FactLog(log, map),
+            wires.All,
+            ledger,
+            Service<CallerDesk>(),
+            Service<WishDesk>(),
+            () => MonotonicClock.Now,
+            stopping.Token
+        )
+        {
+            Post = Post,
+            Roster = Service<HandlerRoster>(),
+            Clocks = Service<PeerClocks>(),
+            Stamp = Service<PanicReportingTracker>().Stamp,
+            MapTaken = Follow,
+            Noted = Note,
+            Touched = feed.Touch,
+            Failed = Fail,
+        };
+        foreach (var source in sources)
+        {
+            runner.Add(source);
+        }
+
+        return runner;
+    }
+
+    private void Post(Input input)
+    {
+        if (input is Input.Released)
+        {
+            // The gateway tracks which reports are acked. Everything else means something to this core only.
+            gateway.Post(input);
+        }
+        else
+        {
+            loop.Post(input);
+        }
+    }
+
+    private void Note(Fact fact)
+    {
+        foreach (var observer in observers)
+        {
+            observer.Note(fact);
+        }
+    }
+
+    private void Follow(Effect.MapTaken taken)
+    {
+        wires.Follow(taken);
+        timing.Look();
+    }
+
+    private async Task<bool> MayRestartAsync(CancellationToken stop)
+    {
+        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        if (
+            status.StorageStalled is not null
+            || status.Book.Map.Newest is not { } newest
+            || !ledger.Reader.HasCommitted(newest.Index)
+        )
+        {
+            return false;
+        }
+
+        // What they do for a machine that is dead by now nobody would do again. But two rhythms in a cluster hide the next death, so this ends.
+        await Task.WhenAny(Service<HandlerRoster>().DrainAsync(), Task.Delay(HandlersEndWithin, stop))
+            .ConfigureAwait(false);
+        return true;
+    }
+
+    private void Fail(string reason) => failure.TrySetResult(reason);
+}

@@ -1,0 +1,61 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using ClusterRas.Fabric;
+using ClusterRas.Master;
+using ClusterRas.Protocol;
+using ClusterRas.Transport;
+using ClusterRas.Transport.Recording;
+
+namespace ClusterRas.Node;
+
+/// <summary>What a core starts from: the open ledger, and the topology, timing and addresses that follow from it.</summary>
+internal sealed record CoreState(
+    NodeOptions Options,
+    Ledger Ledger,
+    Life Life,
+    RunStart Start,
+    MapStatus Map,
+    FileStanding FileStanding,
+    ImmutableArray<HostPort> Listening
+)
+{
+    /// <summary>Opens the ledger. May wait some seconds for an address of this machine, unless <paramref name="stopped"/> completes.</summary>
+    /// <exception cref="LedgerException">The ledger cannot be used; the message says why and what to do.</exception>
+    public static CoreState Open(NodeOptions options, ILogger log, Task stopped)
+    {
+        var opening = Ledger.Open(new LedgerOptions { Folder = options.DataFolder }, LedgerWire.Codec);
+        log.LedgerOpened(opening);
+        var life = BootTag.Take(options.Boot, options.TagPath, opening.Ledger, log);
+        var identity = new NodeIdentity(options.Node.Id, life, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)))
+        {
+            SupportedFeatureLevel = FeatureLevels.Supported,
+        };
+        var start = new RunStart(
+            identity,
+            options.Topology,
+            options.Protocol,
+            opening.State,
+            MonotonicClock.Now,
+            Daemon.Version,
+            RunStart.ThisCore
+        );
+
+        // The state machine chooses between the file's topology and the ledger's, and the timing follows from that.
+        var trial = start.NewMachine();
+        options = options with { Protocol = TunedProtocol.Of(trial.Map.Topology) };
+        opening.Ledger.MakeRoomFor(options.Protocol.UnpersistedMax);
+        var listening = MapStart.Listen(log, options, trial.FileStanding, trial.Map, MapStart.IsHere, stopped.Wait);
+        return new CoreState(
+            options,
+            opening.Ledger,
+            life,
+            start with
+            {
+                Options = options.Protocol,
+            },
+            trial.Map,
+            trial.FileStanding,
+            listening
+        );
+    }
+}

@@ -1,0 +1,231 @@
+using ClusterRas.Protocol;
+using ClusterRas.Transport;
+
+namespace ClusterRas.Node;
+
+/// <summary>The one thread that calls <see cref="NodeMachine.Step"/>. Everything else posts to it.</summary>
+/// <remarks>What has arrived is taken before a timer that is due, so that a process that could not run for a while
+/// hears its peers before it judges their silence; windows are checked by the machine at every step.</remarks>
+internal sealed class NodeLoop : IDisposable
+{
+    /// <summary>Inputs that may wait. Beyond it frames of peers are dropped: they will be repeated, words would not.</summary>
+    private const int QueueMax = 65_536;
+
+    /// <summary>Inputs after which new entries leave at the latest, however many more wait.</summary>
+    private const int TogetherMax = 64;
+
+    private readonly NodeMachine machine;
+    private readonly Action<IReadOnlyList<Effect>> run;
+    private readonly Action<Exception> failed;
+    private readonly RunRecording? recording;
+    private readonly Lock gate = new();
+    private readonly AutoResetEvent wake = new(false);
+    private readonly Thread thread;
+    private readonly FloodGate[] floods;
+    private List<object> queue = [];
+    private List<object> batch = [];
+    private long framesShed;
+    private bool isWaiting;
+    private volatile bool isStopping;
+
+    /// <param name="machine">Touched by this loop alone from now on.</param>
+    /// <param name="run">Carries out the effects of one step, in order; must not wait.</param>
+    /// <param name="failed">Told when a step threw: a broken invariant, after which nothing may be said.</param>
+    /// <param name="recording">Shown each step before its effects are carried out; null: none.</param>
+    public NodeLoop(
+        NodeMachine machine,
+        Action<IReadOnlyList<Effect>> run,
+        Action<Exception> failed,
+        RunRecording? recording
+    )
+    {
+        this.recording = recording;
+        this.machine = machine;
+        this.run = run;
+        this.failed = failed;
+        thread = new Thread(Run) { Name = "node loop", IsBackground = true };
+        floods = [new FloodGate(EventKind.MemoryFault, Shed), new FloodGate(EventKind.LinkChange, Shed)];
+    }
+
+    /// <summary>Frames that were dropped because the queue was full.</summary>
+    public long FramesShed => Interlocked.Read(ref framesShed);
+
+    /// <summary>Begins to step.</summary>
+    public void Start() => thread.Start();
+
+    /// <summary>Puts an input in the queue; from any thread, never waits.</summary>
+    public void Post(Input input)
+    {
+        lock (gate)
+        {
+            if (queue.Count >= QueueMax && input is Input.Arrived)
+            {
+                framesShed++;
+                return;
+            }
+        }
+
+        Put(input);
+    }
+
+    /// <summary>Reads from the machine between two steps.</summary>
+    public Task<T> AskAsync<T>(Func<NodeMachine, Instant, T> question)
+    {
+        var answer = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Put((Action)(() => answer.TrySetResult(question(machine, MonotonicClock.Now))));
+        return answer.Task;
+    }
+
+    /// <summary>Ends in good order: the words that were caught are taken yet, since few sources show one again (L5). Waits for that.</summary>
+    /// <remarks>The event is left to the collector: whoever still posts must not find it gone, for the process may go on.</remarks>
+    public void Dispose()
+    {
+        isStopping = true;
+        wake.Set();
+        if (thread.IsAlive && Thread.CurrentThread != thread)
+        {
+            thread.Join();
+        }
+    }
+
+    private void Run()
+    {
+        var effects = new List<Effect>();
+        try
+        {
+            while (!isStopping)
+            {
+                TakeBatch();
+                var nextTurn = HoldFloodsBack();
+                for (var at = 0; at < batch.Count; at++)
+                {
+                    if (batch[at] is Input input)
+                    {
+                        var isFollowed = at + 1 < batch.Count && batch[at + 1] is Input && (at + 1) % TogetherMax != 0;
+                        Step(input, effects, isFollowed);
+                    }
+                    else
+                    {
+                        ((Action)batch[at])();
+                    }
+                }
+
+                batch.Clear();
+                var now = MonotonicClock.Now;
+                if (machine.NextWake <= now)
+                {
+                    Step(new Input.Woke(), effects, isFollowed: false);
+                }
+                else
+                {
+                    Wait(now, Instant.Min(machine.NextWake, nextTurn));
+                }
+            }
+
+            TakeBatch();
+            HoldFloodsBack();
+            foreach (var word in batch.OfType<Input.Raised>().Concat(floods.SelectMany(flood => flood.TakeLast())))
+            {
+                Step(word, effects, isFollowed: false);
+            }
+
+            // Those who asked may outlive this loop.
+            foreach (var question in batch.OfType<Action>())
+            {
+                question();
+            }
+        }
+#pragma warning disable CA1031 // Whatever broke, the process must end and say so: a half-done step is not to be trusted.
+        catch (Exception error)
+#pragma warning restore CA1031
+        {
+            failed(error);
+        }
+    }
+
+    private void Step(Input input, List<Effect> effects, bool isFollowed)
+    {
+        effects.Clear();
+        var now = MonotonicClock.Now;
+        try
+        {
+            machine.Step(now, input, effects, isFollowed);
+        }
+        catch (Exception broken)
+        {
+            recording?.Note(now, input, isFollowed, effects, Instant.Never, broken);
+            throw;
+        }
+
+        recording?.Note(now, input, isFollowed, effects, machine.NextWake, thrown: null);
+        run(effects);
+    }
+
+    /// <summary>Of many that come together the first one wakes the loop, which looks for more before it waits again.</summary>
+    private void Put(object item)
+    {
+        bool wasWaiting;
+        lock (gate)
+        {
+            queue.Add(item);
+            (wasWaiting, isWaiting) = (isWaiting, false);
+        }
+
+        if (wasWaiting)
+        {
+            wake.Set();
+        }
+    }
+
+    private void TakeBatch()
+    {
+        lock (gate)
+        {
+            (queue, batch) = (batch, queue);
+            isWaiting = false;
+        }
+    }
+
+    /// <summary>Takes out of the batch what must wait, and puts behind it what has waited enough.</summary>
+    /// <returns>When more has.</returns>
+    private Instant HoldFloodsBack()
+    {
+        var (now, nextTurn) = (MonotonicClock.Now, Instant.Never);
+        foreach (var flood in floods)
+        {
+            var kept = 0;
+            for (var at = 0; at < batch.Count; at++)
+            {
+                if (batch[at] is not Input.Raised word || !flood.TryHold(now, word))
+                {
+                    batch[kept++] = batch[at];
+                }
+            }
+
+            batch.RemoveRange(kept, batch.Count - kept);
+            batch.AddRange(flood.Take(now));
+            nextTurn = Instant.Min(nextTurn, flood.NextTurn);
+        }
+
+        return nextTurn;
+    }
+
+    private void Shed(ReportId word) => run([new Effect.Note(new Fact.OutboxShed(word))]);
+
+    private void Wait(Instant now, Instant until)
+    {
+        lock (gate)
+        {
+            if (queue.Count > 0)
+            {
+                return;
+            }
+
+            isWaiting = true;
+        }
+
+        // Rounded up: to wake a little late is harmless, to wake early costs a turn for nothing.
+        var wait = until == Instant.Never ? -1 : (int)Math.Max(0, Math.Ceiling((until - now).TotalMilliseconds));
+        wake.WaitOne(wait);
+    }
+}

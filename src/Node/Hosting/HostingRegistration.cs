@@ -1,0 +1,73 @@
+using System.Collections.Immutable;
+using System.Net;
+using ClusterRas.Console;
+using ClusterRas.Console.Door;
+using ClusterRas.Fabric;
+using ClusterRas.Transport.Grpc;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.Hosting.Systemd;
+
+namespace ClusterRas.Node;
+
+internal static class HostingRegistration
+{
+    /// <summary>Logging, signals, and READY and STOPPING for systemd when NOTIFY_SOCKET is set.</summary>
+    public static IServiceCollection AddProcessLifetime(
+        this IServiceCollection services,
+        StopSignal signal,
+        ILoggerFactory logs
+    ) =>
+        services
+            .AddSingleton(logs)
+            .AddSingleton(signal)
+            .AddSingleton(TimeProvider.System)
+            .AddSingleton<ProcessExit>()
+            // Not AddSystemd(), which does nothing unless it recognises systemd as the parent process.
+            .AddSingleton<ISystemdNotifier, SystemdNotifier>()
+            .AddSingleton<IHostLifetime, SystemdLifetime>()
+            // Kestrel must not wait for streams, which never end. Our services keep their own time limits.
+            .Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.Zero);
+
+    /// <summary>One TCP listener per DIE, shared by gRPC and the console.</summary>
+    public static void UseNodeListeners(
+        this IWebHostBuilder web,
+        ImmutableArray<HostPort> listening,
+        ILoggerFactory logs
+    )
+    {
+        web.UseKestrelCore();
+        web.UseSockets(sockets => sockets.SetForLinks(logs.CreateLogger("link")));
+        web.ConfigureKestrel(kestrel =>
+        {
+            kestrel.AddServerHeader = false;
+            kestrel.Limits.SetForLinks();
+            kestrel.Limits.MaxConcurrentConnections = ProcessLimits.ConnectionsPerAddress();
+            foreach (var address in listening)
+            {
+                kestrel.Listen(
+                    IPAddress.Parse(address.Host),
+                    address.Port,
+                    listen =>
+                    {
+                        listen.SetForLinks();
+                        listen.HandOver(kestrel.ApplicationServices.GetRequiredService<ConsoleHost>().Connections);
+                    }
+                );
+            }
+        });
+    }
+
+    /// <summary>Runs a task until the daemon stops, across restarts of the core. If it throws, the daemon exits with code 3.</summary>
+    public static IServiceCollection AddWorker(
+        this IServiceCollection services,
+        Func<IServiceProvider, CancellationToken, Task> run
+    ) =>
+        services.AddSingleton<IHostedService>(provider => new Worker(
+            stop => run(provider, stop),
+            provider.GetRequiredService<IHostApplicationLifetime>(),
+            provider.GetRequiredService<ProcessExit>()
+        ));
+
+    public static ILogger Logger(this IServiceProvider provider, string category) =>
+        provider.GetRequiredService<ILoggerFactory>().CreateLogger(category);
+}

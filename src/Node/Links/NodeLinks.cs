@@ -1,0 +1,35 @@
+using System.Collections.Immutable;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+using ClusterRas.Transport.Grpc;
+using ClusterRas.Transport.Urma;
+
+namespace ClusterRas.Node;
+
+/// <summary>Creates each core's transports, and holds what outlives them: the UDP sockets and the receivers of kernel messages.</summary>
+internal sealed class NodeLinks(NodeOptions options, CurrentMap map, ILoggerFactory logs) : IDisposable
+{
+    private readonly DatagramSockets sockets = new();
+    private volatile Wires? current;
+
+    /// <summary>Receives the datagrams of the kernel module.</summary>
+    public KernelDatagramReceiver? KernelDatagrams { get; set; }
+
+    /// <summary>Receives what sysSentry kernels send over URMA.</summary>
+    public Action<HeardMessage>? UrmaMessages { get; set; }
+
+    /// <summary>The newest core's transports. They refuse peers while that core is not running.</summary>
+    public Wires Current => current ?? throw new InvalidOperationException("No core is prepared.");
+
+    /// <summary>Says which transport carries a link; null: only one is configured.</summary>
+    public Func<LinkId, string>? Describe => options.Wires.Length == 1 ? null : link => Current.TellWire!(link);
+
+    public Wires Create(NodeOptions tuned, ImmutableArray<HostPort> listening)
+    {
+        var wires = new Wires(tuned, map, listening, sockets, KernelDatagrams, logs.CreateLogger("link"));
+        wires.Urma?.NodeMessageHeard = UrmaMessages;
+        return current = wires;
+    }
+
+    public void Dispose() => sockets.Dispose();
+}

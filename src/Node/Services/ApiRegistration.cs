@@ -1,0 +1,70 @@
+using ClusterRas.Master.Handlers;
+using ClusterRas.Transport.Grpc;
+using Grpc.Reflection;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Routing;
+
+namespace ClusterRas.Node.Services;
+
+internal static class ApiRegistration
+{
+    /// <summary>The Cluster and Events services, health checking and server reflection.</summary>
+    public static IServiceCollection AddGrpcApi(this IServiceCollection services)
+    {
+        services.AddGrpc(grpc =>
+        {
+            grpc.MaxReceiveMessageSize = GrpcTransport.MessageBytesMax;
+            grpc.CompressionProviders = [];
+            grpc.Interceptors.Add<FailureInterceptor>();
+        });
+        return services
+            .AddSingleton<FailureInterceptor>()
+            .AddSingleton(provider => new StatusView(
+                provider.GetRequiredService<CurrentMap>(),
+                Daemon.Version,
+                provider.GetRequiredService<NodeLinks>().Describe
+            ))
+            .AddSingleton(provider => new Drain(
+                provider.GetRequiredService<StatusFeed>(),
+                provider.GetRequiredService<WishDesk>(),
+                provider.GetRequiredService<CoreGateway>().Post,
+                provider.GetRequiredService<CurrentMap>().Name
+            ))
+            .AddSingleton<MapDoor>()
+            .AddSingleton<MuteDoor>()
+            .AddSingleton<RecoveryDoor>()
+            .AddSingleton<ClusterService>()
+            .AddSingleton(provider => new EventsService(
+                provider.GetRequiredService<NodeOptions>().Node.Id,
+                provider.GetRequiredService<CurrentMap>(),
+                provider.GetRequiredService<StatusView>(),
+                provider.GetRequiredService<WordDesk>(),
+                provider.GetRequiredService<WishDesk>(),
+                provider.GetRequiredService<HandlerRoster>(),
+                new SubscribedHandlers(TimeProvider.System),
+                provider.GetRequiredService<CoreGateway>().Post
+            ))
+            .AddSingleton<HealthService>()
+            .AddSingleton(_ => new ReflectionServiceImpl(Descriptors()))
+            .AddSingleton(_ => new ReflectionV1ServiceImpl(Descriptors()));
+    }
+
+    public static void MapGrpcApi(this IEndpointRouteBuilder routes)
+    {
+        routes.MapGrpcService<ClusterService>();
+        routes.MapGrpcService<EventsService>();
+        routes.MapGrpcService<LinkService>();
+        routes.MapGrpcService<HealthService>();
+        routes.MapGrpcService<ReflectionServiceImpl>();
+        routes.MapGrpcService<ReflectionV1ServiceImpl>();
+    }
+
+    // Listed rather than discovered at run time, so that NativeAOT keeps them.
+    private static Google.Protobuf.Reflection.ServiceDescriptor[] Descriptors() =>
+        [
+            Wire.V1.Cluster.Descriptor,
+            Wire.V1.Events.Descriptor,
+            Wire.V1.Link.Descriptor,
+            Grpc.Health.V1.Health.Descriptor,
+        ];
+}

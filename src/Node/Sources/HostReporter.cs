@@ -1,0 +1,32 @@
+using ClusterRas.Node.Services;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Sources;
+
+/// <summary>Passes the reports of host sources to the core.</summary>
+internal sealed class HostReporter(NodeOptions options, StatusFeed feed, WordDesk reports) : IHostReporter
+{
+    /// <inheritdoc />
+    public async Task<ReportDoor> OriginAsync(ReportDoor source, CancellationToken stop) =>
+        source.AtLevel((await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false)).Book.FeatureLevel);
+
+    /// <inheritdoc />
+    public async Task<bool> ReportAsync(HostReport report, CancellationToken stop)
+    {
+        var ending = await reports
+            .SayAsync(
+                report.Kind,
+                report.Origin,
+                options.Node.Id,
+                eid: null,
+                cna: null,
+                report.WindowMs,
+                report.Nonce,
+                DetailView.Text(report.Text),
+                stop,
+                new Instant(report.RaisedAtNs)
+            )
+            .ConfigureAwait(false);
+        return ending.Answer is { IsLate: false };
+    }
+}

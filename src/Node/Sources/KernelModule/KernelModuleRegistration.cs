@@ -1,0 +1,56 @@
+using System.Collections.Immutable;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Sources.KernelModule;
+
+internal static class KernelModuleRegistration
+{
+    /// <summary>The witness for other nodes' kernels and, if enabled, the arming of this node's module.</summary>
+    public static IServiceCollection AddKernelModule(
+        this IServiceCollection services,
+        NodeOptions options,
+        ImmutableArray<HostPort> listening
+    )
+    {
+        if (options.Sources.Contains(HostSource.Module))
+        {
+            services.AddWorker(
+                (provider, stop) =>
+                    new ModuleArmer(
+                        options.ClusterKeys[0],
+                        options.HostEvents,
+                        listening,
+                        provider.GetRequiredService<PanicReportingTracker>(),
+                        provider.GetRequiredService<StatusFeed>().ReadAsync,
+                        provider.Logger("source")
+                    ).RunAsync(stop)
+            );
+        }
+
+        return services
+            .AddSingleton(provider => new PanicReportingTracker(
+                options.Node.Id,
+                options.ClusterKeys,
+                () => provider.GetRequiredService<StatusFeed>().Touch()
+            ))
+            .AddSingleton<Func<PanicReportingStatus>>(provider =>
+                provider.GetRequiredService<PanicReportingTracker>().Status
+            )
+            .AddEventSource(NewWitness);
+    }
+
+    private static KernelWitness NewWitness(IServiceProvider provider, int number)
+    {
+        var witness = new KernelWitness(
+            number,
+            provider.GetRequiredService<Witness>(),
+            provider.GetRequiredService<CurrentMap>(),
+            provider.GetRequiredService<NodeOptions>().ClusterKeys,
+            provider.GetRequiredService<PanicReportingTracker>(),
+            provider.GetRequiredService<StatusFeed>().ReadAsync
+        );
+        provider.GetRequiredService<NodeLinks>().KernelDatagrams = witness.Receive;
+        return witness;
+    }
+}

@@ -1,0 +1,34 @@
+using ClusterRas.Console;
+using ClusterRas.Console.Stream;
+using ClusterRas.Console.View;
+
+namespace ClusterRas.Node;
+
+internal static class WebConsoleRegistration
+{
+    /// <summary>The web console and <c>/metrics</c>.</summary>
+    public static IServiceCollection AddWebConsole(this IServiceCollection services)
+    {
+        var moments = new Moments(TimeProvider.System);
+        return services
+            .AddSingleton(new CoreObserver(moments.Note))
+            .AddSingleton(provider =>
+            {
+                var feed = provider.GetRequiredService<StatusFeed>();
+                var source = new ConsoleSource(
+                    feed.ReadAsync,
+                    feed.ChangedAsync,
+                    Daemon.Version,
+                    provider.GetRequiredService<NodeLinks>().Describe,
+                    provider.GetRequiredService<PeerClocks>().AheadOfMs
+                );
+                return new ConsoleHost(
+                    source,
+                    moments,
+                    provider.GetRequiredService<CurrentMap>().Hosts,
+                    TimeProvider.System,
+                    provider.GetRequiredService<ILoggerFactory>()
+                );
+            });
+    }
+}

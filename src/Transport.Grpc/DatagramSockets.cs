@@ -1,0 +1,20 @@
+using Microsoft.Extensions.Logging;
+
+namespace ClusterRas.Transport.Grpc;
+
+/// <summary>Keeps a node's UDP sockets open from one <see cref="GrpcTransport"/> to the next, so that no kernel datagram is missed.</summary>
+/// <remarks>For one transport at a time. The first one's addresses and kernel datagram receiver stay in force.</remarks>
+public sealed class DatagramSockets : IDisposable
+{
+    private BeatDoors? doors;
+
+    /// <inheritdoc />
+    public void Dispose() => doors?.Dispose();
+
+    internal BeatDoors For(GrpcTransportOptions options, ILogger log)
+    {
+        doors ??= new BeatDoors(options, log);
+        doors.Gather = options.BeatsGather;
+        return doors;
+    }
+}
