@@ -6,7 +6,10 @@ root=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 usage() {
     cat <<'USAGE'
 usage: ./x build            build everything, Release, warnings are errors
-       ./x test [part...]   build, run the test projects (those whose name has one of the parts)
+       ./x test             unit tests and a short pass with real daemons
+       ./x test --all       those and the rest: simulator, transports, browser, NativeAOT daemons; --rest: only the rest
+       ./x test --long      long runs: 100 failovers, full outboxes, a console with 10,000 incidents
+       ./x test PART...     all tests of the projects whose name contains a PART
        ./x demo [options]   sixteen real nodes on this machine; --kernel: a real Linux guest panics and is acked
        ./x e2e SUITE [...]  end-to-end tests with QEMU guests (tests/e2e/README.md; --help)
        ./x chaos [options]  sixteen real nodes whose links are cut while nodes panic (docs/chaos.md; --help)
@@ -19,7 +22,8 @@ usage: ./x build            build everything, Release, warnings are errors
        ./x mutants [options] slips of the hand in src/Protocol, drawn by seed: which ones no test and no oracle notices
        ./x reach [options]  which lines of src/Protocol the default sweep, or one with these options, never runs
        ./x native           build the native parts and run their own tests: under sanitizers, and for aarch64
-       ./x check            what a change must pass: format, words, build, test
+       ./x lint             formatting, machine-specific paths, ShellCheck, ESLint and tsc
+       ./x check            lint, then test --all
        ./x format           write C# as it is written here
 USAGE
 }
@@ -156,14 +160,19 @@ fetch_page_packages() {
 unprofiled=(env DOTNET_TieredPGO=0)
 
 build_errors=artifacts/build-errors.log
+# build [PROJECT-NAME...]: these and what they reference; without names, everything.
 # The compiler server is this build's own (it halves the time) and ends with its group; no node is kept either.
 build() {
-    local status
+    local status solution=ClusterRas.sln
     find_dotnet
     [ "${X_BUILT:-}" != "$root" ] || return 0 # by .ci/run, in which nothing changes
     lock
     fetch_page_packages
-    run 1200 "${unprofiled[@]}" "$DOTNET" build ClusterRas.sln -c Release -nologo -v q -clp:NoSummary -tl:off -nodeReuse:false \
+    if [ $# -gt 0 ]; then
+        solution=artifacts/selected.slnf
+        solution_filter ClusterRas.AbiHeader "$@" >"$solution" # native/build runs the first
+    fi
+    run 1200 "${unprofiled[@]}" "$DOTNET" build "$solution" -c Release -nologo -v q -clp:NoSummary -tl:off -nodeReuse:false \
         -p:UseSharedCompilation=true "-p:SharedCompilationId=clusterras-$$" \
         "-flp:ErrorsOnly;NoSummary;LogFile=$build_errors"
     status=$?
@@ -171,6 +180,13 @@ build() {
     rm -f "/tmp/clusterras-$$" # the server was ended with its group, and its socket stays
     unlock
     return "$status"
+}
+
+solution_filter() {
+    awk -F'"' -v names=" $* " '
+        BEGIN { printf "{\"solution\": {\"path\": \"../ClusterRas.sln\", \"projects\": [" }
+        /^Project\(/ && index(names, " " $4 " ") { gsub(/\\/, "/", $6); printf "%s\"%s\"", comma, $6; comma = ", " }
+        END { print "]}}" }' ClusterRas.sln
 }
 
 # Native parts need a C compiler; where there is none and none can be had, they are left out, and what needs them says so.
@@ -210,22 +226,8 @@ compile_ahead() {
 
 # Builds only what the guest tests run: their driver, rasctl and the NativeAOT rasd.
 build_e2e() {
-    local project status=0 needed=(tests/e2e)
     find_sqlite
-    find_dotnet
-    run 900 tests/e2e/prepare tools || return # includes the linker that NativeAOT needs
-    if [ "${X_BUILT:-}" != "$root" ]; then
-        [ -n "${CLUSTERRAS_RASCTL:-}" ] || needed+=(src/Ctl)
-        lock
-        fetch_page_packages
-        for project in "${needed[@]}"; do
-            run 1200 "${unprofiled[@]}" "$DOTNET" build "$project" -c Release -nologo -v q -clp:NoSummary -tl:off -nodeReuse:false \
-                -p:UseSharedCompilation=true "-p:SharedCompilationId=clusterras-$$" || { status=$?; break; }
-        done
-        rm -f "/tmp/clusterras-$$"
-        unlock
-    fi
-    [ "$status" = 0 ] && compile_ahead
+    run 900 tests/e2e/prepare tools && build ClusterRas.E2e ClusterRas.Ctl && compile_ahead
 }
 
 # projects FOLDER: "name path" of each project of the solution below it.
@@ -250,9 +252,10 @@ finish() {
 
 # One test project; its own report says what ran. Exit 8 of the runner: nothing ran, or everything was skipped.
 test_project() {
-    local name=$1 limit=$2 status p f s line
+    local name=$1 limit=$2 status p f s line filter
     local report=$reports/$name.xml
-    run "$limit" "$(program "$name")" --no-progress --no-ansi \
+    mapfile -t filter < <(filter_of "$name")
+    run "$limit" "$(program "$name")" "${filter[@]}" --no-progress --no-ansi \
         --report-xunit --report-xunit-filename "$name.xml" --results-directory "$reports"
     status=$?
     case $status in 124 | 137) fault "$name: did not end within $limit s"; return ;; esac
@@ -321,22 +324,45 @@ beside() {
     [ -n "$counted" ] || fault "$work: ended before it had counted"
 }
 
-# They take 6 to 11 minutes, and a shared machine may run at half its speed for all that time: the limits are there for what hangs (ADR 49).
-project_seconds=720 all_seconds=1440
+# The part of the tests that runs (quick, rest, all or long), and the projects that have tests in it.
+scope=all selected=()
+quick_daemon_tests=('*.PanicTests' '*.KernelWitnessTests' '*.ReportTests' '*.ExecutableHandlerTests')
+
+in_scope() {
+    case $scope:$1 in
+        all:* | *.Daemon.Tests | long:*.Browser.Tests) ;;
+        *.Simulation.Tests | *.Transport.Tests | *.Browser.Tests) [ "$scope" = rest ] ;;
+        *) [ "$scope" = quick ] ;;
+    esac
+}
+
+# filter_of PROJECT-NAME: the runner's arguments for this scope, one per line.
+filter_of() {
+    case $scope:$1 in
+        quick:*.Daemon.Tests) printf '%s\n' --filter-class "${quick_daemon_tests[@]}" ;;
+        rest:*.Daemon.Tests) printf '%s\n' --filter-not-class "${quick_daemon_tests[@]}" ;;
+        long:*.Daemon.Tests) printf '%s\n' --filter-class '*.KilledMasterTests' '*.MixedWiresTests' '*.BacklogTests' ;;
+        long:*.Browser.Tests) printf '%s\n' --explicit only ;;
+    esac
+}
+
+# These limits only catch a hang: a shared machine may run at half its speed.
+project_seconds=1200 all_seconds=2400
 run_tests() {
     local name ends=$((SECONDS + all_seconds)) clockless=() of_daemons=() others=()
     reports=$(mktemp -d "$root/artifacts/test.XXXXXX")
-    while read -r name _; do
-        [[ $name == *.Tests ]] || continue
-        wanted "$name" "$@" || continue
+    for name in "${selected[@]}"; do
         case $name in
             *.Fabric.Tests | *.Protocol.Tests | *.Simulation.Tests) clockless+=("$name") ;;
             *.Daemon.Tests | *.Browser.Tests) of_daemons+=("$name") ;;
             *) others+=("$name") ;;
         esac
-    done < <(projects tests)
-    [ -n "${clockless[*]}${of_daemons[*]}${others[*]}" ] || fault "no test project${1:+ with $* in its name}"
-    if wanted ClusterRas.Daemon.Tests "$@"; then
+    done
+    if [ "$scope" = quick ]; then
+        beside test_clockless "${others[@]}" "${of_daemons[@]}"
+        return
+    fi
+    if [[ ${of_daemons[*]} == *ClusterRas.Daemon.Tests* ]]; then
         beside compile_ahead "${others[@]}"
         [ ! -x artifacts/rasd/rasd ] || export CLUSTERRAS_RASD=${CLUSTERRAS_RASD:-$root/artifacts/rasd/rasd}
     else
@@ -357,21 +383,25 @@ wanted() {
 
 # What tests run besides .NET; without it they are skipped, and say so.
 find_test_tools() {
-    local name projects=()
-    while read -r name _; do
-        [[ $name == *.Tests ]] && wanted "$name" "$@" && projects+=("$name")
-    done < <(projects tests)
     lock
-    run 300 build/install-test-tools "${projects[@]}" || say "build/install-test-tools failed: tests that need what is missing are skipped"
+    run 300 build/install-test-tools "${selected[@]}" || say "build/install-test-tools failed: tests that need what is missing are skipped"
     unlock
 }
 
 build_and_test() {
+    local name needed=()
     find_sqlite
     find_dotnet
-    find_test_tools "$@" # before the build, since npm is one of them, and brings what the page is built with
-    if build; then
-        run_tests "$@"
+    while read -r name _; do
+        [[ $name == *.Tests ]] && in_scope "$name" && wanted "$name" "$@" && selected+=("$name")
+    done < <(projects tests)
+    [ "${#selected[@]}" -gt 0 ] || { fault "no test project${1:+ with $* in its name}"; return; }
+    # A full run also proves that the benchmarks and tools compile.
+    case $scope:$# in all:0 | rest:0) ;; *) needed=("${selected[@]}") ;; esac
+    [ "$scope" != long ] || export CLUSTERRAS_SLOW=1
+    find_test_tools # before the build, since npm is one of them, and brings what the page is built with
+    if build "${needed[@]}"; then
+        run_tests
     else
         fault "build: $(head -n 1 "$build_errors" 2>/dev/null)"
     fi
@@ -390,7 +420,7 @@ words() {
     git rev-parse --git-dir >/dev/null && ! git grep -nIE "$pattern"
 }
 
-check() {
+lint() {
     local found
     find_dotnet
     mkdir -p "$root/artifacts"
@@ -401,7 +431,7 @@ check() {
         printf '%s\n' "$found"
         fault "words: names one machine: ${found%%$'\n'*}"
     fi
-    build_and_test
+    if run 600 build/lint/run; then add 1 0 0; else fault "linters: build/lint/run shows the findings"; fi
 }
 
 # --- verbs ----------------------------------------------------------------------------------------------------------
@@ -424,9 +454,17 @@ case " $* " in *" -h "* | *" --help "*)
 esac
 case $verb in
     build) build ;;
-    test) build_and_test "$@"; finish ;;
+    test)
+        case ${1:-} in
+            '') scope=quick ;;
+            --all | --rest | --long) scope=${1#--} && shift ;;
+            -*) usage >&2 && exit 2 ;;
+        esac
+        build_and_test "$@"
+        finish ;;
     native) build && exec native/test ;;
-    check) check; finish ;;
+    lint) lint; finish ;;
+    check) lint; build_and_test; finish ;;
     format) find_dotnet; formatted format ;;
     e2e)
         [ $# -gt 0 ] || exec tests/e2e/run
@@ -437,7 +475,9 @@ case $verb in
             exit
         fi
         find_sqlite
-        build && compile_ahead && exec demo/run "$@" ;;
+        build ClusterRas.Demo ClusterRas.Ctl && compile_ahead || exit
+        [ -n "${CLUSTERRAS_RASD:-}" ] || build ClusterRas.Node || exit
+        exec demo/run "$@" ;;
     chaos)
         find_sqlite
         build && compile_ahead && exec tests/chaos/run "$@" ;;

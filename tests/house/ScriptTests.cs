@@ -89,22 +89,23 @@ public sealed class ScriptTests : IDisposable
         var (exitCode, output, _) = script.RunCi();
 
         exitCode.ShouldBe(1);
-        var end = output[output.LastIndexOf("\nFAILED check: exit code 1\n", StringComparison.Ordinal)..];
+        var end = output[output.LastIndexOf("\nFAILED test: exit code 1\n", StringComparison.Ordinal)..];
         end.ShouldStartWith(
             """
 
-            FAILED check: exit code 1
-            FAILED check: words: names one machine: fatal: not a git repository (or any of the parent directories): .git
-            FAILED check: Bad.Tests: House.Door: InvalidOperationException : hinge
-            FAILED check: Bad.Tests: House.Door.Opens(key: "a<b"): door should be open but was shut
-            FAILED check: Bad.Tests: House.Door.Shuts the door shuts: no message
-            FAILED check: Crash.Tests: ended with exit code 134 and no report
-            FAILED 100 killed masters, 1,000 words on mixed wires, full outboxes: exit code 127
-                100 killed masters, 1,000 words on mixed wires, full outboxes: 
+            FAILED test: exit code 1
+            FAILED test: Bad.Tests: House.Door: InvalidOperationException : hinge
+            FAILED test: Bad.Tests: House.Door.Opens(key: "a<b"): door should be open but was shut
+            FAILED test: Bad.Tests: House.Door.Shuts the door shuts: no message
+            FAILED test: Crash.Tests: ended with exit code 134 and no report
+            FAILED test --rest: exit code 1
+            FAILED test --rest: no test project
+            FAILED native: exit code 127
+                native: 
             """.TrimEnd()
         );
         end.ShouldContain("\nFAILED chaos: exit code 127\n");
-        end.ShouldEndWith("No such file or directory\n4 passed, 11 failed, 0 skipped\n");
+        end.ShouldEndWith("No such file or directory\n4 passed, 16 failed, 0 skipped\n");
     }
 
     [Fact]
@@ -114,7 +115,7 @@ public sealed class ScriptTests : IDisposable
         script.AddTests("Any.Simulation.Tests", Meet("lives", "daemons") + Report(passed: 2));
         script.AddTests("Any.Daemon.Tests", Meet("daemons", "lives") + Report(passed: 1));
 
-        var (exitCode, output, _) = script.Run("test");
+        var (exitCode, output, _) = script.Run("test", "--all");
 
         output.ShouldEndWith("\n3 passed, 0 failed, 0 skipped\n");
         exitCode.ShouldBe(0);
@@ -147,7 +148,7 @@ public sealed class ScriptTests : IDisposable
         script.AddTests("Any.Simulation.Tests", "exit 139");
         script.AddTests("Any.Daemon.Tests", Report(passed: 100));
 
-        var (exitCode, output, _) = script.Run("test");
+        var (exitCode, output, _) = script.Run("test", "--all");
 
         exitCode.ShouldBe(1);
         output.ShouldEndWith(
@@ -169,7 +170,7 @@ public sealed class ScriptTests : IDisposable
         script.AddTests("Any.Simulation.Tests", "read -r _ _ _ shell _ </proc/$PPID/stat; kill -KILL $shell");
         script.AddTests("Any.Daemon.Tests", Report(passed: 1));
 
-        script.Run("test").Output.ShouldEndWith("ended before it had counted\n1 passed, 1 failed, 0 skipped\n");
+        script.Run("test", "--all").Output.ShouldEndWith("ended before it had counted\n1 passed, 1 failed, 0 skipped\n");
     }
 
     [Fact]
@@ -195,6 +196,24 @@ public sealed class ScriptTests : IDisposable
         var (exitCode, output, _) = script.Run("test", "nothing");
         exitCode.ShouldBe(1);
         output.ShouldEndWith("\n0 passed, 1 failed, 0 skipped\n");
+    }
+
+    [Fact]
+    public void Test_QuickAndRest_RunEveryTestOnce()
+    {
+        script.AddDotnet("10.0.401");
+        script.AddTests("Any.Options.Tests", Report(passed: 1));
+        script.AddTests("Any.Simulation.Tests", Report(passed: 10));
+        script.AddTests("Any.Daemon.Tests", Report(passed: 100));
+
+        var (quick, rest) = (script.Run("test").Output, script.Run("test", "--rest").Output);
+
+        quick.ShouldEndWith("\n101 passed, 0 failed, 0 skipped\n");
+        rest.ShouldEndWith("\n110 passed, 0 failed, 0 skipped\n");
+        Classes(rest, "--filter-not-class").ShouldBe(Classes(quick, "--filter-class"));
+        script.Run("test", "--all").Output.ShouldNotContain("--filter");
+
+        static string Classes(string output, string option) => output.Split(option)[1].Split("--")[0];
     }
 
     private const string FailedReport = """
