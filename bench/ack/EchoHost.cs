@@ -2,7 +2,6 @@ using System.Net;
 using ClusterRas.Transport.Grpc;
 using ClusterRas.Wire.V1;
 using Grpc.Core;
-using Grpc.Net.Client;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -45,7 +44,7 @@ internal sealed class EchoService(string? next) : Link.LinkBase
         ServerCallContext context
     )
     {
-        using var channel = next is null ? null : GrpcChannel.ForAddress($"http://{next}");
+        using var channel = next is null ? null : Wire.DirectChannel.ForAddress($"http://{next}");
         using var onward = channel is null ? null : new Link.LinkClient(channel).Open(cancellationToken: default);
         while (await requestStream.MoveNext(context.CancellationToken))
         {

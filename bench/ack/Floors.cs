@@ -5,7 +5,6 @@ using ClusterRas.Master.Sqlite;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
 using Google.Protobuf;
-using Grpc.Net.Client;
 using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.AckBench;
@@ -42,7 +41,7 @@ internal sealed record Floors(Quantiles RoundTrip, Quantiles Chained, Quantiles 
 
     private static async Task<Quantiles> PingAsync(string to, CancellationToken stop)
     {
-        using var channel = GrpcChannel.ForAddress($"http://{to}");
+        using var channel = Wire.DirectChannel.ForAddress($"http://{to}");
         using var call = new V1.Link.LinkClient(channel).Open(cancellationToken: stop);
         var frame = new V1.LinkFrame { Frame = FrameCodec.ToWire(ReportFrame(), MonotonicClock.Now) };
         var lasted = new List<long>();

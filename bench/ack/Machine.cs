@@ -23,7 +23,7 @@ internal sealed class Machine : IDisposable
         folder = Path.Combine(home, node.Name);
         Directory.CreateDirectory(folder);
         Device = new DeviceDoor(Path.Combine(folder, "sentry"));
-        channel = GrpcChannel.ForAddress($"http://{node.Dies[0].Grpc}");
+        channel = Wire.DirectChannel.ForAddress($"http://{node.Dies[0].Grpc}");
         cluster = new Cluster.ClusterClient(channel);
         Calls = new CallDoor(channel);
     }

@@ -170,7 +170,9 @@ public sealed class ScriptTests : IDisposable
         script.AddTests("Any.Simulation.Tests", "read -r _ _ _ shell _ </proc/$PPID/stat; kill -KILL $shell");
         script.AddTests("Any.Daemon.Tests", Report(passed: 1));
 
-        script.Run("test", "--all").Output.ShouldEndWith("ended before it had counted\n1 passed, 1 failed, 0 skipped\n");
+        script
+            .Run("test", "--all")
+            .Output.ShouldEndWith("ended before it had counted\n1 passed, 1 failed, 0 skipped\n");
     }
 
     [Fact]

@@ -6,7 +6,7 @@ namespace ClusterRas.Beds;
 
 /// <summary>One network namespace for each node; the program's own is the switch, with one bridge for each DIE.</summary>
 /// <remarks>
-/// Works without root inside the namespaces that <c>beds/stage.sh</c> enters, and is gone when they are. Nodes are files
+/// Works without root inside the namespaces that <c>tests/beds/stage.sh</c> enters, and is gone when they are. Nodes are files
 /// under the home folder and not names of <c>ip netns</c>, which would want to own /run.
 /// </remarks>
 public sealed class NamespaceBed(string home, int? hostPid) : Bed

@@ -16,7 +16,7 @@ public sealed class NodeDoor : IDisposable
     public NodeDoor(TopologyNode node)
     {
         number = node.Id.Value + 1;
-        channels = [.. node.Dies.Select(die => GrpcChannel.ForAddress($"http://{die.Grpc}"))];
+        channels = [.. node.Dies.Select(die => Wire.DirectChannel.ForAddress($"http://{die.Grpc}"))];
     }
 
     /// <summary>One service for each rail.</summary>
