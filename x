@@ -7,7 +7,7 @@ usage() {
     cat <<'USAGE'
 usage: ./x build            build everything, Release, warnings are errors
        ./x test             unit tests and a short pass with real daemons
-       ./x test --all       those and the rest: simulator, transports, browser, NativeAOT daemons; --rest: only the rest
+       ./x test --all       those and the rest: simulator, power cuts, transports, browser, NativeAOT daemons; --rest: only the rest
        ./x test --long      long runs: 100 failovers, full outboxes, a console with 10,000 incidents
        ./x test PART...     all tests of the projects whose name contains a PART
        ./x demo [options]   sixteen real nodes on this machine; --kernel: a real Linux guest panics and is acked
@@ -326,11 +326,11 @@ beside() {
 
 # The part of the tests that runs (quick, rest, all or long), and the projects that have tests in it.
 scope=all selected=()
-quick_daemon_tests=('*.PanicTests' '*.KernelWitnessTests' '*.ReportTests' '*.ExecutableHandlerTests')
+quick_daemon_tests=('*.PanicTests')
 
 in_scope() {
     case $scope:$1 in
-        all:* | *.Daemon.Tests | long:*.Browser.Tests) ;;
+        all:* | *.Daemon.Tests | rest:*.Master.Tests | long:*.Browser.Tests) ;;
         *.Simulation.Tests | *.Transport.Tests | *.Browser.Tests) [ "$scope" = rest ] ;;
         *) [ "$scope" = quick ] ;;
     esac
@@ -341,6 +341,8 @@ filter_of() {
     case $scope:$1 in
         quick:*.Daemon.Tests) printf '%s\n' --filter-class "${quick_daemon_tests[@]}" ;;
         rest:*.Daemon.Tests) printf '%s\n' --filter-not-class "${quick_daemon_tests[@]}" ;;
+        quick:*.Master.Tests) printf '%s\n' --filter-not-namespace '*.Crash' ;;
+        rest:*.Master.Tests) printf '%s\n' --filter-namespace '*.Crash' ;;
         long:*.Daemon.Tests) printf '%s\n' --filter-class '*.KilledMasterTests' '*.MixedWiresTests' '*.BacklogTests' ;;
         long:*.Browser.Tests) printf '%s\n' --explicit only ;;
     esac
