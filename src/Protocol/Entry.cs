@@ -2,8 +2,12 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>One entry of the replicated log. Holds no clock readings: it is the same bytes on every disk.</summary>
-public sealed record Entry(LogIndex Index, Term Term, EntryPayload Payload);
+/// <summary>One entry of the replicated log. It is the same bytes on every disk.</summary>
+public sealed record Entry(LogIndex Index, Term Term, EntryPayload Payload)
+{
+    /// <summary>The master's wall clock at the append, for display only; null below <see cref="FeatureLevels.EntryTimes"/>.</summary>
+    public long? UnixMs { get; init; }
+}
 
 /// <summary>What an entry says. Entries of a newer version are kept as <see cref="Unknown"/> and passed on.</summary>
 public abstract record EntryPayload

@@ -9,8 +9,11 @@ public static class FeatureLevels
     /// <summary>Reports name the kernel module, logind or the kernel log as their origin.</summary>
     public const int HostOrigins = 2;
 
+    /// <summary>Entries carry the master's wall clock.</summary>
+    public const int EntryTimes = 3;
+
     /// <summary>The highest level that this build supports.</summary>
-    public const int Supported = HostOrigins;
+    public const int Supported = EntryTimes;
 
     /// <summary>The origin to record at a cluster level: itself, or the one that every release accepts.</summary>
     public static ReportDoor AtLevel(this ReportDoor origin, int level) =>

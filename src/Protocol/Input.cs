@@ -29,6 +29,10 @@ public abstract record Input
     /// <summary>The instant asked for by <c>NextWake</c> has come.</summary>
     public sealed record Woke : Input;
 
+    /// <summary>The wall clock was read for the first time, or has been set. It dates entries and decides nothing.</summary>
+    /// <param name="OffsetMs">Unix time minus the monotonic clock.</param>
+    public sealed record WallClockSet(long OffsetMs) : Input;
+
     /// <summary>A frame of a peer.</summary>
     public sealed record Arrived(LinkId Link, Frame Frame) : Input;
 

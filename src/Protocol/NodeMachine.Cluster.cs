@@ -13,7 +13,7 @@ public sealed partial class NodeMachine
         foreach (var entry in entries)
         {
             var before = book;
-            book = book.Apply(entry, outlet.Now);
+            book = book.Apply(entryClock.WithEstimate(entry, raft.Term, raft.IsLeader, outlet.Now), outlet.Now);
             outlet.Note(new Fact.EntryCommitted(entry));
             foreach (var over in book.ClosedBy(entry, before))
             {
@@ -68,23 +68,10 @@ public sealed partial class NodeMachine
         master.Forget(book, [.. book.Incidents.Values.Where(incident => !kept.Incidents.ContainsKey(incident.Id))]);
         book = kept;
         raft.Compact(entry =>
-            retained.Contains(entry.Index) || (IncidentOf(entry) is { } id && kept.Incidents.ContainsKey(id))
+            retained.Contains(entry.Index)
+            || (IncidentBook.IncidentOf(entry) is { } id && kept.Incidents.ContainsKey(id))
         );
     }
-
-    private static IncidentId? IncidentOf(Entry entry) =>
-        entry.Payload switch
-        {
-            EntryPayload.Opened => new IncidentId(entry.Index),
-            EntryPayload.Reported reported => reported.Incident,
-            EntryPayload.Answered answered => answered.Incident,
-            EntryPayload.Released released => released.Incident,
-            EntryPayload.FellSilent silent => silent.Incident,
-            EntryPayload.SilenceSeen seen => seen.Incident,
-            EntryPayload.Closed closed => closed.Incident,
-            EntryPayload.Notified notified => notified.Incident,
-            _ => null,
-        };
 
     private void OnHandlersPresent(EquatableArray<string> names)
     {

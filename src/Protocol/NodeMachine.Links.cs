@@ -271,6 +271,14 @@ public sealed partial class NodeMachine
             case Message.HandlerAnswer answer:
                 master.OnHandlerAnswer(from, answer);
                 break;
+            case Message.AppendEntries append:
+                raft.OnMessage(from, message);
+                if (append.Term == raft.Term)
+                {
+                    entryClock.NoteMasterCommit(append.CommitIndex, outlet.Now - append.Held);
+                }
+
+                break;
             case Message.AppendEntriesReply:
                 raft.OnMessage(from, message);
                 keeper.OnReply();

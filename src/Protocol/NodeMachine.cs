@@ -36,6 +36,7 @@ public sealed partial class NodeMachine
     private readonly RaftMachine raft;
     private readonly ReporterMachine reporter;
     private readonly ReportFrames frames = new();
+    private readonly EntryClock entryClock = new();
     private readonly MasterMachine master;
     private readonly GroupKeeper keeper;
     private readonly FeatureLevelGate features;
@@ -84,6 +85,7 @@ public sealed partial class NodeMachine
             IsHeardInTime = node => links.IsHeardInTime(outlet.Now, node),
             IsLost = voter => book.Group.IsLost(voter),
             NameOf = Name,
+            EntryTime = () => book.FeatureLevel >= FeatureLevels.EntryTimes ? entryClock.UnixMs(outlet.Now) : null,
             IsStopping = node => book.Group.IsStopping(node) || !map.Has(node),
             IsDiskStalled = () => storageStalled is not null,
             Appended = entry => master!.OnAppended(entry),
@@ -216,6 +218,9 @@ public sealed partial class NodeMachine
         {
             case Input.Woke:
                 OnWoke();
+                break;
+            case Input.WallClockSet clock:
+                entryClock.OffsetMs = clock.OffsetMs;
                 break;
             case Input.Arrived arrived:
                 OnArrived(arrived);

@@ -21,7 +21,7 @@ namespace ClusterRas.Master;
 /// <param name="CloseReason">A <see cref="Protocol.CloseReason"/>, or <c>WhileAway</c>: it ended while this node was
 /// not there and how is no longer told; empty: open.</param>
 /// <param name="ClosedBy">Who closed it; empty: the protocol.</param>
-/// <param name="WrittenUtc">This node's wall clock when it learned of the incident, ISO 8601. Not the time of the
+/// <param name="WrittenUtc">The entry's time, or else when this node learned of the incident, ISO 8601. Not the time of the
 /// death.</param>
 public sealed record IncidentRow(
     IncidentId Id,

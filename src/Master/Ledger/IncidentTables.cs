@@ -148,7 +148,12 @@ internal sealed class IncidentTables(SqliteConnection connection, int incidentsM
             .Bind(9, nameof(Verdict.Recorded))
             .Bind(10, opened.LeftMs)
             .Bind(11, string.Join(',', opened.Handlers.Select(handler => handler.Name)))
-            .Bind(12, LedgerSchema.Spell(clock.GetUtcNow()))
+            .Bind(
+                12,
+                LedgerSchema.Spell(
+                    entry.UnixMs is { } time ? DateTimeOffset.FromUnixTimeMilliseconds(time) : clock.GetUtcNow()
+                )
+            )
             .Run();
         incidents++;
         if (opened.Words is { } words)

@@ -15,4 +15,20 @@ public sealed record LedgerCodec(
     Func<byte[], EntryPayload> ReadPayload,
     Func<StoredReport, byte[]> WriteReport,
     Func<byte[], StoredReport> ReadReport
-);
+)
+{
+    /// <summary>Writes a payload with its entry's time; null: times are not stored.</summary>
+    public Func<EntryPayload, long?, byte[]>? WriteDated { get; init; }
+
+    /// <summary>The reverse; null: times are not read.</summary>
+    public Func<byte[], (EntryPayload Payload, long? UnixMs)>? ReadDated { get; init; }
+
+    internal byte[] Write(Entry entry) =>
+        WriteDated?.Invoke(entry.Payload, entry.UnixMs) ?? WritePayload(entry.Payload);
+
+    internal Entry Read(LogIndex index, Term term, byte[] bytes)
+    {
+        var (payload, unixMs) = ReadDated?.Invoke(bytes) ?? (ReadPayload(bytes), null);
+        return new Entry(index, term, payload) { UnixMs = unixMs };
+    }
+}

@@ -198,7 +198,7 @@ internal sealed class LedgerExam(SqliteConnection connection, LedgerCodec codec)
     }
 
     private Entry Decode(LogIndex index, Term term, byte[] payload) =>
-        new(index, term, Decode(() => codec.ReadPayload(payload), $"Entry {index}"));
+        Decode(() => codec.Read(index, term, payload), $"Entry {index}");
 
     /// <summary>The codec is the caller's, so any exception may come out of it.</summary>
     private static T Decode<T>(Func<T> decode, string what)

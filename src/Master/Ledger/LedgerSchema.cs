@@ -82,7 +82,7 @@ internal static class LedgerSchema
             closed_index INTEGER,
             close_reason TEXT,
             closed_by TEXT,
-            written_utc TEXT NOT NULL       -- this node's clock when this row was made
+            written_utc TEXT NOT NULL       -- the entry's time; without one, when this row was made
         ) STRICT;
         CREATE INDEX incidents_closed ON incidents(id) WHERE state = 'closed';
         CREATE TABLE reports(

@@ -133,7 +133,7 @@ internal sealed class LogTables(SqliteConnection connection, LedgerCodec codec)
             throw new LedgerException($"Entry {entry.Index} cannot follow entry {at.LastIndex}.");
         }
 
-        var payload = codec.WritePayload(entry.Payload);
+        var payload = codec.Write(entry);
         var chain = at.Chain.Then(entry.Index, entry.Term, payload);
         connection
             .Statement("INSERT INTO entries VALUES(?1, ?2, ?3, ?4, ?5)")
@@ -158,7 +158,7 @@ internal sealed class LogTables(SqliteConnection connection, LedgerCodec codec)
         var content = ChainHash.Start;
         foreach (var entry in snapshot.Entries)
         {
-            var payload = codec.WritePayload(entry.Payload);
+            var payload = codec.Write(entry);
             content = content.Then(entry.Index, entry.Term, payload);
             connection
                 .Statement("INSERT INTO snapshot_entries VALUES(?1, ?2, ?3, ?4)")

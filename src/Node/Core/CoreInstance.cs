@@ -67,7 +67,10 @@ internal sealed class CoreInstance : IAsyncDisposable
             NewRunner(sources).Run,
             error => Fail($"a rule was broken: {error}"),
             recording
-        );
+        )
+        {
+            WallClock = new WallClockWatch(TimeProvider.System, () => MonotonicClock.Now),
+        };
         logStarted = () =>
         {
             log.Started(

@@ -50,6 +50,9 @@ internal sealed class NodeLoop : IDisposable
     /// <summary>Frames that were dropped because the queue was full.</summary>
     public long FramesShed => Interlocked.Read(ref framesShed);
 
+    /// <summary>Null: entries are not dated.</summary>
+    public WallClockWatch? WallClock { get; init; }
+
     /// <summary>Begins to step.</summary>
     public void Start() => thread.Start();
 
@@ -96,6 +99,11 @@ internal sealed class NodeLoop : IDisposable
             while (!isStopping)
             {
                 TakeBatch();
+                if (WallClock?.Poll() is { } clockSet)
+                {
+                    batch.Insert(0, clockSet);
+                }
+
                 var nextTurn = HoldFloodsBack();
                 for (var at = 0; at < batch.Count; at++)
                 {

@@ -53,7 +53,7 @@ internal static class ActView
             case EntryPayload.Closed closed:
                 shown.Kind = V1.ActKind.Close;
                 shown.Incident = (ulong)closed.Incident.Index.Value;
-                shown.By = closed.By;
+                Sign(shown, new Warrant(closed.By, "", act.UnixMs ?? 0));
                 break;
             default:
                 throw new UnreachableException(act.Payload.GetType().Name);

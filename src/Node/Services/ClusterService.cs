@@ -43,16 +43,34 @@ internal sealed class ClusterService(
         var status = await feed.ReadAsync().ConfigureAwait(false);
         NodeId? victim = request.VictimNodeName.Length == 0 ? null : AnyNode(request.VictimNodeName);
         var count = request.Count == 0 ? IncidentsDefault : (int)Math.Min(request.Count, IncidentsMax);
-        var wanted = status
+        var kinds = request.Kinds.Select(EventsService.AnyKind).ToHashSet();
+        var byTime = request.HasSinceUnixMs || request.HasUntilUnixMs;
+        var until = request.HasUntilUnixMs ? request.UntilUnixMs : ulong.MaxValue;
+        if (request.SinceUnixMs > until)
+        {
+            throw new RpcException(new Status(StatusCode.InvalidArgument, "since_unix_ms is later than until_unix_ms"));
+        }
+
+        var matching = status
             .Book.Incidents.Values.Reverse()
             .Where(incident =>
                 (!request.HasState || incident.IsOpen == (request.State == V1.IncidentState.Open))
                 && (victim is null || incident.Victim == victim)
                 && (request.Before == 0 || (ulong)incident.Id.Index.Value < request.Before)
+                && (kinds.Count == 0 || kinds.Contains(incident.Kind))
+            )
+            .ToList();
+        var wanted = matching
+            .Where(incident =>
+                !byTime || (incident.OpenedUnixMs is { } at && (ulong)at >= request.SinceUnixMs && (ulong)at <= until)
             )
             .Take(count + 1)
             .ToList();
-        var reply = new V1.ListIncidentsReply { More = wanted.Count > count };
+        var reply = new V1.ListIncidentsReply
+        {
+            More = wanted.Count > count,
+            UndatedCount = byTime ? (uint)matching.Count(incident => incident.OpenedUnixMs is null) : 0,
+        };
         if (status.MasterHeardAgo is { } age)
         {
             reply.AgeMs = (ulong)Math.Max(0, age.TotalMilliseconds);

@@ -2,7 +2,6 @@ using System.Globalization;
 using ClusterRas.Console.View;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
-using ClusterRas.Transport;
 using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Services;
@@ -98,8 +97,17 @@ internal sealed class StatusView(CurrentMap map, string version, Func<LinkId, st
             ReportCount = (uint)incident.Reports.Count,
             ReleaseCount = (uint)incident.Releases.Count,
             AckedCount = (uint)incident.Releases.Count(release => release.Outcome == ReleaseOutcome.Acked),
-            OpenedUnixMs = (ulong)WallClock(incident.ClaimedAt).ToUnixTimeMilliseconds(),
         };
+        if (incident.OpenedUnixMs is { } opened)
+        {
+            view.OpenedUnixMs = (ulong)opened;
+        }
+
+        if (incident.ClosedUnixMs is { } closed)
+        {
+            view.ClosedUnixMs = (ulong)closed;
+        }
+
         view.Reports.AddRange(incident.Reports.Select(Report));
         view.Handlers.AddRange(incident.Called.Select(handler => handler.Name));
         view.HandlerResults.AddRange(
@@ -153,9 +161,6 @@ internal sealed class StatusView(CurrentMap map, string version, Func<LinkId, st
 
         return view;
     }
-
-    /// <summary>For people only: the wall clock decides nothing.</summary>
-    private static DateTimeOffset WallClock(Instant at) => DateTimeOffset.UtcNow - (MonotonicClock.Now - at);
 
     private V1.MemberView Member(NodeStatus status, TopologyNode node)
     {

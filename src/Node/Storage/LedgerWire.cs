@@ -13,7 +13,11 @@ internal static class LedgerWire
         bytes => EntryCodec.TryDecodePayload(bytes, out var payload, out var reason) ? payload : throw Refused(reason),
         StoredReportCodec.Encode,
         bytes => StoredReportCodec.TryDecode(bytes, out var report, out var reason) ? report : throw Refused(reason)
-    );
+    )
+    {
+        WriteDated = EntryCodec.EncodeDated,
+        ReadDated = EntryCodec.DecodeDated,
+    };
 
     private static InvalidDataException Refused(string reason) => new(reason);
 }

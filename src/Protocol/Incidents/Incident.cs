@@ -85,6 +85,14 @@ public sealed partial record Incident
     /// <summary>The entry that closed it; null: open.</summary>
     public LogIndex? ClosedAt { get; init; }
 
+    /// <summary>When the event happened, or the node was declared silent. For display only; null: not recorded.</summary>
+    public long? OpenedUnixMs { get; init; }
+
+    /// <summary>When it was closed. For display only; null: open, or not recorded.</summary>
+    public long? ClosedUnixMs { get; init; }
+
+    private EquatableArray<(LogIndex Index, long? UnixMs)> EntryTimes { get; init; }
+
     /// <summary>Registrations, beside the one that closed it, without which its entries would tell another story: they are kept as long as it is.</summary>
     public EquatableArray<LogIndex> StandsOn { get; init; }
 
@@ -164,6 +172,19 @@ public sealed partial record Incident
 
         return null;
     }
+
+    /// <summary>Unix milliseconds of one of its entries. For display only; null: not recorded.</summary>
+    public long? TimeOf(LogIndex index) => EntryTimes.FirstOrDefault(entry => entry.Index == index).UnixMs;
+
+    internal Incident Dated(Entry entry, long unixMs) =>
+        this with
+        {
+            EntryTimes = [.. EntryTimes, (entry.Index, unixMs)],
+            OpenedUnixMs = entry.Payload is EntryPayload.Opened opened
+                ? Math.Max(0, unixMs - opened.AgeMs)
+                : OpenedUnixMs,
+            ClosedUnixMs = ClosedAt == entry.Index ? unixMs : ClosedUnixMs,
+        };
 
     /// <summary>An answer that came before that of the handlers is a veto where one of them is required.</summary>
     private bool LetsGo(Verdict verdict) =>

@@ -55,9 +55,42 @@ public sealed partial record IncidentBook
     /// <summary>The book after one more entry, seen by this process at <paramref name="now"/>.</summary>
     public IncidentBook Apply(Entry entry, Instant now)
     {
-        var next = Told(entry, now);
+        var next = Told(entry, now).Dated(entry, this);
         var audit = Audit.Apply(entry);
         return ReferenceEquals(audit, Audit) ? next : next with { Audit = audit };
+    }
+
+    /// <summary>The incident that an entry names; null: none.</summary>
+    internal static IncidentId? IncidentOf(Entry entry) =>
+        entry.Payload switch
+        {
+            EntryPayload.Opened => new IncidentId(entry.Index),
+            EntryPayload.Reported reported => reported.Incident,
+            EntryPayload.Answered answered => answered.Incident,
+            EntryPayload.Released released => released.Incident,
+            EntryPayload.FellSilent silent => silent.Incident,
+            EntryPayload.SilenceSeen seen => seen.Incident,
+            EntryPayload.Closed closed => closed.Incident,
+            EntryPayload.Notified notified => notified.Incident,
+            _ => null,
+        };
+
+    /// <summary>Adds an entry's time to the incidents that it changed.</summary>
+    private IncidentBook Dated(Entry entry, IncidentBook before)
+    {
+        if (entry.UnixMs is not { } time)
+        {
+            return this;
+        }
+
+        if (IncidentOf(entry) is not { } id)
+        {
+            return ClosedBy(entry, before).Aggregate(this, (book, closed) => book.With(closed.Dated(entry, time)));
+        }
+
+        return Incidents.TryGetValue(id, out var incident) && incident != before.Incidents.GetValueOrDefault(id)
+            ? With(incident.Dated(entry, time))
+            : this;
     }
 
     private IncidentBook Told(Entry entry, Instant now) =>

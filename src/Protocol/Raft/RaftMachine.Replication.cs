@@ -38,7 +38,7 @@ internal sealed partial class RaftMachine
 
     private void AppendAsLeader(EntryPayload payload)
     {
-        var entry = new Entry(log.LastIndex.Next, term, payload);
+        var entry = new Entry(log.LastIndex.Next, term, payload) { UnixMs = EntryTime() };
         AppendToLog(entry);
         Appended(entry);
     }

@@ -85,6 +85,9 @@ internal sealed partial class RaftMachine
     /// <summary>Heard within the silence time by what was not held on its way; set by the node machine.</summary>
     public required Func<NodeId, bool> IsHeardInTime { get; init; }
 
+    /// <summary>The <see cref="Entry.UnixMs"/> of an entry that is appended now.</summary>
+    public Func<long?> EntryTime { get; init; } = static () => null;
+
     /// <summary>Called when an entry is appended here as leader, in order.</summary>
     public required Action<Entry> Appended { get; init; }
 

@@ -9,10 +9,29 @@ namespace ClusterRas.Transport;
 public static class EntryCodec
 {
     /// <summary>What the hash chain goes over. Unknown payloads give back the bytes that came.</summary>
-    public static byte[] EncodePayload(EntryPayload payload) =>
-        payload is EntryPayload.Unknown unknown
-            ? unknown.Bytes.AsSpan().ToArray()
-            : ProtoBytes.ToArray(PayloadWriter.Write(payload));
+    public static byte[] EncodePayload(EntryPayload payload) => EncodeDated(payload, null);
+
+    /// <summary>A payload with its entry's time, as logs store it.</summary>
+    public static byte[] EncodeDated(EntryPayload payload, long? unixMs)
+    {
+        if (payload is EntryPayload.Unknown unknown)
+        {
+            return unknown.Bytes.AsSpan().ToArray();
+        }
+
+        var wire = PayloadWriter.Write(payload);
+        wire.UnixMs = (ulong)(unixMs ?? 0);
+        return ProtoBytes.ToArray(wire);
+    }
+
+    /// <summary>Reads what <see cref="EncodeDated"/> wrote.</summary>
+    /// <exception cref="InvalidDataException">The bytes are not a valid payload.</exception>
+    public static (EntryPayload Payload, long? UnixMs) DecodeDated(byte[] bytes)
+    {
+        var check = new FieldCheck();
+        var payload = PayloadReader.Read(bytes, ref check, out var unixMs);
+        return check.Refusal is { } reason ? throw new InvalidDataException(reason) : (payload, unixMs);
+    }
 
     /// <summary>Reads what <see cref="EncodePayload"/> wrote, here or in another version.</summary>
     /// <returns>False, with the reason, for anything else. Never throws.</returns>

@@ -179,8 +179,11 @@ internal static class LogReader
         return new Entry(
             check.Index(wire.Index, "index"),
             check.Term(wire.Term),
-            PayloadReader.Read(wire.Payload.Span, ref check)
-        );
+            PayloadReader.Read(wire.Payload.Span, ref check, out var unixMs)
+        )
+        {
+            UnixMs = unixMs,
+        };
     }
 
     public static EquatableArray<Entry> Entries(RepeatedField<V1.Entry> wire, int max, ref FieldCheck check)

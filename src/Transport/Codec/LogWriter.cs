@@ -108,7 +108,7 @@ internal static class LogWriter
         {
             Index = (ulong)entry.Index.Value,
             Term = (ulong)entry.Term.Value,
-            Payload = Bytes(EntryCodec.EncodePayload(entry.Payload)),
+            Payload = Bytes(EntryCodec.EncodeDated(entry.Payload, entry.UnixMs)),
         };
 
     public static V1.Snapshot Write(Snapshot snapshot)

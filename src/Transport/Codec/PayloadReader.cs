@@ -7,8 +7,12 @@ namespace ClusterRas.Transport;
 internal static class PayloadReader
 {
     /// <summary>An unknown type is kept as its bytes; a known one in other bytes than ours is refused.</summary>
-    public static EntryPayload Read(ReadOnlySpan<byte> bytes, ref FieldCheck check)
+    public static EntryPayload Read(ReadOnlySpan<byte> bytes, ref FieldCheck check) => Read(bytes, ref check, out _);
+
+    /// <summary>Also gives the entry's time. That of an unknown type stays in its bytes.</summary>
+    public static EntryPayload Read(ReadOnlySpan<byte> bytes, ref FieldCheck check, out long? unixMs)
     {
+        unixMs = null;
         if (bytes.IsEmpty)
         {
             check.Refuse("payload is empty");
@@ -27,8 +31,17 @@ internal static class PayloadReader
             return new EntryPayload.Unknown(EquatableArray.Create(bytes));
         }
 
+        if (wire.UnixMs > CodecLimits.UnixMsMax)
+        {
+            check.Refuse($"unix_ms is {wire.UnixMs}");
+        }
+        else if (wire.UnixMs > 0)
+        {
+            unixMs = (long)wire.UnixMs;
+        }
+
         // The hash chain goes over these bytes, and whoever passes the entry on writes them anew.
-        if (check.Refusal is null && !EntryCodec.EncodePayload(payload).AsSpan().SequenceEqual(bytes))
+        if (check.Refusal is null && !EntryCodec.EncodeDated(payload, unixMs).AsSpan().SequenceEqual(bytes))
         {
             check.Refuse($"{wire.PayloadCase} is not written as it is here");
         }

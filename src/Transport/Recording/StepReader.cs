@@ -103,6 +103,8 @@ internal static class StepReader
                 return FoundingRecord.Read(wire.FoundingOrdered, ref check);
             case V1.RecordedStep.InputOneofCase.RecoveryOrdered:
                 return RecoveryRecord.Read(wire.RecoveryOrdered, ref check);
+            case V1.RecordedStep.InputOneofCase.WallClockOffsetMs:
+                return new Input.WallClockSet(wire.WallClockOffsetMs);
             case V1.RecordedStep.InputOneofCase.WithdrawnNonce:
                 return new Input.Withdrawn(wire.WithdrawnNonce);
             case V1.RecordedStep.InputOneofCase.Returned:

@@ -112,6 +112,9 @@ internal static class StepWriter
             case Input.RecoveryOrdered ordered:
                 into.RecoveryOrdered = RecoveryRecord.Write(ordered);
                 break;
+            case Input.WallClockSet clock:
+                into.WallClockOffsetMs = clock.OffsetMs;
+                break;
             case Input.Withdrawn withdrawn:
                 into.WithdrawnNonce = withdrawn.Nonce;
                 break;
