@@ -23,17 +23,19 @@ internal static class Daemon
     public static async Task<int> RunAsync(NodeOptions options)
     {
         ProcessLimits.StartWorkers();
-        using var logs = LineLog.NewFactory(options.IsVerbose);
+        var names = new LogNodeNames();
+        using var logs = LineLog.NewFactory(options.IsVerbose, names);
         var log = logs.CreateLogger("rasd");
         foreach (var warning in options.TopologyWarnings)
         {
             log.MapWarning(warning.ToString());
         }
 
-        using var signal = new StopSignal();
+        using var signal = new StopSignal(log);
         try
         {
             var app = Build(options, CoreState.Open(options, log, signal.Received), signal, logs);
+            names.Resolve = app.Services.GetRequiredService<CurrentMap>().Name;
             await using (app.ConfigureAwait(false))
             {
                 return await RunAsync(app, signal, log).ConfigureAwait(false);

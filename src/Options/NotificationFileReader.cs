@@ -172,18 +172,18 @@ public sealed class NotificationFileReader
                 tree.Offset,
                 $"{owner} has {(isWebhook ? "both webhook and command" : "neither webhook nor command")}",
                 "one of the two",
-                isWebhook ? "make two channels of it" : $"add \"webhook\": {Webhook.Example}"
+                isWebhook ? "split it into two channels" : $"add \"webhook\": {Webhook.Example}"
             );
         }
 
         foreach (var form in new[] { Format, TokenFile, GiveUpMs })
         {
-            if (!isWebhook && tree.Members.Find(member => member.Name == form.Name) is { } useless)
+            if (!isWebhook && !command.IsEmpty && tree.Members.Find(member => member.Name == form.Name) is { } useless)
             {
                 Refuse(
                     useless.Offset,
-                    $"{owner}: {form.Name} beside a command",
-                    $"{form.Name} only beside a webhook: a program is started once",
+                    $"{owner}: {form.Name} does not apply to a command",
+                    $"{form.Name} only in a webhook channel",
                     "remove it"
                 );
             }
@@ -220,8 +220,8 @@ public sealed class NotificationFileReader
 
         Refuse(
             name.At.Offset,
-            $"channel {Spelling.Shown(name.Value)} is there twice, first on {names[name.Value].SeenFrom(name.At)}",
-            "each once",
+            $"channel {Spelling.Shown(name.Value)} is defined twice, first on {names[name.Value].SeenFrom(name.At)}",
+            "unique channel names",
             "remove one of the two"
         );
         return false;
@@ -300,7 +300,7 @@ public sealed class NotificationFileReader
                 Refuse(
                     text.Offset,
                     $"{one.Owner}: command has {text.Shown}",
-                    "texts that are not empty and have no NUL",
+                    "non-empty strings without NUL",
                     $"write {Command.Example}"
                 );
                 continue;

@@ -30,8 +30,8 @@ public sealed partial class LogsTests
         var run = await Run.OfAsync("logs", "explain", "window.over:");
 
         run.ExitCode.ShouldBe(0);
-        run.Out.ShouldStartWith("window.over (Words and answers)\n  means  A window ended without an answer.");
-        run.Out.ShouldContain("\n  to do  Was there a master, and a majority?");
+        run.Out.ShouldStartWith("window.over (Reports and acks)\n  means  A window ended without an answer.");
+        run.Out.ShouldContain("\n  to do  Check for a lost quorum (rasctl status)");
     }
 
     [Fact]

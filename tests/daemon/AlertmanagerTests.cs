@@ -75,7 +75,7 @@ public sealed class AlertmanagerTests : IDisposable
             .GetProperty("annotations")
             .GetProperty("summary")
             .GetString()
-            .ShouldBe($"n4 of real: over, it is back in a new life (incident {incident.Id})");
+            .ShouldBe($"n4 of real: resolved, back after a reboot (incident {incident.Id})");
         await cluster.SameOnAllAsync(
             "that it was told twice",
             list =>

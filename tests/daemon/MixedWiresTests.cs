@@ -33,7 +33,10 @@ public sealed partial class MixedWiresTests : IDisposable
         var told = Enumerable.Range(0, WordCount / 2).Select(Tell).ToList();
         await cluster.UntilAsync(
             "URMA has brought a word, and one is acked",
-            () => Task.FromResult(live.Any(node => node.HasSaid("came first by urma")) && told.Any(one => one.IsAcked))
+            () =>
+                Task.FromResult(
+                    live.Any(node => node.HasSaid("arrived first over urma")) && told.Any(one => one.IsAcked)
+                )
         );
 
         // Without a majority the other half stays under way, however late this test gets its next turn.
@@ -94,7 +97,7 @@ public sealed partial class MixedWiresTests : IDisposable
         return wanted.All(one => Regex.IsMatch(links, $"^{one}", RegexOptions.Multiline));
     }
 
-    [GeneratedRegex("came first by (?<wire>.+) from n[0-9]+ die")]
+    [GeneratedRegex("arrived first over (?<wire>.+) from n[0-9]+ die")]
     private static partial Regex Brought();
 
     [GeneratedRegex("no urma \\(simulated\\)")]

@@ -52,7 +52,7 @@ public sealed class StoppedMasterTests : IDisposable
         var telling = witness.Kernel.Tell(RealCluster.Panic(old.Number));
         (await ending).ShouldBe(0);
 
-        old.HasSaid("without a successor").ShouldBeFalse();
+        old.HasSaid("rasd.not_handed_over").ShouldBeFalse();
         await cluster.AckedAsync(telling);
         var after = (await witness.StatusAsync())!.Master;
         after.Node.ShouldNotBe((uint)old.Node.Id.Value);

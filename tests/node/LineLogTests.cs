@@ -25,6 +25,45 @@ public sealed class LineLogTests
         lines[3].ShouldBeEmpty();
     }
 
+    [Fact]
+    public void Log_NamesNodes_AndLeavesOperatorTextAlone()
+    {
+        using var output = new StringWriter();
+        using (var log = new LineLog(output, verbose: false) { Names = new() { Resolve = node => $"db{node.Value}" } })
+        {
+            var logger = log.CreateLogger("test");
+            logger.FrameDropped(
+                new Fabric.LinkId(new Fabric.NodeId(3), default, Fabric.TransportKind.Grpc),
+                "too long"
+            );
+            logger.UnmuteAsked("ann", 7, "ticket #3", 9);
+        }
+
+        output.ToString().ShouldContain("A frame on db3/die0/grpc was dropped");
+        output.ToString().ShouldContain("ann ended mute 7: ticket #3 (entry 9)");
+    }
+
+    [Fact]
+    public void Log_OmitsKestrelsSocketErrors_ButNotItsOtherFailures()
+    {
+        using var output = new StringWriter();
+        using (var log = new LineLog(output, verbose: false))
+        {
+            var logger = log.CreateLogger("Microsoft.AspNetCore.Server.Kestrel");
+            logger.Log(
+                LogLevel.Warning,
+                default,
+                "peer died",
+                new System.Net.Sockets.SocketException(110),
+                (text, _) => text
+            );
+            logger.Log(LogLevel.Warning, default, "a bug", new InvalidOperationException(), (text, _) => text);
+        }
+
+        output.ToString().ShouldNotContain("peer died");
+        output.ToString().ShouldContain("a bug");
+    }
+
     private static void Say(ILogger logger, string text) =>
         logger.Log(LogLevel.Information, new EventId(0, "test"), text, null, (said, _) => said);
 

@@ -61,11 +61,11 @@ public sealed class NotificationFileTests
                 2: channel "pager": events has "pannic"
                 2: channel "pager": timeout_ms is 0
                 3: channel "siren": command is empty
-                3: channel "siren": format beside a command
+                3: channel "siren": format does not apply to a command
                 3: channel "siren": format is "slak"
                 3: channel "siren": end is null
                 4: channel "pager" has both webhook and command
-                4: channel "pager" is there twice, first on line 2
+                4: channel "pager" is defined twice, first on line 2
                 4: channel "pager": webhook is "ftp://x"
                 4: channel "pager" has no events
                 5: a channel has no "name"

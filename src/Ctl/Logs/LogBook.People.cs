@@ -7,35 +7,35 @@ internal static partial class LogBook
         [
             new(
                 "notice.recorded",
-                "Notices",
-                "What became of one notice of an incident: sent, muted by an operator, or inhibited by a graver incident of the same node.",
+                "Notifications",
+                "A notification was sent, muted, or inhibited by a more serious incident on the same node.",
                 ""
             ),
             new(
                 "notice.failed",
-                "Notices",
-                "A channel was not told of an incident: it was given up (failed), or who had started it died meanwhile and a program is not started twice (unknown).",
-                "The line says why; rasctl events show ID has all channels. Is the receiver there? Tell people by other means."
+                "Notifications",
+                "A notification failed for good, or its outcome is unknown because the master stopped while the program ran.",
+                "Alert the recipients another way, and fix the logged cause. rasctl events show ID lists every channel's outcome."
             ),
             new(
                 "notice.retried",
-                "Notices",
-                "A webhook has not taken a notice; it is told again, with longer and longer pauses.",
-                "If it goes on: is the address of the channel right, and its receiver up?"
+                "Notifications",
+                "A webhook request failed. rasd retries with backoff.",
+                "If it persists, check the channel's URL and its receiver."
             ),
             new(
                 "notice.no-channel",
-                "Notices",
-                "An incident is to be told to a channel that the master does not have in its file, so nobody is told.",
-                "The same --notifications file on every node that can be master."
+                "Notifications",
+                "A notification was not sent because the master's notifications file lacks the channel.",
+                "Use the same --notifications file on every node that can be master."
             ),
             new(
                 "notice.forgotten",
-                "Notices",
-                "A channel takes notices more slowly than incidents come, and one that is over has waited too long. It is not told.",
-                "Is the receiver up? Mute the node that floods it: rasctl mute."
+                "Notifications",
+                "A channel fell behind, and a closed incident expired before it was sent.",
+                "Check the receiver, or mute the noisy node with rasctl mute add."
             ),
-            new("notice.channel", "Notices", "A channel is declared in the log: it is told of what comes after.", ""),
+            new("notice.channel", "Notifications", "A channel was registered. It covers incidents from now on.", ""),
         ];
 
     private static IReadOnlyList<LogName> Asked =>
@@ -46,36 +46,31 @@ internal static partial class LogBook
                 "Every node supports a higher feature level, and the cluster has committed it. Releases that do not support it can no longer join.",
                 ""
             ),
-            new("operator.transfer", "Operators", "An operator had another node made master.", "rasctl audit."),
+            new("operator.transfer", "Operators", "An operator requested a master transfer.", "rasctl audit."),
             new(
                 "operator.drain",
                 "Operators",
-                "An operator has a node give up its seat before somebody stops it, or has taken that back.",
-                "rasctl audit. Until the seat is taken the node shall not be stopped: rasctl status."
+                "An operator drained a node or cancelled a drain.",
+                "Before stopping the node, wait until rasctl status no longer lists it as a voter."
             ),
             new(
                 "operator.mute",
                 "Operators",
-                "An operator wants no notices of some incidents until a given time, for example while he works on a node.",
-                "rasctl mute list; rasctl mute end ID takes it back."
+                "An operator muted some notifications for a limited time.",
+                "rasctl mute list shows mutes; rasctl mute end ID ends one."
             ),
-            new(
-                "operator.unmute",
-                "Operators",
-                "A mute was ended before its time: people are told again.",
-                "rasctl audit."
-            ),
+            new("operator.unmute", "Operators", "An operator ended a mute early.", "rasctl audit."),
             new(
                 "operator.init",
                 "Operators",
-                "An operator had the cluster founded although these control nodes were missing.",
-                "Nothing. Once they start they follow, and are given seats. One that is refused then belongs to a cluster of before: empty its data folder."
+                "An operator bootstrapped the cluster without some control nodes. They become voters when they start.",
+                "If one is rejected, it holds another cluster's data: move its data directory aside."
             ),
             new(
                 "operator.recover",
                 "Operators",
-                "An operator had the cluster go on from one node after a majority was lost for ever. What only the lost ones had is gone.",
-                "rasctl audit, and docs/adr/0012-recovery.md."
+                "An operator recovered the quorum from one node. Entries that only the lost voters had are gone.",
+                "rasctl audit."
             ),
         ];
 }

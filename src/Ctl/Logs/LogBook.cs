@@ -12,400 +12,396 @@ internal static partial class LogBook
 {
     public static IReadOnlyList<LogName> All { get; } =
     [
-        new("link.up", "Links", "A link to a peer over one DIE carries frames.", ""),
+        new("link.up", "Links", "A link to a peer is up on one DIE.", ""),
         new(
             "link.down",
             "Links",
-            "A link has no connection any more; the line says how it was lost. Other links and relays are used meanwhile.",
-            "If it stays down: rasctl topology probe, then cable, switch and firewall of that DIE."
+            "A link lost its connection. Traffic uses other links or a relay.",
+            "If it stays down, run rasctl topology probe and check that DIE's cable, switch and firewall."
         ),
         new(
             "link.suspect",
             "Links",
-            "A frame was not acknowledged in time. The link is not given up: another road is used and a second connection is dialled beside it.",
-            "Often on one link: look for loss on that DIE (console, page Links)."
+            "A frame was not acknowledged in time. rasd uses another route and opens a second connection.",
+            "If it recurs on one link, look for packet loss with rasctl status --links."
         ),
-        new("link.sound", "Links", "A link that was suspect acknowledges again.", ""),
+        new("link.sound", "Links", "A suspect link is acknowledging frames again.", ""),
         new(
             "link.attempt",
             "Links",
-            "A connection could not be made; it is tried again.",
-            "Is rasd running there? Does the address in the map lead there? rasctl topology probe tells."
+            "A connection attempt failed. rasd retries.",
+            "Check that rasd runs on the peer and that its address is right: rasctl topology probe."
         ),
-        new(
-            "urma.port.open",
-            "Links",
-            "A jetty of this node is open on one DIE, through the library that the line names.",
-            ""
-        ),
+        new("urma.port.open", "Links", "This node opened its URMA jetty on one DIE.", ""),
         new(
             "urma.port.none",
             "Links",
-            "URMA cannot be used on a DIE. Other wires carry its links, and it is looked for again.",
-            "Is liburma installed, and does the eid of the map belong to a device of this machine? Without the hardware: leave --wires at grpc."
+            "URMA is unavailable on a DIE. rasd uses other transports and retries.",
+            "Check that liburma is installed and that the topology's eid belongs to a local device. Without the hardware, use only the grpc transport."
         ),
         new(
             "urma.port.lost",
             "Links",
-            "The device of a DIE has gone. Other wires carry its links.",
-            "The kernel's log tells what became of the device."
+            "A DIE's URMA device disappeared. rasd uses other transports.",
+            "Look for device errors in journalctl -k."
         ),
-        new("urma.session.open", "Links", "Both ends of a link have agreed on a session over URMA.", ""),
-        new("urma.session.end", "Links", "A session over URMA has ended; the line says why.", ""),
+        new("urma.session.open", "Links", "A URMA session with a peer is established.", ""),
+        new("urma.session.end", "Links", "A URMA session ended.", ""),
         new(
             "urma.attempt.failed",
             "Links",
-            "No session over URMA came about; it is tried again.",
-            "Does the peer run with --wires urma,grpc, with the same jetty? rasctl status --links tells which wire carries the link."
+            "A URMA session could not be established. rasd retries.",
+            "Check that the peer has URMA enabled with the same jetty. rasctl status --links shows the transport in use."
         ),
-        new("urma.link.closing", "Links", "A link over URMA is closed at this end.", ""),
+        new("urma.link.closing", "Links", "This node closed a URMA link.", ""),
         new(
             "urma.stranger",
             "Links",
-            "Something came to a jetty that is neither of a peer nor of a stock kernel. It changed nothing but a counter.",
-            "Who else uses that jetty? The line has its eid."
+            "A URMA message came from neither a peer nor a sysSentry kernel. It was counted and ignored.",
+            "Use the logged eid to find what else uses this jetty."
         ),
-        new("uvb.port.open", "Links", "This node's UVB windows are open through a library; simulated.", ""),
+        new("uvb.port.open", "Links", "This node opened its simulated UVB windows.", ""),
         new(
             "uvb.port.none",
             "Links",
-            "UVB cannot be used. Other wires carry its links, and it is looked for again.",
-            "No UVB for programs exists outside tests: leave it out of --wires."
+            "UVB is unavailable. rasd uses other transports and retries.",
+            "Disable the uvb transport: user-space UVB exists only in tests."
         ),
-        new("uvb.session.open", "Links", "Both ends of a link have agreed on a session over UVB.", ""),
-        new("uvb.session.end", "Links", "A session over UVB has ended; the line says why.", ""),
-        new("uvb.attempt.failed", "Links", "No session over UVB came about; it is tried again.", ""),
-        new("uvb.link.closing", "Links", "A link over UVB is closed at this end.", ""),
-        new("uvb.stranger", "Links", "Somebody called who is no peer of the map, or not rasd. It changed nothing.", ""),
-        new(
-            "wire.brought",
-            "Links",
-            "A report came here from a peer; of the wires that carry copies of it, this one brought it first.",
-            ""
-        ),
-        new("connection.open", "Links", "One connection of a link is open; a link may have two for a moment.", ""),
-        new("connection.end", "Links", "One connection of a link has ended.", ""),
+        new("uvb.session.open", "Links", "A UVB session with a peer is established.", ""),
+        new("uvb.session.end", "Links", "A UVB session ended.", ""),
+        new("uvb.attempt.failed", "Links", "A UVB session could not be established. rasd retries.", ""),
+        new("uvb.link.closing", "Links", "This node closed a UVB link.", ""),
+        new("uvb.stranger", "Links", "A UVB call from an unknown sender was ignored.", ""),
+        new("wire.brought", "Links", "Names the transport that delivered the first copy of a report.", ""),
+        new("connection.open", "Links", "A connection to a peer opened. A link can briefly have two.", ""),
+        new("connection.end", "Links", "A connection to a peer closed.", ""),
         new(
             "address.missing",
             "Links",
-            "The address that rasd is to listen at on one DIE is none of this machine's. The other DIE carries all links until it is.",
-            "Is the adapter there and up (ip address)? Else the address in the map, or in --listen, is mistyped."
+            "A listen address is not assigned to this machine. Its links stay down until it is.",
+            "Compare ip address with the topology and --listen."
         ),
         new(
             "beats.streamed",
             "Links",
-            "The UDP port with the number of a link's port cannot be opened, so heartbeats of that DIE take the TCP connections. It costs processor time and nothing else.",
-            "Does another program have that UDP port?"
+            "The UDP heartbeat port cannot be opened. Heartbeats use TCP, which costs more CPU.",
+            "Find what holds the port: ss -ulpn."
         ),
         new(
             "stream.refused",
             "Links",
-            "Somebody opened a stream to this node and was sent away before a word of it counted.",
-            "If it is a node of the cluster: does it run with another map, or another cluster's?"
+            "An incoming peer connection was rejected.",
+            "If it came from a cluster member, check that node's topology file."
         ),
         new(
             "peer.refused",
             "Links",
-            "A node said hello and is not let in: another cluster, a map that is not known, or a life that is over.",
-            "The reason says what differs: rasctl topology diff, or a wiped disk."
+            "This node rejected a peer with another cluster id, an unknown topology or an outdated boot.",
+            "Compare topologies with rasctl topology diff, and check whether the peer's data directory was replaced."
         ),
         new(
             "peer.refuses",
             "Links",
-            "A peer does not let this node in. Without peers this node can ack nothing.",
-            "As the reason says; most often this node has another map or another cluster's disk."
+            "A peer rejected this node. An isolated node cannot get its reports acked.",
+            "Check that this node's topology and data directory belong to the cluster."
         ),
         new(
             "frame.dropped",
             "Links",
-            "A frame made no sense and was dropped; it changed nothing but a counter.",
-            "From one peer again and again: does it run another version of rasd?"
+            "An invalid frame was counted and dropped.",
+            "If it recurs for one peer, compare the rasd versions."
         ),
         new(
             "node.health",
             "Nodes",
-            "How another node looks from here: heard on every rail, on some, not at all, or its agent is down.",
-            "degraded: a rail is gone. agent down: the machine lives and rasd there does not."
+            "A peer's reachability changed, as seen from this node.",
+            "Degraded: check the failed rail. AgentDown: the machine is up, so start rasd on it."
         ),
         new(
             "node.suspected",
             "Nodes",
-            "Nothing is heard of a node; others are asked before anybody calls it silent.",
+            "A node's heartbeats stopped. Other nodes probe it before it is declared unresponsive.",
             ""
         ),
-        new("node.refuted", "Nodes", "A node that was suspected is heard again.", ""),
-        new("node.joined", "Nodes", "A life of a node is in the ledger: the node takes part with this boot.", ""),
+        new("node.refuted", "Nodes", "A suspected node is responding again.", ""),
+        new("node.joined", "Nodes", "The ledger recorded a node's current boot.", ""),
         new(
             "loop.starved",
             "Nodes",
-            "A heartbeat that this node sends to itself came late, so it is slow and not its peers. Deadlines wait as long.",
-            "Is the machine short of processor time or memory? rasd asks for little, but in time."
+            "This node is processing messages late. Peer timeouts are extended by the delay.",
+            "Check for CPU or memory pressure."
         ),
         new(
             "loop.paused",
             "Nodes",
-            "This process did not run for a while (a frozen machine, a debugger, a snapshot). That time is not charged to others.",
-            "Where machines are virtual: is the host overcommitted?"
+            "rasd was suspended, for example by a VM snapshot or a debugger. The pause does not count against peers.",
+            "On a virtual machine, check whether the host is overcommitted."
         ),
         new(
             "master.changed",
             "Master and control group",
-            "Who is master, in which term. A term that grows without a death is an election that the network or a disk caused.",
-            "Often: look at loop.starved, storage.stalled and the links between voters."
+            "The master or the term changed.",
+            "If it is frequent, look for loop.starved, storage.stalled and link problems between voters."
         ),
         new("raft.role", "Master and control group", "This node became follower, candidate or leader.", ""),
         new(
             "decision.stale",
             "Master and control group",
-            "A decision was carried out too late to count (this process had stopped) and is made anew.",
+            "rasd was paused between making a decision and acting on it, so it decides again.",
             ""
         ),
         new(
             "cluster.waits",
             "Master and control group",
-            "This disk belongs to no cluster yet, and a first start needs all control nodes and more than half of the map.",
-            "Start rasd on the nodes that it names. Where one cannot start for long: rasctl cluster init. If this node has been in a cluster before, it has another disk now: start the others first."
+            "This node has not joined a cluster yet. Bootstrap needs all control nodes and more than half of all nodes.",
+            "Start rasd on the listed nodes, or bootstrap without them: rasctl cluster init. If this node's data directory was replaced, start the other members first."
         ),
         new(
             "cluster.founded",
             "Master and control group",
-            "The first entry of a new cluster was written here.",
-            "Once in a cluster's life. A second time means that disks were wiped."
+            "This node wrote the first entry of a new cluster.",
+            "Expected once. If it happens again, find out why the data directories were emptied."
         ),
-        new("cluster.adopted", "Master and control group", "This disk belongs to that cluster from now on.", ""),
         new(
-            "group.changing",
+            "cluster.adopted",
             "Master and control group",
-            "A seat of the control group is about to be given or taken.",
+            "This node joined a cluster and bound its data directory to it.",
             ""
         ),
+        new("group.changing", "Master and control group", "The master is adding or removing a voter.", ""),
         new(
             "group.changed",
             "Master and control group",
-            "The control group has changed; the line has all voters and the cause.",
+            "A voter was added or removed. The line lists the current voters.",
             ""
         ),
         new(
             "group.waits",
             "Master and control group",
-            "A seat should change and cannot yet, since the cluster would lose its majority or nobody is heard.",
-            "Until it can, the cluster may lose fewer voters: rasctl status."
+            "A voter change is postponed because it would risk the quorum or no candidate is reachable.",
+            "Fault tolerance may be reduced. Check rasctl status and bring the missing nodes back."
         ),
         new(
             "disk.went_back",
             "Master and control group",
-            "A node reports less than it had on its disk: a restored image, a disk that lies. Its copies count no more.",
-            "Look at that disk before it is trusted again; the node is filled anew by itself."
+            "A node lost log entries that it had confirmed, so it no longer counts towards a quorum.",
+            "Check whether its data directory was restored or its disk loses writes. rasctl status shows whether it votes again."
         ),
         new(
             "word.raised",
-            "Words and answers",
-            "A word of a death, or of a local event, was taken in on this node. Somebody may wait for the answer within the window.",
-            "The page of the incident tells the rest: rasctl events list."
+            "Reports and acks",
+            "A source on this node reported an event, and may be waiting for the ack.",
+            "Find the incident with rasctl events list."
         ),
-        new("word.copy", "Words and answers", "The same word again; the first is answered.", ""),
-        new("word.received", "Words and answers", "The master was told by a witness.", ""),
+        new("word.copy", "Reports and acks", "A duplicate report arrived. Only the first is answered.", ""),
+        new("word.received", "Reports and acks", "The master received a report from a witness.", ""),
         new(
             "word.unknown",
-            "Words and answers",
-            "A word names an address that is in no node of the map. It is counted, and makes no incident.",
-            "Is a node missing in the map? rasctl topology check."
+            "Reports and acks",
+            "A report names an address that is not in the topology. It opens no incident.",
+            "Check whether the topology lacks a node: rasctl topology get."
         ),
-        new("answer.sent", "Words and answers", "The master's answer has left for a witness.", ""),
-        new("release.begun", "Words and answers", "The answer is here, and whoever waits is let go.", ""),
+        new("answer.sent", "Reports and acks", "The master sent its answer to a witness.", ""),
+        new(
+            "release.begun",
+            "Reports and acks",
+            "The master's answer arrived, and this node is acking the source.",
+            ""
+        ),
         new(
             "release.done",
-            "Words and answers",
-            "What became of the answer: acked, late, or nobody waited.",
-            "late: the window was over first. See window.over."
+            "Reports and acks",
+            "Gives the outcome of an ack.",
+            "If it was late, see rasctl logs explain window.over."
         ),
         new(
             "window.over",
-            "Words and answers",
-            "A window ended without an answer. The dying kernel went on by itself; the word is delivered all the same.",
-            "Was there a master, and a majority? Which handler took so long? rasctl events show."
+            "Reports and acks",
+            "A window ended without an answer. The kernel stopped waiting; rasd still delivers the report.",
+            "Check for a lost quorum (rasctl status) or a slow handler (rasctl events show ID)."
         ),
         new(
             "outbox.shed",
-            "Words and answers",
-            "Too many words wait for a master, and one was thrown away: the oldest OOM and link events go first.",
-            "This node has had no master for long (rasctl status), or its kernel tells of more than 1,000 faults a second."
+            "Reports and acks",
+            "The queue of pending reports overflowed. The oldest OOM and link events are dropped first.",
+            "Check for a missing master (rasctl status) or a source that reports over 1,000 events a second."
         ),
-        new(
-            "incident.opened",
-            "Incidents",
-            "The ledger has a new incident, on a majority of disks.",
-            "rasctl events show NUMBER, or its page in the console."
-        ),
-        new("incident.answered", "Incidents", "Handlers have said what they did.", ""),
-        new("incident.released", "Incidents", "A witness tells what became of the ack that it was given.", ""),
+        new("incident.opened", "Incidents", "A majority of voters stored a new incident.", "rasctl events show ID."),
+        new("incident.answered", "Incidents", "The handlers' verdict was recorded.", ""),
+        new("incident.released", "Incidents", "A witness recorded the outcome of its ack.", ""),
         new(
             "incident.closed",
             "Incidents",
-            "An incident has its end: the node rejoined, took its word back, was contradicted, or an operator closed it.",
+            "An incident closed: the node came back, cancelled the event or kept running, or an operator closed it.",
             ""
         ),
         new(
             "alarm",
             "Incidents",
-            "The master's alarm: a node told that it dies, or fell silent.",
-            "rasctl events show NUMBER."
+            "The master raised an alarm: a node reported a failure or became unresponsive.",
+            "rasctl events show ID."
         ),
         new(
             "handler.refused",
             "Incidents",
-            "A handler of this node could not be declared yet; it is tried again, and until then nobody waits for it.",
-            "Is there a master? Are there too many? The line says what to do."
+            "A handler could not be registered. rasd retries; acks do not wait for it meanwhile.",
+            "Check that there is a master and that the handler limit is not reached."
         ),
         new(
             "handler.untold",
             "Incidents",
-            "More handlers are connected to this node than a cluster may have (256). Those that come last by their names are not called.",
-            "End those that are not needed, and drop them: rasctl handlers drop NAME."
+            "More than 256 handlers are connected to this node. Those that sort last by name are not called.",
+            "Stop unused handlers and remove them with rasctl handlers drop NAME."
         ),
         new(
             "grpc.handler-failed",
             "Incidents",
-            "A call of this node's gRPC server ended with an error that it should not have. The caller was told; nothing else is touched.",
-            "A fault of rasd: keep the line and what came before it."
+            "An API call failed unexpectedly. Only that call is affected.",
+            "This is a bug in rasd. Report it with the preceding log lines."
         ),
-        new("map.taken", "The map", "A map is in force on this node.", ""),
+        new("map.taken", "Topology", "This node started using a topology version.", ""),
         new(
             "map.warning",
-            "The map",
-            "The map works, with something in it that is worth a look.",
-            "rasctl topology check says more."
+            "Topology",
+            "The topology is valid but has a questionable setting.",
+            "rasctl topology check gives details."
         ),
         new(
             "map.file_outdated",
-            "The map",
-            "The file is an earlier map. The node runs with the newer one of its ledger.",
-            "rasctl topology get writes the one in force."
+            "Topology",
+            "The topology file is outdated. rasd uses the newer version in its ledger.",
+            "Update the file with rasctl topology get."
         ),
         new(
             "map.place_awaited",
-            "The map",
-            "The ledger's map has this node at an address that this machine does not have yet. It waits for it for some seconds before it listens elsewhere.",
+            "Topology",
+            "This node's address in the topology is not assigned yet. rasd waits a few seconds for it.",
             ""
         ),
         new(
             "map.place_missing",
-            "The map",
-            "The ledger's map has this node at an address that this machine does not have. It listens where its file, an earlier map, has it.",
-            "If the node was moved back: nothing, it reads the newest map now. Else: is the adapter of the new address up (ip address)? Then start rasd again."
+            "Topology",
+            "This machine lacks its address in the current topology. rasd listens on the address in its older topology file.",
+            "Unless the node was moved back on purpose, bring up the new address and restart rasd."
         ),
         new(
             "map.place_refused",
-            "The map",
-            "The ledger's map has this node at a name, or at an address that needs --insecure. It listens where its file, an earlier map, has it; the others dial the map's address.",
-            "Apply a map with an address where it may listen, or start rasd with --listen or --insecure, as the line says."
+            "Topology",
+            "rasd may not listen on its address in the current topology. It uses the one in its older topology file, where peers do not look for it.",
+            "Apply a topology with a usable address, or set the option that the line names."
         ),
         new(
             "map.file_unknown",
-            "The map",
-            "The file is no map that the ledger knows; it changes nothing.",
-            "To apply it: rasctl topology apply. To be rid of it: rasctl topology get."
+            "Topology",
+            "The topology file matches no version in the ledger and is ignored.",
+            "Apply it with rasctl topology apply, or replace it with rasctl topology get."
         ),
         new(
             "map.removed",
-            "The map",
-            "This node is not in the map of its ledger; nobody lets it in.",
-            "If that is a mistake: rasctl topology apply with a map that has it."
+            "Topology",
+            "This node was removed from the topology, and its peers reject it.",
+            "To undo that, add it again with rasctl topology apply."
         ),
-        new("map.leaving", "The map", "This node is on its way out of the map and votes until its seat is taken.", ""),
+        new("map.leaving", "Topology", "This node was removed from the topology but is still a voter.", ""),
         new(
             "map.unreadable",
-            "The map",
-            "A newer map cannot be read here, and the node stays with the one before.",
-            "Bring rasd here to the version of the others."
+            "Topology",
+            "This node cannot read the new topology and keeps the previous one.",
+            "Upgrade rasd on this node."
         ),
         new(
             "timing.changed",
-            "The map",
-            "The map that was applied has other timing or limits, and this node begins anew with them: for some seconds there is no master.",
+            "Topology",
+            "A new topology changed timing or limits. Every node restarts its protocol core, so there is no master for a few seconds.",
             ""
         ),
         new(
             "storage.stalled",
             "Disk and ledger",
-            "The disk takes no writes. Nothing is acked that cannot be stored; reads go on.",
-            "df on the folder of --data, dmesg, then the disk itself. rasd goes on by itself."
+            "Ledger writes are failing. Reads continue, and nothing is acked unless it is stored.",
+            "Check the data directory's free space and journalctl -k. rasd resumes by itself."
         ),
-        new("storage.resumed", "Disk and ledger", "The disk takes writes again.", ""),
-        new("ledger.note", "Disk and ledger", "SQLite has something to say about the ledger.", ""),
+        new("storage.resumed", "Disk and ledger", "The ledger is writable again.", ""),
+        new("ledger.note", "Disk and ledger", "rasd found something unusual while opening the ledger.", ""),
         new(
             "tag.unread",
             "Disk and ledger",
-            "The file that keeps this boot's tag is damaged or cannot be read. The ledger's tag is taken, and the file is written anew.",
-            "Nothing, unless it comes again: then see who else writes there."
+            "The boot counter file is damaged or unreadable. rasd rewrites it from the ledger.",
+            "If it recurs, find what else writes to the file."
         ),
         new(
             "tag.not_kept",
             "Disk and ledger",
-            "This boot's tag is in the data folder alone. If that is emptied or exchanged without a reboot, the cluster may take it for one.",
-            "Let rasd write in the folder that is named, and start it anew."
+            "The boot counter is stored only in the data directory. Replacing that directory could be mistaken for a reboot.",
+            "Make the logged path writable and restart rasd."
         ),
         new(
             "ledger.wiped",
             "Disk and ledger",
-            "The ledger failed its checks and is treated as wiped; the old files are kept beside it. The node is filled by the others.",
-            "Keep the old files until the cause is known: a disk, a file system, a restored image."
+            "The ledger failed its integrity checks and was moved aside. This node copies the data from its peers.",
+            "Keep the old files, and check the disk and file system."
         ),
         new(
             "recording.ended",
             "Disk and ledger",
-            "The recording could not go on; rasd does.",
-            "Is the disk of the recording full?"
+            "Recording stopped. rasd keeps running.",
+            "Check the free space for the recording."
         ),
         new(
             "recovery.learned",
             "Operators",
-            "This cluster was recovered by an operator, and this node follows the survivor.",
+            "An operator recovered the quorum, and this node follows the surviving node.",
             ""
         ),
         new(
             "recovery.retired",
             "Operators",
-            "This node takes part no more: the cluster was recovered without it.",
-            "Move its data folder away and start it anew; it is filled by the others."
+            "The quorum was recovered without this node, so it has left the cluster.",
+            "To rejoin, move its data directory aside and restart rasd."
         ),
-        new("rasd.started", "rasd itself", "rasd is up, with its life and the addresses on which it listens.", ""),
-        new("rasd.stopped", "rasd itself", "rasd has ended as it was asked to.", ""),
+        new("rasd.started", "rasd itself", "rasd started. The line gives its version, boot and listen addresses.", ""),
+        new(
+            "rasd.stopping",
+            "rasd itself",
+            "rasd received SIGTERM, SIGINT or SIGHUP and is stopping.",
+            "If a log rotation sent SIGHUP, use copytruncate or the journal instead."
+        ),
+        new("rasd.stopped", "rasd itself", "rasd stopped cleanly.", ""),
         new(
             "rasd.failed",
             "rasd itself",
-            "rasd ends by itself, since to go on would be wrong (a failed fsync, an entry that cannot be).",
-            "Keep the line; the supervisor starts it again, and the ledger is checked then."
+            "rasd is exiting because it cannot start or cannot continue safely.",
+            "Fix the logged cause. The ledger is checked at the next start."
         ),
         new(
             "rasd.handed_over",
             "rasd itself",
-            "A master that is stopped, or begins anew with other timing later than the others, has given its office to another first.",
+            "The master handed over to another voter before stopping or restarting its core.",
             ""
         ),
         new(
             "rasd.not_handed_over",
             "rasd itself",
-            "A master stops, or begins anew late with other timing, without a successor; the cluster elects one within 2 s.",
-            "If it happens always: is there another live voter?"
+            "The master stopped without a handover. If a quorum remains, it elects a new one within about 2 seconds.",
+            "If it recurs, check that another voter is up: rasctl status."
         ),
         new(
             "rasd.rootless_traces",
             "rasd itself",
-            "Traces are exported, and on this .NET the spans of an incident are beside each other in their trace, without a root.",
-            "Nothing is lost. A rasd that brings its own runtime has the root."
+            "On this .NET runtime, incident traces have all their spans but no root span.",
+            "Use the packaged rasd to get root spans."
         ),
         new(
             "log.dropped",
             "rasd itself",
-            "So many lines were not written: whoever reads them is too slow, or the disk that they go to was full.",
-            "Where do the lines of rasd go?"
+            "Log lines were lost because their reader was too slow or the disk was full.",
+            "Check where rasd's standard error goes."
         ),
         new(
             "log.limited",
             "rasd itself",
-            "So many lines of one name came in a short time that the rest of them was only counted. Errors are always written.",
-            "The lines before it say what happens so often."
+            "One log event exceeded 100 lines a second after a burst of 1,000. Errors are never limited.",
+            "See the preceding lines of that event."
         ),
         .. Device,
         .. HostLogNames.All,

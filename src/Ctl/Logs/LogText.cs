@@ -27,6 +27,6 @@ internal static class LogText
             page.Line();
         }
 
-        page.Line("rasctl logs explain NAME also says what to look at.");
+        page.Line("Run rasctl logs explain NAME for the next step.");
     }
 }

@@ -64,7 +64,7 @@ public sealed class ExecutableHandler(
                 declaration.Name,
                 HandlerOutcome.Failed,
                 0,
-                "its output went on after its end, without a result so far"
+                "exited without a result while a child process kept its output open"
             );
         }
 

@@ -127,7 +127,7 @@ public sealed class HandlerRoster(Action<Input> into, TimeProvider time)
             handler = await ConnectedAsync(call.Handler, deadline.Token).ConfigureAwait(false);
             result = handler is not null
                 ? await handler.RunAsync(call, deadline.Token).WaitAsync(deadline.Token).ConfigureAwait(false)
-                : Result(call, HandlerOutcome.Absent, "left before its start");
+                : Result(call, HandlerOutcome.Absent, "disconnected before the call");
         }
         catch (OperationCanceledException) when (deadline.IsCancellationRequested)
         {

@@ -89,32 +89,32 @@ public sealed record Notification
         (IsDrill ? "[drill] " : "")
         + (
             Moment == NoticeMoment.Closed
-                ? $"{Node} of {Cluster}: over, {EndWords} (incident {Incident})"
+                ? $"{Node} of {Cluster}: resolved, {EndWords} (incident {Incident})"
                 : $"{Node} of {Cluster}: {KindWords} (incident {Incident})"
         );
 
     private string KindWords =>
         Kind switch
         {
-            EventKind.Silent => "fell silent without a word",
-            EventKind.PowerOff => "is being powered off",
+            EventKind.Silent => "unresponsive",
+            EventKind.PowerOff => "powering off",
             EventKind.KernelReboot => "kernel reboot",
             EventKind.Panic => "kernel panic",
             EventKind.OutOfMemory => "out of memory",
             EventKind.MemoryFault => "memory fault",
-            EventKind.LinkChange => "an interconnect port has changed",
+            EventKind.LinkChange => "interconnect port changed state",
             _ => Kind.ToString(),
         };
 
     private string EndWords =>
         Ended switch
         {
-            CloseReason.Rebooted => "it is back in a new life",
-            CloseReason.HeardAgain => "it is heard again in the same life",
-            CloseReason.Cancelled => "it took its word back",
-            CloseReason.Contradicted => "it lives on long after its window",
-            CloseReason.Operator => "an operator has closed it",
-            CloseReason.Noted => "it ended nothing",
+            CloseReason.Rebooted => "back after a reboot",
+            CloseReason.HeardAgain => "responding again without a reboot",
+            CloseReason.Cancelled => "cancelled by the node",
+            CloseReason.Contradicted => "the node kept running",
+            CloseReason.Operator => "closed by an operator",
+            CloseReason.Noted => "the node stayed up",
             _ => "closed",
         };
 }

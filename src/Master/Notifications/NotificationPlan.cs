@@ -97,7 +97,7 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
             : channel.Delivery.IsAtMostOnce
                 ? new NotificationStep.Record(
                     NoticeStage.Unknown,
-                    "who started it is gone, and it may not be started twice"
+                    "the master stopped while the program ran; programs are not retried"
                 )
             : new NotificationStep.Send(started.Attempt + 1);
     }

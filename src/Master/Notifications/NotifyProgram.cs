@@ -45,10 +45,7 @@ public sealed class NotifyProgram(ImmutableArray<string> command, TimeSpan timeo
             }
             catch (OperationCanceledException) when (!stop.IsCancellationRequested)
             {
-                return new DeliveryOutcome(
-                    false,
-                    $"it took longer than {timeout.TotalMilliseconds:F0} ms and was killed"
-                );
+                return new DeliveryOutcome(false, $"killed after the timeout of {timeout.TotalMilliseconds:F0} ms");
             }
             finally
             {

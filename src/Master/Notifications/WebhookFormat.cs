@@ -132,7 +132,7 @@ public static class WebhookBody
 
         if (one.Attempt > 1)
         {
-            text += $"\nattempt {one.Attempt}: you may have this already";
+            text += $"\nattempt {one.Attempt}: possible duplicate";
         }
 
         // Those who read this form give these three a meaning.

@@ -6,14 +6,14 @@ internal static partial class HandlerLines
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "handler.refused",
-        Message = "Handler {Handler} could not be declared yet: {Reason}; trying again"
+        Message = "Cannot register handler {Handler} yet: {Reason}; retrying"
     )]
     public static partial void HandlerRefused(this ILogger log, string handler, string reason);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "handler.untold",
-        Message = "The cluster is told of {Told} handlers here, the most that there may be: {Others} more are not called"
+        Message = "This node has reached the limit of {Told} handlers; {Others} more will not be called"
     )]
     public static partial void HandlersUntold(this ILogger log, int told, int others);
 }

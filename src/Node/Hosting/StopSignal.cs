@@ -8,18 +8,20 @@ internal sealed class StopSignal : IDisposable
     private readonly TaskCompletionSource received = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly PosixSignalRegistration[] registrations;
 
-    public StopSignal() => registrations = [On(PosixSignal.SIGTERM), On(PosixSignal.SIGINT), On(PosixSignal.SIGHUP)];
+    public StopSignal(ILogger log) =>
+        registrations = [On(PosixSignal.SIGTERM, log), On(PosixSignal.SIGINT, log), On(PosixSignal.SIGHUP, log)];
 
     public Task Received => received.Task;
 
     public void Dispose() => Array.ForEach(registrations, registration => registration.Dispose());
 
-    private PosixSignalRegistration On(PosixSignal signal) =>
+    private PosixSignalRegistration On(PosixSignal signal, ILogger log) =>
         PosixSignalRegistration.Create(
             signal,
             context =>
             {
                 context.Cancel = true;
+                log.Stopping(signal);
                 received.TrySetResult();
             }
         );

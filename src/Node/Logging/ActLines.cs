@@ -6,14 +6,14 @@ internal static partial class ActLines
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "operator.transfer",
-        Message = "{By} has {To} made master: {Why} (entry {Index})"
+        Message = "{By} requested a master transfer to {To}: {Why} (entry {Index})"
     )]
     public static partial void TransferAsked(this ILogger log, string by, string to, string why, long index);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "operator.drain",
-        Message = "{By} has {Node} {What}: {Why} (entry {Index})"
+        Message = "{By} requested that {Node} {What}: {Why} (entry {Index})"
     )]
     public static partial void DrainAsked(
         this ILogger log,
@@ -27,14 +27,14 @@ internal static partial class ActLines
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "operator.init",
-        Message = "{By} has the cluster founded without {Missing}: {Why}"
+        Message = "{By} bootstrapped the cluster without {Missing}: {Why}"
     )]
     public static partial void FoundedWithout(this ILogger log, string by, string missing, string why);
 
     [LoggerMessage(
         Level = LogLevel.Error,
         EventName = "operator.recover",
-        Message = "Recovery {Epoch}, by {By}: {Survivor} goes on alone, the seats of {Lost} are lost: {Why} (entry {Index})"
+        Message = "Quorum recovery {Epoch} by {By} made {Survivor} the only voter and removed {Lost}: {Why} (entry {Index})"
     )]
     public static partial void Recovered(
         this ILogger log,

@@ -18,28 +18,28 @@ internal static partial class FactLines
     [LoggerMessage(
         Level = LogLevel.Debug,
         EventName = "link.suspect",
-        Message = "Link to {Peer} die {Die} did not acknowledge within {WaitedMs} ms; another road is used and a new connection dialled"
+        Message = "Link to {Peer} die {Die} did not acknowledge within {WaitedMs} ms; using another route and reconnecting"
     )]
     public static partial void LinkSuspect(this ILogger log, string peer, int die, long waitedMs);
 
     [LoggerMessage(
         Level = LogLevel.Debug,
         EventName = "link.sound",
-        Message = "Link to {Peer} die {Die} acknowledges again"
+        Message = "Link to {Peer} die {Die} has recovered"
     )]
     public static partial void LinkSound(this ILogger log, string peer, int die);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "peer.refused",
-        Message = "{Peer} on die {Die} is not let in: {Reason}"
+        Message = "{Peer} on die {Die} is rejected: {Reason}"
     )]
     public static partial void PeerRefused(this ILogger log, string peer, int die, string reason);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "peer.refuses",
-        Message = "{Peer} on die {Die} does not let us in: {Reason}"
+        Message = "{Peer} on die {Die} rejected this node: {Reason}"
     )]
     public static partial void RefusedByPeer(this ILogger log, string peer, int die, string reason);
 
@@ -56,104 +56,98 @@ internal static partial class FactLines
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "cluster.waits",
-        Message = "No cluster is founded yet: {Reason}"
+        Message = "Waiting to bootstrap the cluster: {Reason}"
     )]
     public static partial void FirstStartWaits(this ILogger log, string reason);
 
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "cluster.founded",
-        Message = "Cluster {Cluster} is founded here"
+        Message = "Bootstrapped cluster {Cluster}"
     )]
     public static partial void ClusterFounded(this ILogger log, ClusterId cluster);
 
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "cluster.adopted",
-        Message = "This disk now belongs to cluster {Cluster}"
+        Message = "This data directory now belongs to cluster {Cluster}"
     )]
     public static partial void ClusterAdopted(this ILogger log, ClusterId cluster);
 
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "group.changing",
-        Message = "{Node} is to be {Step} in the control group: {Cause}"
+        Message = "Voter {Node} is being {Step} ({Cause})"
     )]
-    public static partial void GroupChanging(this ILogger log, string node, string step, GroupCause cause);
+    public static partial void GroupChanging(this ILogger log, string node, string step, string cause);
 
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "group.changed",
-        Message = "Control group is {Voters}: {Node} {Step}, {Cause}"
+        Message = "Voters are now {Voters}: {Node} {Step} ({Cause})"
     )]
-    public static partial void GroupChanged(
-        this ILogger log,
-        string voters,
-        string node,
-        string step,
-        GroupCause cause
-    );
+    public static partial void GroupChanged(this ILogger log, string voters, string node, string step, string cause);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "group.waits",
-        Message = "The seat of {Node} in the control group cannot be changed yet: {Reason}"
+        Message = "Cannot change the voting membership of {Node} yet: {Reason}"
     )]
     public static partial void GroupChangeWaits(this ILogger log, string node, string reason);
 
     [LoggerMessage(
         Level = LogLevel.Error,
         EventName = "disk.went_back",
-        Message = "{Node} had the log up to {Known} on its disk and now reports {Said}: its copies do not count any more"
+        Message = "The log of {Node} went back from entry {Known} to {Said} (restored or faulty disk); it no longer counts towards a quorum"
     )]
     public static partial void DiskWentBack(this ILogger log, string node, long known, long said);
 
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "map.taken",
-        Message = "Map version {Version} is in force: {NodeCount} nodes, digest {Digest}"
+        Message = "Using topology version {Version}: {NodeCount} nodes, digest {Digest}"
     )]
     public static partial void MapTaken(this ILogger log, long version, string digest, int nodeCount);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "map.file_outdated",
-        Message = "{Path} is an earlier map: version {Version} of the ledger is in force, digest {Digest}; write that to the file: rasctl topology get"
+        Message = "{Path} is outdated; using topology version {Version} from the ledger (digest {Digest}). Update the file with rasctl topology get"
     )]
     public static partial void MapFileOutdated(this ILogger log, string path, long version, string digest);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "map.file_unknown",
-        Message = "{Path} is no map that the ledger knows: version {Version} is in force, digest {Digest}; a newer one comes from the master; to apply it: rasctl topology apply"
+        Message = "{Path} matches no topology in this node's ledger; using version {Version} (digest {Digest}) unless the master has a newer one. To apply the file, run rasctl topology apply"
     )]
     public static partial void MapFileUnknown(this ILogger log, string path, long version, string digest);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "map.removed",
-        Message = "{Node} is not in map version {Version} of the ledger; nobody lets it in unless it was added again: rasctl topology apply"
+        Message = "{Node} is not in topology version {Version}, so its peers reject it. Add it again with rasctl topology apply"
     )]
     public static partial void MapHasUsNot(this ILogger log, string node, long version);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "map.leaving",
-        Message = "{Node} is not in map version {Version} of the ledger, but has a seat in the control group: it votes until the seat is taken, and is then not let in any more"
+        Message = "{Node} is not in topology version {Version} but is still a voter; keep it running until the master removes it from the voters"
     )]
     public static partial void MapLeaving(this ILogger log, string node, long version);
 
     [LoggerMessage(
         Level = LogLevel.Error,
         EventName = "map.unreadable",
-        Message = "Map version {Version} cannot be read here, and this node stays with the one before: {Problem}; is rasd older here than elsewhere?"
+        Message = "Cannot read topology version {Version}: {Problem}. Keeping the previous one; check that this node runs the same rasd version as the master"
     )]
     public static partial void MapUnreadable(this ILogger log, long version, string problem);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "word.raised",
-        Message = "{Kind} of {Victim} is said here ({Report}); {Left}"
+        Message = "{Kind} of {Victim} reported to this node ({Report}); {Left}"
     )]
     public static partial void WordRaised(
         this ILogger log,
@@ -163,24 +157,20 @@ internal static partial class FactLines
         string left
     );
 
-    [LoggerMessage(
-        Level = LogLevel.Debug,
-        EventName = "word.copy",
-        Message = "Copy of {Report} needs no answer of its own"
-    )]
+    [LoggerMessage(Level = LogLevel.Debug, EventName = "word.copy", Message = "Ignored a duplicate of report {Report}")]
     public static partial void CopySwallowed(this ILogger log, ReportId report);
 
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "word.received",
-        Message = "{Kind} told by {Witness} ({Report})"
+        Message = "{Kind} reported by {Witness} ({Report})"
     )]
     public static partial void WordReceived(this ILogger log, EventKind kind, string witness, ReportId report);
 
     [LoggerMessage(
         Level = LogLevel.Debug,
         EventName = "wire.brought",
-        Message = "{Report} came first by {Wire} from {Peer} die {Die}"
+        Message = "{Report} arrived first over {Wire} from {Peer} die {Die}"
     )]
     public static partial void ReportBrought(this ILogger log, ReportId report, string wire, string peer, int die);
 
@@ -207,7 +197,7 @@ internal static partial class FactLines
     [LoggerMessage(
         Level = LogLevel.Debug,
         EventName = "release.begun",
-        Message = "Answer {Verdict} for {Report} is here; its waiter is let go"
+        Message = "Answer {Verdict} for {Report} received; sending the ack"
     )]
     public static partial void ReleaseBegun(this ILogger log, Verdict verdict, ReportId report);
 
@@ -227,44 +217,44 @@ internal static partial class FactLines
     [LoggerMessage(
         Level = LogLevel.Error,
         EventName = "window.over",
-        Message = "The window of {Report} is over without an answer; it is delivered all the same"
+        Message = "The window of {Report} expired without an ack; still trying to deliver the report. Check rasctl status"
     )]
     public static partial void WindowEnded(this ILogger log, ReportId report);
 
     [LoggerMessage(
         EventName = "outbox.shed",
-        Message = "Too many words wait: {Report} is given up, and lost unless a voter has it"
+        Message = "Too many pending reports: dropped {Report}, which is lost unless a voter has it"
     )]
     public static partial void OutboxShed(this ILogger log, LogLevel level, ReportId report);
 
     [LoggerMessage(
         Level = LogLevel.Error,
         EventName = "storage.stalled",
-        Message = "The disk takes no writes: {Reason}; nothing is acked that cannot be stored, reads go on"
+        Message = "Cannot write to the ledger: {Reason}. Check the disk of the data directory; rasd keeps retrying"
     )]
     public static partial void StorageStalled(this ILogger log, string reason);
 
-    [LoggerMessage(Level = LogLevel.Warning, EventName = "storage.resumed", Message = "The disk takes writes again")]
+    [LoggerMessage(Level = LogLevel.Warning, EventName = "storage.resumed", Message = "The ledger is writable again")]
     public static partial void StorageResumed(this ILogger log);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "loop.starved",
-        Message = "A heartbeat of this node to itself took {ForMs} ms: what peers send waits here as long, and is not their silence"
+        Message = "This node is overloaded: a heartbeat to itself took {ForMs} ms. Peer timeouts are extended to match"
     )]
     public static partial void Starved(this ILogger log, long forMs);
 
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "node.suspected",
-        Message = "Nothing is heard of {Node} for {ForMs} ms; asked whether it lives, through {Peers}"
+        Message = "No heartbeat from {Node} for {ForMs} ms; probing it through {Peers}"
     )]
     public static partial void NodeSuspected(this ILogger log, string node, long forMs, string peers);
 
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "node.refuted",
-        Message = "{Node} lives: heard again{Through}"
+        Message = "{Node} is responding again{Through}"
     )]
     public static partial void SuspicionRefuted(this ILogger log, string node, string through);
 
@@ -285,14 +275,14 @@ internal static partial class FactLines
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "decision.stale",
-        Message = "Too late to carry out, decided anew: {What}"
+        Message = "Re-evaluating a decision that expired before it was carried out: {What}"
     )]
     public static partial void DecisionStale(this ILogger log, string what);
 
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "node.joined",
-        Message = "{Node} joined with boot {Boot}, tag {Tag} (entry {Index})"
+        Message = "{Node} joined with boot {Boot}, boot counter {Tag} (entry {Index})"
     )]
     public static partial void NodeJoined(this ILogger log, string node, BootId boot, int tag, long index);
 
@@ -312,7 +302,7 @@ internal static partial class FactLines
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "incident.answered",
-        Message = "Incident {Incident}: handlers say {Verdict}, result {Result}"
+        Message = "Incident {Incident}: handler verdict {Verdict}, result {Result}"
     )]
     public static partial void IncidentAnswered(this ILogger log, long incident, Verdict verdict, ulong result);
 
@@ -353,7 +343,7 @@ internal static partial class FactLines
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "rasd.started",
-        Message = "rasd {Version} is up: node {Node} of cluster \"{Cluster}\", {Nodes} nodes, boot {Boot}, tag {Tag}, listening on {Listen}"
+        Message = "rasd {Version} is up: node {Node} of cluster \"{Cluster}\", {Nodes} nodes, boot {Boot}, boot counter {Tag}, listening on {Listen}"
     )]
     public static partial void Started(
         this ILogger log,
@@ -369,59 +359,62 @@ internal static partial class FactLines
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "rasd.rootless_traces",
-        Message = "Spans of incidents are exported beside each other: .NET {Runtime} does not let the root have the id that others expect"
+        Message = "Incident traces will have no root span: .NET {Runtime} does not allow setting a span id"
     )]
     public static partial void TracesWithoutRoot(this ILogger log, Version runtime);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "recording.ended",
-        Message = "Recording {File} ends here and rasd goes on without it: {Reason}"
+        Message = "Stopped recording to {File}: {Reason}"
     )]
     public static partial void RecordingEnded(this ILogger log, string file, string reason);
 
-    [LoggerMessage(Level = LogLevel.Critical, EventName = "rasd.failed", Message = "rasd ends: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Critical, EventName = "rasd.failed", Message = "rasd is exiting: {Reason}")]
     public static partial void Failed(this ILogger log, string reason);
 
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "timing.changed",
-        Message = "The map has other timing or limits: rasd begins anew with them, in the same process, as all nodes do now"
+        Message = "The topology changed timing or limits; restarting the protocol core to apply them"
     )]
     public static partial void TimingChanged(this ILogger log);
 
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "rasd.handed_over",
-        Message = "{Master} is master in term {Term}, so that this node can stop"
+        Message = "Handed over before stopping: {Master} is master in term {Term}"
     )]
     public static partial void HandedOver(this ILogger log, string master, long term);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "rasd.not_handed_over",
-        Message = "This master stops without a successor: {Reason}"
+        Message = "Stopping without handing over to another master: {Reason}"
     )]
     public static partial void NotHandedOver(this ILogger log, string reason);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "recovery.learned",
-        Message = "This cluster was recovered (recovery {Epoch}): {Survivor} went on; this node follows"
+        Message = "Quorum recovery {Epoch} was run on {Survivor}; this node now follows its log"
     )]
     public static partial void RecoveryLearned(this ILogger log, long epoch, string survivor);
 
     [LoggerMessage(
         Level = LogLevel.Critical,
         EventName = "recovery.retired",
-        Message = "This node takes part no more: {Reason}"
+        Message = "This node has left the cluster: {Reason}"
     )]
     public static partial void Retired(this ILogger log, string reason);
 
     [LoggerMessage(Level = LogLevel.Information, EventName = "rasd.stopped", Message = "rasd has stopped")]
     public static partial void Stopped(this ILogger log);
 
-    [LoggerMessage(Level = LogLevel.Warning, EventName = "map.warning", Message = "The map works, but {Problem}")]
+    [LoggerMessage(Level = LogLevel.Information, EventName = "rasd.stopping", Message = "Received {Signal}; stopping")]
+    public static partial void Stopping(this ILogger log, System.Runtime.InteropServices.PosixSignal signal);
+
+    [LoggerMessage(Level = LogLevel.Warning, EventName = "map.warning", Message = "Topology warning: {Problem}")]
     public static partial void MapWarning(this ILogger log, string problem);
 
     [LoggerMessage(

@@ -33,19 +33,19 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
                 log.LinkSound(Name(sound.Link.Peer), sound.Link.Die.Value);
                 break;
             case Fact.PeerRefused refused:
-                log.PeerRefused(Name(refused.Link.Peer), refused.Link.Die.Value, refused.Reason);
+                log.PeerRefused(Name(refused.Link.Peer), refused.Link.Die.Value, Named(refused.Reason));
                 break;
             case Fact.RefusedByPeer refused:
-                log.RefusedByPeer(Name(refused.Link.Peer), refused.Link.Die.Value, refused.Reason);
+                log.RefusedByPeer(Name(refused.Link.Peer), refused.Link.Die.Value, Named(refused.Reason));
                 break;
             case Fact.RoleChanged role:
                 log.RoleChanged(role.Role, role.Term.Value);
                 break;
             case Fact.MasterChanged master:
-                log.MasterChanged(master.Master is { } node ? Name(node) : "nobody", master.Term.Value);
+                log.MasterChanged(master.Master is { } node ? Name(node) : "unknown", master.Term.Value);
                 break;
             case Fact.FirstStartWaits waits:
-                log.FirstStartWaits(waits.Reason);
+                log.FirstStartWaits(Named(waits.Reason));
                 break;
             case Fact.ClusterFounded founded:
                 log.ClusterFounded(founded.Cluster);
@@ -54,18 +54,18 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
                 log.ClusterAdopted(adopted.Cluster);
                 break;
             case Fact.GroupChanging changing:
-                log.GroupChanging(Name(changing.Change.Changed.Node), Step(changing.Change), changing.Change.Cause);
+                log.GroupChanging(Name(changing.Change.Changed.Node), Step(changing.Change), Cause(changing.Change));
                 break;
             case Fact.GroupChanged changed:
                 log.GroupChanged(
                     string.Join(", ", changed.Change.Voters.Select(voter => Name(voter.Node))),
                     Name(changed.Change.Changed.Node),
                     Step(changed.Change),
-                    changed.Change.Cause
+                    Cause(changed.Change)
                 );
                 break;
             case Fact.GroupChangeWaits waits:
-                log.GroupChangeWaits(Name(waits.Node), waits.Reason);
+                log.GroupChangeWaits(Name(waits.Node), Named(waits.Reason));
                 break;
             case Fact.DiskWentBack back:
                 log.DiskWentBack(Name(back.Node), back.Known.Value, back.Said.Value);
@@ -74,7 +74,7 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
                 log.RecoveryLearned(learned.Mark.Epoch, Name(learned.Mark.Survivor.Node));
                 break;
             case Fact.Retired retired:
-                log.Retired(retired.Reason);
+                log.Retired(Named(retired.Reason));
                 break;
             case Fact.MapTaken taken:
                 log.MapTaken(taken.Version, taken.Digest[..12], taken.NodeCount);
@@ -128,7 +128,7 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
                 log.NodeSuspected(
                     Name(suspected.Node),
                     (long)suspected.For.TotalMilliseconds,
-                    suspected.Through.Count == 0 ? "nobody" : string.Join(", ", suspected.Through.Select(Name))
+                    suspected.Through.Count == 0 ? "no other node" : string.Join(", ", suspected.Through.Select(Name))
                 );
                 break;
             case Fact.SuspicionRefuted refuted:
@@ -141,7 +141,7 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
                 log.HandlersUntold(untold.Told, untold.Others);
                 break;
             case Fact.DecisionStale stale:
-                log.DecisionStale(stale.What);
+                log.DecisionStale(Named(stale.What));
                 break;
             case Fact.FrameDropped frame:
                 dropped[frame.Reason] = dropped.GetValueOrDefault(frame.Reason) + 1;
@@ -206,7 +206,7 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
                 log.DrainAsked(
                     stop.Warrant.By,
                     Name(stop.Node),
-                    stop.IsOff ? "take its seat again" : "give up its seat, to be stopped",
+                    stop.IsOff ? "return to service" : "be drained",
                     stop.Warrant.Why,
                     entry.Index.Value
                 );
@@ -242,7 +242,7 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
             case EntryPayload.Muted muted:
                 log.MuteAsked(
                     muted.Warrant.By,
-                    muted.Node is { } quiet ? Name(quiet) : "any node",
+                    muted.Node is { } quiet ? Name(quiet) : "all nodes",
                     DateTimeOffset.FromUnixTimeMilliseconds(muted.UntilUnixMs),
                     muted.Warrant.Why,
                     entry.Index.Value
@@ -260,11 +260,24 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
     }
 
     private static string Left(long? ofTheWindowMs) =>
-        ofTheWindowMs is { } ms ? $"{ms} ms of the window are left" : "nobody waits";
+        ofTheWindowMs is { } ms ? $"{ms} ms of the window are left" : "no ack is awaited";
 
-    private static string Step(EntryPayload.GroupChanged change) => change.IsAddition ? "seated" : "removed";
+    private static string Step(EntryPayload.GroupChanged change) => change.IsAddition ? "added" : "removed";
+
+    private static string Cause(EntryPayload.GroupChanged change) =>
+        change.Cause switch
+        {
+            GroupCause.Seated => "caught up with the log",
+            GroupCause.Died => "node failed",
+            GroupCause.DiskLost => "data directory lost or rolled back",
+            GroupCause.Stopped => "requested by an operator",
+            GroupCause.Undone => "previous change reverted",
+            _ => change.Cause.ToString(),
+        };
 
     private string Name(NodeId node) => map.Name(node);
+
+    private string Named(string reason) => LogNodeNames.InText(reason, map.Name);
 
     private string About(Words words)
     {
@@ -278,6 +291,6 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
             return map.Topology.FindDie(eid) is { } die ? die.Node.Name : eid.ToString();
         }
 
-        return words.VictimCna is { } cna ? map.Topology.FindNode(cna)?.Name ?? $"CNA {cna}" : "nobody";
+        return words.VictimCna is { } cna ? map.Topology.FindNode(cna)?.Name ?? $"CNA {cna}" : "an unknown node";
     }
 }

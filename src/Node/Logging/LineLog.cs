@@ -34,8 +34,10 @@ internal sealed class LineLog : ILoggerProvider
         writer.Start();
     }
 
+    public LogNodeNames Names { get; init; } = new();
+
     /// <summary>Everything of ours; of the web server only what is wrong with it.</summary>
-    public static ILoggerFactory NewFactory(bool verbose) =>
+    public static ILoggerFactory NewFactory(bool verbose, LogNodeNames names) =>
         LoggerFactory.Create(builder =>
         {
             builder.SetMinimumLevel(verbose ? LogLevel.Debug : LogLevel.Information);
@@ -48,7 +50,7 @@ internal sealed class LineLog : ILoggerProvider
             builder.AddFilter("Grpc", LogLevel.None);
 
             // Made by the factory, or it would not dispose it, and the last line of a process that fails would be lost.
-            builder.Services.AddSingleton<ILoggerProvider>(_ => new LineLog(NewOutput(), verbose));
+            builder.Services.AddSingleton<ILoggerProvider>(_ => new LineLog(NewOutput(), verbose) { Names = names });
         });
 
     /// <inheritdoc />
@@ -221,7 +223,7 @@ internal sealed class LineLog : ILoggerProvider
         )
         {
             var name = eventId.Name ?? category;
-            if (!log.IsWithinRate(logLevel, name))
+            if ((logLevel < LogLevel.Error && IsPeerDisconnect(exception)) || !log.IsWithinRate(logLevel, name))
             {
                 return;
             }
@@ -235,7 +237,16 @@ internal sealed class LineLog : ILoggerProvider
                 _ => "DEBUG",
             };
             var cause = exception is null ? "" : " | " + exception.ToString().ReplaceLineEndings(" ");
-            log.Take($"{log.Stamp()} {level} {name}: {formatter(state, exception)}{cause}");
+            var message = log.Names.Apply(formatter(state, exception), state);
+            log.Take($"{log.Stamp()} {level} {name}: {message}{cause}");
         }
+
+        /// <summary>Kestrel warns, with a stack trace, when a dead peer's socket fails. link.down already reports that.</summary>
+        private bool IsPeerDisconnect(Exception? exception) =>
+            category.StartsWith("Microsoft.AspNetCore.Server.Kestrel", StringComparison.Ordinal)
+            && exception?.GetBaseException()
+                is System.Net.Sockets.SocketException
+                    or IOException
+                    or OperationCanceledException;
     }
 }

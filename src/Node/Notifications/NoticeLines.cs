@@ -24,7 +24,7 @@ internal static partial class NoticeLines
     [LoggerMessage(
         Level = LogLevel.Error,
         EventName = "notice.failed",
-        Message = "Incident {Incident}, {Moment}: {Channel} was not told ({Stage}), attempt {Attempt}, by {By}: {Detail}"
+        Message = "Incident {Incident}, {Moment}: no confirmed delivery to {Channel} ({Stage}), attempt {Attempt}, by {By}: {Detail}"
     )]
     public static partial void NoticeFailed(
         this ILogger log,
@@ -40,21 +40,21 @@ internal static partial class NoticeLines
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "notice.no-channel",
-        Message = "Incident {Incident} is to be told to {Channel}, which is not in this master's configuration: nobody is told"
+        Message = "Incident {Incident} was not sent to channel {Channel}, which this master lacks; add it to this node's notifications file"
     )]
     public static partial void NoChannel(this ILogger log, long incident, string channel);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "notice.forgotten",
-        Message = "Incident {Incident} has waited for {Channel} until newer ones took its place: it is not told"
+        Message = "Incident {Incident} was not sent to channel {Channel}: it expired from the history while queued"
     )]
     public static partial void NoticeForgotten(this ILogger log, long incident, string channel);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "notice.retried",
-        Message = "Incident {Incident}: {Channel} has not taken attempt {Attempt}, the next one comes in {InMs} ms: {Why}"
+        Message = "Incident {Incident}: channel {Channel} failed on attempt {Attempt}, retrying in {InMs} ms: {Why}"
     )]
     public static partial void NoticeRetried(
         this ILogger log,
@@ -68,14 +68,14 @@ internal static partial class NoticeLines
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "notice.channel",
-        Message = "Channel {Channel} is told of incidents from entry {Index} on"
+        Message = "Channel {Channel} covers incidents after entry {Index}"
     )]
     public static partial void ChannelDeclared(this ILogger log, string channel, long index);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "operator.mute",
-        Message = "{By} wants no notices of {What} until {Until:u}: {Why} (entry {Index})"
+        Message = "{By} muted notifications for {What} until {Until:u}: {Why} (entry {Index})"
     )]
     public static partial void MuteAsked(
         this ILogger log,
@@ -89,7 +89,7 @@ internal static partial class NoticeLines
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "operator.unmute",
-        Message = "{By} has mute {Mute} end: {Why} (entry {Index})"
+        Message = "{By} ended mute {Mute}: {Why} (entry {Index})"
     )]
     public static partial void UnmuteAsked(this ILogger log, string by, long mute, string why, long index);
 }

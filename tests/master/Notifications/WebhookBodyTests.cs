@@ -61,7 +61,7 @@ public sealed class WebhookBodyTests
             .GetProperty("annotations")
             .GetProperty("summary")
             .GetString()
-            .ShouldBe("n03 of lab: over, it is back in a new life (incident 42)");
+            .ShouldBe("n03 of lab: resolved, back after a reboot (incident 42)");
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class WebhookBodyTests
             .GetString()
             .ShouldBe(
                 "[drill] n03 of lab: kernel panic (incident 42)\n&gt; Oops: &lt;0&gt; &amp; more\n"
-                    + "reported by n03, n04; master n01\nattempt 2: you may have this already"
+                    + "reported by n03, n04; master n01\nattempt 2: possible duplicate"
             );
 
     [Fact]
