@@ -39,26 +39,27 @@ internal static class Rasctl
                 return ExitCode.Done;
             }
 
-            surroundings.Note($"the output cannot be written whole: {failure.Message}");
+            surroundings.Note($"cannot write the output: {failure.Message}");
             return ExitCode.Usage;
         }
     }
 
-    private static async Task<int> ParseAndRunAsync(string[] args, Surroundings surroundings, CancellationToken stop)
+    /// <summary>The command tree, which also feeds the man page and docs/rasctl.md.</summary>
+    public static RootCommand CreateRoot(Surroundings surroundings)
     {
         var asking = new AskingOptions();
         var root = new RootCommand(
             """
-            Shows and tries a ClusterRas cluster from any node: who is master, who is up, who said its last words.
+            Inspect and operate a ClusterRas cluster.
 
-            Nodes are asked in the order of the topology file, this host's own first, until one answers.
+            Tries the local node first, then the others in topology order, until one answers.
             """
         );
         asking.AddTo(root);
         root.Add(StatusCommand.Create(asking, surroundings));
         root.Add(TopCommand.Create(asking, surroundings));
         root.Add(
-            new Command("events", "Incidents: what nodes said before they died, and what became of it.")
+            new Command("events", "List, watch and close incidents.")
             {
                 EventsListCommand.Create(asking, surroundings),
                 EventsShowCommand.Create(asking, surroundings),
@@ -71,24 +72,19 @@ internal static class Rasctl
         root.Add(TransferCommand.Create(asking, surroundings));
         root.Add(DrainCommand.Create(asking, surroundings));
         root.Add(RecoverCommand.Create(asking, surroundings));
-        root.Add(new Command("cluster", "The cluster as a whole.") { ClusterInitCommand.Create(asking, surroundings) });
+        root.Add(new Command("cluster", "Bootstrap the cluster.") { ClusterInitCommand.Create(asking, surroundings) });
         root.Add(MuteCommands.Create(asking, surroundings));
         root.Add(MuteCommands.Maintenance(asking, surroundings));
         root.Add(
-            new Command("handlers", "Programs that are called for incidents; rasctl status lists them.")
+            new Command("handlers", "Manage incident handlers; rasctl status lists them.")
             {
                 HandlersDropCommand.Create(asking, surroundings),
             }
         );
-        root.Add(
-            new Command("key", "The cluster key, which authenticates kernel module reports.")
-            {
-                KeyCreateCommand.Create(asking, surroundings),
-            }
-        );
+        root.Add(new Command("key", "Manage the cluster key.") { KeyCreateCommand.Create(asking, surroundings) });
         root.Add(AuditCommand.Create(asking, surroundings));
         root.Add(
-            new Command("topology", "The map of the cluster: check, take over, write, compare, show and change it.")
+            new Command("topology", "Create, check and apply topology files.")
             {
                 TopologyCheckCommand.Create(asking, surroundings),
                 TopologyImportCommand.Create(surroundings),
@@ -102,7 +98,7 @@ internal static class Rasctl
             }
         );
         root.Add(
-            new Command("config", "What is configured: of rasd, of the map's timing, of sysSentry.")
+            new Command("config", "Check and explain configuration.")
             {
                 ConfigCheckCommand.Create(asking, surroundings),
                 ConfigExplainCommand.Create(asking, surroundings),
@@ -110,9 +106,7 @@ internal static class Rasctl
                 ConfigSentryctlCommand.Create(asking, surroundings),
             }
         );
-        root.Add(
-            new Command("logs", "The lines that rasd writes.") { LogsExplainCommand.Create(asking, surroundings) }
-        );
+        root.Add(new Command("logs", "Explain rasd's log events.") { LogsExplainCommand.Create(asking, surroundings) });
         foreach (var option in root.Options)
         {
             option.Action = option switch
@@ -123,7 +117,12 @@ internal static class Rasctl
             };
         }
 
-        var parsed = root.Parse(args);
+        return root;
+    }
+
+    private static async Task<int> ParseAndRunAsync(string[] args, Surroundings surroundings, CancellationToken stop)
+    {
+        var parsed = CreateRoot(surroundings).Parse(args);
         if (parsed.Errors.Count > 0 && parsed.Action is not (HelpPage or VersionLine))
         {
             throw RefusedException.Usage(
