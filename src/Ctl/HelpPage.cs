@@ -45,84 +45,123 @@ internal sealed class HelpPage : SynchronousCommandLineAction
         return parent is null ? "rasctl" : $"{FullName(parent)} {command.Name}";
     }
 
-    private static ((string Line, string Says)[] Examples, string Notes) Of(string command) =>
+    /// <summary>A command without examples of its own gets general ones.</summary>
+    public static ((string Line, string Says)[] Examples, string Notes) Of(string command) =>
         command switch
         {
             "rasctl status" => (
                 [
                     ("rasctl status", "master, members, health"),
-                    ("rasctl status --node n03 --links", "as n03 itself sees it, with its links"),
+                    ("rasctl status --node n03 --links", "n03's own view, with its links"),
                     ("rasctl status --json | jq -r .master", "the master's name, for scripts"),
+                ],
+                """
+                HEALTH is up, degraded (a rail is down), agent down (the host refuses connections: rasd is stopped),
+                unheard (no response) or unknown (no contact yet). HEARD AGO is the time since the last message on
+                each rail. LIFE is the node's boot counter.
+                """
+            ),
+            "rasctl health" => (
+                [
+                    ("rasctl health", "as a Nagios or Icinga check"),
+                    ("rasctl health --node n03 --json", "n03's own view"),
+                ],
+                """
+                Exit codes: 0 OK; 1 warning: a node is down, degraded, has an open incident or impaired panic
+                reporting; 2 critical: the answering node has no master or quorum, cannot write its ledger or is
+                excluded; 3 unknown: no node answers, or the topology file is unusable.
+                """
+            ),
+            "rasctl top" => ([("rasctl top --incident 17", "follow one incident")], ""),
+            "rasctl mute" or "rasctl mute add" or "rasctl mute list" or "rasctl mute end" => (
+                [
+                    ("rasctl mute add --kind link --for 2h", "mute link changes on all nodes"),
+                    ("rasctl mute list", "find a mute's ID"),
+                    ("rasctl mute end 130", "end it early"),
                 ],
                 ""
             ),
+            "rasctl maintenance" => (
+                [("rasctl maintenance n03 --for 30m", "no notifications about n03 for 30 minutes")],
+                ""
+            ),
+            "rasctl logs" or "rasctl logs explain" => (
+                [("rasctl logs explain window.over", "explain one log event")],
+                ""
+            ),
+            "rasctl completion" => ([("source <(rasctl completion bash)", "enable completion in this shell")], ""),
+            "rasctl man" => ([("rasctl man | man -l -", "read the man page")], ""),
             "rasctl events list" => (
                 [
-                    ("rasctl events list --open", "who is dying or dead right now"),
+                    ("rasctl events list --open", "unresolved incidents"),
                     ("rasctl events list --victim n05 --count 3", "the last three incidents of n05"),
-                    ("rasctl --node n07 events list --json", "what n07 has in its own ledger"),
+                    ("rasctl events list --kind panic --since 7d", "panics of the last week"),
+                    ("rasctl --node n07 events list --json", "from n07's copy of the ledger"),
                 ],
-                "Newest first. The id is what \"events show\" and \"events close\" take."
+                """
+                VICTIM is the affected node. The kind silent means that it stopped responding without a report.
+                TIME is an age (30m, 1h30m, 7d), today, yesterday, or a timestamp (2026-11-20, "2026-11-20 12:00"),
+                in UTC unless it has an offset. Time filters skip incidents that have no recorded time.
+                """
             ),
             "rasctl events show" => (
-                [("rasctl events show 17", "everything that is known of incident 17")],
-                "Times of one word are told as ages and as what was left of the window: nodes have no common clock."
+                [("rasctl events show 17", "the timeline of incident 17")],
+                "#N is the ledger index. The window is how long the affected node waits for an ack."
             ),
             "rasctl events watch" => (
                 [
                     ("rasctl events watch", "a line for each change, until Ctrl-C"),
                     ("rasctl events watch --json | jq -c .incident", "changed incidents as JSON lines"),
                 ],
-                "When the asked node dies, another one is asked; with --node or --address the watch ends."
+                "Fails over to another node, unless --node or --address is given."
             ),
             "rasctl events close" => (
-                [("rasctl events close 17 --by alice", "incident 17 is dealt with, says alice")],
-                "An incident closes by itself when its node comes back; this is for nodes that never do."
+                [("rasctl events close 17 --by alice", "close incident 17 as alice")],
+                "Incidents close automatically when the node rejoins. Use this for a node that will not."
             ),
             "rasctl transfer" => (
                 [
-                    ("rasctl transfer --to n03 --why \"new memory\"", "n03 is master; whoever was can be stopped"),
-                    ("rasctl transfer", "whichever voter is caught up"),
+                    ("rasctl transfer --to n03 --why \"new memory\"", "make n03 the master"),
+                    ("rasctl transfer", "choose any up-to-date voter"),
                 ],
-                "A rasd that is stopped (SIGTERM) does this by itself."
+                "A master does this automatically on a clean stop (SIGTERM)."
             ),
             "rasctl drain" => (
                 [
-                    ("rasctl drain n03 --why \"new memory\"", "n03 has no duty any more and can be stopped"),
-                    ("rasctl drain n03 --off", "it stays: it may have a seat again"),
+                    ("rasctl drain n03 --why \"new memory\"", "prepare n03 for shutdown"),
+                    ("rasctl drain n03 --off", "let n03 vote again"),
                 ],
                 """
-                It still reports, and is heard. Once its machine has booted anew the drain is over by itself; after a
-                mere restart of rasd it takes --off.
-                Refused where the group could not spare it; drain before the machine is touched, one node at a time.
+                A drained node still reports events. The drain ends when the machine reboots; after restarting only
+                rasd, use --off. Refused if the cluster would lose quorum. Drain one node at a time.
                 """
             ),
             "rasctl handlers" or "rasctl handlers drop" => (
-                [("rasctl handlers drop drain", "after it was taken out of every rasd.json")],
+                [("rasctl handlers drop drain", "after removing it from every rasd.json")],
                 """
-                The log keeps a handler that no node has any more. Where it is required, power-offs are refused for want
-                of its answer until it is dropped.
+                First remove the handler from every node and restart rasd there. A required handler that no node
+                runs delays acks and vetoes power-offs until it is dropped.
                 """
             ),
             "rasctl cluster init" => (
-                [("rasctl cluster init --without n03 --why \"no power supply\"", "n03 may come later")],
+                [("rasctl cluster init --without n03 --why \"no power supply\"", "n03 can join later")],
                 """
-                Only on the day of the installation. Where a cluster has been before, the missing node may be the one that
-                still has its log: start it first.
+                For a new installation only; a majority of the control nodes must be running. If the cluster has run
+                before, start the missing node instead: it may hold the only copy of the ledger.
                 """
             ),
             "rasctl recover" => (
                 [
-                    ("rasctl recover --lost n01,n02,n04", "shows who would go on and what may be lost"),
+                    ("rasctl recover --lost n01,n02,n04", "dry run: show the plan and what may be lost"),
                     (
-                        "rasctl recover --lost n01,n02,n04 --survivors n03,n05 --i-have-fenced --confirm WORD",
-                        "does what was shown"
+                        "rasctl recover --lost n01,n02,n04 --survivors n03,n05 --i-have-fenced --confirm TOKEN",
+                        "apply the plan"
                     ),
                 ],
                 """
-                Only when a majority of the control group is gone FOR EVER: a node that merely sleeps heals by itself.
-                Entries that only the lost disks have are lost, acked ones too. If a lost node starts with its old
-                disk where the others cannot reach it, there are two masters: that is what --i-have-fenced swears.
+                Use only if most voters are PERMANENTLY lost; quorum returns by itself when they restart. Entries held
+                only by lost nodes are discarded, even acked ones. Fence the lost nodes first: if they start with
+                their old data and cannot reach the survivors, they can elect a second master.
                 """
             ),
             "rasctl report" => (
@@ -142,34 +181,34 @@ internal sealed class HelpPage : SynchronousCommandLineAction
             ),
             "rasctl audit" => (
                 [
-                    ("rasctl audit", "transfers and closed incidents, with who did it and why"),
-                    ("rasctl audit --json | jq -c '.acts[]'", "one a line"),
+                    ("rasctl audit", "who did what, and why"),
+                    ("rasctl audit --json | jq -c '.acts[]'", "one JSON object per action"),
                 ],
-                "SAID AT is the wall clock of the node where it was said; the order is that of ENTRY."
+                "SAID AT is the wall clock of the node that took the request. Rows are ordered by ENTRY."
             ),
             _ when command.StartsWith("rasctl config", StringComparison.Ordinal) => OfConfig(command),
             _ when command.StartsWith("rasctl topology", StringComparison.Ordinal) => OfTopology(command),
             _ when command.StartsWith("rasctl drill", StringComparison.Ordinal) => (
                 [
-                    ("rasctl drill panic n05 --window-ms 35000", "a panic of n05, said at the asked node"),
-                    ("rasctl drill reboot n05 --node n02 --text test", "the same door at n02, with a text"),
+                    ("rasctl drill panic n05 --window-ms 35000", "simulate a panic of n05"),
+                    ("rasctl drill reboot n05 --node n02 --text test", "inject at n02, with a message"),
                 ],
-                "A drill is carried like a real event: it is committed, HANDLERS ARE STARTED, and it is called a drill."
+                "HANDLERS ARE STARTED as for a real event, with CLUSTERRAS_DRILL=1. The node keeps its state and vote."
             ),
             _ => (
                 [
-                    ("rasctl status", "who is master, who is up"),
-                    ("rasctl events list --open", "incidents that are not over"),
-                    ("rasctl events watch", "what changes, as it happens"),
-                    ("rasctl --node n03 status", "what n03 by itself knows"),
-                    ("rasctl topology check map.json", "what is wrong with a map"),
-                    ("rasctl drill panic n05 --window-ms 35000", "try it out"),
+                    ("rasctl status", "master and node health"),
+                    ("rasctl events list --open", "unresolved incidents"),
+                    ("rasctl events watch", "follow changes"),
+                    ("rasctl --node n03 status", "n03's own view"),
+                    ("rasctl topology check topo.json", "validate a topology file"),
+                    ("rasctl drill panic n05 --window-ms 35000", "inject a test event"),
                 ],
                 """
                 Exit codes:
-                  0  done
-                  1  the cluster says no, has no such thing, or nobody answers; a map has problems, or differs
-                  2  the command line is wrong, or the topology file that it needs
+                  0  success
+                  1  request refused, not found, or no node reachable; a check found problems or differences
+                  2  invalid command line or topology file
                 """
             ),
         };
@@ -179,35 +218,35 @@ internal sealed class HelpPage : SynchronousCommandLineAction
         {
             "rasctl config check" => (
                 [
-                    ("rasctl config check map.json rasd.json", "the map, a node's file, and the two together"),
+                    ("rasctl config check topo.json rasd.json", "check each file, and that they agree"),
                     ("rasctl config check rasd.json --json", "for scripts"),
                 ],
-                "Exit codes: 0 clean (notes do not count), 1 problems, 2 unusable: nothing could be checked."
+                "Exit codes: 0 valid (notes are allowed), 1 problems found, 2 unreadable input."
             ),
             "rasctl config explain" => (
                 [
                     ("rasctl config explain", "every option with its default and range"),
-                    ("rasctl config explain election_min_ms", "what it must fit, and what goes wrong"),
+                    ("rasctl config explain election_min_ms", "one option and its constraints"),
                 ],
                 ""
             ),
             "rasctl config schema" => (
-                [("rasctl config schema topology > topology.schema.json", "what \"$schema\" of a map may name")],
+                [("rasctl config schema topology > topology.schema.json", "for \"$schema\" in an editor")],
                 ""
             ),
             "rasctl config sentryctl" => (
                 [
-                    ("rasctl config sentryctl n01.sh", "each line: sysSentry's verdict and ours"),
+                    ("rasctl config sentryctl n01.sh", "check each line by sysSentry's and ClusterRas's rules"),
                     ("rasctl config sentryctl \"sentryctl set ...\"", "one line"),
-                    ("rasctl config sentryctl n01.sh --strict-compat", "sysSentry's verdict is the exit code"),
+                    ("rasctl config sentryctl n01.sh --strict-compat", "only sysSentry's rules set the exit code"),
                 ],
-                "Exit codes: 0 every line is taken, 1 not, 2 there is none."
+                "Exit codes: 0 all lines accepted, 1 some rejected, 2 no sentryctl line found."
             ),
             _ => (
                 [
-                    ("rasctl config check map.json rasd.json", "every mistake at once"),
+                    ("rasctl config check topo.json rasd.json", "list all problems"),
                     ("rasctl config explain", "every option with its default and range"),
-                    ("rasctl config sentryctl n01.sh", "sysSentry's verdict over its lines, and ours"),
+                    ("rasctl config sentryctl n01.sh", "check a sentryctl script"),
                 ],
                 ""
             ),
@@ -218,79 +257,79 @@ internal sealed class HelpPage : SynchronousCommandLineAction
         {
             "rasctl topology check" => (
                 [
-                    ("rasctl topology check map.json", "every mistake of a map at once"),
+                    ("rasctl topology check topo.json", "list all problems"),
                     ("rasctl topology check n*.sh", "the sentryctl lines of all nodes, as one cluster"),
-                    ("rasctl topology check map.json --limit 32", "more than 16 nodes"),
-                    ("rasctl topology check map.json --json | jq .problems", "for scripts"),
+                    ("rasctl topology check topo.json --limit 32", "more than 16 nodes"),
+                    ("rasctl topology check topo.json --json | jq .problems", "for scripts"),
                 ],
-                "Exit codes: 0 clean (notes do not count), 1 problems, 2 unusable: nothing could be checked."
+                "Exit codes: 0 valid (notes are allowed), 1 problems found, 2 unreadable input."
             ),
             "rasctl topology import" => (
                 [
-                    ("rasctl topology import n*.sh -o map.json", "a file for each node: n01.sh is of n01"),
-                    ("rasctl topology import all.sh --cluster lab", "one script with all, to standard output"),
-                    ("rasctl topology import --root copies/", "copies of /proc/sentry_*, a folder for each node"),
-                    ("rasctl topology import --server-eid 'A,B;C,D'", "one node's lists alone"),
+                    ("rasctl topology import n*.sh -o topo.json", "one script per node, named after it"),
+                    ("rasctl topology import all.sh --cluster lab", "one script for all nodes"),
+                    ("rasctl topology import --root copies/", "copies of /proc/sentry_*, one directory per node"),
+                    ("rasctl topology import --server-eid 'A,B;C,D'", "from one node's eid lists"),
                 ],
-                "Lines are of the node that ssh, a prompt, a comment \"# node NAME\" or the file's name says."
+                "Node names come from ssh commands, shell prompts, \"# node NAME\" comments or file names."
             ),
             "rasctl topology export" => (
                 [
-                    ("rasctl topology export map.json --node n03", "the sentryctl lines of n03"),
-                    ("rasctl topology export map.json --output-dir .", "a file for each node"),
+                    ("rasctl topology export topo.json --node n03", "the sentryctl lines of n03"),
+                    ("rasctl topology export topo.json --output-dir .", "a file for each node"),
                 ],
                 ""
             ),
             "rasctl topology get" => (
-                [("rasctl topology get -o map.json", "what is in force: change it, and apply it")],
+                [("rasctl topology get -o topo.json", "save the active topology for editing")],
                 ""
             ),
             "rasctl topology apply" => (
                 [
-                    ("rasctl topology apply new.json --dry-run", "what would change for whom"),
-                    ("rasctl topology apply new.json --by anna --why \"rack r3\"", "the cluster takes it over, live"),
-                    ("rasctl topology apply new.json --onto 8ce1ed40f363", "only onto the map that was looked at"),
+                    ("rasctl topology apply new.json --dry-run", "preview the changes"),
+                    ("rasctl topology apply new.json --by anna --why \"rack r3\"", "apply to the running cluster"),
+                    ("rasctl topology apply new.json --onto 8ce1ed40f363", "only if the active digest still matches"),
                 ],
                 """
-                A refused map changes nothing. Seats of nodes that leave move by themselves, one at a time.
-                Exit codes: 0 in force, 1 the cluster says no, or nobody answers, 2 the file is wrong; nobody was asked.
+                A refused topology changes nothing. Removed voters are replaced automatically, one at a time.
+                Exit codes: 0 applied, 1 refused or no node reachable, 2 invalid file.
                 """
             ),
             "rasctl topology plan" => (
                 [
-                    ("rasctl topology plan nodes.txt -o map.json", "the whole file of a short inventory"),
-                    ("rasctl topology plan nodes.txt --grpc '{name}:7400'", "gRPC by names in place of eids"),
+                    ("rasctl topology plan nodes.txt -o topo.json", "generate a topology from an inventory"),
+                    ("rasctl topology plan nodes.txt --grpc '{name}:7400'", "connect by host name instead of eid"),
                 ],
                 """
                 An inventory:
                   cluster=lab jetty=100
-                  n01 fd00::1 fd00:1::1 1 rack=r1 switch=a1,b1     # name, eid of each DIE, CNA, places
+                  n01 fd00::1 fd00:1::1 1 rack=r1 switch=a1,b1     # name, eid of each DIE, CNA, location
                 """
             ),
             "rasctl topology diff" => (
                 [("rasctl topology diff old.json new.json", "what changes, and which links go down")],
-                "Exit codes: 0 the maps say the same, 1 they do not, 2 one of them is wrong."
+                "Exit codes: 0 equivalent, 1 different, 2 invalid file."
             ),
             "rasctl topology show" => (
                 [
-                    ("rasctl topology show map.json", "as tables"),
-                    ("rasctl topology show map.json --svg map.svg", "as a picture"),
+                    ("rasctl topology show topo.json", "as tables"),
+                    ("rasctl topology show topo.json --svg topo.svg", "as a diagram"),
                 ],
                 ""
             ),
             "rasctl topology probe" => (
                 [
-                    ("rasctl topology probe", "the cluster against the usual topology file"),
-                    ("rasctl topology probe new.json", "against a file that is not in force yet"),
+                    ("rasctl topology probe", "compare the cluster with the default topology file"),
+                    ("rasctl topology probe new.json", "compare it with a file not yet applied"),
                 ],
-                "Exit codes: 0 as planned, 1 not."
+                "Exit codes: 0 the cluster matches the file, 1 it does not."
             ),
             _ => (
                 [
-                    ("rasctl topology import n*.sh -o map.json", "a map of what sysSentry was told"),
-                    ("rasctl topology check map.json", "what is wrong with it"),
-                    ("rasctl topology show map.json", "who is linked with whom"),
-                    ("rasctl topology probe map.json", "what of it is really up"),
+                    ("rasctl topology import n*.sh -o topo.json", "convert a sysSentry configuration"),
+                    ("rasctl topology check topo.json", "validate it"),
+                    ("rasctl topology show topo.json", "show nodes and links"),
+                    ("rasctl topology probe topo.json", "check which links are up"),
                 ],
                 ""
             ),

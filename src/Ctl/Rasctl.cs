@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Commands;
+using ClusterRas.Ctl.Reference;
 
 namespace ClusterRas.Ctl;
 
@@ -57,6 +58,7 @@ internal static class Rasctl
         );
         asking.AddTo(root);
         root.Add(StatusCommand.Create(asking, surroundings));
+        root.Add(HealthCommand.Create(asking, surroundings));
         root.Add(TopCommand.Create(asking, surroundings));
         root.Add(
             new Command("events", "List, watch and close incidents.")
@@ -107,6 +109,9 @@ internal static class Rasctl
             }
         );
         root.Add(new Command("logs", "Explain rasd's log events.") { LogsExplainCommand.Create(asking, surroundings) });
+        root.Add(CompletionCommand.Create(surroundings));
+        root.Add(CompletionCommand.CreateCallback(asking, surroundings));
+        root.Add(ManCommand.Create(surroundings));
         foreach (var option in root.Options)
         {
             option.Action = option switch

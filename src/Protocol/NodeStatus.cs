@@ -83,6 +83,9 @@ public sealed record NodeStatus(
     /// <summary>What this node goes by until it begins anew; the map in force may have other timing.</summary>
     public ProtocolOptions Options { get; init; } = new();
 
+    /// <summary>Voters that run with another disk than the one that holds their vote.</summary>
+    public EquatableArray<NodeId> VotersWithReplacedData { get; init; } = [];
+
     /// <summary>Why there is no cluster yet; null: there is one, or somebody here knows it.</summary>
     public string? FirstStartWaits { get; init; }
 
@@ -144,6 +147,14 @@ public sealed partial class NodeMachine
         {
             Programs = new([
                 .. peers.OrderBy(peer => peer.Key).Select(peer => new ProgramOfPeer(peer.Key, peer.Value.Version)),
+            ]),
+            VotersWithReplacedData = new([
+                .. raft
+                    .Voters.Where(voter =>
+                        (voter.Node == self ? disk : peers.GetValueOrDefault(voter.Node)?.Disk ?? voter.Disk)
+                        != voter.Disk
+                    )
+                    .Select(voter => voter.Node),
             ]),
             Options = options,
             Features = features.Status(),

@@ -152,7 +152,9 @@ public sealed class ApplyTests : IAsyncLifetime
 
         var run = await Run.OfAsync("status", "--address", $"{node.Address}");
 
-        run.Out.ShouldContain("\nmap      version 3, 8ce1ed40f363; its file is an earlier one; n03 with version 2\n");
+        run.Out.ShouldContain(
+            "\ntopology version 3, 8ce1ed40f363; this node's topology file is outdated; n03 with version 2\n"
+        );
     }
 
     [Fact]

@@ -34,8 +34,8 @@ public sealed class ClusterInitTests : IAsyncLifetime
             new Run(
                 0,
                 $"""
-                cluster {new string('a', 32)} is founded; master is n02
-                who was missing may start at any time, and is given a seat then: rasctl status
+                cluster {new string('a', 32)} bootstrapped; master is n02
+                the missing nodes become voters when they start; check with rasctl status
 
                 """,
                 ""
@@ -67,14 +67,14 @@ public sealed class ClusterInitTests : IAsyncLifetime
 
         run.ExitCode.ShouldBe(1);
         run.Error.ShouldContain(
-            "says: not missing from the control group: n01\n  how it stands: rasctl --node n02 status"
+            "says: not missing from the control group: n01\n  check the node: rasctl --node n02 status"
         );
     }
 
     [Theory]
-    [InlineData("n01,n07,n09", "no control nodes of ")]
-    [InlineData("n01,n07,n09", ": n07, n09; it has n01, n02, n03")]
-    [InlineData("n01,n02,n03", "all control nodes are named")]
+    [InlineData("n01,n07,n09", "not control nodes in ")]
+    [InlineData("n01,n07,n09", ": n07, n09; choose from n01, n02, n03")]
+    [InlineData("n01,n02,n03", "cannot exclude all control nodes")]
     public async Task Init_WithWrongNames_IsRefusedBeforeAnybodyIsAsked(string names, string reason)
     {
         var run = await AskAsync("--without", names);
@@ -88,12 +88,15 @@ public sealed class ClusterInitTests : IAsyncLifetime
     public async Task Status_WhereAFirstStartWaits_SaysForWhom()
     {
         var status = Samples.Status("n01");
+        status.Master.ClearNode();
         status.FirstStartWaits = "not heard of the control group: n03";
         await using var node = await FakeNode.StartAsync(status);
 
         var run = await Run.OfAsync("status", "--address", node.Address.ToString());
 
-        run.Out.ShouldContain("\nwaits    for a first start: not heard of the control group: n03\n");
+        run.Out.ShouldContain(
+            "\nproblem  no master: the cluster has not bootstrapped: not heard of the control group: n03\n"
+        );
     }
 
     [Fact]

@@ -43,7 +43,7 @@ public sealed class DrainTests : IAsyncLifetime
 
         var text = await AskAsync("drain", "n03", "--off");
 
-        text.Out.ShouldBe("n03 may have a seat again\nvoters: n01, n02, n04; n02 is master, term 4\n");
+        text.Out.ShouldBe("n03 can become a voter again\nvoters: n01, n02, n04; n02 is master, term 4\n");
         ((DrainRequest)node.Requests[0]).Off.ShouldBeTrue();
     }
 
@@ -66,7 +66,7 @@ public sealed class DrainTests : IAsyncLifetime
                 "",
                 """
                 rasctl: n01 at ADDR says: the live voters without it are no majority, and no follower can take its seat
-                  who has a seat, and who is up: rasctl status; whether it was asked for: rasctl audit
+                  check the voters with rasctl status; rasctl audit shows whether the request was recorded
 
                 """
             )

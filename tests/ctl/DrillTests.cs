@@ -37,7 +37,7 @@ public sealed class DrillTests : IAsyncLifetime
         var text = await AskAsync("drill", "panic", "n03", "--window-ms", "35000", "--text", "exercise");
         var json = await AskAsync("drill", "panic", "n03", "--window-ms", "35000", "--json");
 
-        text.Out.ShouldBe("incident 17: panic of n03 (drill), handled, 34.7 s of the window left; said at n01\n");
+        text.Out.ShouldBe("incident 17: panic of n03 (drill), handled, 34.7 s of the window left; injected at n01\n");
         json.Out.ShouldBe(
             """{"incident":17,"verdict":"handled","result":0,"window_left_ms":34702,"asked":"n01"}""" + "\n"
         );
@@ -65,8 +65,8 @@ public sealed class DrillTests : IAsyncLifetime
                 1,
                 """{"incident":null,"verdict":null,"result":0,"window_left_ms":0,"asked":"n01"}""" + "\n",
                 """
-                rasctl: n01 at ADDR says: not committed within the window. The word is kept and sent on.
-                  is there a master? rasctl status; and later: rasctl events list
+                rasctl: n01 at ADDR says: not committed within the window. rasd keeps the report and delivers it later.
+                  check for a master: rasctl status
 
                 """
             )

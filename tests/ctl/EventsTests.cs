@@ -98,11 +98,11 @@ public sealed class EventsTests : IAsyncLifetime
         json.RootElement.GetProperty("incidents").GetArrayLength().ShouldBe(250);
         json.RootElement.GetProperty("more").GetBoolean().ShouldBeFalse();
         some.Out.Split('\n').Length.ShouldBe(5);
-        some.Error.ShouldBe("rasctl: there are older ones; --count N shows more than 3.\n");
+        some.Error.ShouldBe("rasctl: showing the newest 3; use --count N for more.\n");
     }
 
     [Theory]
-    [InlineData(null, "of unknown age, for it knows no master")]
+    [InlineData(null, "of unknown age (no master)")]
     [InlineData(75_000UL, "1 min 15 s old")]
     public async Task List_FromAnOldLog_IsMarkedOnStandardError(ulong? ageMs, string says)
     {
@@ -111,7 +111,7 @@ public sealed class EventsTests : IAsyncLifetime
         var run = await AskAsync("events", "list");
 
         run.ExitCode.ShouldBe(0);
-        run.Error.ShouldBe($"rasctl: the list of n01 at ADDR is {says}; newer incidents may be missing.\n");
+        run.Error.ShouldBe($"rasctl: the data on n01 at ADDR is {says}; newer incidents may be missing.\n");
     }
 
     [Fact]
@@ -221,7 +221,7 @@ public sealed class EventsTests : IAsyncLifetime
                 "",
                 """
                 rasctl: n01 at ADDR says: no master is known
-                  how it stands: rasctl events show 130; whether there is a master: rasctl status
+                  check rasctl events show 130 and rasctl status
 
                 """
             )

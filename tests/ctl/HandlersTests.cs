@@ -18,7 +18,7 @@ public sealed class HandlersTests : IAsyncLifetime
         var text = await AskAsync("handlers", "drop", "drain");
         var json = await AskAsync("handlers", "drop", "drain", "--json");
 
-        text.ShouldBe(new Run(0, "handler drain is dropped: no later incident waits for it\n", ""));
+        text.ShouldBe(new Run(0, "handler drain dropped; new incidents will not wait for it\n", ""));
         json.Out.ShouldBe("""{"dropped":"drain"}""" + "\n");
         node.Requests[0].ShouldBe(new DropHandlerRequest { Name = "drain" });
     }

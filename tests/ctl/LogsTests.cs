@@ -40,7 +40,7 @@ public sealed partial class LogsTests
         var run = await Run.OfAsync("logs", "explain", "window.ovr");
 
         run.ExitCode.ShouldBe(2);
-        run.Error.ShouldContain("no line of rasd's log is called \"window.ovr\"; did you mean \"window.over\"?");
+        run.Error.ShouldContain("unknown log event \"window.ovr\"; did you mean \"window.over\"?");
     }
 
     [Fact]

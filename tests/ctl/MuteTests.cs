@@ -29,7 +29,7 @@ public sealed class MuteTests : IAsyncLifetime
         text.ShouldBe(
             new Run(
                 0,
-                "nobody is told of n03 (maintenance) until 2026-11-20 12:30:00.000Z; earlier: rasctl mute end 130\n",
+                "muted n03 (maintenance) until 2026-11-20 12:30:00.000Z; to end early: rasctl mute end 130\n",
                 ""
             )
         );
@@ -55,7 +55,7 @@ public sealed class MuteTests : IAsyncLifetime
         var run = await AskAsync("mute", "add", "--kind", "link", "--kind", "oom", "--for", "2d");
 
         run.Out.ShouldBe(
-            "nobody is told of link, oom of any node until 2026-11-22 12:00:00.000Z; earlier: rasctl mute end 130\n"
+            "muted link, oom of any node until 2026-11-22 12:00:00.000Z; to end early: rasctl mute end 130\n"
         );
         ((MuteRequest)node.Requests[0]).Mute.Kinds.ShouldBe([EventKind.LinkChange, EventKind.OutOfMemory]);
     }
@@ -99,7 +99,7 @@ public sealed class MuteTests : IAsyncLifetime
         var text = await AskAsync("mute", "list");
         var json = await AskAsync("mute", "list", "--json");
 
-        none.Out.ShouldContain("no channel is declared: nobody is told of anything (rasd --notifications FILE)");
+        none.Out.ShouldContain("no notification channels; configure them with rasd --notifications FILE");
         var lines = text.Out.Split('\n');
         lines[1].ShouldStartWith("130   n03  2026-11-20 12:00:00.000Z  anna");
         lines[1].ShouldNotContain('\u001b');
@@ -112,7 +112,7 @@ public sealed class MuteTests : IAsyncLifetime
     {
         var run = await AskAsync("mute", "end", "130", "--by", "bob");
 
-        run.ShouldBe(new Run(0, "mute 130 is over: people are told again\n", ""));
+        run.ShouldBe(new Run(0, "mute 130 ended\n", ""));
         ((UnmuteRequest)node.Requests[0]).ShouldBe(new UnmuteRequest { Id = 130, By = "bob" });
     }
 

@@ -63,15 +63,15 @@ public sealed class RecoverTests : IAsyncLifetime
             new Run(
                 0,
                 """
-                plan     recovery 1: n03 goes on alone, with entries up to 14 of term 4
-                lost     the seats of n01: their disks take part no more, for ever
-                at risk  whatever came after entry 14 of term 4: entries that only lost disks have, acked ones too
+                plan     recovery 1: n03 becomes the only voter, with entries up to 14 of term 4
+                lost     n01: their current data directories can never rejoin
+                at risk  entries after 14 of term 4 are discarded, even if they were acked
 
                 SURVIVOR  ENTRIES UP TO  COMMITTED UP TO  VOTER  HEARS
                 n02       12 of term 4   12               -      1 nodes
                 n03       14 of term 4   12               yes    1 nodes
 
-                Nothing was done. See to it that the lost nodes cannot start with their old disks; then:
+                Dry run: nothing was changed. Make sure the lost nodes cannot start with their old data, then run:
                 rasctl recover --lost n01 --survivors n02,n03 --i-have-fenced --confirm demo-0123456789ab
 
                 """,
@@ -117,9 +117,9 @@ public sealed class RecoverTests : IAsyncLifetime
             new Run(
                 0,
                 """
-                n03 is master, term 7; this was recovery 1
-                the other survivors are given seats within seconds: rasctl status
-                a lost node that had a seat may come back with an empty data folder only
+                n03 is master, term 7; recovery 1 complete
+                other survivors become voters within seconds; check with rasctl status
+                empty a lost voter's data directory before starting it again
 
                 """,
                 ""
@@ -143,8 +143,8 @@ public sealed class RecoverTests : IAsyncLifetime
                 1,
                 "",
                 """
-                rasctl: "demo-ba9876543210" is for another state than the present one; nothing was done.
-                  look at the plan again, without --confirm and --i-have-fenced
+                rasctl: "demo-ba9876543210" does not match the current recovery plan; nothing was changed.
+                  get a new token: run again without --confirm and --i-have-fenced
 
                 """
             )

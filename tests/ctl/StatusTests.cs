@@ -74,13 +74,13 @@ public sealed class StatusTests
 
         var text = await Run.OfAsync("status", "--address", $"{node.Address}");
         text.Out.ShouldContain(
-            "rasd     n02 with 0.2.0; n01, which says so, with 0.1.0\n",
+            "rasd     n02 with 0.2.0; n01 (this node) with 0.1.0\n",
             customMessage: "n03 is not heard"
         );
 
         node.Status.Members[1].Version = "";
         var old = await Run.OfAsync("status", "--address", $"{node.Address}");
-        old.Out.ShouldContain("rasd     n02 with one that is too old to tell; n01, which says so, with 0.1.0\n");
+        old.Out.ShouldContain("rasd     n02 with an unknown older version; n01 (this node) with 0.1.0\n");
         (await Run.OfAsync("status", "--json", "--address", $"{node.Address}")).Out.ShouldContain("\"version\":\"\",");
     }
 

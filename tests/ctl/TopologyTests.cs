@@ -215,7 +215,7 @@ public sealed class TopologyTests : IDisposable
         );
 
         exitCode.ShouldBe(2);
-        error.ToString().ShouldStartWith("rasctl: the output cannot be written whole: No space left on device");
+        error.ToString().ShouldStartWith("rasctl: cannot write the output: No space left on device");
     }
 
     [Theory]

@@ -20,7 +20,7 @@ public sealed class TransferTests : IAsyncLifetime
         var text = await AskAsync("transfer", "--to", "n03", "--by", "anna", "--why", "new memory");
         var json = await AskAsync("transfer", "--json");
 
-        text.ShouldBe(new Run(0, "n03 is master after n02, term 4\n", ""));
+        text.ShouldBe(new Run(0, "n03 is now master (was n02), term 4\n", ""));
         json.Out.ShouldBe("""{"master":"n03","term":4,"was":"n02"}""" + "\n");
         node.Requests[0]
             .ShouldBe(
@@ -38,7 +38,7 @@ public sealed class TransferTests : IAsyncLifetime
     {
         var run = await AskAsync("transfer", "--to", "n02");
 
-        run.ShouldBe(new Run(0, "n02 is master already, term 3\n", ""));
+        run.ShouldBe(new Run(0, "n02 is already master, term 3\n", ""));
         node.Requests.ShouldBeEmpty();
     }
 
@@ -58,7 +58,7 @@ public sealed class TransferTests : IAsyncLifetime
                 "",
                 """
                 rasctl: n01 at ADDR says: n09 is not a voter; voters are n01, n02, n03
-                  who is master, and who has a vote: rasctl status; whether it was asked for: rasctl audit
+                  check the master with rasctl status; rasctl audit shows whether the request was recorded
 
                 """
             )

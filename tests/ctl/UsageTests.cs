@@ -77,9 +77,9 @@ public sealed class UsageTests
     [InlineData("events watch --help", "until Ctrl-C")]
     [InlineData("events close --help", "--by alice")]
     [InlineData("transfer --help", "(SIGTERM)")]
-    [InlineData("drain --help", "It still reports, and is heard")]
+    [InlineData("drain --help", "A drained node still reports events")]
     [InlineData("handlers drop --help", "until it is dropped")]
-    [InlineData("recover --help", "that is what --i-have-fenced swears")]
+    [InlineData("recover --help", "Fence the lost nodes first")]
     [InlineData("audit --help", "SAID AT is the wall clock")]
     [InlineData("drill panic --help", "HANDLERS ARE STARTED")]
     [InlineData("topology --help", "rasctl topology probe")]
@@ -88,8 +88,8 @@ public sealed class UsageTests
     [InlineData("topology export --help", "--output-dir")]
     [InlineData("topology plan --help", "cluster=lab jetty=100")]
     [InlineData("topology diff --help", "which links go down")]
-    [InlineData("topology show --help", "--svg map.svg")]
-    [InlineData("topology probe --help", "Exit codes: 0 as planned, 1 not.")]
+    [InlineData("topology show --help", "--svg topo.svg")]
+    [InlineData("topology probe --help", "Exit codes: 0 the cluster matches the file, 1 it does not.")]
     public async Task Help_OfEachCommand_HasExamples(string line, string says)
     {
         var run = await Run.OfAsync(line.Split(' '));

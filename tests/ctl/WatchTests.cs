@@ -89,7 +89,7 @@ public sealed class WatchTests : IAsyncDisposable
         lines[2].ShouldContain("\"member\":{\"name\":\"n03\",\"health\":\"up\"");
         lines[2]
             .ShouldEndWith(
-                "{\"die\":1,\"heard_ago_ms\":null,\"refused\":false}],\"voter\":true,\"draining\":false,\"open_incident\":null,\"map_version\":null,\"version\":null,\"supported_feature_level\":null,\"panic_reporting\":{\"state\":\"unknown\",\"reason\":null,\"fix\":null}}}"
+                "{\"die\":1,\"heard_ago_ms\":null,\"refused\":false}],\"voter\":true,\"draining\":false,\"data_replaced\":false,\"open_incident\":null,\"map_version\":null,\"version\":null,\"supported_feature_level\":null,\"panic_reporting\":{\"state\":\"unknown\",\"reason\":null,\"fix\":null}}}"
             );
         lines[3].ShouldContain("\"incident\":{\"id\":118,\"victim\":\"n03\"");
         lines[4]
@@ -120,9 +120,9 @@ public sealed class WatchTests : IAsyncDisposable
         updates = await second.Watches.Reader.ReadAsync(stop.Token);
         Say(updates, 1, StateOf("n02", Samples.Acked(), Samples.Drill(90)));
         var after = await output.NextAsync(3);
-        before[^1].ShouldContain("incident 118: n01 read \"panic\" from its device");
+        before[^1].ShouldContain("incident 118: n01 read \"panic\" from the sysSentry device");
         after[0].ShouldContain("incident 90 opened");
-        after[2].ShouldContain("incident 118: n02 was told \"panic\"");
+        after[2].ShouldContain("incident 118: n02 received \"panic\"");
         (await error.NextAsync()).ShouldStartWith($"rasctl: n01 at {first.Address} ended the watch: ");
         (await error.NextAsync()).ShouldBe($"rasctl: asked n02 at {second.Address}");
         await stop.CancelAsync();
@@ -160,7 +160,7 @@ public sealed class WatchTests : IAsyncDisposable
         await first.DisposeAsync();
 
         (await running).ShouldBe(1);
-        (await error.NextAsync()).ShouldEndWith("without --node and --address another node is asked");
+        (await error.NextAsync()).ShouldEndWith("omit --node and --address to fail over to another node");
     }
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class FirstStartTests : IDisposable
         );
 
         done.Status.ShouldBe(0, done.Error);
-        done.Out.ShouldContain("is founded; master is ");
+        done.Out.ShouldContain("bootstrapped; master is ");
         await cluster.MasterAsync();
         await cluster.AckedAsync(cluster[3].Kernel.Tell(RealCluster.Panic(1)));
         var acts = await cluster[3].Operator.ListActsAsync(new ListActsRequest(), RealNode.Soon);

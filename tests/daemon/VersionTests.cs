@@ -36,8 +36,7 @@ public sealed class VersionTests : IDisposable
         );
         await cluster.UntilAsync(
             "n2's status says it too",
-            async () =>
-                (await StatusAsync(cluster[2])).Contains($"rasd     n3 with {newer}; n2, which says so, with {own}")
+            async () => (await StatusAsync(cluster[2])).Contains($"rasd     n3 with {newer}; n2 (this node) with {own}")
         );
         var members = (await cluster[2].StatusAsync())!.Members;
         members.Select(member => member.Version).ShouldBe([own, own, newer]);
@@ -52,7 +51,7 @@ public sealed class VersionTests : IDisposable
         await cluster.UntilAsync("all are alike", async () => await OverviewAsync(client, cluster[1]) == "");
         await cluster.UntilAsync(
             "n2's status says nothing of it",
-            async () => !(await StatusAsync(cluster[2])).Contains("which says so")
+            async () => !(await StatusAsync(cluster[2])).Contains("(this node) with")
         );
     }
 

@@ -14,11 +14,8 @@ internal static class AuditCommand
     public static Command Create(AskingOptions asking, Surroundings surroundings)
     {
         var count = WholeNumber.Option("--count", "N", 1, CountMax);
-        count.Description = "At most so many. Default: 100";
-        var command = new Command("audit", "What operators did, newest first, from the log of the asked node.")
-        {
-            count,
-        };
+        count.Description = "Maximum number of entries. Default: 100";
+        var command = new Command("audit", "List operator actions, newest first.") { count };
         command.SetAction(
             async (parsed, stop) =>
             {
@@ -30,7 +27,7 @@ internal static class AuditCommand
                     .CallAsync(
                         (client, options) => client.ListActsAsync(request, options),
                         TimeSpan.Zero,
-                        "who is there: rasctl status",
+                        "check the cluster: rasctl status",
                         stop
                     )
                     .ConfigureAwait(false);

@@ -18,14 +18,14 @@ internal static class ClusterInitCommand
     {
         var without = new Option<string>("--without")
         {
-            Description = "Control nodes that are missing and have never been in this cluster, with a comma between",
+            Description = "All missing control nodes, comma-separated; they must never have joined",
             HelpName = "NODES",
             Required = true,
         };
         var signing = new Signing();
         var command = new Command(
             "init",
-            "Founds the cluster although control nodes are missing. With all of them there it founds itself."
+            "Bootstrap without some control nodes (initial voters). Not needed if all are running."
         )
         {
             without,
@@ -46,7 +46,7 @@ internal static class ClusterInitCommand
                     .CallAsync(
                         (client, options) => client.InitAsync(request, options),
                         Longer,
-                        $"how it stands: rasctl --node {asked.Name} status",
+                        $"check the node: rasctl --node {asked.Name} status",
                         stop
                     )
                     .ConfigureAwait(false);
@@ -76,7 +76,7 @@ internal static class ClusterInitCommand
         if (missing.Except(group).ToArray() is { Length: > 0 } others)
         {
             throw RefusedException.Usage(
-                $"--without: no control nodes of {path}: {Printable.Of(string.Join(", ", others))}; it has {string.Join(", ", group)}"
+                $"--without: not control nodes in {path}: {Printable.Of(string.Join(", ", others))}; choose from {string.Join(", ", group)}"
             );
         }
 
@@ -91,9 +91,7 @@ internal static class ClusterInitCommand
             {
                 Doors = [.. doors],
             }
-            : throw RefusedException.Usage(
-                "--without: all control nodes are named, so nobody is left to found the cluster."
-            );
+            : throw RefusedException.Usage("--without: cannot exclude all control nodes; list only the missing ones.");
     }
 
     private static void Write(bool isJson, Surroundings surroundings, InitReply reply)
@@ -111,7 +109,7 @@ internal static class ClusterInitCommand
         }
 
         var page = Page.On(surroundings);
-        page.Line($"cluster {reply.Cluster} is founded; master is {Printable.Of(reply.MasterNodeName)}");
-        page.Line("who was missing may start at any time, and is given a seat then: rasctl status");
+        page.Line($"cluster {reply.Cluster} bootstrapped; master is {Printable.Of(reply.MasterNodeName)}");
+        page.Line("the missing nodes become voters when they start; check with rasctl status");
     }
 }

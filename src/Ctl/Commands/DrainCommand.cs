@@ -14,10 +14,10 @@ internal static class DrainCommand
 
     public static Command Create(AskingOptions asking, Surroundings surroundings)
     {
-        var node = new Argument<string>("NODE") { Description = "The live node that somebody will stop" };
-        var off = new Option<bool>("--off") { Description = "It is not to be stopped after all" };
+        var node = new Argument<string>("NODE") { Description = "A running node" };
+        var off = new Option<bool>("--off") { Description = "Cancel the drain" };
         var signing = new Signing();
-        var command = new Command("drain", "Has a node give up its seat in the control group, before it is stopped.")
+        var command = new Command("drain", "Move a node's vote and master role to other nodes before stopping it.")
         {
             node,
             off,
@@ -42,7 +42,7 @@ internal static class DrainCommand
                     .CallAsync(
                         (client, options) => client.DrainAsync(request, options),
                         Longer,
-                        "who has a seat, and who is up: rasctl status; whether it was asked for: rasctl audit",
+                        "check the voters with rasctl status; rasctl audit shows whether the request was recorded",
                         stop
                     )
                     .ConfigureAwait(false);
@@ -74,7 +74,7 @@ internal static class DrainCommand
         var master =
             reply.MasterNodeName.Length > 0 ? $"{Printable.Of(reply.MasterNodeName)} is master" : "no master known";
         var page = Page.On(surroundings);
-        page.Line(isOff ? $"{node} may have a seat again" : $"{node} is drained and can be stopped");
+        page.Line(isOff ? $"{node} can become a voter again" : $"{node} is drained and can be stopped");
         page.Line($"voters: {voters}; {master}, term {reply.Term}");
     }
 }

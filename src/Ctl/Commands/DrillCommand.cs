@@ -11,11 +11,11 @@ namespace ClusterRas.Ctl.Commands;
 internal static class DrillCommand
 {
     public static Command Create(AskingOptions asking, Surroundings surroundings) =>
-        new("drill", "Says a word at the asked node as if it had heard it: tries the whole road, handlers included.")
+        new("drill", "Inject a test event. Handlers run.")
         {
-            OfKind("panic", EventKind.Panic, "VICTIM's kernel panics.", asking, surroundings),
-            OfKind("reboot", EventKind.KernelReboot, "VICTIM's kernel restarts.", asking, surroundings),
-            OfKind("poweroff", EventKind.PowerOff, "VICTIM is asked to power off.", asking, surroundings),
+            OfKind("panic", EventKind.Panic, "Simulate a kernel panic.", asking, surroundings),
+            OfKind("reboot", EventKind.KernelReboot, "Simulate a reboot.", asking, surroundings),
+            OfKind("poweroff", EventKind.PowerOff, "Simulate a power-off request.", asking, surroundings),
         };
 
     private static Command OfKind(
@@ -26,10 +26,10 @@ internal static class DrillCommand
         Surroundings surroundings
     )
     {
-        var victim = new Argument<string>("VICTIM") { Description = "The node that the word is about" };
+        var victim = new Argument<string>("VICTIM") { Description = "The node that the event is about" };
         var windowMs = WholeNumber.Option("--window-ms", "N", 1, Limits.WindowMsMax);
-        windowMs.Description = "How long the victim is to wait for its ack. Default: no window, nobody waits";
-        var text = new Option<string?>("--text") { Description = "Kept with the word", HelpName = "T" };
+        windowMs.Description = "Time allowed for the ack, in milliseconds. Default: no window";
+        var text = new Option<string?>("--text") { Description = "Message to store with the event", HelpName = "TEXT" };
         var command = new Command(name, says) { victim, windowMs, text };
         command.SetAction(
             async (parsed, stop) =>
@@ -52,7 +52,7 @@ internal static class DrillCommand
                     .CallAsync(
                         (client, options) => client.DrillAsync(request, options),
                         TimeSpan.FromMilliseconds(request.WindowMs),
-                        "whether the word went out: rasctl events list --open; who is there: rasctl status",
+                        "rasctl events list shows whether the drill was recorded; rasctl status lists the nodes",
                         stop
                     )
                     .ConfigureAwait(false);
@@ -95,8 +95,8 @@ internal static class DrillCommand
         if (!reply.HasIncident)
         {
             throw RefusedException.No(
-                $"{asked.Title} says: not committed within the window. The word is kept and sent on.\n"
-                    + "  is there a master? rasctl status; and later: rasctl events list"
+                $"{asked.Title} says: not committed within the window. rasd keeps the report and delivers it later.\n"
+                    + "  check for a master: rasctl status"
             );
         }
 
@@ -105,7 +105,8 @@ internal static class DrillCommand
             var left = reply.HasWindowLeftMs ? $"{Spans.OfMs(reply.WindowLeftMs)} of the window left" : "no window";
             var title = $"{IncidentWords.NounOf(request.Kind)} of {request.VictimNodeName} (drill)";
             var answer = IncidentWords.AnswerOf(reply.Verdict, reply.Result);
-            Page.On(surroundings).Line($"incident {reply.Incident}: {title}, {answer}, {left}; said at {asked.Name}");
+            Page.On(surroundings)
+                .Line($"incident {reply.Incident}: {title}, {answer}, {left}; injected at {asked.Name}");
         }
 
         return ExitCode.Done;

@@ -10,13 +10,13 @@ internal static class EventsCloseCommand
     public static Command Create(AskingOptions asking, Surroundings surroundings)
     {
         var id = WholeNumber.Argument("ID");
-        id.Description = "Of the open incident, as \"events list\" shows it";
+        id.Description = "Incident ID from rasctl events list";
         var by = new Option<string?>("--by")
         {
-            Description = "Who closes it, for the audit. Default: the name of the user who is logged in",
+            Description = "Operator name for the audit log. Default: current user",
             HelpName = "NAME",
         };
-        var command = new Command("close", "Closes an open incident as an operator.") { id, by };
+        var command = new Command("close", "Close an open incident.") { id, by };
         command.SetAction(
             async (parsed, stop) =>
             {
@@ -32,7 +32,7 @@ internal static class EventsCloseCommand
                     .CallAsync(
                         (client, options) => client.CloseIncidentAsync(request, options),
                         TimeSpan.Zero,
-                        $"how it stands: rasctl events show {request.Id}; whether there is a master: rasctl status",
+                        $"check rasctl events show {request.Id} and rasctl status",
                         stop
                     )
                     .ConfigureAwait(false);

@@ -17,22 +17,50 @@ internal static class EventsListCommand
 
     public static Command Create(AskingOptions asking, Surroundings surroundings)
     {
-        var open = new Option<bool>("--open") { Description = "Only those that are not over" };
-        var closed = new Option<bool>("--closed") { Description = "Only those that are over" };
-        var victim = new Option<string?>("--victim") { Description = "Only those of this node", HelpName = "NAME" };
+        var open = new Option<bool>("--open") { Description = "Only open incidents" };
+        var closed = new Option<bool>("--closed") { Description = "Only closed incidents" };
+        var victim = new Option<string?>("--victim") { Description = "Only incidents of this node", HelpName = "NAME" };
         var count = WholeNumber.Option("--count", "N", 1, 100_000);
-        count.Description = $"At most so many, newest first. Default: {CountDefault}";
-        var command = new Command("list", "Incidents in a table, newest first.") { open, closed, victim, count };
+        count.Description = $"Maximum number of incidents. Default: {CountDefault}";
+        string[] kinds = [.. Enum.GetValues<EventKind>().Select(Words.Of).Where(name => name.Length > 0)];
+        var kind = new Option<string[]>("--kind")
+        {
+            Description = $"Only this kind: {string.Join(", ", kinds)}; repeatable",
+            HelpName = "KIND",
+        };
+        kind.AcceptOnlyFromAmong(kinds);
+        var since = TimeOption.Create("--since", "Only incidents opened at or after this time", surroundings.Clock);
+        var until = TimeOption.Create("--until", "Only incidents opened at or before this time", surroundings.Clock);
+        var command = new Command("list", "List incidents, newest first.")
+        {
+            open,
+            closed,
+            victim,
+            kind,
+            since,
+            until,
+            count,
+        };
         command.Validators.Add(result =>
         {
             if (result.GetValue(open) && result.GetValue(closed))
             {
-                result.AddError("--open and --closed exclude each other; without either, all are listed.");
+                result.AddError("--open and --closed exclude each other; omit both to list all incidents.");
             }
         });
         command.SetAction(
             async (parsed, stop) =>
             {
+                if (parsed.GetValue(since) > parsed.GetValue(until))
+                {
+                    throw RefusedException.Usage("--since is later than --until; swap them.");
+                }
+
+                var filter = new IncidentFilter(
+                    parsed.GetValue(kind) ?? [],
+                    parsed.GetValue(since),
+                    parsed.GetValue(until)
+                );
                 var request = new ListIncidentsRequest { VictimNodeName = parsed.GetValue(victim) ?? "" };
                 if (parsed.GetValue(open) || parsed.GetValue(closed))
                 {
@@ -43,7 +71,14 @@ internal static class EventsListCommand
                     .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
                 var wanted = parsed.GetValue(count) ?? CountDefault;
-                var reply = await ListAsync(asked, request, wanted, stop).ConfigureAwait(false);
+                var reply = await ListAsync(asked, request, filter, wanted, stop).ConfigureAwait(false);
+                if (filter.Undated > 0)
+                {
+                    surroundings.Note(
+                        $"skipped {filter.Undated} without a recorded time; omit --since and --until to list them."
+                    );
+                }
+
                 Write(asking.IsJson(parsed), surroundings, asked, reply);
                 return ExitCode.Done;
             }
@@ -54,23 +89,28 @@ internal static class EventsListCommand
     private static async Task<ListIncidentsReply> ListAsync(
         ReachedNode asked,
         ListIncidentsRequest request,
+        IncidentFilter filter,
         int wanted,
         CancellationToken stop
     )
     {
         var all = new ListIncidentsReply();
+        // With a filter, only an extra match proves that there are more. Clocks can step back, so no time ends the scan.
+        var needed = filter.IsEmpty ? wanted : wanted + 1;
         do
         {
-            request.Count = (uint)Math.Min(wanted - all.Incidents.Count, PageCountMax);
+            request.Count = (uint)(
+                filter.IsEmpty ? Math.Min(wanted - all.Incidents.Count, PageCountMax) : PageCountMax
+            );
             var part = await asked
                 .CallAsync(
                     (client, options) => client.ListIncidentsAsync(request, options),
                     TimeSpan.Zero,
-                    "who is there, and how it stands: rasctl status",
+                    "check the cluster: rasctl status",
                     stop
                 )
                 .ConfigureAwait(false);
-            all.Incidents.AddRange(part.Incidents);
+            all.Incidents.AddRange(part.Incidents.Where(filter.Accept));
             all.More = part.More && part.Incidents.Count > 0;
             if (part.HasAgeMs)
             {
@@ -78,7 +118,13 @@ internal static class EventsListCommand
             }
 
             request.Before = part.Incidents.Count > 0 ? part.Incidents[^1].Id : request.Before;
-        } while (all.More && all.Incidents.Count < wanted);
+        } while (all.More && all.Incidents.Count < needed);
+
+        while (all.Incidents.Count > wanted)
+        {
+            all.Incidents.RemoveAt(all.Incidents.Count - 1);
+            all.More = true;
+        }
 
         return all;
     }
@@ -88,8 +134,8 @@ internal static class EventsListCommand
         var names = new NodeNames(asked.Status);
         if (!reply.HasAgeMs || reply.AgeMs > OldMs)
         {
-            var age = reply.HasAgeMs ? $"{Spans.OfMs(reply.AgeMs)} old" : "of unknown age, for it knows no master";
-            surroundings.Note($"the list of {asked.Title} is {age}; newer incidents may be missing.");
+            var age = reply.HasAgeMs ? $"{Spans.OfMs(reply.AgeMs)} old" : "of unknown age (no master)";
+            surroundings.Note($"the data on {asked.Title} is {age}; newer incidents may be missing.");
         }
 
         if (isJson)
@@ -110,7 +156,7 @@ internal static class EventsListCommand
         new IncidentText(page, names).WriteList(reply.Incidents);
         if (reply.More)
         {
-            surroundings.Note($"there are older ones; --count N shows more than {reply.Incidents.Count}.");
+            surroundings.Note($"showing the newest {reply.Incidents.Count}; use --count N for more.");
         }
     }
 }

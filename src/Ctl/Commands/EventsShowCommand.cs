@@ -12,8 +12,8 @@ internal static class EventsShowCommand
     public static Command Create(AskingOptions asking, Surroundings surroundings)
     {
         var id = WholeNumber.Argument("ID");
-        id.Description = "Of the incident, as \"events list\" shows it";
-        var command = new Command("show", "One incident in full, in the order in which it happened.") { id };
+        id.Description = "Incident ID from rasctl events list";
+        var command = new Command("show", "Show an incident's details and timeline.") { id };
         command.SetAction(
             async (parsed, stop) =>
             {

@@ -11,8 +11,8 @@ internal static class HandlersDropCommand
 {
     public static Command Create(AskingOptions asking, Surroundings surroundings)
     {
-        var name = new Argument<string>("NAME") { Description = "The handler, as rasctl status has it" };
-        var command = new Command("drop", "Has no later incident wait for a handler that is gone for good.") { name };
+        var name = new Argument<string>("NAME") { Description = "Handler name from rasctl status" };
+        var command = new Command("drop", "Unregister a handler, so that new incidents do not wait for it.") { name };
         command.SetAction(
             async (parsed, stop) =>
             {
@@ -24,7 +24,7 @@ internal static class HandlersDropCommand
                     .CallAsync(
                         (client, options) => client.DropHandlerAsync(request, options),
                         TimeSpan.Zero,
-                        "which there are, and whether it was dropped: rasctl status",
+                        "check the registered handlers: rasctl status",
                         stop
                     )
                     .ConfigureAwait(false);
@@ -43,6 +43,6 @@ internal static class HandlersDropCommand
             return;
         }
 
-        Page.On(surroundings).Line($"handler {Printable.Of(name)} is dropped: no later incident waits for it");
+        Page.On(surroundings).Line($"handler {Printable.Of(name)} dropped; new incidents will not wait for it");
     }
 }

@@ -14,10 +14,10 @@ internal static class LogsExplainCommand
     {
         var name = new Argument<string?>("NAME")
         {
-            Description = "As it stands in a line of rasd's log, after the level; without it: all of them",
+            Description = "Event name, which follows the level in a log line. Default: list all",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var command = new Command("explain", "What a line of this name means, and what to look at.") { name };
+        var command = new Command("explain", "Explain a log event and what to do about it.") { name };
         command.SetAction(parsed =>
         {
             IReadOnlyList<LogName> found = parsed.GetValue(name) is { } one ? [Find(one)] : LogBook.All;
@@ -49,7 +49,7 @@ internal static class LogsExplainCommand
 
         var guess = Spelling.Closest(name, LogBook.All.Select(one => one.Name));
         throw RefusedException.Usage(
-            $"no line of rasd's log is called {Spelling.Shown(name)}; "
+            $"unknown log event {Spelling.Shown(name)}; "
                 + (guess is null ? "rasctl logs explain lists all" : $"did you mean \"{guess}\"?")
         );
     }

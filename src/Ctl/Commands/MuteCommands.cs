@@ -24,7 +24,7 @@ internal static class MuteCommands
     ];
 
     public static Command Create(AskingOptions asking, Surroundings surroundings) =>
-        new("mute", "What people want no notices of for a time; the incidents are the same without.")
+        new("mute", "Suppress notifications. Incidents are still recorded and handled.")
         {
             Add(asking, surroundings),
             List(asking, surroundings),
@@ -33,14 +33,10 @@ internal static class MuteCommands
 
     public static Command Maintenance(AskingOptions asking, Surroundings surroundings)
     {
-        var node = new Argument<string>("NODE") { Description = "The node that somebody works on" };
+        var node = new Argument<string>("NODE") { Description = "The node under maintenance" };
         var span = SpanOption();
         var signing = new Signing();
-        var command = new Command("maintenance", "Announces work on a node: until its end nobody is told of the node.")
-        {
-            node,
-            span,
-        };
+        var command = new Command("maintenance", "Mute a node's notifications during planned work.") { node, span };
         signing.AddTo(command);
         command.SetAction(
             (parsed, stop) =>
@@ -61,24 +57,19 @@ internal static class MuteCommands
     {
         var node = new Option<string?>("--node")
         {
-            Description = "Of this node's incidents only. Default: of every node's",
+            Description = "Mute only this node. Default: all",
             HelpName = "NODE",
         };
         var kinds = new Option<string[]>("--kind")
         {
             Description =
-                $"Of this kind only, one of {string.Join(", ", Kinds.Select(kind => kind.Word))}; may be repeated. Default: all",
+                $"Mute only this kind: {string.Join(", ", Kinds.Select(kind => kind.Word))}; repeatable. Default: all",
             HelpName = "KIND",
         };
         kinds.AcceptOnlyFromAmong([.. Kinds.Select(kind => kind.Word)]);
         var span = SpanOption();
         var signing = new Signing();
-        var command = new Command("add", "Has nobody told, until its end, of incidents that it covers.")
-        {
-            node,
-            kinds,
-            span,
-        };
+        var command = new Command("add", "Mute notifications for matching incidents.") { node, kinds, span };
         signing.AddTo(command);
         command.SetAction(
             (parsed, stop) =>
@@ -97,7 +88,7 @@ internal static class MuteCommands
 
     private static Command List(AskingOptions asking, Surroundings surroundings)
     {
-        var command = new Command("list", "The mutes that last, the one that ends first first, and the channels.");
+        var command = new Command("list", "List active mutes and notification channels.");
         command.SetAction(
             async (parsed, stop) =>
             {
@@ -108,7 +99,7 @@ internal static class MuteCommands
                     .CallAsync(
                         (client, options) => client.ListMutesAsync(new ListMutesRequest(), options),
                         TimeSpan.Zero,
-                        "who is there: rasctl status",
+                        "check the cluster: rasctl status",
                         stop
                     )
                     .ConfigureAwait(false);
@@ -130,9 +121,9 @@ internal static class MuteCommands
     private static Command End(AskingOptions asking, Surroundings surroundings)
     {
         var id = WholeNumber.Argument("ID");
-        id.Description = "The mute's entry, as rasctl mute list has it";
+        id.Description = "Mute ID from rasctl mute list";
         var signing = new Signing();
-        var command = new Command("end", "Ends a mute before its time: people are told again.") { id };
+        var command = new Command("end", "End a mute early.") { id };
         signing.AddTo(command);
         command.SetAction(
             async (parsed, stop) =>
@@ -150,7 +141,7 @@ internal static class MuteCommands
                     .CallAsync(
                         (client, options) => client.UnmuteAsync(request, options),
                         TimeSpan.Zero,
-                        "which there are: rasctl mute list; whether it was ended: rasctl audit",
+                        "check the active mutes: rasctl mute list",
                         stop
                     )
                     .ConfigureAwait(false);
@@ -162,7 +153,7 @@ internal static class MuteCommands
                 }
                 else
                 {
-                    Page.On(surroundings).Line($"mute {request.Id} is over: people are told again");
+                    Page.On(surroundings).Line($"mute {request.Id} ended");
                 }
 
                 return ExitCode.Done;
@@ -174,7 +165,7 @@ internal static class MuteCommands
     private static Option<TimeSpan> SpanOption()
     {
         var span = SpanArgument.Option("--for", TimeSpan.FromDays(366));
-        span.Description = "How long: a whole number with s, m, h or d behind it, for example 30m";
+        span.Description = "Duration, such as 90s, 30m, 2h or 1d";
         span.Required = true;
         return span;
     }
@@ -199,7 +190,7 @@ internal static class MuteCommands
             .CallAsync(
                 (client, options) => client.MuteAsync(new MuteRequest { Mute = mute }, options),
                 TimeSpan.Zero,
-                "which there are: rasctl mute list; whether it was asked for: rasctl audit",
+                "check the active mutes: rasctl mute list",
                 stop
             )
             .ConfigureAwait(false);

@@ -16,26 +16,29 @@ internal static class RecoverCommand
     {
         var lost = new Option<string>("--lost")
         {
-            Description = "Nodes that are gone for ever, with a comma between",
+            Description = "Permanently lost nodes, comma-separated",
             HelpName = "NODES",
             Required = true,
         };
         var survivors = new Option<string?>("--survivors")
         {
-            Description = "Nodes that are left; all must answer. Default: every other node of the map",
+            Description = "Remaining nodes; all must be reachable. Default: all other nodes",
             HelpName = "NODES",
         };
         var fenced = new Option<bool>("--i-have-fenced")
         {
-            Description = "The lost nodes cannot start any more with their old disks: you have seen to it",
+            Description = "Confirm that the lost nodes cannot start with their old data",
         };
         var confirm = new Option<string?>("--confirm")
         {
-            Description = "Do it: the word that this command has shown without it",
-            HelpName = "WORD",
+            Description = "Confirmation token from the dry run",
+            HelpName = "TOKEN",
         };
         var signing = new Signing();
-        var command = new Command("recover", "The way out when a majority of the control group is lost for ever.")
+        var command = new Command(
+            "recover",
+            "Restore quorum after permanently losing most voters. A dry run by default."
+        )
         {
             lost,
             survivors,
@@ -55,7 +58,7 @@ internal static class RecoverCommand
                 if (word is null == parsed.GetValue(fenced))
                 {
                     throw RefusedException.Usage(
-                        "--confirm and --i-have-fenced go together: without both the plan is shown, with both it is carried out.\n"
+                        "--confirm and --i-have-fenced go together: give both to recover, or neither for a dry run.\n"
                             + "  try: rasctl recover --help"
                     );
                 }
@@ -71,8 +74,8 @@ internal static class RecoverCommand
                 if (word != plan.Confirmation)
                 {
                     throw RefusedException.No(
-                        $"\"{Printable.Of(word)}\" is for another state than the present one; nothing was done.\n"
-                            + "  look at the plan again, without --confirm and --i-have-fenced"
+                        $"\"{Printable.Of(word)}\" does not match the current recovery plan; nothing was changed.\n"
+                            + "  get a new token: run again without --confirm and --i-have-fenced"
                     );
                 }
 
@@ -88,7 +91,7 @@ internal static class RecoverCommand
                     .CallAsync(
                         (client, options) => client.RecoverAsync(request, options),
                         Longer,
-                        $"how it stands: rasctl --node {plan.ChosenNodeName} status; whether it was done: rasctl audit",
+                        $"check rasctl --node {plan.ChosenNodeName} status; rasctl audit shows whether the recovery was applied",
                         stop
                     )
                     .ConfigureAwait(false);
@@ -115,8 +118,8 @@ internal static class RecoverCommand
         }
 
         var page = Page.On(surroundings);
-        page.Line($"{Printable.Of(reply.MasterNodeName)} is master, term {reply.Term}; this was recovery {plan.Epoch}");
-        page.Line("the other survivors are given seats within seconds: rasctl status");
-        page.Line("a lost node that had a seat may come back with an empty data folder only");
+        page.Line($"{Printable.Of(reply.MasterNodeName)} is master, term {reply.Term}; recovery {plan.Epoch} complete");
+        page.Line("other survivors become voters within seconds; check with rasctl status");
+        page.Line("empty a lost voter's data directory before starting it again");
     }
 }

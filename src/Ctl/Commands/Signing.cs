@@ -7,14 +7,10 @@ internal sealed class Signing
 {
     private readonly Option<string?> by = new("--by")
     {
-        Description = "Who does it, for the audit. Default: the name of the user who is logged in",
+        Description = "Operator name for the audit log. Default: current user",
         HelpName = "NAME",
     };
-    private readonly Option<string?> why = new("--why")
-    {
-        Description = "The reason, for the audit",
-        HelpName = "TEXT",
-    };
+    private readonly Option<string?> why = new("--why") { Description = "Reason for the audit log", HelpName = "TEXT" };
 
     public void AddTo(Command command)
     {

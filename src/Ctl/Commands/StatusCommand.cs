@@ -10,11 +10,8 @@ internal static class StatusCommand
 {
     public static Command Create(AskingOptions asking, Surroundings surroundings)
     {
-        var links = new Option<bool>("--links") { Description = "Also the asked node's links, by peer and DIE" };
-        var command = new Command("status", "Who is master, how every node looks, and how old this knowledge is.")
-        {
-            links,
-        };
+        var links = new Option<bool>("--links") { Description = "Also show the answering node's peer links" };
+        var command = new Command("status", "Show the master, nodes and handlers.") { links };
         command.SetAction(
             async (parsed, stop) =>
             {

@@ -9,13 +9,10 @@ internal static class TopCommand
 {
     public static Command Create(AskingOptions asking, Surroundings surroundings)
     {
-        var links = new Option<bool>("--links") { Description = "Also the asked node's links, by peer and DIE" };
+        var links = new Option<bool>("--links") { Description = "Also show the answering node's peer links" };
         var incident = WholeNumber.Option("--incident", "ID", 1, int.MaxValue);
-        incident.Description = "This incident alone, as it grows";
-        var command = new Command(
-            "top",
-            "The cluster on the whole terminal, each second anew, until Ctrl-C. Elsewhere a line for each change."
-        )
+        incident.Description = "Follow only this incident";
+        var command = new Command("top", "Show a live full-screen status. In a pipe, act as events watch.")
         {
             links,
             incident,

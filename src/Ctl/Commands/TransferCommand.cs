@@ -13,11 +13,11 @@ internal static class TransferCommand
     {
         var to = new Option<string?>("--to")
         {
-            Description = "The voter that is to be master. Default: whichever is caught up",
+            Description = "The new master. Default: any up-to-date voter",
             HelpName = "NODE",
         };
         var signing = new Signing();
-        var command = new Command("transfer", "Has another voter made master; events go on meanwhile.") { to };
+        var command = new Command("transfer", "Transfer the master role to another voter.") { to };
         signing.AddTo(command);
         command.SetAction(
             async (parsed, stop) =>
@@ -44,7 +44,7 @@ internal static class TransferCommand
                     .CallAsync(
                         (client, options) => client.TransferAsync(request, options),
                         TimeSpan.Zero,
-                        "who is master, and who has a vote: rasctl status; whether it was asked for: rasctl audit",
+                        "check the master with rasctl status; rasctl audit shows whether the request was recorded",
                         stop
                     )
                     .ConfigureAwait(false);
@@ -53,7 +53,7 @@ internal static class TransferCommand
                     ? ExitCode.Done
                     : throw RefusedException.No(
                         $"{asked.Title} says: {Printable.Of(reply.MasterNodeName)} is master now, not {wished}.\n"
-                            + "  an election came between; ask again"
+                            + "  an election interrupted the transfer; try again"
                     );
             }
         );
@@ -75,10 +75,8 @@ internal static class TransferCommand
             return;
         }
 
-        var before =
-            master == was ? "already"
-            : was is null ? "now"
-            : $"after {Printable.Of(was)}";
-        Page.On(surroundings).Line($"{Printable.Of(master)} is master {before}, term {term}");
+        var previous = was is null || was == master ? "" : $" (was {Printable.Of(was)})";
+        Page.On(surroundings)
+            .Line($"{Printable.Of(master)} is {(master == was ? "already" : "now")} master{previous}, term {term}");
     }
 }

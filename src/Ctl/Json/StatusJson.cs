@@ -98,6 +98,7 @@ internal static class StatusJson
         );
         json.WriteBoolean("voter", member.Voter);
         json.WriteBoolean("draining", member.Draining);
+        json.WriteBoolean("data_replaced", member.DataReplaced);
         json.Number("open_incident", member.HasOpenIncident ? member.OpenIncident : null);
         json.Number("map_version", member.HasMapVersion ? member.MapVersion : null);
         json.WriteString("version", member.HasVersion ? member.Version : null);

@@ -47,41 +47,41 @@ internal sealed class IncidentText(Page page, NodeNames names)
             page.Line($"  message   {Printable.Of(incident.Message)}");
         }
 
-        page.Line($"  life      {LifeOf(incident)}");
-        page.Line($"  silent    {(incident.Silent ? "yes, on our own links too" : "no, or not yet")}");
+        page.Line($"  boot      {LifeOf(incident)}");
+        page.Line($"  silent    {(incident.Silent ? "yes, heartbeats have stopped" : "no heartbeat loss recorded")}");
         page.Line();
-        var opened = incident.HasOpenedUnixMs ? $", {Spans.Time(incident.OpenedUnixMs)} here" : "";
+        var opened = incident.HasOpenedUnixMs ? $", {Spans.Time(incident.OpenedUnixMs)}" : "";
         Step("opened", $"in term {incident.OpenedTerm}{opened}", incident.Id);
         if (incident.Reports.Count == 0)
         {
-            Step("", "nobody said anything: declared silent by the master");
+            Step("", "no report received; the master declared the node unresponsive");
         }
 
         WriteSilence(incident);
         foreach (var report in incident.Reports)
         {
-            Step("word", words.Of(report), report.LogIndex);
+            Step("report", words.Of(report), report.LogIndex);
         }
 
         if (incident.ReportCount > incident.Reports.Count)
         {
-            Step("word", $"{incident.ReportCount - incident.Reports.Count} more were counted and not stored");
+            Step("report", $"{incident.ReportCount - incident.Reports.Count} more (counted, not stored)");
         }
 
         WriteHandlers(incident);
         if (incident.Verdict != Verdict.Unspecified)
         {
-            Step("answer", IncidentWords.AnswerOf(incident.Verdict, incident.Result));
+            Step("verdict", IncidentWords.AnswerOf(incident.Verdict, incident.Result));
         }
 
         foreach (var release in incident.Releases)
         {
-            Step("release", words.Of(release), release.LogIndex);
+            Step("ack", words.Of(release), release.LogIndex);
         }
 
         if (incident.ReleaseCount > incident.Releases.Count)
         {
-            Step("release", $"{incident.ReleaseCount - incident.Releases.Count} more were counted and not stored");
+            Step("ack", $"{incident.ReleaseCount - incident.Releases.Count} more (counted, not stored)");
         }
 
         WriteNotices(incident);
@@ -113,7 +113,7 @@ internal sealed class IncidentText(Page page, NodeNames names)
         }
 
         var asked = string.Join(", ", silence.AskedNodeNames.Select(Printable.Of));
-        Step("", asked.Length == 0 ? "nobody was there to ask it through" : $"asked in vain through {asked}");
+        Step("", asked.Length == 0 ? "no peer was available to probe it" : $"no reply to probes through {asked}");
     }
 
     private void WriteHandlers(Incident incident)
@@ -134,7 +134,7 @@ internal sealed class IncidentText(Page page, NodeNames names)
 
         if (incident.Handlers.Count == 0)
         {
-            Step("handler", "none was declared for it");
+            Step("handler", "none registered for this kind");
         }
     }
 
@@ -143,7 +143,7 @@ internal sealed class IncidentText(Page page, NodeNames names)
         foreach (var notice in incident.Notices)
         {
             Step(
-                "notice",
+                "notify",
                 $"{Printable.Of(notice.Channel)}, {Words.Plain(Words.Of(notice.Moment))}: {IncidentWords.Of(notice)}"
             );
         }
@@ -153,29 +153,32 @@ internal sealed class IncidentText(Page page, NodeNames names)
     {
         if (incident.State != IncidentState.Closed)
         {
-            Step("open", $"until {words.VictimOf(incident)} is back, or: rasctl events close {incident.Id}");
+            Step(
+                "open",
+                $"until {words.VictimOf(incident)} rejoins; to close it now: rasctl events close {incident.Id}"
+            );
             return;
         }
 
         var why = incident.CloseReason switch
         {
-            CloseReason.Rebooted => $"{words.VictimOf(incident)} is back with a new life",
-            CloseReason.Cancelled => $"{words.VictimOf(incident)} took its word back",
-            CloseReason.Contradicted => $"{words.VictimOf(incident)} lived on long after the window",
+            CloseReason.Rebooted => $"{words.VictimOf(incident)} rejoined after a reboot",
+            CloseReason.Cancelled => $"{words.VictimOf(incident)} cancelled the event",
+            CloseReason.Contradicted => $"{words.VictimOf(incident)} was still running long after the window ended",
             CloseReason.Operator => $"by an operator: {Printable.Of(incident.ClosedBy)}",
-            CloseReason.Noted => "told, and nothing more to come",
-            CloseReason.HeardAgain => $"{words.VictimOf(incident)} is heard again in the same life",
+            CloseReason.Noted => "informational event, closed automatically",
+            CloseReason.HeardAgain => $"{words.VictimOf(incident)} responded again without a reboot",
             _ => Words.Plain(Words.Of(incident.CloseReason)),
         };
-        var closed = incident.HasClosedUnixMs ? $", {Spans.Time(incident.ClosedUnixMs)} here" : "";
+        var closed = incident.HasClosedUnixMs ? $", {Spans.Time(incident.ClosedUnixMs)}" : "";
         Step("closed", $"{why}{closed}", incident.ClosedIndex);
     }
 
     private static string LifeOf(Incident incident)
     {
-        var boot = incident.Life is { Boot.Length: > 0 } life ? $"boot {Printable.Of(life.Boot)}" : "boot not known";
-        var tag = incident.Life is { Tag: > 0 } tagged ? $", tag {tagged.Tag}" : "";
-        return $"{boot}{tag}{(incident.Claim > 0 ? $"; claims survived before: {incident.Claim}" : "")}";
+        var boot = incident.Life is { Boot.Length: > 0 } life ? $"ID {Printable.Of(life.Boot)}" : "ID unknown";
+        var tag = incident.Life is { Tag: > 0 } tagged ? $", counter {tagged.Tag}" : "";
+        return $"{boot}{tag}{(incident.Claim > 0 ? $"; earlier incidents in this boot: {incident.Claim}" : "")}";
     }
 
     private void Step(string what, string text, ulong logIndex = 0)

@@ -14,7 +14,7 @@ internal sealed class IncidentWords(NodeNames names)
     public static string NounOf(EventKind kind) =>
         kind switch
         {
-            EventKind.Silent => "silence",
+            EventKind.Silent => "heartbeat loss",
             EventKind.PowerOff => "power-off",
             EventKind.OutOfMemory => "memory shortage",
             EventKind.MemoryFault => "memory fault",
@@ -39,15 +39,15 @@ internal sealed class IncidentWords(NodeNames names)
         var kind = Plain(Words.Of(report.Kind));
         var how = report.Door switch
         {
-            ReportDoor.Device => $"read \"{kind}\" from its device",
-            ReportDoor.Said => $"was told \"{kind}\"",
-            ReportDoor.Drill => $"was told \"{kind}\" as a drill",
+            ReportDoor.Device => $"read \"{kind}\" from the sysSentry device",
+            ReportDoor.Said => $"received \"{kind}\" through the API",
+            ReportDoor.Drill => $"injected \"{kind}\" as a drill",
             ReportDoor.KernelModule => $"received \"{kind}\" from the kernel module",
             ReportDoor.Logind => $"received \"{kind}\" from logind",
             ReportDoor.KernelLog => $"read \"{kind}\" from its kernel log",
-            _ => $"says \"{kind}\" ({Plain(Words.Of(report.Door))})",
+            _ => $"reported \"{kind}\" ({Plain(Words.Of(report.Door))})",
         };
-        var age = $"{Spans.OfMs(report.AgeMs)} before the master had it";
+        var age = $"{Spans.OfMs(report.AgeMs)} before it reached the master";
         var witness = Printable.Of(names.Of(report.Witness, report.WitnessNodeName));
         return $"{witness} {how}, {age}; {LeftOf(report)}{DetailOf(report)}";
     }
@@ -61,11 +61,11 @@ internal sealed class IncidentWords(NodeNames names)
         return release.Outcome switch
         {
             ReleaseOutcome.Acked => $"{witness} acked: {verdict}{left}",
-            ReleaseOutcome.Late => $"{witness} was late: the window was over, nothing was acked",
-            ReleaseOutcome.NoSuchMessage => $"{witness} found nobody waiting: its kernel knows no such message{left}",
-            ReleaseOutcome.Overtaken => $"{witness} did not ack: another event has taken the number{left}",
+            ReleaseOutcome.Late => $"{witness} did not ack: the window had ended",
+            ReleaseOutcome.NoSuchMessage => $"{witness} could not ack: its kernel no longer has the message{left}",
+            ReleaseOutcome.Overtaken => $"{witness} did not ack: a newer event reused the message ID{left}",
             ReleaseOutcome.Failed => $"{witness} could not ack{left}",
-            ReleaseOutcome.NobodyWaits => $"{witness} had nobody waiting for an ack",
+            ReleaseOutcome.NobodyWaits => $"{witness} sent no ack: none was requested",
             _ => $"{witness}: {Plain(Words.Of(release.Outcome))}{left}",
         };
     }
@@ -75,16 +75,16 @@ internal sealed class IncidentWords(NodeNames names)
     {
         var last = silence.Sights.Where(sight => sight.HasAgoMs).MinBy(sight => sight.AgoMs);
         return last is null
-            ? "nobody who was asked had ever heard it"
-            : $"heard last by {Printable.Of(names.Of(last.By, last.ByNodeName))} over DIE {last.Die}, "
-                + $"{Spans.OfMs(last.AgoMs)} before the master found it silent";
+            ? "no peer had received a heartbeat from it"
+            : $"last seen by {Printable.Of(names.Of(last.By, last.ByNodeName))} over DIE {last.Die}, "
+                + $"{Spans.OfMs(last.AgoMs)} before it was declared unresponsive";
     }
 
     /// <summary><c>DIE 0 1.1 s before</c>, or <c>DIE 1 never</c>.</summary>
     public static string Of(SightView sight)
     {
         var when = sight.HasAgoMs ? $"{Spans.OfMs(sight.AgoMs)} before" : "never";
-        return $"DIE {sight.Die} {when}{(sight.Refused ? ", and its machine refuses connections" : "")}";
+        return $"DIE {sight.Die} {when}{(sight.Refused ? ", connection refused" : "")}";
     }
 
     /// <summary><c>fence: done, "powered off"</c>.</summary>

@@ -6,9 +6,7 @@ namespace ClusterRas.Ctl.Text;
 internal static class MuteText
 {
     public static void Write(Page page, Mute mute) =>
-        page.Line(
-            $"nobody is told of {About(mute)} until {Spans.Time(mute.UntilUnixMs)}; earlier: rasctl mute end {mute.Id}"
-        );
+        page.Line($"muted {About(mute)} until {Spans.Time(mute.UntilUnixMs)}; to end early: rasctl mute end {mute.Id}");
 
     public static void Write(Page page, ListMutesReply reply)
     {
@@ -27,7 +25,7 @@ internal static class MuteText
         page.Table(sheet);
         page.Line(
             reply.Channels.Count == 0
-                ? "no channel is declared: nobody is told of anything (rasd --notifications FILE)"
+                ? "no notification channels; configure them with rasd --notifications FILE"
                 : $"channels: {string.Join(", ", reply.Channels.Select(Printable.Of))}"
         );
     }

@@ -25,17 +25,14 @@ internal static class RecoveryText
         var chosen = asked.Request.Survivors.First(survivor => survivor.NodeName == plan.ChosenNodeName);
         var lost = string.Join(", ", plan.LostNodeNames.Select(Printable.Of));
         page.Line(
-            $"plan     recovery {plan.Epoch}: {Printable.Of(plan.ChosenNodeName)} goes on alone, with entries up to {Last(chosen)}"
+            $"plan     recovery {plan.Epoch}: {Printable.Of(plan.ChosenNodeName)} becomes the only voter, with entries up to {Last(chosen)}"
         );
-        page.Line($"lost     the seats of {lost}: their disks take part no more, for ever");
-        page.Line(
-            $"at risk  whatever came after entry {Last(chosen)}: entries that only lost disks have, acked ones too",
-            Tone.Bad
-        );
+        page.Line($"lost     {lost}: their current data directories can never rejoin");
+        page.Line($"at risk  entries after {Last(chosen)} are discarded, even if they were acked", Tone.Bad);
         page.Line();
         page.Table(Table(asked));
         page.Line();
-        page.Line("Nothing was done. See to it that the lost nodes cannot start with their old disks; then:");
+        page.Line("Dry run: nothing was changed. Make sure the lost nodes cannot start with their old data, then run:");
         page.Line(
             $"rasctl recover --lost {string.Join(',', nodes.Lost)} --survivors {string.Join(',', nodes.Survivors)} "
                 + $"--i-have-fenced --confirm {plan.Confirmation}"

@@ -10,14 +10,18 @@ internal static class StatusText
     {
         var status = asked.Status;
         var names = new NodeNames(status);
-        var cluster = status.Cluster.Length > 0 ? status.Cluster : "none known yet";
+        var cluster = status.Cluster.Length > 0 ? status.Cluster : "not bootstrapped or joined yet";
         page.Line($"cluster  {Printable.Of(cluster)}");
         WriteMaster(page, status, names);
+        if (HealthReport.Blocker(status) is { } problem)
+        {
+            page.Line($"problem  {Printable.Of(problem.Message)}", Tone.Bad);
+            page.Line($"         fix: {Printable.Of(problem.Fix)}");
+        }
+
         page.Line($"asked    {asked.Title}: {SelfOf(status)}");
         page.Line(
-            status.HasAgeMs
-                ? $"answer   {Spans.OfMs(status.AgeMs)} old"
-                : "answer   of unknown age: this node has not heard of a master yet",
+            status.HasAgeMs ? $"synced   {Spans.OfMs(status.AgeMs)} ago" : "synced   unknown: no contact with a master",
             status.HasAgeMs ? Tone.Plain : Tone.Uneasy
         );
         if (status.TopologyDigest.Length > 0)
@@ -29,30 +33,14 @@ internal static class StatusText
         WriteFeatureLevel(page, status);
         PanicReportingText.Write(page, status, names);
 
-        if (status.Storage != StorageCondition.Sound)
-        {
-            var reason = status.StorageReason.Length > 0 ? $": {Printable.Of(status.StorageReason)}" : "";
-            page.Line($"storage  {Words.Plain(Words.Of(status.Storage))}{reason}", Tone.Bad);
-        }
-
-        if (status.OutReason.Length > 0)
-        {
-            page.Line($"out      {Printable.Of(status.OutReason)}", Tone.Bad);
-        }
-
-        if (status.FirstStartWaits.Length > 0)
-        {
-            page.Line($"waits    for a first start: {Printable.Of(status.FirstStartWaits)}", Tone.Uneasy);
-        }
-
         if (status.Group is { } group)
         {
-            page.Line($"group    {GroupOf(group, names)}");
+            page.Line($"voters   last change: {GroupOf(group, names)}");
         }
 
         if (status.OutboxCount > 0)
         {
-            page.Line($"outbox   {status.OutboxCount} words wait here for an answer", Tone.Uneasy);
+            page.Line($"outbox   reports waiting for the master: {status.OutboxCount}", Tone.Uneasy);
         }
 
         page.Line();
@@ -94,7 +82,7 @@ internal static class StatusText
         }
         else
         {
-            page.Line($"master   nobody known, term {status.Master?.Term ?? 0}", Tone.Bad);
+            page.Line($"master   none, term {status.Master?.Term ?? 0}", Tone.Bad);
         }
     }
 
@@ -117,14 +105,14 @@ internal static class StatusText
         );
         var file = status.MapFile switch
         {
-            MapFile.Outdated => "; its file is an earlier one",
-            MapFile.Unknown => "; its file is none that the ledger knows",
-            MapFile.Removed => "; that is its file: the ledger's map has this node no more",
-            MapFile.Leaving => "; it has this node no more, which has still a seat",
+            MapFile.Outdated => "; this node's topology file is outdated",
+            MapFile.Unknown => "; this node's topology file was never applied",
+            MapFile.Removed => "; from its local file: this node was removed from the topology",
+            MapFile.Leaving => "; this node was removed from the topology but is still a voter",
             _ => "",
         };
         page.Line(
-            $"map      version {status.MapVersion}, {digest[..Math.Min(12, digest.Length)]}{file}{(lag.Length > 0 ? $"; {lag}" : "")}",
+            $"topology version {status.MapVersion}, {digest[..Math.Min(12, digest.Length)]}{file}{(lag.Length > 0 ? $"; {lag}" : "")}",
             lag.Length > 0 ? Tone.Uneasy : Tone.Plain
         );
     }
@@ -142,13 +130,13 @@ internal static class StatusText
             .GroupBy(member => member.Version)
             .Select(same =>
                 $"{string.Join(", ", same.Select(member => Printable.Of(member.NodeName)))} "
-                + (same.Key.Length > 0 ? $"with {Printable.Of(same.Key)}" : "with one that is too old to tell")
+                + (same.Key.Length > 0 ? $"with {Printable.Of(same.Key)}" : "with an unknown older version")
             )
             .ToList();
         if (others.Count > 0)
         {
             page.Line(
-                $"rasd     {string.Join(", ", others)}; {Printable.Of(status.NodeName)}, which says so, with {Printable.Of(status.Version)}",
+                $"rasd     {string.Join(", ", others)}; {Printable.Of(status.NodeName)} (this node) with {Printable.Of(status.Version)}",
                 Tone.Uneasy
             );
         }
@@ -181,7 +169,7 @@ internal static class StatusText
 
     private static string GroupOf(GroupView group, NodeNames names)
     {
-        var step = group.Seated ? "was given a seat" : "lost its seat";
+        var step = group.Seated ? "added" : "removed";
         var why = group.Cause == GroupCause.Seated ? "" : $", {Words.Plain(Words.Of(group.Cause))}";
         var incident = group.HasIncident ? $", incident {group.Incident}" : "";
         return $"{Printable.Of(names.Of(group.Node, group.NodeName))} {step}{why}{incident} (entry {group.LogIndex})";
@@ -189,7 +177,7 @@ internal static class StatusText
 
     private static string SelfOf(Status status)
     {
-        var life = status.Life is { Tag: > 0 } known ? $", life {known.Tag}" : "";
+        var life = status.Life is { Tag: > 0 } known ? $", boot {known.Tag}" : "";
         var storage = Words.Plain(Words.Of(status.Storage));
         var role = Words.Plain(Words.Of(status.Role));
         var version = Printable.Of(status.Version);

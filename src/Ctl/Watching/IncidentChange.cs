@@ -35,7 +35,7 @@ internal sealed class IncidentChange(Incident? was, Incident now, NodeNames name
 
         if (now.Silent && !known.Silent)
         {
-            yield return new WatchLine($"{about}: {words.VictimOf(now)} is silent on our own links");
+            yield return new WatchLine($"{about}: {words.VictimOf(now)} stopped sending heartbeats");
         }
 
         foreach (var result in now.HandlerResults.Skip(known.HandlerResults.Count))

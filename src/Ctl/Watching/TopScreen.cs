@@ -80,10 +80,10 @@ internal sealed class TopScreen(AskPlan plan, Surroundings surroundings, ITopSce
         var age = (long)(now - at).TotalSeconds;
         var head =
             picture.Length == 0
-                ? "nobody answers yet; Ctrl-C ends"
+                ? "no node reachable yet; Ctrl-C quits"
                 : string.Create(
                     CultureInfo.InvariantCulture,
-                    $"as of {at:HH:mm:ss} UTC, {age} s ago, from {from}{(age > 2 ? "; nobody answers" : "")}; Ctrl-C ends"
+                    $"as of {at:HH:mm:ss} UTC, {age} s ago, from {from}{(age > 2 ? "; no node reachable" : "")}; Ctrl-C quits"
                 );
         var lines = new List<string>(rows) { head, "" };
         lines.AddRange(picture.Take(rows - lines.Count));

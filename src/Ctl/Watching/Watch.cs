@@ -46,7 +46,7 @@ internal sealed class Watch
                 if (plan.IsOneNode)
                 {
                     throw RefusedException.No(
-                        $"{asked.Title} ended the watch: {ending}\n  without --node and --address another node is asked"
+                        $"{asked.Title} ended the watch: {ending}\n  omit --node and --address to fail over to another node"
                     );
                 }
 

@@ -124,7 +124,7 @@ internal sealed class WatchedCluster
         members[key] = now;
         if (isKnown && was.Tag != now.Item2 && now.Item2 != 0)
         {
-            lines.Add(new WatchLine($"{name} has a new life: {now.Item2}", Tone.Good));
+            lines.Add(new WatchLine($"{name} booted (boot counter {now.Item2})", Tone.Good));
         }
 
         // At first only those are told that are not as they should be.
@@ -169,7 +169,7 @@ internal sealed class WatchedCluster
         lines.Add(
             nodes.Length > 0
                 ? new WatchLine($"handler {Printable.Of(name)} is connected at {Printable.Of(nodes)}")
-                : new WatchLine($"handler {Printable.Of(name)} is connected here no more", Tone.Uneasy)
+                : new WatchLine($"handler {Printable.Of(name)} disconnected from this node", Tone.Uneasy)
         );
     }
 

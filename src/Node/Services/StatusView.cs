@@ -171,6 +171,7 @@ internal sealed class StatusView(CurrentMap map, string version, Func<LinkId, st
             NodeName = node.Name,
             Health = (V1.Health)((int)status.Health[status.Map.Topology.Nodes.IndexOf(node)] + 1),
             Voter = status.Voters.Any(voter => voter.Node == node.Id),
+            DataReplaced = status.VotersWithReplacedData.Contains(node.Id),
             Draining = status.Book.Group.IsStopping(node.Id),
             PanicReporting = new V1.PanicReportingView
             {

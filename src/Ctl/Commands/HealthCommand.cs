@@ -1,0 +1,104 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Json;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Wire.V1;
+
+namespace ClusterRas.Ctl.Commands;
+
+/// <summary><c>rasctl health</c>.</summary>
+internal static class HealthCommand
+{
+    public static Command Create(AskingOptions asking, Surroundings surroundings)
+    {
+        var command = new Command("health", "Check cluster health, with an exit code for monitoring.");
+        command.SetAction(
+            async (parsed, stop) =>
+            {
+                var status = new Status();
+                List<HealthProblem> problems;
+                try
+                {
+                    using var node = await Reach
+                        .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
+                        .ConfigureAwait(false);
+                    status = node.Status;
+                    problems = HealthReport.Of(status);
+                }
+                catch (RefusedException failure)
+                {
+                    // Monitoring systems show standard output only, and often just its first line.
+                    var message = string.Join("; ", failure.Message.Split('\n', StringSplitOptions.TrimEntries));
+                    problems =
+                    [
+                        new(
+                            HealthLevel.Unknown,
+                            "no_status",
+                            null,
+                            message.Replace(":; ", ": ", StringComparison.Ordinal),
+                            ""
+                        ),
+                    ];
+                }
+
+                var level = problems.Count == 0 ? HealthLevel.Ok : problems[0].Level;
+                if (asking.IsJson(parsed))
+                {
+                    await surroundings.Out.WriteLineAsync(Json(status, level, problems)).ConfigureAwait(false);
+                }
+                else
+                {
+                    Write(Page.On(surroundings), status, problems);
+                }
+
+                return (int)level;
+            }
+        );
+        return command;
+    }
+
+    private static void Write(Page page, Status status, List<HealthProblem> problems)
+    {
+        if (problems.Count == 0)
+        {
+            var count = status.Members.Count;
+            page.Line(
+                Printable.Of($"OK: master is {new NodeNames(status).Of(status.Master)}, {count} of {count} nodes up"),
+                Tone.Good
+            );
+        }
+
+        foreach (var problem in problems)
+        {
+            page.Line(
+                $"{problem.Level.ToString().ToUpperInvariant()}: {Printable.Of(problem.Message)}",
+                problem.Level == HealthLevel.Warning ? Tone.Uneasy : Tone.Bad
+            );
+            // Under a critical problem, its fix is the only next step.
+            if (problem.Fix.Length > 0 && problem.Level == problems[0].Level)
+            {
+                page.Line($"  fix: {Printable.Of(problem.Fix)}");
+            }
+        }
+    }
+
+    private static string Json(Status status, HealthLevel level, List<HealthProblem> problems) =>
+        JsonLine.Of(json =>
+        {
+            json.Word("health", level.ToString().ToLowerInvariant());
+            json.Word("node", status.NodeName);
+            StatusJson.WriteMaster(json, status.Master, new NodeNames(status));
+            json.List(
+                "problems",
+                problems,
+                static (to, problem) =>
+                {
+                    to.Word("severity", problem.Level.ToString().ToLowerInvariant());
+                    to.Word("code", problem.Code);
+                    to.Word("node", problem.Node);
+                    to.Word("message", problem.Message);
+                    to.Word("fix", problem.Fix);
+                }
+            );
+        });
+}

@@ -1,0 +1,30 @@
+using ClusterRas.Wire.V1;
+
+namespace ClusterRas.Ctl.Commands;
+
+/// <summary>Selects incidents by kind and opening time. It runs in the client, so it works with every rasd release.</summary>
+internal sealed class IncidentFilter(string[] kinds, DateTimeOffset? since, DateTimeOffset? until)
+{
+    public bool IsEmpty => kinds.Length == 0 && since is null && until is null;
+
+    /// <summary>How many incidents were rejected only because they have no time.</summary>
+    public int Undated { get; private set; }
+
+    public bool Accept(Incident incident)
+    {
+        if (kinds.Length > 0 && !kinds.Contains(Words.Of(incident.Kind)))
+        {
+            return false;
+        }
+
+        if (!incident.HasOpenedUnixMs && (since ?? until) is not null)
+        {
+            Undated++;
+            return false;
+        }
+
+        var opened = (long)incident.OpenedUnixMs;
+        return (since is null || opened >= since.Value.ToUnixTimeMilliseconds())
+            && (until is null || opened <= until.Value.ToUnixTimeMilliseconds());
+    }
+}

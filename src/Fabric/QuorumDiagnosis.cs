@@ -1,0 +1,68 @@
+namespace ClusterRas.Fabric;
+
+/// <summary>One voter as another node sees it.</summary>
+/// <param name="DataReplaced">It runs with another data directory than the one that holds its vote.</param>
+public readonly record struct VoterCondition(string Name, bool Reachable, bool DataReplaced);
+
+/// <summary>Why a cluster cannot commit, and what to do. Shared by rasctl and the console.</summary>
+public sealed record QuorumDiagnosis(string Cause, string Fix)
+{
+    /// <summary>Diagnoses one node's view; null if it has a master and a quorum.</summary>
+    /// <param name="bootstrapWait">What the first start waits for, if anything.</param>
+    public static QuorumDiagnosis? Of(
+        string node,
+        bool hasMaster,
+        IReadOnlyList<VoterCondition> voters,
+        string? bootstrapWait
+    )
+    {
+        if (!hasMaster && !string.IsNullOrEmpty(bootstrapWait))
+        {
+            return new(
+                $"the cluster has not bootstrapped: {bootstrapWait}",
+                "start rasd on the missing nodes; a new cluster can start without a broken one: rasctl cluster init --without NODE"
+            );
+        }
+
+        if (voters.Count > 0 && voters.Count(CanVote) <= voters.Count / 2)
+        {
+            return WithoutQuorum(node, voters);
+        }
+
+        return hasMaster ? null
+            : voters.Count == 0
+                ? new(
+                    $"{node} has not received the ledger from a master",
+                    "check a node that still has its data: rasctl status --node NAME"
+                )
+            : new(
+                $"{node} reaches a majority of the voters, but no election has succeeded",
+                "if this lasts more than a few seconds, check each voter for a full disk, a restored data directory or broken links: "
+                    + "rasctl status --links --node NAME, and its rasd log"
+            );
+    }
+
+    private static bool CanVote(VoterCondition voter) => voter is { Reachable: true, DataReplaced: false };
+
+    private static QuorumDiagnosis WithoutQuorum(string node, IReadOnlyList<VoterCondition> voters)
+    {
+        var majority = (voters.Count / 2) + 1;
+        var replaced = voters.Where(voter => voter.DataReplaced).Select(voter => voter.Name).ToList();
+        var unreachable = string.Join(
+            ", ",
+            voters.Where(voter => voter is { Reachable: false, DataReplaced: false }).Select(voter => voter.Name)
+        );
+        return new(
+            $"only {voters.Count(CanVote)} of {voters.Count} voters available, {majority} needed"
+                + (unreachable.Length > 0 ? $"; {node} cannot reach {unreachable}" : "")
+                + (
+                    replaced.Count > 0
+                        ? $"; {string.Join(", ", replaced)} cannot vote with a wiped or restored data directory"
+                        : ""
+                ),
+            voters.Count - replaced.Count < majority
+                ? $"stop rasd on {string.Join(", ", replaced)}, then plan a recovery: rasctl recover --lost {string.Join(',', replaced)}"
+                : $"start rasd on {unreachable} or repair the network; if the loss is permanent, see rasctl recover --help"
+        );
+    }
+}
