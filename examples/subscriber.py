@@ -1,0 +1,53 @@
+#!/usr/bin/env python3
+"""A ClusterRas handler that subscribes over gRPC; see docs/api.md. Usage: subscriber.py HOST:PORT"""
+
+import sys
+import time
+
+import grpc
+from clusterras.v1 import events_pb2, events_pb2_grpc, log_pb2
+
+SUBSCRIPTION = events_pb2.SubscribeRequest(
+    name="evacuate",
+    kinds=[log_pb2.EVENT_KIND_PANIC, log_pb2.EVENT_KIND_KERNEL_REBOOT, log_pb2.EVENT_KIND_SILENT],
+    deadline_ms=10_000,
+    required=True,
+    idempotent=True,
+)
+
+
+def evacuate(call: events_pb2.HandlerCall) -> str:
+    """Put your work here. It has call.deadline_ms, and may run twice for one call.incident."""
+    return f"{'drill on' if call.drill else 'failure of'} {call.victim_node_name}"
+
+
+def serve(events: events_pb2_grpc.EventsStub) -> None:
+    for call in events.Subscribe(SUBSCRIPTION):
+        result = events_pb2.CompleteRequest(incident=call.incident, term=call.term, handler=SUBSCRIPTION.name)
+        try:
+            result.message, result.outcome = evacuate(call), log_pb2.HANDLER_OUTCOME_DONE
+        except Exception as error:
+            result.message, result.outcome = str(error), log_pb2.HANDLER_OUTCOME_FAILED
+        print(f"incident {call.incident}: {result.message}", flush=True)
+        try:
+            events.Complete(result, timeout=5)
+        except grpc.RpcError as error:
+            # NOT_FOUND: past the deadline, or already answered.
+            if error.code() != grpc.StatusCode.NOT_FOUND:
+                raise
+
+
+def main(address: str) -> None:
+    while True:
+        with grpc.insecure_channel(address, options=[("grpc.enable_http_proxy", 0)]) as channel:
+            try:
+                serve(events_pb2_grpc.EventsStub(channel))
+            except grpc.RpcError as error:
+                print(f"{error.details()}; reconnecting", file=sys.stderr)
+        time.sleep(0.5)
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 2:
+        sys.exit(__doc__)
+    main(sys.argv[1])

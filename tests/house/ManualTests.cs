@@ -1,0 +1,61 @@
+using System.Text.RegularExpressions;
+
+namespace ClusterRas.House.Tests;
+
+/// <summary>References into the manual. <see cref="HouseTests"/> checks that linked files exist.</summary>
+public partial class ManualTests
+{
+    [Fact]
+    public void Anchors_MatchAHeading()
+    {
+        var links = (
+            from file in House.Files(".", "*.md")
+            from Match link in AnchorLink().Matches(Prose(file))
+            let path = link.Groups[1].Value
+            select (
+                File: file,
+                Target: path.Length == 0 ? file : Path.Combine(Path.GetDirectoryName(file)!, path),
+                Anchor: link.Groups[2].Value
+            )
+        ).ToList();
+
+        links.ShouldNotBeEmpty();
+        links.Where(link => !Anchors(link.Target).Contains(link.Anchor)).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void PagesNamedInSource_Exist()
+    {
+        var missing =
+            from file in House.Files("src", "*.cs")
+            from Match page in PagePath().Matches(House.Read(file))
+            where
+                !File.Exists(Path.Combine(House.Root, page.Groups[1].Value))
+                || (page.Groups[2].Success && !Anchors(page.Groups[1].Value).Contains(page.Groups[2].Value))
+            select $"{file}: {page.Value}";
+
+        missing.ShouldBeEmpty();
+    }
+
+    private static string Prose(string file) => CodeBlock().Replace(House.Read(file), "");
+
+    private static IEnumerable<string> Anchors(string file) =>
+        Heading()
+            .Matches(Prose(file))
+            .Select(heading => Punctuation().Replace(heading.Groups[1].Value, "").Replace(' ', '-').ToLowerInvariant());
+
+    [GeneratedRegex(@"\]\(([\w./-]+\.md)?#([^)\s]+)\)")]
+    private static partial Regex AnchorLink();
+
+    [GeneratedRegex(@"\b(docs/[\w/-]+\.md)(?:#([\w-]+))?")]
+    private static partial Regex PagePath();
+
+    [GeneratedRegex("(?s)```.*?```")]
+    private static partial Regex CodeBlock();
+
+    [GeneratedRegex("(?m)^#+ (.+)$")]
+    private static partial Regex Heading();
+
+    [GeneratedRegex(@"[^\w -]")]
+    private static partial Regex Punctuation();
+}
