@@ -11,8 +11,6 @@ namespace ClusterRas.Fabric;
 /// </remarks>
 public readonly record struct HostPort
 {
-    private const int HostLengthMax = 253;
-
     private HostPort(string host, int port)
     {
         Host = host;
@@ -25,6 +23,38 @@ public readonly record struct HostPort
     /// <summary>1 to 65535; 0 only in the zero value.</summary>
     public int Port { get; }
 
+    /// <summary>Whether the host is a DNS name rather than an IP address.</summary>
+    public bool IsName => !IPAddress.TryParse(Host, out _);
+
+    /// <summary>Whether the host is a loopback address or <c>localhost</c>. Nothing is resolved.</summary>
+    public bool IsLoopback =>
+        IPAddress.TryParse(Host, out var address) ? IPAddress.IsLoopback(address) : Host?.Split('.')[^1] == "localhost";
+
+    /// <summary>Whether the host is in fe80::/10, which needs a zone. Such addresses parse because stored topologies may hold them.</summary>
+    public bool IsLinkLocal => IPAddress.TryParse(Host, out var address) && address.IsIPv6LinkLocal;
+
+    /// <summary>Parses an address whose port is optional; IPv6 needs brackets only before a port.</summary>
+    public static bool TryParse(string text, int defaultPort, out HostPort place) =>
+        TryParse(WithPort(text, defaultPort), out place);
+
+    /// <summary>The shortest text that parses back with this default port.</summary>
+    public string ToShortString(int defaultPort) =>
+        IPAddress.TryParse(Host, out var address)
+            ? Port == defaultPort
+                ? address.ToString()
+                : new IPEndPoint(address, Port).ToString()
+            : Port == defaultPort
+                ? Host
+                : ToString();
+
+    internal static string WithPort(string text, int port)
+    {
+        var colons = text.AsSpan().Count(':');
+        return colons == 0 || text.EndsWith(']') ? FormattableString.Invariant($"{text}:{port}")
+            : colons > 1 && !text.StartsWith('[') ? FormattableString.Invariant($"[{text}]:{port}")
+            : text;
+    }
+
     /// <summary>Parses <c>name:port</c>, <c>1.2.3.4:port</c> or <c>[ipv6]:port</c>.</summary>
     /// <returns>False, with the zero value, for any other text. Never throws.</returns>
     public static bool TryParse(string text, out HostPort place) => Refusal(text, out place) is null;
@@ -36,12 +66,17 @@ public readonly record struct HostPort
         return Host?.Contains(':', StringComparison.Ordinal) == true ? $"[{Host}]:{port}" : $"{Host}:{port}";
     }
 
-    /// <summary>Parses as <see cref="TryParse"/> does, and says why a text is refused; null: it is taken.</summary>
+    /// <summary>Parses as <see cref="TryParse(string, out HostPort)"/> does, and says why a text is refused; null: it is taken.</summary>
     internal static string? Refusal(string text, out HostPort place)
     {
         place = default;
+        if (text.Contains('/', StringComparison.Ordinal))
+        {
+            return text.Contains("://", StringComparison.Ordinal) ? "is a URL" : "has a prefix length or a path";
+        }
+
         var colon = text.LastIndexOf(':');
-        if (colon < 0)
+        if (colon < 0 || text.EndsWith(']'))
         {
             return "has no port";
         }
@@ -54,7 +89,7 @@ public readonly record struct HostPort
             || port > ushort.MaxValue
         )
         {
-            return "has no port of 1 to 65535";
+            return "has an invalid port (1 to 65535)";
         }
 
         var refusal = HostRefusal(text[..colon], out var host);
@@ -80,16 +115,15 @@ public readonly record struct HostPort
         }
 
         // A name whose last label is a number would be dialled as an address by some resolvers and as a name by others.
-        var labels = text.Split('.');
-        if (labels[^1].Length > 0 && labels[^1].All(char.IsAsciiDigit))
+        var name = HostName.Normalize(text);
+        if (name.Split('.')[^1] is { Length: > 0 } last && last.All(char.IsAsciiDigit))
         {
             return AddressRefusal(text, AddressFamily.InterNetwork, out host);
         }
 
-        var name = text.ToLowerInvariant();
-        if (name.Length > HostLengthMax || !name.Split('.').All(DnsLabel.IsValid))
+        if (HostName.Validate(text) is { } invalid)
         {
-            return "has a host that is neither a DNS name nor an address";
+            return invalid;
         }
 
         host = name;
@@ -100,6 +134,11 @@ public readonly record struct HostPort
     {
         host = "";
         var isV6 = family == AddressFamily.InterNetworkV6;
+
+        if (isV6 && text.Contains('%', StringComparison.Ordinal))
+        {
+            return "has a zone, but link-local addresses are not supported (use a global or fd00::/8 address)";
+        }
 
         // The framework's parser also takes scopes, ports, octal, hex and short IPv4 forms; here they are mistakes.
         var plain = isV6
@@ -121,7 +160,7 @@ public readonly record struct HostPort
         var bytes = address.GetAddressBytes();
         if (bytes.All(b => b == 0) || (bytes.Length == 4 ? bytes[0] >= 224 : bytes[0] == 0xff))
         {
-            return "has an address that nobody can dial";
+            return "is a wildcard, multicast or broadcast address";
         }
 
         host = bytes.Length == 4 ? address.ToString() : Eid.FromBytes(bytes).ToString();

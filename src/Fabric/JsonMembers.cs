@@ -20,6 +20,7 @@ internal sealed class JsonMembers
         this.problems = problems;
         Owner = owner;
         var first = new Dictionary<string, int>(StringComparer.Ordinal);
+        var misspelt = new HashSet<string?>(StringComparer.Ordinal);
         foreach (var member in tree.Members.TakeWhile(_ => !problems.IsFull))
         {
             if (!first.TryAdd(member.Name, member.Offset))
@@ -40,6 +41,7 @@ internal sealed class JsonMembers
             else
             {
                 var guess = Spelling.Closest(member.Name, forms.Select(f => f.Name));
+                misspelt.Add(guess);
                 problems.Add(
                     member.Offset,
                     TopologyProblemCode.UnknownMember,
@@ -50,7 +52,7 @@ internal sealed class JsonMembers
             }
         }
 
-        foreach (var form in forms.Where(f => f.Required && !values.ContainsKey(f.Name)))
+        foreach (var form in forms.Where(f => f.Required && !values.ContainsKey(f.Name) && !misspelt.Contains(f.Name)))
         {
             problems.Add(
                 tree.Offset,

@@ -16,6 +16,15 @@ public sealed class SourceText(string path, ReadOnlySpan<byte> utf8)
     /// <summary>The content without byte order mark.</summary>
     public ReadOnlySpan<byte> Bytes => bytes;
 
+    /// <summary>Text as editors and spreadsheets save it: UTF-8, or UTF-16 with a byte order mark, and any line endings.</summary>
+    /// <remarks>Bytes of legacy code pages become U+FFFD, which matters only where a value contains them.</remarks>
+    public static SourceText Decode(string path, byte[] content)
+    {
+        using var reader = new StreamReader(new MemoryStream(content), Encoding.UTF8);
+        var text = reader.ReadToEnd().Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
+        return new SourceText(path, Encoding.UTF8.GetBytes(text));
+    }
+
     /// <summary>A place in it.</summary>
     public Place At(int offset) => new(this, offset);
 

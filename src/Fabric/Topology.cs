@@ -137,6 +137,24 @@ public sealed class Topology : IEquatable<Topology>
     /// <summary>The node with this name, lower case as in the file; null: the map has none.</summary>
     public TopologyNode? FindNode(string name) => byName.GetValueOrDefault(name);
 
+    /// <summary>Whether any node has an eid.</summary>
+    public bool HasEids => Nodes.Any(node => node.Dies.Any(die => die.HasEid));
+
+    /// <summary>The node that a node name or host name (short or fully qualified, any case) means; null if none or several.</summary>
+    public TopologyNode? FindHost(string hostName)
+    {
+        var name = HostName.Normalize(hostName);
+        var label = HostName.FirstLabel(hostName);
+        var isName = !System.Net.IPAddress.TryParse(name, out _);
+        return FindNode(name)
+            ?? Only(address => address.Host == name)
+            ?? (isName ? FindNode(label) : null)
+            ?? Only(address => address.IsName && (address.Host == label || HostName.FirstLabel(address.Host) == name));
+
+        TopologyNode? Only(Func<HostPort, bool> matches) =>
+            Nodes.Where(node => node.Dies.Any(die => matches(die.Grpc))).ToList() is [var only] ? only : null;
+    }
+
     /// <summary>The node with this UVB address; null: the map has none.</summary>
     public TopologyNode? FindNode(Cna cna) => byCna.GetValueOrDefault(cna);
 
@@ -160,8 +178,11 @@ public sealed class Topology : IEquatable<Topology>
     public override int GetHashCode() => Digest.GetHashCode();
 
     /// <summary>For logs: name, size and the start of the digest.</summary>
-    public override string ToString() =>
-        $"{Cluster} ({Nodes.Length} nodes x {DieCount} DIEs, {Digest.ToString()[..12]})";
+    public override string ToString() => $"{Cluster} ({Size}, {Digest.ToString()[..12]})";
+
+    /// <summary>For messages: <c>3 nodes x 2 DIEs</c>, or <c>3 nodes</c> without eids.</summary>
+    public string Size =>
+        HasEids ? $"{Nodes.Length} nodes x {DieCount} DIEs" : $"{Nodes.Length} node{(Nodes.Length == 1 ? "" : "s")}";
 
     // Digests are compared between versions of this program: a change here makes an upgrade look like a wrong map.
     // No value can hold a blank or a line break, so no two maps share a text.

@@ -10,6 +10,17 @@ public sealed record TopologyDie(Die Die, Eid Eid, HostPort Grpc)
     /// <summary>The port of gRPC where the file names no address.</summary>
     public const int GrpcPortDefault = 7400;
 
+    // Outside all IPv6 unicast allocations; the second half spells "cras". Part of the digest: never change it.
+    private const ulong PlaceholderPrefix = 0x0100_0000_6372_6173;
+
+    /// <summary>False on ordinary hardware, where <see cref="Eid"/> is only a placeholder.</summary>
+    public bool HasEid => !IsPlaceholder(Eid);
+
+    /// <summary>Stands in for a missing eid, so that release 0.1.0 can read the topology and compute the same digest.</summary>
+    internal static Eid Placeholder(int node, int die) => new(PlaceholderPrefix, ((ulong)die << 16) | (uint)node);
+
+    internal static bool IsPlaceholder(Eid eid) => eid.High == PlaceholderPrefix;
+
     /// <summary>What it is plugged into: a <see cref="SiteLabel"/>. Null: not said.</summary>
     public string? Switch { get; init; }
 

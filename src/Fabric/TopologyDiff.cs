@@ -105,7 +105,7 @@ public sealed record TopologyDiff(
         values["kernel_reboot_ms"] = Text(node.Timeouts.KernelRebootMs);
         foreach (var die in node.Dies)
         {
-            values[$"{die.Die} eid"] = die.Eid.ToString();
+            values[$"{die.Die} eid"] = die.HasEid ? die.Eid.ToString() : null;
             values[$"{die.Die} grpc"] = die.Grpc.ToString();
             values[$"{die.Die} switch"] = die.Switch;
         }

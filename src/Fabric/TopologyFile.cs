@@ -22,7 +22,7 @@ public static class TopologyFile
         var text = new SourceText(path, utf8);
         var problems = new ProblemList(text);
         return TryDraft(text, utf8.Length, problems, nodeCountMax) is { } draft
-            ? MapBuilder.Build(draft, problems, nodeCountMax)
+            ? MapBuilder.Build(draft, problems, options?.Limit)
             : new TopologyReading.Refused(problems.InOrderOfText());
     }
 
@@ -54,6 +54,24 @@ public static class TopologyFile
             topology.Tuning,
             id => topology[id].Name
         );
+
+    /// <summary>The text for people to edit: nodes without eids list only their addresses. Reads back to an equal topology.</summary>
+    /// <remarks>Release 0.1.0 cannot read such nodes, so RPCs and the ledger use <see cref="Write(Topology)"/>.</remarks>
+    public static string WriteShort(Topology topology) =>
+        new TopologyWriter(topology.NameOf, omitPlaceholders: true).Write(
+            topology.Cluster,
+            topology.Nodes,
+            topology.ControlGroup.Select(topology.NameOf),
+            topology.Ub,
+            topology.Tuning
+        );
+
+    /// <summary>A draft of the topology, to be changed and built again.</summary>
+    public static MapDraft ToDraft(Topology topology, string path)
+    {
+        var text = new SourceText(path, Encoding.UTF8.GetBytes(WriteShort(topology)));
+        return TryDraft(text, text.Bytes.Length, new ProblemList(text), Limits.NodeCountMax)!;
+    }
 
     /// <summary>Writes anything, right or wrong, so that the reader can judge it.</summary>
     internal static string Write(

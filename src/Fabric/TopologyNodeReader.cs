@@ -19,8 +19,15 @@ internal sealed class TopologyNodeReader(ProblemList problems, int nodeCountMax)
     private static readonly JsonMemberForm Dies = new(
         "dies",
         "a list of 1 or 2 DIEs, each an object with an eid",
-        "[ { \"eid\": \"fd00:0000:0000:0000:0000:0000:0000:0001\" } ]"
+        "[ { \"eid\": \"fd00:0000:0000:0000:0000:0000:0000:0001\" } ]",
+        Required: false
     );
+    private static readonly JsonMemberForm Addresses = new(
+        "addresses",
+        "a list of 1 or 2 addresses (on UnifiedBus, \"dies\" instead)",
+        "[\"10.0.0.1\"]"
+    );
+    private static readonly JsonMemberForm AddressItem = new("address", AddressReader.HostForm, "\"10.0.0.1\"");
     private static readonly JsonMemberForm DieEid = new(
         "eid",
         AddressReader.EidForm,
@@ -38,17 +45,36 @@ internal sealed class TopologyNodeReader(ProblemList problems, int nodeCountMax)
     );
 
     /// <summary>The node, without what has problems.</summary>
-    public DraftNode Read(JsonTree.Object tree, int place)
+    /// <param name="hasIds">Whether any node has an id. If none has, nodes with addresses are numbered in order.</param>
+    public DraftNode Read(JsonTree.Object tree, int place, bool hasIds)
     {
+        var hasDies = tree.Members.Exists(member => Spelling.Closest(member.Name, [Dies.Name, id.Name]) == Dies.Name);
+        var needsId = hasIds || hasDies;
         var node = new JsonMembers(
             tree,
             OwnerOf(tree, place),
-            [id, Name, NodeCna, Rack, TimeoutsReader.Form, Dies],
+            [
+                id with
+                {
+                    Required = needsId,
+                },
+                Name,
+                Addresses with
+                {
+                    Required = !hasDies,
+                },
+                NodeCna,
+                Rack,
+                TimeoutsReader.Form,
+                Dies,
+            ],
             problems
         );
         var draft = new DraftNode(node.Owner, problems.At(tree.Offset))
         {
-            Id = node.GetSaid(id, TopologyProblemCode.NodeId),
+            Id = needsId
+                ? node.GetSaid(id, TopologyProblemCode.NodeId)
+                : new Said<int>(place, problems.At(tree.Offset)),
         };
 
         // The problem of a bad name is made here, the name is kept: others may refer to it.
@@ -70,7 +96,41 @@ internal sealed class TopologyNodeReader(ProblemList problems, int nodeCountMax)
             }
         }
 
+        if (node.Get<JsonTree.Array>(Addresses) is { } addresses)
+        {
+            ReadAddresses(node, addresses, draft);
+        }
+
         return draft;
+    }
+
+    private void ReadAddresses(JsonMembers node, JsonTree.Array list, DraftNode draft)
+    {
+        if (draft.DiesAt is not null)
+        {
+            problems.Add(
+                list.Offset,
+                TopologyProblemCode.DuplicateMember,
+                $"{node.Owner} has both addresses and dies",
+                "one of the two",
+                "move each address to the grpc member of its DIE"
+            );
+            return;
+        }
+
+        draft.DiesAt = problems.At(list.Offset);
+        foreach (var item in list.Items.TakeWhile(_ => !problems.IsFull))
+        {
+            var address = node.As<JsonTree.Text>(item, $"{node.Owner}: an address", AddressItem) is { } text
+                ? AddressReader.ReadHost(
+                    node.Owner,
+                    new(text.Value, problems.At(text.Offset)),
+                    TopologyDie.GrpcPortDefault,
+                    problems
+                )
+                : null;
+            draft.Dies.Add(new DraftDie(node.Owner, draft.Dies.Count) { IsAddressOnly = true, Grpc = address });
+        }
     }
 
     // Operators know nodes by name; an id or a place will do where there is none.
@@ -79,7 +139,7 @@ internal sealed class TopologyNodeReader(ProblemList problems, int nodeCountMax)
         var name = tree.Members.FirstOrDefault(m => m.Name == Name.Name)?.Value as JsonTree.Text;
         var number = tree.Members.FirstOrDefault(m => m.Name == "id")?.Value as JsonTree.Number;
         return name is not null ? $"node {name.Shown}"
-            : number is not null ? $"node #{number.Shown}"
+            : number is not null ? $"the node with id {number.Shown}"
             : Invariant($"nodes[{place}]");
     }
 
@@ -109,13 +169,17 @@ internal sealed class TopologyNodeReader(ProblemList problems, int nodeCountMax)
             return draft;
         }
 
-        var die = new JsonMembers(tree, owner, [DieEid, Grpc, Switch], problems);
+        var hasGrpc = tree.Members.Exists(member => member.Name == Grpc.Name);
+        var die = new JsonMembers(tree, owner, [DieEid with { Required = !hasGrpc }, Grpc, Switch], problems);
         draft.Grpc = die.Get<JsonTree.Text>(Grpc) is { } grpcAt ? ReadGrpc(die, grpcAt) : null;
         draft.Eid = die.Get<JsonTree.Text>(DieEid) is { } eidAt
             ? AddressReader.ReadEid(die.Owner, new Said<string>(eidAt.Value, problems.At(eidAt.Offset)), problems)
             : null;
         draft.Switch = die.GetSiteLabel(Switch);
-        if (draft.Eid is { } eid && tree.Members.All(m => m.Name != Grpc.Name))
+        draft.IsAddressOnly = draft.Eid is { } given
+            ? TopologyDie.IsPlaceholder(given.Value)
+            : hasGrpc && tree.Members.TrueForAll(member => member.Name == Grpc.Name || member.Name == Switch.Name);
+        if (draft.Eid is { } eid && !hasGrpc)
         {
             draft.IsGrpcDefault = true;
             draft.Grpc = DefaultGrpc(die, eid);

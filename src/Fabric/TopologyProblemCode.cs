@@ -176,4 +176,25 @@ public enum TopologyProblemCode
 
     /// <summary>Peers that are known from one node's lists only.</summary>
     AssumedPeers,
+
+    /// <summary>A cluster of two nodes.</summary>
+    TwoNodes,
+
+    /// <summary>An IPv6 link-local gRPC address.</summary>
+    LinkLocal,
+
+    /// <summary>A loopback address among other machines' addresses.</summary>
+    MixedLoopback,
+
+    /// <summary>Input that was left out, such as an unknown column.</summary>
+    Ignored,
+
+    /// <summary>A sentryctl command whose effect is known only when the script runs.</summary>
+    NotImported,
+
+    /// <summary>A guess about a script, such as a node name taken from a comment.</summary>
+    Assumed,
+
+    /// <summary>A node file that needs a flag on rasd's command line, or a check on the node.</summary>
+    CheckOnNode,
 }

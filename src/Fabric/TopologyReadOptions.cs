@@ -3,6 +3,13 @@ namespace ClusterRas.Fabric;
 /// <summary>What a reader of topology files may be told.</summary>
 public sealed record TopologyReadOptions
 {
-    /// <summary>Most nodes to take; ids stay below it. 16 unless set, 32 at most.</summary>
-    public int NodeCountMax { get; init; } = Limits.NodeCountDefaultMax;
+    /// <summary>Most nodes to accept, up to 32; ids stay below it. Null: 16 if the topology has eids, else 32.</summary>
+    public int? Limit { get; init; }
+
+    /// <summary><see cref="Limit"/> as it applies to a topology with eids.</summary>
+    public int NodeCountMax
+    {
+        get => Limit ?? Limits.NodeCountDefaultMax;
+        init => Limit = value;
+    }
 }

@@ -35,13 +35,13 @@ internal sealed class TopologyReader
     private static readonly JsonMemberForm GapBetween = new("between", "names of two nodes", "[\"n01\", \"n02\"]");
     private static readonly JsonMemberForm Nodes = new(
         "nodes",
-        "a list of nodes, each an object with id, name and dies",
-        "[ { \"id\": 0, \"name\": \"n01\", \"dies\": [ ... ] } ]"
+        "a list of nodes, each an object with name and addresses, or id, name and dies",
+        "[ { \"name\": \"n01\", \"addresses\": [\"10.0.0.1\"] } ]"
     );
     private static readonly JsonMemberForm NodesItem = new(
         "node",
-        "an object with id, name and dies",
-        "{ \"id\": ... }"
+        "an object with name and addresses, or id, name and dies",
+        "{ \"name\": ... }"
     );
     private static readonly JsonMemberForm NameItem = new("member", "the name of a node", "\"n01\"");
 
@@ -124,11 +124,14 @@ internal sealed class TopologyReader
 
         draft.NodesAt = problems.At(list.Offset);
         draft.NodeCount = list.Items.Count;
+        var hasIds = list
+            .Items.OfType<JsonTree.Object>()
+            .Any(node => node.Members.Exists(member => member.Name == "id"));
         for (var place = 0; place < list.Items.Count && !problems.IsFull; place++)
         {
             if (file.As<JsonTree.Object>(list.Items[place], Invariant($"nodes[{place}]"), NodesItem) is { } tree)
             {
-                draft.Nodes.Add(nodeReader.Read(tree, place));
+                draft.Nodes.Add(nodeReader.Read(tree, place, hasIds));
             }
         }
     }

@@ -36,133 +36,131 @@ public sealed record TopologyRule(TopologyProblemCode Code, TopologySeverity Sev
 
     private static TopologyRule[] Book() =>
         [
-            new(Unreadable, Unusable, "rasd does not start without its map"),
-            new(Syntax, Unusable, "nothing of the file can be believed, so rasd does not start with it"),
-            new(NoSettings, Unusable, "there is no map in it"),
-            new(WrongType, Error, "the value cannot be used as what it stands for, so rasd does not start"),
-            new(UnknownMember, Error, "a misspelt member would be ignored, and its default used in silence"),
-            new(DuplicateMember, Error, "readers of JSON differ in which of the two they take"),
-            new(MissingMember, Error, "there is no sensible default for it"),
-            new(TopologyProblemCode.Version, Error, "members may mean something else in another version of the format"),
-            new(TopologyProblemCode.Name, Error, "DNS takes upper and lower case for one, and two nodes had one name"),
-            new(SiteName, Error, "racks and switches are compared by name, and a blank too many makes two of one"),
-            new(TopologyProblemCode.NodeId, Error, "ids are places in tables of that size on every node"),
-            new(
-                EidForm,
-                Error,
-                "sysSentry wants 39 characters, and acks are compared by text: an address in another form never matches"
-            ),
-            new(
-                EidUnset,
-                Error,
-                "an eid of zeros is nobody's: words that name it are of no node, and few devices have it"
-            ),
+            new(Unreadable, Unusable, "rasd does not start if it cannot read its files"),
+            new(Syntax, Unusable, "a file that cannot be parsed cannot be checked or used"),
+            new(NoSettings, Unusable, "a topology cannot be built without any settings"),
+            new(WrongType, Error, "rasd does not start with a value of the wrong type"),
+            new(UnknownMember, Error, "a misspelt member would silently leave its default in effect"),
+            new(DuplicateMember, Error, "it is ambiguous which of the two applies"),
+            new(MissingMember, Error, "this member has no default"),
+            new(TopologyProblemCode.Version, Error, "members may mean something else in another format version"),
+            new(TopologyProblemCode.Name, Error, "names are used as DNS labels, and DNS ignores case"),
+            new(SiteName, Error, "racks and switches are compared by exact name"),
+            new(TopologyProblemCode.NodeId, Error, "ids index fixed-size tables on every node"),
+            new(EidForm, Error, "sysSentry compares eids as 39-character text, so an ack never matches another form"),
+            new(EidUnset, Error, "an all-zero eid identifies no node"),
             new(
                 EidCase,
                 Warning,
-                "a stock kernel compares acks with the eid as it was typed, and acks have lower case: none is ever taken"
+                "a stock kernel compares the eid as typed with the lower-case one in an ack, so no ack matches"
             ),
-            new(CnaRange, Error, "the driver refuses it, and the node is unreachable over UVB"),
+            new(CnaRange, Error, "the driver rejects it, leaving the node unreachable over UVB"),
             new(
                 CnaBroadcast,
                 Error,
-                "0xffffff is everyone: broadcasts leave the node out, and an ack to it goes to all"
+                "0xffffff is the broadcast CNA: broadcasts skip the node, and its acks go to every node"
             ),
-            new(Address, Error, "nobody can dial this DIE over gRPC"),
-            new(IdTaken, Error, "votes and words of the two nodes could not be told apart"),
-            new(NameTaken, Error, "an operator who names one of the two would hit either"),
+            new(Address, Error, "the other nodes cannot connect to this address"),
+            new(IdTaken, Error, "the two nodes' votes and reports would be indistinguishable"),
+            new(NameTaken, Error, "a command that names one node could act on the other"),
             new(
                 CnaTaken,
                 Error,
-                "words of the two nodes are taken for one node's, and one of them gets no acks over UVB"
+                "both nodes' reports would be attributed to one, and the other would get no acks over UVB"
             ),
-            new(
-                EidTaken,
-                Error,
-                "the first match wins on receive: the other DIE's words are taken for somebody else's"
-            ),
-            new(AddressTaken, Error, "one of the two cannot listen, and its peers reach the other and refuse it"),
-            new(NodeCount, Error, "lists of eids and CNAs would not fit into the drivers' tables everywhere"),
+            new(EidTaken, Error, "reports from one DIE would be attributed to the other"),
+            new(AddressTaken, Error, "only one node can listen on an address and port"),
+            new(NodeCount, Error, "a cluster has at most 32 nodes, and some sysSentry editions support only 16"),
             new(
                 LargeCluster,
                 Note,
-                "sysSentry of the 16-node edition refuses longer lists; with 2 DIEs and 18 or more nodes, "
-                    + "reading /proc/sentry_urma_comm/client_info overruns a kernel buffer"
+                "sysSentry's 16-node edition rejects longer lists; with 2 DIEs and 18 or more nodes, reading /proc/sentry_urma_comm/client_info overruns a kernel buffer"
             ),
-            new(TopologyProblemCode.DieCount, Error, "a rail that some nodes are not on carries no word to them"),
+            new(
+                TopologyProblemCode.DieCount,
+                Error,
+                "each DIE or address belongs to one rail (network), and every node must be on every rail"
+            ),
             new(
                 ControlSize,
                 Error,
-                "an even group survives no more than the odd one below it, and can split in halves"
+                "an even number of voters tolerates no more failures than one fewer, and can split evenly"
             ),
-            new(ControlMember, Error, "a vote that nobody has is missing from every majority"),
-            new(ControlDomain, Warning, "when it fails, no majority is left: no master, and no panic is acked"),
-            new(SharedSwitch, Warning, "when it fails, both rails are cut at once, and no second way is left"),
-            new(JettyRange, Error, "sysSentry refuses it, and no URMA link is built"),
-            new(
-                JettyDiffers,
-                Error,
-                "a peer's jetty is addressed by the own id: links between the two are never built"
-            ),
-            new(TopologyProblemCode.Timeout, Error, "sysSentry refuses it, and the window stays as it was"),
-            new(WindowNeverSent, Warning, "a stock kernel counts whole seconds: none, so it never says that it dies"),
+            new(ControlMember, Error, "the first start waits for every voter listed in control"),
+            new(ControlDomain, Warning, "if it fails, the cluster loses quorum and acks no panic"),
+            new(SharedSwitch, Warning, "if that switch fails, both rails fail together"),
+            new(JettyRange, Error, "sysSentry rejects it, so no URMA link comes up"),
+            new(JettyDiffers, Error, "a node addresses its peers by its own jetty id, so their links never come up"),
+            new(TopologyProblemCode.Timeout, Error, "sysSentry rejects it and keeps the previous window"),
+            new(WindowNeverSent, Warning, "a stock kernel rounds the window down to 0 seconds and sends no report"),
             new(
                 WindowTooShort,
                 Warning,
-                "a stock kernel looks for acks a second after the first send: none is ever seen"
+                "a stock kernel first checks for an ack one second after sending, so it would see none"
             ),
             new(
                 WindowFraction,
                 Note,
-                "a stock kernel counts whole seconds, and the rest may pass for the number of a boot"
+                "a stock kernel uses whole seconds, and the remainder can be mistaken for the boot counter"
             ),
-            new(TuningRange, Error, "outside of it nothing was tried, and the promises are not kept"),
-            new(TuningProfile, Error, "the map's own nodes would go by other rhythms than it was meant for"),
-            new(
-                TuningElection,
-                Error,
-                "masters would change without need, or voters would stand at once and nobody win"
-            ),
-            new(TuningSilence, Error, "nodes that live would be called silent, and words would come too late"),
+            new(TuningRange, Error, "values outside this range are untested, and the timing guarantees do not hold"),
+            new(TuningProfile, Error, "the cluster would not run with the intended timing"),
+            new(TuningElection, Error, "the cluster would hold needless elections or split its votes"),
+            new(TuningSilence, Error, "healthy nodes would be declared unresponsive, or reports would arrive late"),
             new(
                 TuningLink,
                 Warning,
-                "one cut rail can cost a sound master its place: its beats take another road too late"
+                "one failed rail can trigger an election, because heartbeats are rerouted too late"
             ),
             new(
                 TuningWindow,
                 Warning,
-                "who dies while the master changes, or must fall silent first, is not answered before its window ends"
+                "an ack that waits for a failover, or for the node to stop responding, would miss the window"
             ),
-            new(GapPair, Error, "a gap that is nowhere hides no link, and the one that was meant is missed"),
+            new(GapPair, Error, "an invalid gap excludes no link"),
             new(Option, Error, "rasd does not start on this node"),
-            new(HandlerDeadline, Warning, "the ack leaves without its answer: recorded, and not handled"),
-            new(Command, Error, "sysSentry refuses the whole command and sets nothing of it"),
-            new(Setting, Error, "sysSentry refuses it, says only that some parameters failed, and keeps what was"),
-            new(NotOfTheMap, Note, "it is set per node and has no place in the map: keep the line"),
-            new(EidMissing, Error, "nobody can know which DIEs the node has; a stock kernel without eid says nothing"),
-            new(CnaMissing, Warning, "a stock kernel without CNA never says that it dies, not even over URMA"),
-            new(LocalEidFirst, Error, "the driver refuses lists that do not begin with the own eid: no link is built"),
-            new(DieOrder, Error, "words that come on the other rail are of no peer of that DIE, and are dropped"),
             new(
-                DiesSwapped,
+                HandlerDeadline,
                 Warning,
-                "its die0 would sit on the other rail: links to it on either rail would not come up"
+                "the ack may be sent before the handler finishes, as recorded rather than handled"
             ),
-            new(ListLength, Error, "the driver's tables have 32 places; it refuses the whole list"),
+            new(Command, Error, "sysSentry rejects the whole command and applies none of it"),
+            new(
+                Setting,
+                Error,
+                "sysSentry rejects it, reports only that some parameters failed, and keeps the old value"
+            ),
+            new(NotOfTheMap, Note, "these are per-node sysSentry settings, which a topology does not hold"),
+            new(
+                EidMissing,
+                Error,
+                "UnifiedBus addresses a DIE by its eid, and a stock kernel without one sends no reports"
+            ),
+            new(CnaMissing, Warning, "a stock kernel without a CNA sends no reports, even over URMA"),
+            new(LocalEidFirst, Error, "the driver rejects a list that does not start with the local eid"),
+            new(DieOrder, Error, "reports that arrive on the wrong rail are dropped"),
+            new(DiesSwapped, Warning, "with its DIEs on the wrong rails, none of the node's links come up"),
+            new(ListLength, Error, "the driver rejects a list of more than 32 entries"),
             new(
                 UnknownPeer,
                 Error,
-                "each round of a dying kernel waits for it in vain, and the peer that was meant hears nothing"
+                "a panicking kernel waits for this peer in every round, and the intended peer gets no report"
             ),
-            new(OneWay, Error, "words of nodes that are not listed are dropped: it would die unheard there"),
-            new(MeshGap, Warning, "neither hears the other's last words on this way; they depend on third nodes"),
-            new(OwnCna, Note, "a dying kernel waits up to 1.2 s for itself in each round"),
+            new(OneWay, Error, "a node drops reports from peers that it does not list"),
+            new(MeshGap, Warning, "on this transport the two nodes depend on others to receive their reports"),
+            new(OwnCna, Note, "a panicking kernel waits up to 1.2 s for itself in every round"),
+            new(AssumedPeers, Note, "eids and CNAs were matched to nodes by their position in the lists"),
+            new(TwoNodes, Note, "the other node cannot elect itself, so a panic of the master is not acked"),
             new(
-                AssumedPeers,
-                Note,
-                "which eid and which CNA are of one node is guessed from their places in the lists"
+                LinkLocal,
+                Warning,
+                "link-local addresses need a zone, which differs per host; rasd does not listen on them"
             ),
+            new(MixedLoopback, Warning, "other machines cannot reach a loopback address"),
+            new(Ignored, Note, "this input has no effect on the topology"),
+            new(NotImported, Warning, "scripts are never run, so the topology may lack what this command sets"),
+            new(Assumed, Note, "if the assumption is wrong, the topology does not match the nodes"),
+            new(CheckOnNode, Note, "whether rasd starts depends on its command line or its host"),
         ];
 
     private static string NameOf(TopologyProblemCode code)

@@ -5,7 +5,7 @@ using System.Text.Json;
 namespace ClusterRas.Fabric;
 
 /// <summary>Writes topology files: a line for a node and a line for each of its DIEs, so that they compare well.</summary>
-internal sealed class TopologyWriter(Func<NodeId, string> nameOf)
+internal sealed class TopologyWriter(Func<NodeId, string> nameOf, bool omitPlaceholders = false)
 {
     private static readonly CultureInfo Culture = CultureInfo.InvariantCulture;
 
@@ -72,20 +72,29 @@ internal sealed class TopologyWriter(Func<NodeId, string> nameOf)
         text.Append(Culture, $"    {{ \"id\": {node.Id.Value}, \"name\": {Quote(node.Name)}, ");
         text.Append(node.Cna is { } cna ? $"\"cna\": {cna}, " : "");
         text.Append(node.Rack is { } rack ? $"\"rack\": {Quote(rack)}, " : "");
-        text.Append(node.Timeouts.IsEmpty ? "" : $"{TimeoutsOf(node.Timeouts)}, ").Append("\"dies\": [");
+        text.Append(node.Timeouts.IsEmpty ? "" : $"{TimeoutsOf(node.Timeouts)}, ");
+        if (node.Dies.All(die => OmitsEid(node, die) && die.Switch is null) && !node.Dies.IsEmpty)
+        {
+            var addresses = node.Dies.Select(die => Quote(die.Grpc.ToShortString(TopologyDie.GrpcPortDefault)));
+            text.Append(Culture, $"\"addresses\": [{string.Join(", ", addresses)}] }}");
+            return;
+        }
+
+        text.Append("\"dies\": [");
         var dieBreak = "\n";
         foreach (var die in node.Dies)
         {
+            var eid = OmitsEid(node, die) ? "" : $"\"eid\": \"{die.Eid}\", ";
             var plug = die.Switch is { } known ? $", \"switch\": {Quote(known)}" : "";
-            text.Append(
-                Culture,
-                $"{dieBreak}      {{ \"eid\": \"{die.Eid}\", \"grpc\": {Quote(die.Grpc.ToString())}{plug} }}"
-            );
+            text.Append(Culture, $"{dieBreak}      {{ {eid}\"grpc\": {Quote(die.Grpc.ToString())}{plug} }}");
             dieBreak = ",\n";
         }
 
         text.Append(" ] }");
     }
+
+    private bool OmitsEid(TopologyNode node, TopologyDie die) =>
+        omitPlaceholders && die.Eid == TopologyDie.Placeholder(node.Id.Value, die.Die.Value);
 
     private static string TimeoutsOf(BlockingTimeouts timeouts)
     {

@@ -16,7 +16,7 @@ public static class NodeFileRule
     public static ImmutableArray<TopologyProblem> Check(NodeFile file, Topology map, string mapPath)
     {
         var problems = new ProblemList();
-        var node = file.Node is { } name ? map.FindNode(name.Value) : null;
+        var node = file.Node is { } name ? map.FindHost(name.Value) : null;
         if (file.Node is { } said && node is null)
         {
             var guess = Spelling.Closest(said.Value, map.Nodes.Select(known => known.Name));

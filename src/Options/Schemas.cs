@@ -41,7 +41,15 @@ public static class Schemas
                 (ClusterOption.Timing, Options(ClusterOption.Timing, "rhythms; all nodes have them alike")),
                 (ClusterOption.Limits, Options(ClusterOption.Limits, "limits; all nodes have them alike")),
                 ("gaps", ListOf("pairs that are not to be linked over URMA on one DIE", Gap(), 0, null)),
-                ("nodes", ListOf("the nodes", Node(), 1, Fabric.Limits.NodeCountMax))
+                (
+                    "nodes",
+                    ListOf(
+                        "the nodes",
+                        Requiring(Node(), "oneOf", ["addresses"], ["id", "dies"]),
+                        1,
+                        Fabric.Limits.NodeCountMax
+                    )
+                )
             )
         );
 
@@ -165,22 +173,50 @@ public static class Schemas
             ("between", ListOf("two nodes", TextOf("a node's name", Label), 2, 2))
         );
 
+    private static JsonObject Requiring(JsonObject form, string keyword, params string[][] alternatives)
+    {
+        form[keyword] = new JsonArray([
+            .. alternatives.Select(names => new JsonObject
+            {
+                ["required"] = new JsonArray([.. names.Select(name => (JsonNode)name)]),
+            }),
+        ]);
+        return form;
+    }
+
     private static JsonObject Node() =>
         ObjectOf(
             "a node",
-            ["id", "name", "dies"],
+            ["name"],
             ("id", Number("unique; below the limit of the check", 0, Fabric.Limits.NodeCountMax - 1)),
             ("name", TextOf("unique", Label)),
+            (
+                "addresses",
+                ListOf(
+                    "one address per network, in the same order on every node; use dies for UnifiedBus",
+                    TextOf("a host name or IP address; the port defaults to 7400", "."),
+                    1,
+                    Fabric.Limits.DieCountMax
+                )
+            ),
             ("cna", Number("unique; without it the node has no UVB", 0, (int)Cna.Max)),
             ("rack", TextOf("where it stands", Site)),
             ("timeouts", Timeouts()),
-            ("dies", ListOf("die0 first; as many on every node", Die(), 1, Fabric.Limits.DieCountMax))
+            (
+                "dies",
+                ListOf(
+                    "die0 first; as many on every node",
+                    Requiring(Die(), "anyOf", ["eid"], ["grpc"]),
+                    1,
+                    Fabric.Limits.DieCountMax
+                )
+            )
         );
 
     private static JsonObject Die() =>
         ObjectOf(
             "a DIE",
-            ["eid"],
+            [],
             ("eid", TextOf("its address: 8 groups of 4 hex digits, unique", EidText)),
             ("grpc", TextOf("host:port where its gRPC listens; without it the eid itself, port 7400", ".:[0-9]{1,5}$")),
             ("switch", TextOf("what it is plugged into", Site))

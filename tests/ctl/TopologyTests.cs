@@ -245,7 +245,7 @@ public sealed class TopologyTests : IDisposable
             """
             cluster=Lab jety=5
             n01 fd00::1 16777215
-            N02 fd00::zz 7 rack=r1
+            N_2 fd00::zz 7 rack=r1
             n03 fd00::1 7 color=red
             """
         );

@@ -123,10 +123,10 @@ public sealed class ApplyTests : IDisposable
         var byParent = await RefusedAsync(TopologyFile.Write(Map([1, 2, 3])), new string('0', 64));
         var named = TopologyFile
             .Write(cluster.Topology)
-            .Replace($"{cluster[1].Node.Dies[0].Grpc}", "localhost:7400", StringComparison.Ordinal);
+            .Replace($"{cluster[1].Node.Dies[0].Grpc}", "[fe80::1]:7400", StringComparison.Ordinal);
         var byPlace = await RefusedAsync(named, parent);
 
-        byPlace.Status.Detail.ShouldContain("n1 would listen on localhost:7400");
+        byPlace.Status.Detail.ShouldContain("n1 cannot listen on [fe80:0000:0000:0000:0000:0000:0000:0001]:7400");
         byRules.StatusCode.ShouldBe(StatusCode.InvalidArgument);
         byRules.Status.Detail.ShouldContain("[name-taken]");
         byParent.StatusCode.ShouldBe(StatusCode.FailedPrecondition);

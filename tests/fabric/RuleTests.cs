@@ -177,7 +177,8 @@ public class RuleTests
             .ToJsonString();
         TopologyFile
             .Read(map, "t")
-            .All.ShouldHaveSingleItem()
+            .All.Where(problem => problem.Code != TopologyProblemCode.TwoNodes)
+            .ShouldHaveSingleItem()
             .Found.ShouldBe("switch \"sa\" carries both rails: die1 of node \"b\" and die0 of node \"a\", node \"b\"");
     }
 

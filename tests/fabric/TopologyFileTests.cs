@@ -116,12 +116,8 @@ public class TopologyFileTests
                     + "expected a DNS label: 1 to 63 of a-z, 0-9 and \"-\", no \"-\" at either end; write \"demo\"",
                 "t.json:3:14: control has 4 members; expected 1, 3 or 5 names of nodes of this file; "
                     + "name 1, 3 or 5 nodes",
-                "t.json:3:22: control names \"n9\", which is no node; expected 1, 3 or 5 names of nodes of this file; "
-                    + "name a node of this file",
                 "t.json:3:28: control names node \"n01\" twice; expected 1, 3 or 5 names of nodes of this file; "
                     + "name another node",
-                "t.json:3:35: control names \"n02\", which is no node; expected 1, 3 or 5 names of nodes of this file; "
-                    + "did you mean \"n01\"?",
                 "t.json:4:3: file: unknown member \"nodez\"; expected only version, cluster, control, jetty, timeouts, timing, limits, gaps, nodes; "
                     + "did you mean \"nodes\"?",
                 "t.json:6:38: node \"n01\": cna 16777215 (0xffffff) means \"everyone\" to the driver when it sends; "
@@ -133,15 +129,12 @@ public class TopologyFileTests
                 "t.json:7:37: node \"n01\" die0: grpc \"127.1.0.1\" has no port; "
                     + "expected host:port, e.g. n01.example:7400, 10.0.0.1:7400 or [fd00::1]:7400; "
                     + "write where this DIE's gRPC listens, or remove it for [eid]:7400",
-                "t.json:9:5: node #0 has no \"name\"; "
-                    + "expected a DNS label: 1 to 63 of a-z, 0-9 and \"-\", no \"-\" at either end; "
-                    + "add \"name\": \"n01\"",
-                "t.json:9:13: node #0: id 0 is already taken by node \"n01\" on line 6; "
+                "t.json:9:13: the node with id 0: id 0 is already taken by node \"n01\" on line 6; "
                     + "expected a value that nobody else has; change one of the two",
-                "t.json:9:16: node #0: unknown member \"naem\"; expected only id, name, cna, rack, timeouts, dies; "
+                "t.json:9:16: the node with id 0: unknown member \"naem\"; expected only id, name, addresses, cna, rack, timeouts, dies; "
                     + "did you mean \"name\"?",
-                "t.json:9:39: node #0 has 1 DIE; expected 2, as most nodes of this file have; add its other DIE",
-                "t.json:9:50: node #0 die0: eid is all zero, which means \"not set\"; "
+                "t.json:9:39: the node with id 0 has 1 DIE; expected 2, as most nodes of this file have; add its other DIE",
+                "t.json:9:50: the node with id 0 die0: eid is all zero, which means \"not set\"; "
                     + "expected 8 groups of 4 hex digits, e.g. fd00:0000:0000:0000:0000:0000:0000:0001; "
                     + "write the eid of this DIE",
                 "t.json:10:13: node \"n01\": id is 16; expected a whole number, 0 to 15; "
@@ -153,7 +146,7 @@ public class TopologyFileTests
                     + "write the node's CNA, or remove the member",
                 "t.json:10:44: node \"n01\": \"cna\" is there twice, first on line 10; expected each member once; "
                     + "remove one of the two",
-                "t.json:11:19: node \"n01\" die0: grpc \"ä:1\" has a host that is neither a DNS name nor an address; "
+                "t.json:11:19: node \"n01\" die0: grpc \"ä:1\" has a non-ASCII host name (use its xn-- form); "
                     + "expected host:port, e.g. n01.example:7400, 10.0.0.1:7400 or [fd00::1]:7400; "
                     + "write where this DIE's gRPC listens, or remove it for [eid]:7400",
                 "t.json:11:33: node \"n01\" die0: eid fd00:0000:0000:0000:0000:0000:0000:0002 "

@@ -49,8 +49,8 @@ public sealed class MapStartTests
     {
         string[] byFile = ["127.0.0.9:7400", "127.0.1.9:7400"];
 
-        Listen(byFile, ["localhost:7400", "127.0.1.8:7400"]).ShouldBe([byFile[0], "127.0.1.8:7400"]);
-        Listen(byFile, ["localhost:7400", byFile[0]]).ShouldBe(byFile);
+        Listen(byFile, ["[fe80::1]:7400", "127.0.1.8:7400"]).ShouldBe([byFile[0], "127.0.1.8:7400"]);
+        Listen(byFile, ["[fe80::1]:7400", byFile[0]]).ShouldBe(byFile);
     }
 
     [Fact]

@@ -104,14 +104,14 @@ internal sealed class AskingOptions
     /// <summary>The node of the map.</summary>
     /// <exception cref="RefusedException">The map does not have it.</exception>
     public static TopologyNode Find(Topology map, string path, string name) =>
-        map.FindNode(name)
+        map.FindHost(name)
         ?? throw RefusedException.Usage(
             $"--node: {path} has no node \"{name}\"; it has {string.Join(", ", map.Nodes.Select(n => n.Name))}."
         );
 
     private static ImmutableArray<Door> InOrder(Topology map, string hostName)
     {
-        var here = map.FindNode(hostName.Split('.')[0].ToLowerInvariant());
+        var here = map.FindHost(hostName);
         return [.. map.Nodes.OrderBy(node => node == here ? 0 : 1).SelectMany(DoorsOf)];
     }
 

@@ -51,6 +51,7 @@ internal static class TopologyApplyCommand
                     );
                 }
 
+                RefuseNewLinkLocal(now, next);
                 var change = new MapChange(now, version, next, TopologyDiff.Between(now, next));
                 var isJson = asking.IsJson(parsed);
                 if (!isJson)
@@ -88,6 +89,17 @@ internal static class TopologyApplyCommand
 
     /// <param name="Version">Of <paramref name="Before"/>.</param>
     private sealed record MapChange(Topology Before, ulong Version, Topology After, TopologyDiff Diff);
+
+    private static void RefuseNewLinkLocal(Topology now, Topology next)
+    {
+        if (Addresses(next).Except(Addresses(now)).Any(address => address.IsLinkLocal))
+        {
+            throw RefusedException.Usage("rasd cannot listen on a link-local address; nothing was changed.");
+        }
+
+        static IEnumerable<HostPort> Addresses(Topology map) =>
+            map.Nodes.SelectMany(node => node.Dies).Select(die => die.Grpc);
+    }
 
     private static string? OntoOf(string? given)
     {

@@ -16,20 +16,29 @@ internal static class TopologyArguments
     {
         var limit = WholeNumber.Option("--limit", "N", 1, Limits.NodeCountMax);
         limit.Description =
-            $"Most nodes to allow, {Limits.NodeCountMax} at most. Default: {Limits.NodeCountDefaultMax}";
+            $"Maximum number of nodes. Default: {Limits.NodeCountDefaultMax} with eids, otherwise {Limits.NodeCountMax}";
         return limit;
     }
 
-    public static int LimitOf(ParseResult parsed, Option<int?> limit) =>
-        parsed.GetValue(limit) ?? Limits.NodeCountDefaultMax;
+    public static int? LimitOf(ParseResult parsed, Option<int?> limit) => parsed.GetValue(limit);
 
     public static Option<string?> Output() =>
         new("--output", "-o") { Description = "Write there instead of standard output", HelpName = "FILE" };
 
     public static Option<bool> Force() => new("--force") { Description = "Replace the file if it is there" };
 
-    public static Option<string?> Cluster() =>
-        new("--cluster") { Description = "The cluster's name", HelpName = "NAME" };
+    public static Option<string?> Cluster()
+    {
+        var option = new Option<string?>("--cluster") { Description = "Cluster name", HelpName = "NAME" };
+        option.Validators.Add(result =>
+        {
+            if (result.Tokens is [var name] && !DnsLabel.IsValid(name.Value))
+            {
+                result.AddError($"--cluster {Spelling.Shown(name.Value)} is not {DnsLabel.Form}.");
+            }
+        });
+        return option;
+    }
 
     public static Option<string?> Control() =>
         new("--control")

@@ -29,6 +29,14 @@ internal static class TopologyExportCommand
             var path = parsed.GetValue(file)!;
             var map = MapFiles.Load(path, surroundings);
             var nodes = asking.NodeName(parsed) is { } name ? [AskingOptions.Find(map, path, name)] : map.Nodes;
+            var ordinary = nodes.Where(node => !node.Dies[0].HasEid).Select(node => node.Name).ToList();
+            if (ordinary.Count > 0)
+            {
+                throw RefusedException.Usage(
+                    $"{path} has no eids for {string.Join(", ", ordinary)}; sysSentry needs them. Add the eids, or export another node with --node."
+                );
+            }
+
             if (map.Ub.Jetty is null)
             {
                 surroundings.Note($"{path} names no jetty, so there are no lines for URMA.");

@@ -24,7 +24,7 @@ internal static class TopologyGetCommand
                     .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
                 var (map, version) = await LiveMap.OfAsync(asked, stop).ConfigureAwait(false);
-                var text = TopologyFile.Write(map);
+                var text = TopologyFile.WriteShort(map);
                 if (parsed.GetValue(output) is { } path)
                 {
                     OutputFile.Write(path, text, parsed.GetValue(force));

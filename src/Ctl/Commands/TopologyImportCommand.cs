@@ -104,7 +104,7 @@ internal static class TopologyImportCommand
         string[] paths,
         SettingsMapOptions options,
         string? cluster,
-        int nodeCountMax
+        int? nodeCountMax
     )
     {
         var unreadable = new List<TopologyProblem>();
@@ -130,7 +130,7 @@ internal static class TopologyImportCommand
         string folder,
         SettingsMapOptions options,
         string? cluster,
-        int nodeCountMax
+        int? nodeCountMax
     )
     {
         var problems = new ProblemList();
@@ -142,7 +142,7 @@ internal static class TopologyImportCommand
         List<(string Setting, string Option, string? Text)> given,
         SettingsMapOptions options,
         string? cluster,
-        int nodeCountMax
+        int? nodeCountMax
     )
     {
         var problems = new ProblemList();

@@ -38,7 +38,7 @@ internal static class TopologyPlanCommand
                 TopologyArguments.Said("--grpc", parsed.GetValue(grpc))
             );
             var reading = MapFiles.TryReadBytes(path, out var bytes, out var problem)
-                ? Inventory.Read(new SourceText(path, bytes), options, TopologyArguments.LimitOf(parsed, limit))
+                ? Inventory.Read(SourceText.Decode(path, bytes), options, TopologyArguments.LimitOf(parsed, limit))
                 : new TopologyReading.Refused([problem]);
             return MapOutput.Write(reading, parsed.GetValue(output), parsed.GetValue(force), surroundings);
         });

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using ClusterRas.Fabric;
 using ClusterRas.Fabric.Drafts;
 
@@ -11,15 +10,11 @@ namespace ClusterRas.Ctl.Maps;
 /// <param name="Grpc">Null: as the inventory says.</param>
 internal sealed record InventoryOptions(string? Cluster, IReadOnlyList<Said<string>> Control, Said<string>? Grpc);
 
-/// <summary>Reads the short form of a map: a line for each node, name first, then its eids, CNA and places.</summary>
-/// <remarks>
-/// <c>n01 fd00::1 fd00:1::1 cna=1 rack=r1 switch=s0,s1 grpc=HOST:PORT,HOST:PORT</c>; before it lines such as
-/// <c>cluster=demo jetty=100</c>. Eids may be in any IPv6 form; a bare number is the CNA; a comma after a word counts for
-/// nothing. Places follow the order of the eids, wherever they stand in the line.
-/// </remarks>
-internal sealed class Inventory
+/// <summary>Validates the entries of host lists and spreadsheets and builds a topology from them.</summary>
+/// <param name="draft">Empty, or an existing topology to which hosts are added.</param>
+internal sealed class Inventory(MapDraft draft, InventoryOptions options)
 {
-    private static readonly string[] CommonKeys =
+    public static readonly string[] CommonKeys =
     [
         "cluster",
         "jetty",
@@ -28,99 +23,110 @@ internal sealed class Inventory
         "panic_ms",
         "kernel_reboot_ms",
     ];
-    private static readonly string[] NodeKeys = ["cna", "rack", "switch", "grpc", "panic_ms", "kernel_reboot_ms"];
+    public static readonly string[] NodeKeys =
+    [
+        "id",
+        "port",
+        "cna",
+        "rack",
+        "switch",
+        "grpc",
+        "panic_ms",
+        "kernel_reboot_ms",
+    ];
+
+    private const int EntryCountMax = 1000;
 
     private readonly HashSet<string> saidOfAll = new(StringComparer.Ordinal);
-    private readonly SourceText source;
     private readonly ProblemList problems = new();
-    private readonly MapDraft draft;
-    private readonly InventoryOptions options;
-    private Said<string>? grpcPattern;
-
-    private Inventory(SourceText source, InventoryOptions options)
-    {
-        this.source = source;
-        this.options = options;
-        draft = new MapDraft(source.At(0)) { Cluster = "cluster" };
-        grpcPattern = options.Grpc;
-    }
+    private readonly List<InventoryEntry> entries = [];
+    private Said<string>? grpcPattern = options.Grpc;
 
     /// <summary>The map of an inventory.</summary>
-    public static TopologyReading Read(SourceText source, InventoryOptions options, int nodeCountMax) =>
-        new Inventory(source, options).Read(nodeCountMax);
-
-    private TopologyReading Read(int nodeCountMax)
+    public static TopologyReading Read(SourceText source, InventoryOptions options, int? nodeCountMax)
     {
-        var offset = 0;
-        foreach (var line in Encoding.UTF8.GetString(source.Bytes).Split('\n'))
+        var inventory = new Inventory(new MapDraft(source.At(0)), options);
+        inventory.AddFile(source, ipv6IsEid: true);
+        return inventory.Build(nodeCountMax);
+    }
+
+    public void Add(InventoryEntry entry) => entries.Add(entry);
+
+    /// <param name="source">From <see cref="SourceText.Decode"/>.</param>
+    public void AddFile(SourceText source, bool ipv6IsEid)
+    {
+        if (source.Bytes.Contains((byte)0) || source.Bytes.TrimStart(" \t\n"u8).StartsWith("{"u8))
         {
-            ReadLine(WordsOf(line, offset));
-            offset += Encoding.UTF8.GetByteCount(line) + 1;
+            problems.Add(
+                source.At(0),
+                TopologyProblemCode.Syntax,
+                "this is a binary or JSON file",
+                "a host list or CSV file",
+                "export a spreadsheet as CSV in UTF-8"
+            );
+            return;
         }
 
-        foreach (var node in draft.Nodes)
+        var list = new HostList(ipv6IsEid, problems);
+        entries.AddRange(HostTable.Read(source, list, problems) ?? list.Read(source));
+    }
+
+    public TopologyReading Build(int? nodeCountMax)
+    {
+        if (entries.Count > EntryCountMax)
         {
-            AddAddresses(node);
+            problems.Add(
+                draft.At,
+                TopologyProblemCode.NodeCount,
+                $"the list has {entries.Count} entries",
+                $"at most {Limits.NodeCountMax} nodes",
+                "list only this cluster's nodes"
+            );
+        }
+
+        // Rows are missing, so the rules would report follow-on errors.
+        if (problems.HasErrors)
+        {
+            return new TopologyReading.Refused(problems.InOrderOfText());
+        }
+
+        foreach (var (key, value) in entries.Where(entry => entry.Name is null).SelectMany(entry => entry.Settings))
+        {
+            ReadCommon(key, value);
+        }
+
+        foreach (var entry in entries.Where(entry => entry.Name is not null))
+        {
+            draft.Nodes.Add(ReadNode(entry));
         }
 
         draft.NodeCount = draft.Nodes.Count;
         if (options.Control is [var first, ..])
         {
-            draft.Control = new DraftControl(first.At, options.Control.Count, [.. options.Control]);
+            draft.Control = ControlOf(first.At, options.Control);
         }
 
-        draft.Cluster = options.Cluster ?? draft.Cluster;
+        draft.Cluster = options.Cluster ?? draft.Cluster ?? "cluster";
         draft.Control ??= ControlChoice.Spread(draft);
+        CheckLoopback();
         return MapBuilder.Build(draft, problems, nodeCountMax);
     }
 
-    private List<Said<string>> WordsOf(string line, int lineOffset)
+    private static DraftControl ControlOf(Place at, IReadOnlyList<Said<string>> names) =>
+        new(at, names.Count, [.. names.Select(name => name with { Value = HostName.FirstLabel(name.Value) })]);
+
+    private DraftNode ReadNode(InventoryEntry entry)
     {
-        var words = new List<Said<string>>();
-        var start = -1;
-        for (var at = 0; at <= line.Length; at++)
-        {
-            // As in a shell: inside of a word it is a letter like any other.
-            var isComment = at < line.Length && line[at] == '#' && start < 0;
-            var isBlank = at == line.Length || char.IsWhiteSpace(line[at]) || isComment;
-            if (!isBlank)
-            {
-                start = start < 0 ? at : start;
-                continue;
-            }
-
-            if (start >= 0)
-            {
-                words.Add(new Said<string>(line[start..at].TrimEnd(','), source.At(lineOffset + start)));
-                start = -1;
-            }
-
-            if (isComment)
-            {
-                break;
-            }
-        }
-
-        return words;
-    }
-
-    private void ReadLine(List<Said<string>> words)
-    {
-        if (words.Count == 0)
-        {
-            return;
-        }
-
-        if (words[0].Value.Contains('=', StringComparison.Ordinal))
-        {
-            words.ForEach(ReadCommon);
-            return;
-        }
-
-        var name = words[0];
+        var written = entry.Name!;
+        var isAlone = entry.Addresses.Count + entry.Eids.Count == 0;
+        var isHost =
+            HostPort.TryParse(written.Value, TopologyDie.GrpcPortDefault, out var host)
+            && host.IsName
+            && (isAlone || !written.Value.Contains(':', StringComparison.Ordinal));
+        var name = isHost ? written with { Value = HostName.FirstLabel(host.Host) } : written;
         var node = new DraftNode($"node {Spelling.Shown(name.Value)}", name.At)
         {
-            Id = new Said<int>(draft.Nodes.Count, name.At),
+            Id = new Said<int>(NextId(), name.At),
             Name = name,
             DiesAt = name.At,
         };
@@ -129,36 +135,104 @@ internal sealed class Inventory
             problems.Add(
                 name.At,
                 TopologyProblemCode.Name,
-                $"node name {Spelling.Shown(name.Value)}",
+                $"{Spelling.Shown(name.Value)} is not a node name",
                 DnsLabel.Form,
-                "write a name such as n01"
+                "give a name and an address, e.g. n01=10.0.0.1"
             );
         }
 
-        // Eids first: what is said of each DIE may stand before them.
-        var isKey = words.Skip(1).ToLookup(word => word.Value.Contains('=', StringComparison.Ordinal));
         var said = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var word in isKey[false])
+        var settings = entry
+            .Settings.Where(one => IsNewKey(one.Key, NodeKeys, node.Owner, said))
+            .ToDictionary(one => one.Key.Value, one => one.Value);
+        if (settings.Remove("id", out var id))
         {
-            ReadAddress(node, word, said);
+            node.Id = NumberOf("id", id, TopologyProblemCode.NodeId);
         }
 
-        foreach (var word in isKey[true])
+        AddDies(node, entry, settings);
+        foreach (var (key, value) in settings)
         {
-            ReadKey(node, word, said);
+            ReadKey(node, key, value);
         }
 
-        draft.Nodes.Add(node);
+        return node;
     }
 
-    private void ReadCommon(Said<string> word)
+    // Gaps are filled last: a removed node's incidents still refer to its id.
+    private int NextId()
     {
-        var (key, value) = KeyOf(word, CommonKeys, "the cluster");
-        Once(key, word, "the cluster", saidOfAll, "once in an inventory");
+        var used = draft.Nodes.Select(node => node.Id?.Value ?? -1).Append(-1).ToHashSet();
+        return used.Max() < Limits.NodeCountMax - 1
+            ? used.Max() + 1
+            : Enumerable.Range(0, used.Count).First(id => !used.Contains(id));
+    }
+
+    private void AddDies(DraftNode node, InventoryEntry entry, Dictionary<string, Said<string>> settings)
+    {
+        List<Said<string>> addresses =
+        [
+            .. entry.Addresses,
+            .. settings.TryGetValue("grpc", out var grpc) ? Parts(grpc) : [],
+        ];
+        var port = settings.TryGetValue("port", out var given)
+            ? NumberOf("port", given, TopologyProblemCode.Address)?.Value
+            : null;
+        for (var index = 0; index < Math.Max(1, Math.Max(entry.Eids.Count, addresses.Count)); index++)
+        {
+            var eid = entry.Eids.ElementAtOrDefault(index);
+            var die = new DraftDie(node.Owner, index)
+            {
+                IsAddressOnly = eid is null,
+                Eid = eid is null ? null : AddressReader.ReadShortEid(node.Owner, eid, problems),
+            };
+            node.Dies.Add(die);
+            var address = addresses.ElementAtOrDefault(index) ?? grpcPattern;
+            die.IsGrpcDefault = address is null && eid is not null;
+            if (!node.HasName || (eid is not null && die.Eid is null))
+            {
+                continue;
+            }
+
+            die.Grpc =
+                die.IsGrpcDefault && port is null ? GrpcPattern.Default(die, problems)
+                : address?.Value.Contains('{', StringComparison.Ordinal) == true
+                    ? GrpcPattern.Fill(address, node, index, problems, port)
+                : AddressReader.ReadHost(
+                    node.Owner,
+                    address ?? eid ?? entry.Name!,
+                    port ?? TopologyDie.GrpcPortDefault,
+                    problems
+                );
+        }
+    }
+
+    // Typically the 127.0.1.1 line of a copied /etc/hosts.
+    private void CheckLoopback()
+    {
+        var byLoopback = draft
+            .Nodes.SelectMany(node => node.Dies)
+            .Where(die => die.Grpc is { Value.IsName: false })
+            .ToLookup(die => die.Grpc!.Value.IsLoopback);
+        foreach (var die in byLoopback[true].Where(_ => byLoopback.Contains(false)))
+        {
+            problems.Add(
+                die.Grpc!.At,
+                TopologyProblemCode.MixedLoopback,
+                $"{die.NodeOwner}: {die.Grpc.Value} is a loopback address",
+                "loopback addresses for all nodes or none",
+                "write the address at which the other nodes reach it"
+            );
+        }
+    }
+
+    private void ReadCommon(Said<string> name, Said<string> value)
+    {
+        var key = IsNewKey(name, CommonKeys, "the cluster", saidOfAll) ? name.Value : null;
         switch (key)
         {
             case "cluster":
-                draft.Cluster = value!.Value;
+                draft.Cluster = value.Value;
                 if (!DnsLabel.IsValid(value.Value))
                 {
                     problems.Add(
@@ -172,119 +246,99 @@ internal sealed class Inventory
 
                 break;
             case "jetty":
-                draft.Jetty = NumberOf("jetty", value!, TopologyProblemCode.JettyRange);
+                draft.Jetty = NumberOf("jetty", value, TopologyProblemCode.JettyRange);
                 break;
             case "control":
-                var names = Parts(value!).ToList();
-                draft.Control = new DraftControl(value!.At, names.Count, names);
+                draft.Control = ControlOf(value.At, [.. Parts(value)]);
                 break;
             case "grpc":
                 grpcPattern ??= value;
                 break;
             case "panic_ms":
-                draft.Timeouts.PanicMs = NumberOf("panic_ms", value!, TopologyProblemCode.Timeout);
+                draft.Timeouts.PanicMs = NumberOf("panic_ms", value, TopologyProblemCode.Timeout);
                 break;
             case "kernel_reboot_ms":
-                draft.Timeouts.KernelRebootMs = NumberOf("kernel_reboot_ms", value!, TopologyProblemCode.Timeout);
+                draft.Timeouts.KernelRebootMs = NumberOf("kernel_reboot_ms", value, TopologyProblemCode.Timeout);
                 break;
             default:
                 break;
         }
     }
 
-    private void ReadAddress(DraftNode node, Said<string> word, HashSet<string> said)
+    private void ReadKey(DraftNode node, string key, Said<string> value)
     {
-        if (word.Value.Contains(':', StringComparison.Ordinal))
-        {
-            node.Dies.Add(
-                new DraftDie(node.Owner, node.Dies.Count)
-                {
-                    Eid = AddressReader.ReadShortEid(node.Owner, word, problems),
-                }
-            );
-        }
-        else
-        {
-            Once("cna", word, node.Owner, said, "or a number alone once in a line");
-            ReadCna(node, word);
-        }
-    }
-
-    private void ReadKey(DraftNode node, Said<string> word, HashSet<string> said)
-    {
-        var (key, value) = KeyOf(word, NodeKeys, node.Owner);
-        Once(key, word, node.Owner, said, "once in a line");
-
         switch (key)
         {
             case "cna":
-                ReadCna(node, value!);
+                ReadCna(node, value);
                 break;
             case "rack":
-                node.Rack = SiteOf(node.Owner, "rack", value!);
+                node.Rack = SiteOf(node.Owner, "rack", value);
                 break;
             case "switch":
-                foreach (var (die, part) in PartsOfDies(node, key, value!))
+                foreach (
+                    var (die, part) in PartsOfDies(node, key, value).Where(one => one.Part.Value is not ("" or "-"))
+                )
                 {
                     node.Dies[die].Switch = SiteOf(node.Dies[die].Owner, "switch", part);
                 }
 
                 break;
-            case "grpc":
-                foreach (var (die, part) in PartsOfDies(node, key, value!))
-                {
-                    node.Dies[die].Grpc = GrpcPattern.Fill(part, node, die, problems);
-                }
-
-                break;
             case "panic_ms":
-                node.Timeouts.PanicMs = NumberOf("panic_ms", value!, TopologyProblemCode.Timeout);
+                node.Timeouts.PanicMs = NumberOf("panic_ms", value, TopologyProblemCode.Timeout);
                 break;
             case "kernel_reboot_ms":
-                node.Timeouts.KernelRebootMs = NumberOf("kernel_reboot_ms", value!, TopologyProblemCode.Timeout);
+                node.Timeouts.KernelRebootMs = NumberOf("kernel_reboot_ms", value, TopologyProblemCode.Timeout);
                 break;
             default:
                 break;
         }
     }
 
-    private void Once(string? key, Said<string> word, string owner, HashSet<string> said, string often)
+    private bool IsNewKey(Said<string> key, string[] known, string owner, HashSet<string> said)
     {
-        if (key is not null && !said.Add(key))
+        if (!known.Contains(key.Value))
+        {
+            var guess = Spelling.Closest(key.Value, known);
+            problems.Add(
+                key.At,
+                TopologyProblemCode.UnknownMember,
+                $"{owner}: unknown setting {Spelling.Shown(key.Value)}",
+                string.Join(", ", known.Select(one => one + "=...")),
+                guess is null ? "remove it" : $"did you mean {guess}=?"
+            );
+            return false;
+        }
+
+        if (!said.Add(key.Value))
         {
             problems.Add(
-                word.At,
+                key.At,
                 TopologyProblemCode.UnknownMember,
-                $"{owner}: a second {key}=",
-                $"{key}= {often}",
+                $"{owner}: a second {key.Value}=",
+                "each setting once",
                 "remove one of them"
             );
-        }
-    }
-
-    private (string? Key, Said<string>? Value) KeyOf(Said<string> word, string[] known, string owner)
-    {
-        var equals = word.Value.IndexOf('=', StringComparison.Ordinal);
-        var key = equals < 0 ? word.Value : word.Value[..equals];
-        if (equals > 0 && known.Contains(key))
-        {
-            return (key, new Said<string>(word.Value[(equals + 1)..], source.At(word.At.Offset + equals + 1)));
+            return false;
         }
 
-        var guess = Spelling.Closest(key, known);
-        problems.Add(
-            word.At,
-            TopologyProblemCode.UnknownMember,
-            $"{owner}: {Spelling.Shown(word.Value)}",
-            string.Join(", ", known.Select(one => one + "=...")),
-            guess is null ? "remove it" : $"did you mean {guess}=?"
-        );
-        return default;
+        return true;
     }
+
+    // Spreadsheets export whole numbers as 7.0 or 7.00, but 7.000 may mean seven thousand.
+    private static bool TryParseNumber(string text, out uint value) =>
+        text.StartsWith("0x", StringComparison.OrdinalIgnoreCase)
+            ? uint.TryParse(text.AsSpan(2), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out value)
+            : uint.TryParse(
+                text.Split('.', ',') is [var whole, "0" or "00"] ? whole : text,
+                NumberStyles.None,
+                CultureInfo.InvariantCulture,
+                out value
+            );
 
     private void ReadCna(DraftNode node, Said<string> word)
     {
-        var isNumber = uint.TryParse(word.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var value);
+        var isNumber = TryParseNumber(word.Value, out var value);
         node.Cna =
             AddressReader.ReadCna(
                 node.Owner,
@@ -293,30 +347,28 @@ internal sealed class Inventory
                     Value = isNumber ? word.Value : Spelling.Shown(word.Value),
                 },
                 isNumber ? value : null,
-                problems,
-                $"{AddressReader.CnaForm}; eids have colons, the rest is KEY=VALUE"
+                problems
             ) ?? node.Cna;
     }
 
     private Said<int>? NumberOf(string name, Said<string> word, TopologyProblemCode code)
     {
-        if (int.TryParse(word.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var value))
+        if (TryParseNumber(word.Value, out var value) && value <= int.MaxValue)
         {
-            return new Said<int>(value, word.At);
+            return new Said<int>((int)value, word.At);
         }
 
-        problems.Add(
-            word.At,
-            code,
-            $"{name} is {Spelling.Shown(word.Value)}",
-            "a whole number",
-            "write its digits only"
-        );
+        problems.Add(word.At, code, $"{name} is {Spelling.Shown(word.Value)}", "a whole number", "use digits only");
         return null;
     }
 
     private Said<string>? SiteOf(string owner, string kind, Said<string> word)
     {
+        // Spreadsheets have "Rack 1".
+        word = word with
+        {
+            Value = word.Value.Trim().Replace(' ', '-'),
+        };
         if (SiteLabel.IsValid(word.Value))
         {
             return word;
@@ -327,7 +379,7 @@ internal sealed class Inventory
             TopologyProblemCode.SiteName,
             $"{owner}: {kind} {Spelling.Shown(word.Value)}",
             SiteLabel.Form,
-            "write its name"
+            "remove the other characters"
         );
         return null;
     }
@@ -342,32 +394,14 @@ internal sealed class Inventory
                 parts[node.Dies.Count].Item.At,
                 TopologyProblemCode.UnknownMember,
                 $"{node.Owner}: {key}= has {parts.Count} parts for {node.Dies.Count} DIEs",
-                "at most one part for each eid of the line",
-                "remove what is too much, or write the eids that are missing"
+                "at most one value per eid or address",
+                "remove the extra values, or add the missing eid or address"
             );
         }
 
         return parts[..Math.Min(parts.Count, node.Dies.Count)];
     }
 
-    private IEnumerable<Said<string>> Parts(Said<string> word)
-    {
-        var at = word.At.Offset;
-        foreach (var part in word.Value.Split(','))
-        {
-            yield return new Said<string>(part, source.At(at));
-            at += part.Length + 1;
-        }
-    }
-
-    private void AddAddresses(DraftNode node)
-    {
-        foreach (var (at, die) in node.Dies.Index().Where(die => die.Item is { Eid: not null, Grpc: null }))
-        {
-            die.IsGrpcDefault = grpcPattern is null;
-            die.Grpc = grpcPattern is { } pattern
-                ? GrpcPattern.Fill(pattern, node, at, problems)
-                : GrpcPattern.Default(die, problems);
-        }
-    }
+    private static IEnumerable<Said<string>> Parts(Said<string> word) =>
+        InventoryEntry.Split(word, letter => letter == ',');
 }

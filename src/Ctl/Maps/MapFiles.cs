@@ -38,11 +38,11 @@ internal static class MapFiles
     }
 
     /// <summary>Every topology file is a map of its own, and all scripts together are one.</summary>
-    public static List<ReadMap> Read(IReadOnlyList<string> paths, int nodeCountMax) =>
+    public static List<ReadMap> Read(IReadOnlyList<string> paths, int? nodeCountMax) =>
         Read([.. paths.Select(ReadFile.Of)], nodeCountMax);
 
     /// <summary>The same of files that were read already: what comes from a pipe comes once.</summary>
-    public static List<ReadMap> Read(IReadOnlyList<ReadFile> files, int nodeCountMax)
+    public static List<ReadMap> Read(IReadOnlyList<ReadFile> files, int? nodeCountMax)
     {
         var maps = new List<ReadMap>();
         var scripts = new List<SourceText>();
@@ -58,7 +58,7 @@ internal static class MapFiles
             }
             else
             {
-                var options = new TopologyReadOptions { NodeCountMax = nodeCountMax };
+                var options = new TopologyReadOptions { Limit = nodeCountMax };
                 maps.Add(new ReadMap([path], TopologyFile.Read(bytes, path, options)));
             }
         }
@@ -79,7 +79,7 @@ internal static class MapFiles
         IReadOnlyList<SourceText> scripts,
         SettingsMapOptions options,
         string? cluster,
-        int nodeCountMax
+        int? nodeCountMax
     )
     {
         var problems = new ProblemList();
@@ -101,7 +101,7 @@ internal static class MapFiles
         IReadOnlyList<NodeSettings> nodes,
         SettingsMapOptions options,
         ProblemList problems,
-        int nodeCountMax
+        int? nodeCountMax
     ) =>
         nodes.Any(node => node.IsTold)
             ? MapBuilder.Build(SettingsMap.Draft(nodes, options, problems), problems, nodeCountMax)

@@ -21,7 +21,7 @@ internal static class MapOutput
             return isUnusable ? ExitCode.Usage : ExitCode.Refused;
         }
 
-        var text = TopologyFile.Write(map);
+        var text = TopologyFile.WriteShort(map);
         if (path is null)
         {
             surroundings.Out.Write(text);

@@ -20,7 +20,7 @@ internal sealed record CheckedFile(string Path, string Is, ImmutableArray<Topolo
 internal static class NodeFiles
 {
     /// <summary>Each file by itself; and a node's file against the only map that is given, or the map that it names.</summary>
-    public static List<CheckedFile> Read(IReadOnlyList<string> paths, int nodeCountMax)
+    public static List<CheckedFile> Read(IReadOnlyList<string> paths, int? nodeCountMax)
     {
         var isChannels = paths
             .Select(ReadFile.Of)

@@ -146,7 +146,16 @@ internal sealed class MapPicture
         var group = new XElement(Svg + "g", new XElement(Svg + "title", TipOf(node)));
         group.Add(Box(map.IsControl(node.Id) ? "voter" : "node", left, nodesTop, NodeWidth, NodeHeight, 8));
         group.Add(Label("name", middle, nodesTop + 40, Shortened(node.Name, 9)));
-        group.Add(Label("small", middle, nodesTop + 56, node.Cna is { } cna ? $"CNA {cna}" : "no CNA"));
+        group.Add(
+            Label(
+                "small",
+                middle,
+                nodesTop + 56,
+                node.Cna is { } cna ? $"CNA {cna}"
+                    : node.Dies[0].HasEid ? "no CNA"
+                    : ""
+            )
+        );
         foreach (var die in node.Dies)
         {
             var top = die.Die.Value == 0 ? nodesTop : nodesTop + NodeHeight - 16;
@@ -160,7 +169,7 @@ internal sealed class MapPicture
     private string TipOf(TopologyNode node)
     {
         var lines = node.Dies.Select(die =>
-            $"{die.Die}: eid {die.Eid}, grpc {die.Grpc}{(die.Switch is { } plug ? $", switch {plug}" : "")}"
+            $"{die.Die}: {(die.HasEid ? $"eid {die.Eid}, " : "")}grpc {die.Grpc}{(die.Switch is { } plug ? $", switch {plug}" : "")}"
         );
         return $"{node.Name} (id {node.Id.Value}){(map.IsControl(node.Id) ? ", votes" : "")}\n{string.Join('\n', lines)}";
     }

@@ -11,7 +11,11 @@ internal static class MapText
         page.Line($"cluster  {map.Cluster}");
         page.Line($"digest   {map.Digest}");
         page.Line($"control  {string.Join(", ", map.ControlGroup.Select(id => map[id].Name))}");
-        page.Line($"jetty    {map.Ub.Jetty?.ToString() ?? "none: no URMA is planned"}");
+        if (map.HasEids)
+        {
+            page.Line($"jetty    {map.Ub.Jetty?.ToString() ?? "none (URMA is not used)"}");
+        }
+
         page.Line($"windows  {WindowsOf(map)}");
         if (TimingProfile.Of(map.Tuning) is { } profile && profile != TimingProfile.Default)
         {
@@ -60,7 +64,7 @@ internal static class MapText
                     isFirst ? (map.IsControl(node.Id) ? "yes" : "") : " ",
                     isFirst ? node.Cna?.ToString() ?? "" : " ",
                     $"{die.Die.Value}",
-                    die.Eid.ToString(),
+                    die.HasEid ? die.Eid.ToString() : "",
                     GrpcOf(die),
                 ];
                 if (withPlaces)

@@ -49,8 +49,7 @@ internal static class ProblemText
         var told = Counted(reading.All);
         if (reading is TopologyReading.Accepted { Topology: var map })
         {
-            var what =
-                $"cluster {map.Cluster}, {map.Nodes.Length} nodes x {map.DieCount} DIEs, digest {map.Digest.ToString()[..12]}";
+            var what = $"cluster {map.Cluster}, {map.Size}, digest {map.Digest.ToString()[..12]}";
             return WorstOf(reading) switch
             {
                 null => $"clean ({what})",

@@ -13,6 +13,28 @@ public static class AddressReader
     /// <summary>What a CNA is.</summary>
     public const string CnaForm = "a whole number, 0 to 16777214";
 
+    /// <summary>What a node's network address looks like.</summary>
+    public const string HostForm =
+        "a host name or IP address with an optional port, e.g. n01.example, 10.0.0.1 or [fd00::1]:7400";
+
+    /// <summary>A network address with an optional port; null, with a problem, if it is invalid.</summary>
+    public static Said<HostPort>? ReadHost(string owner, Said<string> text, int defaultPort, ProblemList problems)
+    {
+        if (HostPort.Refusal(HostPort.WithPort(text.Value, defaultPort), out var address) is not { } reason)
+        {
+            return new Said<HostPort>(address, text.At);
+        }
+
+        problems.Add(
+            text.At,
+            TopologyProblemCode.Address,
+            $"{owner}: address {Spelling.Shown(text.Value)} {reason}",
+            HostForm,
+            "write the address at which the other nodes reach it"
+        );
+        return null;
+    }
+
     /// <summary>An eid in full form, 39 characters; null, with a problem: it is none, or all zero.</summary>
     /// <param name="owner">Whose it is, for problems.</param>
     /// <param name="text">As it was said.</param>

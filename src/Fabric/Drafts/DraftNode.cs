@@ -54,6 +54,9 @@ public sealed class DraftDie(string node, int place)
     /// <summary>In full form, not zero.</summary>
     public Said<Eid>? Eid { get; set; }
 
+    /// <summary>True if no eid was given, as opposed to an invalid one.</summary>
+    public bool IsAddressOnly { get; set; }
+
     /// <summary>Where it is dialled; where that was not said, at the place of the eid that it comes from.</summary>
     public Said<HostPort>? Grpc { get; set; }
 

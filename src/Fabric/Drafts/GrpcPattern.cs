@@ -8,14 +8,23 @@ public static class GrpcPattern
     private const string Form = "host:port with {name}, {id} and {die}, e.g. {name}-d{die}.example:7400";
 
     /// <summary>The place of one DIE; null, with a problem: the pattern makes none.</summary>
-    public static Said<HostPort>? Fill(Said<string> pattern, DraftNode node, int die, ProblemList problems)
+    public static Said<HostPort>? Fill(
+        Said<string> pattern,
+        DraftNode node,
+        int die,
+        ProblemList problems,
+        int? defaultPort = null
+    )
     {
         var culture = CultureInfo.InvariantCulture;
         var text = pattern
             .Value.Replace("{name}", node.Name?.Value ?? "", StringComparison.Ordinal)
             .Replace("{id}", (node.Id?.Value ?? 0).ToString(culture), StringComparison.Ordinal)
             .Replace("{die}", die.ToString(culture), StringComparison.Ordinal);
-        if (HostPort.TryParse(text, out var grpc))
+        if (
+            HostPort.Refusal(HostPort.WithPort(text, defaultPort ?? TopologyDie.GrpcPortDefault), out var grpc)
+            is not { } reason
+        )
         {
             return new Said<HostPort>(grpc, pattern.At);
         }
@@ -23,7 +32,7 @@ public static class GrpcPattern
         problems.Add(
             pattern.At,
             TopologyProblemCode.Address,
-            string.Create(culture, $"{node.Owner} die{die}: grpc would be {Spelling.Shown(text)}"),
+            string.Create(culture, $"{node.Owner} die{die}: grpc would be {Spelling.Shown(text)}, which {reason}"),
             Form,
             "correct the pattern"
         );

@@ -9,15 +9,17 @@ public static class MapBuilder
     /// <summary>Judges the draft and builds the map.</summary>
     /// <param name="draft">What was read.</param>
     /// <param name="problems">Of its form so far; those of the rules are added.</param>
-    /// <param name="nodeCountMax">Most nodes to allow, 32 at most: a map of more cannot be.</param>
-    public static TopologyReading Build(MapDraft draft, ProblemList problems, int nodeCountMax)
+    /// <param name="nodeCountMax">Most nodes to allow, 32 at most; null: 16 with eids, else 32.</param>
+    public static TopologyReading Build(MapDraft draft, ProblemList problems, int? nodeCountMax)
     {
-        RuleBook.Check(draft, problems, Math.Clamp(nodeCountMax, 1, Limits.NodeCountMax));
+        var limit = nodeCountMax ?? (draft.HasEids ? Limits.NodeCountDefaultMax : Limits.NodeCountMax);
+        RuleBook.Check(draft, problems, Math.Clamp(limit, 1, Limits.NodeCountMax));
         if (problems.HasErrors)
         {
             return new TopologyReading.Refused(problems.InOrderOfText());
         }
 
+        NodeCountRule.NoteTwoNodes(draft, problems);
         return new TopologyReading.Accepted(Build(draft)) { Warnings = problems.InOrderOfText() };
     }
 
@@ -30,7 +32,14 @@ public static class MapBuilder
             [
                 .. node.Dies.Select(
                     (die, at) =>
-                        new TopologyDie(new Die(at), die.Eid!.Value, die.Grpc!.Value) { Switch = die.Switch?.Value }
+                        new TopologyDie(
+                            new Die(at),
+                            die.Eid?.Value ?? TopologyDie.Placeholder(node.Id.Value, at),
+                            die.Grpc!.Value
+                        )
+                        {
+                            Switch = die.Switch?.Value,
+                        }
                 ),
             ]
         )

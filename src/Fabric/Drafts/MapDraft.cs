@@ -23,6 +23,12 @@ public sealed class MapDraft(Place at)
     /// <summary>The nodes, as they stand.</summary>
     public List<DraftNode> Nodes { get; } = [];
 
+    /// <summary>Whether any DIE was given an eid, so that sysSentry's limits apply.</summary>
+    public bool HasEids => Nodes.Exists(node => node.Dies.Exists(die => !die.IsAddressOnly));
+
+    /// <summary>False if a node or its name could not be read; an unknown name may then refer to that node.</summary>
+    internal bool HasAllNames => NodeCount > 0 && Nodes.Count(node => node.HasName) == NodeCount;
+
     /// <summary>The first voters; null: not said.</summary>
     public DraftControl? Control { get; set; }
 

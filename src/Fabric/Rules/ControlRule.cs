@@ -35,7 +35,7 @@ internal static class ControlRule
             {
                 Add(member, $"control names node {shown} twice", "name another node");
             }
-            else if (!names.Contains(member.Value))
+            else if (draft.HasAllNames && !names.Contains(member.Value))
             {
                 var guess = Spelling.Closest(member.Value, names);
                 var advice = guess is null ? "name a node of this file" : $"did you mean {Spelling.Shown(guess)}?";

@@ -8,10 +8,11 @@ internal static class DieCountRule
 {
     public static void Check(MapDraft draft, ProblemList problems)
     {
+        var (one, many) = draft.HasEids ? ("DIE", "DIEs") : ("address", "addresses");
         var said = draft.Nodes.Where(node => node.DiesAt is not null).ToList();
         foreach (var node in said.Where(node => node.Dies.Count is 0 or > Limits.DieCountMax))
         {
-            Add(node, "1 or 2", node.Dies.Count == 0 ? "add a DIE" : "remove DIEs");
+            Add(node, "1 or 2", node.Dies.Count == 0 ? $"add its {one}" : $"remove the extra {many}");
         }
 
         // The odd one out is the mistake, wherever in the file it stands.
@@ -22,7 +23,9 @@ internal static class DieCountRule
             Add(
                 node,
                 Invariant($"{usual?.Key}, as most nodes of this file have"),
-                node.Dies.Count < usual?.Key ? "add its other DIE" : "remove one, or add the second DIE to all others"
+                node.Dies.Count < usual?.Key
+                    ? $"add its other {one}"
+                    : $"remove one, or add a second {one} to every other node"
             );
         }
 
@@ -30,7 +33,7 @@ internal static class DieCountRule
             problems.Add(
                 node.DiesAt!.Value,
                 TopologyProblemCode.DieCount,
-                Invariant($"{node.Owner} has {node.Dies.Count} DIE{(node.Dies.Count == 1 ? "" : "s")}"),
+                Invariant($"{node.Owner} has {node.Dies.Count} {(node.Dies.Count == 1 ? one : many)}"),
                 expected,
                 advice
             );

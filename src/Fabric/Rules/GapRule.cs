@@ -20,7 +20,7 @@ internal static class GapRule
         var seen = new Dictionary<(int, string, string), Place>();
         foreach (var gap in draft.Gaps.TakeWhile(_ => !problems.IsFull))
         {
-            if (gap.Die.Value < 0 || gap.Die.Value >= dieCount)
+            if (gap.Die.Value < 0 || gap.Die.Value >= (dieCount > 0 ? dieCount : Limits.DieCountMax))
             {
                 Add(
                     gap.Die.At,
@@ -42,7 +42,7 @@ internal static class GapRule
                 );
             }
 
-            foreach (var name in gap.Names.Where(name => !names.Contains(name.Value)))
+            foreach (var name in gap.Names.Where(name => draft.HasAllNames && !names.Contains(name.Value)))
             {
                 var guess = Spelling.Closest(name.Value, names);
                 Add(

@@ -6,6 +6,21 @@ namespace ClusterRas.Fabric.Rules;
 /// <summary>At least one node, and no more than allowed; ids stay below that, too.</summary>
 internal static class NodeCountRule
 {
+    /// <summary>Advice for a topology that is otherwise usable.</summary>
+    public static void NoteTwoNodes(MapDraft draft, ProblemList problems)
+    {
+        if (draft.NodeCount == 2)
+        {
+            problems.Add(
+                draft.NodesAt,
+                TopologyProblemCode.TwoNodes,
+                "a cluster of 2 nodes cannot survive the loss of its master",
+                "at least 3 nodes",
+                "add a third node"
+            );
+        }
+    }
+
     public static void Check(MapDraft draft, ProblemList problems, int nodeCountMax)
     {
         var count = draft.NodeCount;
@@ -22,7 +37,7 @@ internal static class NodeCountRule
                     : "remove nodes"
             );
         }
-        else if (count > Limits.NodeCountDefaultMax)
+        else if (draft.HasEids && count > Limits.NodeCountDefaultMax)
         {
             problems.Add(
                 draft.NodesAt,

@@ -14,6 +14,7 @@ public static class RuleBook
     {
         NodeCountRule.Check(draft, problems, nodeCountMax);
         TakenRule.Check(draft, problems);
+        AddressRule.Check(draft, problems);
         DieCountRule.Check(draft, problems);
         DiesSwappedRule.Check(draft, problems);
         ControlRule.Check(draft, problems);

@@ -11,18 +11,28 @@ internal static class TakenRule
         var taken = new Dictionary<object, (string Owner, Place At)>();
         foreach (var node in draft.Nodes.TakeWhile(_ => !problems.IsFull))
         {
-            Claim(node.Id, node.Owner, TopologyProblemCode.IdTaken, id => $"id {id}");
+            var isIdFree = Claim(node.Id, node.Owner, TopologyProblemCode.IdTaken, id => $"id {id}");
             Claim(node.Name, node.Owner, TopologyProblemCode.NameTaken, name => $"name {Spelling.Shown(name)}");
             Claim(node.Cna, node.Owner, TopologyProblemCode.CnaTaken, cna => $"cna {cna}");
-            foreach (var die in node.Dies)
+            foreach (var (index, die) in node.Dies.Index())
             {
-                var isFree = Claim(die.Eid, die.Owner, TopologyProblemCode.EidTaken, eid => $"eid {eid}");
+                var placeholder =
+                    die.IsAddressOnly && isIdFree && node.Id is { } id
+                        ? new Said<Eid>(TopologyDie.Placeholder(id.Value, index), id.At)
+                        : null;
+                var isFree = Claim(
+                    die.Eid ?? placeholder,
+                    die.Owner,
+                    TopologyProblemCode.EidTaken,
+                    eid => $"eid {eid}"
+                );
 
                 // The default address of an eid that is taken would be taken too: one mistake, one problem.
                 if (isFree || !die.IsGrpcDefault)
                 {
                     var more = die.IsGrpcDefault ? " (by default from the eid)" : "";
-                    Claim(die.Grpc, die.Owner, TopologyProblemCode.AddressTaken, grpc => $"grpc {grpc}{more}");
+                    var (owner, member) = die.IsAddressOnly ? (node.Owner, "address") : (die.Owner, "grpc");
+                    Claim(die.Grpc, owner, TopologyProblemCode.AddressTaken, grpc => $"{member} {grpc}{more}");
                 }
             }
         }

@@ -2,12 +2,16 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
 using ClusterRas.Fabric;
+using ClusterRas.Options;
 
 namespace ClusterRas.Node;
 
 /// <summary>Where this node is to listen: at the map's addresses, unless the command line says otherwise for a DIE.</summary>
 internal sealed class ListenPlan(IReadOnlyList<string> given, bool isInsecure)
 {
+    /// <summary>Its peers decide which local address a host name stands for.</summary>
+    public Topology? Topology { get; init; }
+
     /// <summary>The addresses of this node by one map, die0 first; what is wrong with them goes to <paramref name="problems"/>.</summary>
     public ImmutableArray<HostPort> For(TopologyNode node, List<string> problems)
     {
@@ -32,16 +36,29 @@ internal sealed class ListenPlan(IReadOnlyList<string> given, bool isInsecure)
             }
         }
 
-        problems.AddRange(listen.Select(address => WhyNot(node, address)).OfType<string>());
+        for (var die = 0; die < listen.Length; die++)
+        {
+            var unresolved = ListenAddress.Resolve(Topology, node, die, listen[die], out listen[die]);
+            if ((unresolved ?? WhyNot(node, listen[die])) is { } problem)
+            {
+                problems.Add(problem);
+            }
+        }
+
+        if (listen is [var first, var second] && first == second)
+        {
+            problems.Add($"{node.Name} would listen on {first} twice; give each DIE its own address or port");
+        }
+
         return [.. listen];
     }
 
     /// <summary>Why this node may not listen there; null: it may.</summary>
     public string? WhyNot(TopologyNode node, HostPort address) =>
-        !IPAddress.TryParse(address.Host, out var ip)
-            ? $"{node.Name} would listen on {address}: expected an IP address of this machine, not a name; or one by --listen"
+        !IPAddress.TryParse(address.Host, out var ip) || ip.IsIPv6LinkLocal
+            ? $"{node.Name} would listen on {address}: expected a routable address of this machine; set one with --listen"
         : !IPAddress.IsLoopback(ip) && !isInsecure
-            ? $"{node.Name} would listen on {address} without encryption and without knowing its peers; "
-                + "expected a loopback address, or --insecure if the network is trusted (TLS comes with a later version)"
+            ? $"{node.Name} would listen on {address} without encryption or authentication; "
+                + "set up TLS with rasctl init, or use --insecure on a trusted network"
         : null;
 }

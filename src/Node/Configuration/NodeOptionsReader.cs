@@ -29,7 +29,7 @@ internal sealed class NodeOptionsReader
     {
         var topology = ReadTopology(raw.Text("topology"));
         var node = topology is null ? null : FindNode(topology, raw);
-        var listening = new ListenPlan(raw.List("listen"), raw.IsOn("insecure"));
+        var listening = new ListenPlan(raw.List("listen"), raw.IsOn("insecure")) { Topology = topology };
         var listen = node is null ? [] : listening.For(node, problems);
         var events = ReadSet(raw, "events");
         var sources = (ReadSet(raw, "sources") ?? [])
@@ -147,8 +147,8 @@ internal sealed class NodeOptionsReader
 
     private TopologyNode? FindNode(Topology topology, RawOptions raw)
     {
-        var name = raw.Text("node") ?? Dns.GetHostName().Split('.')[0];
-        if (topology.FindNode(name) is { } node)
+        var name = raw.Text("node") ?? Dns.GetHostName();
+        if (topology.FindHost(name) is { } node)
         {
             return node;
         }

@@ -153,7 +153,8 @@ public static class SettingsMap
             {
                 die.IsGrpcDefault = true;
                 die.Grpc =
-                    options.IsOfUbOnly && !TopologyDie.TryGetGrpcDefault(die.Eid!.Value, out _)
+                    options.IsOfUbOnly
+                    && (!TopologyDie.TryGetGrpcDefault(die.Eid!.Value, out var address) || address.IsLinkLocal)
                         ? GrpcPattern.Fill(new Said<string>("{name}-{die}:7400", die.Eid.At), node, at, problems)
                         : GrpcPattern.Default(die, problems);
             }

@@ -62,6 +62,13 @@ public class ScriptTests
             TopologyProblemCode.HandlerDeadline,
             TopologyProblemCode.NotOfTheMap,
             TopologyProblemCode.EidMissing,
+            TopologyProblemCode.TwoNodes,
+            TopologyProblemCode.LinkLocal,
+            TopologyProblemCode.MixedLoopback,
+            TopologyProblemCode.Ignored,
+            TopologyProblemCode.NotImported,
+            TopologyProblemCode.Assumed,
+            TopologyProblemCode.CheckOnNode,
         ];
         Enum.GetValues<TopologyProblemCode>()
             .Except(Mutator.All.Select(mutator => mutator.Code))
@@ -140,7 +147,9 @@ public class ScriptTests
         var text =
             $"sentryctl set sentry_urma_comm --server_eid='{L1},{L2}' --client_jetty_id=5\nsentryctl set sentry_remote_reporter --cna=1\nsentryctl set sentry_uvb_comm --server_cna=2";
         var reading = Script.Read(("x", text));
-        reading.All.ShouldHaveSingleItem().Code.ShouldBe(TopologyProblemCode.AssumedPeers);
+        reading
+            .All.Select(problem => problem.Code)
+            .ShouldBe([TopologyProblemCode.TwoNodes, TopologyProblemCode.AssumedPeers]);
         var map = reading.ShouldBeOfType<TopologyReading.Accepted>().Topology;
         map.Nodes.Select(node => (node.Name, node.Cna?.Value, node.Dies[0].Eid.ToString()))
             .ShouldBe([("x", 1u, L1), ("n02", 2u, L2)]);

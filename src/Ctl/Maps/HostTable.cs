@@ -1,0 +1,247 @@
+using System.Text;
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Ctl.Maps;
+
+/// <summary>Parses a table with a header: a spreadsheet export, or columns aligned with spaces.</summary>
+internal static class HostTable
+{
+    private const int HeaderLineMax = 20;
+
+    /// <summary>The table's hosts; null if the text has no header.</summary>
+    public static List<InventoryEntry>? Read(SourceText source, HostList list, ProblemList problems)
+    {
+        var lines = InventoryEntry
+            .Split(new(Encoding.UTF8.GetString(source.Bytes), source.At(0)), letter => letter == '\n')
+            .Where(line => !IsComment(line.Value.TrimStart()) && !string.IsNullOrWhiteSpace(line.Value))
+            .Take(HeaderLineMax)
+            .ToList();
+
+        // A line with two known headings wins over a first line with only one, which may be a title.
+        foreach (
+            var (line, isFallback) in lines
+                .Select(line => (line, false))
+                .Concat(lines.Take(1).Select(line => (line, true)))
+        )
+        {
+            foreach (
+                var separator in ",;\t| ".Where(separator =>
+                    separator == ' ' || line.Value.Contains(separator, StringComparison.Ordinal)
+                )
+            )
+            {
+                if (
+                    Rows(line.At, separator, new ProblemList()).FirstOrDefault() is { } header
+                    && IsHeader(header, isFallback)
+                )
+                {
+                    return
+                    [
+                        .. ReadPreamble(lines.TakeWhile(before => before != line), list, problems),
+                        .. ReadRows(header, Rows(line.At, separator, problems).Skip(1), problems),
+                    ];
+                }
+            }
+        }
+
+        return null;
+    }
+
+    // "#" alone is the usual heading of a column of row numbers.
+    private static bool IsComment(string line) => line is ['#', ..] and not ['#', ',' or ';' or '\t', ..];
+
+    private static IEnumerable<List<Said<string>>> Rows(Place start, char separator, ProblemList problems) =>
+        separator == ' '
+            ? HostList.Lines(start.Text).Where(fields => fields[0].At.Offset >= start.Offset)
+            : CsvRows.Read(start, separator, problems);
+
+    private static bool IsHeader(List<Said<string>> cells, bool isOnlyCandidate)
+    {
+        var kinds = cells.ConvertAll(cell => Column.Of(cell, 0).Kind);
+        // A host may be called "server": its line has an address, which a header does not.
+        return kinds.Exists(kind => kind is "name" or "host")
+            && (
+                kinds.OfType<string>().Count() > 1
+                || (isOnlyCandidate && !cells.Exists(cell => cell.Value.AsSpan().ContainsAny(".:=")))
+            );
+    }
+
+    private static IEnumerable<InventoryEntry> ReadPreamble(
+        IEnumerable<Said<string>> lines,
+        HostList list,
+        ProblemList problems
+    )
+    {
+        foreach (var line in lines)
+        {
+            var key = line.Value.Split('=')[0].Trim(' ', '"');
+            if (Inventory.CommonKeys.Contains(key) && list.ReadLine(HostList.Fields(line)) is { Name: null } settings)
+            {
+                yield return settings;
+            }
+            else if (key != "sep" && line.Value.Any(char.IsLetterOrDigit))
+            {
+                problems.Add(
+                    line.At,
+                    TopologyProblemCode.Ignored,
+                    "ignored this line above the header",
+                    "hosts below the header",
+                    "move it if it is a host"
+                );
+            }
+        }
+    }
+
+    private static IEnumerable<InventoryEntry> ReadRows(
+        List<Said<string>> header,
+        IEnumerable<List<Said<string>>> rows,
+        ProblemList problems
+    )
+    {
+        var columns = ColumnsOf(header, problems);
+        foreach (
+            var row in rows.Where(row =>
+                row.Exists(cell => cell.Value.Any(char.IsLetterOrDigit)) && !row[0].Value.StartsWith('#')
+            )
+        )
+        {
+            var cells = columns
+                .Where(column => column.Index < row.Count && row[column.Index].Value is not ("" or "-"))
+                .ToLookup(column => column.Kind!, column => row[column.Index]);
+            if (row.Skip(header.Count).FirstOrDefault(cell => cell.Value.Length > 0) is { } extra)
+            {
+                problems.Add(
+                    extra.At,
+                    TopologyProblemCode.UnknownMember,
+                    "this row has more cells than the header",
+                    "one cell per column",
+                    "quote cells that contain the separator, or add a heading"
+                );
+            }
+            else if (
+                cells.Contains("name")
+                && !cells.Contains("address")
+                && !cells.Contains("eid")
+                && columns.Exists(column => column.Kind is "address" or "eid")
+            )
+            {
+                problems.Add(
+                    row[0].At,
+                    TopologyProblemCode.MissingMember,
+                    "this row has no address or eid",
+                    "at least one in every row",
+                    "fill it in, or remove the row"
+                );
+            }
+            else if (cells["name"].FirstOrDefault() is { } name)
+            {
+                var switches = columns
+                    .Where(column => column.Kind == "switch")
+                    .Select(column => row.ElementAtOrDefault(column.Index)?.Value);
+                yield return EntryOf(name, cells, switches);
+            }
+            else
+            {
+                problems.Add(
+                    row[0].At,
+                    TopologyProblemCode.MissingMember,
+                    "this row has no name",
+                    "a node name in every row",
+                    "fill it in, or remove the row"
+                );
+            }
+        }
+    }
+
+    private static InventoryEntry EntryOf(
+        Said<string> name,
+        ILookup<string, Said<string>> cells,
+        IEnumerable<string?> switches
+    )
+    {
+        var entry = new InventoryEntry(name);
+        entry.Eids.AddRange(cells["eid"].SelectMany(InventoryEntry.Items));
+        entry.Addresses.AddRange(cells["address"].SelectMany(InventoryEntry.Items));
+        foreach (var key in Inventory.NodeKeys)
+        {
+            var values =
+                key == "switch"
+                    ? cells[key].Take(1).Select(first => first with { Value = string.Join(',', switches).TrimEnd(',') })
+                    : cells[key];
+            entry.Settings.AddRange(values.Select(value => (value with { Value = key }, value)));
+        }
+
+        return entry;
+    }
+
+    private static List<Column> ColumnsOf(List<Said<string>> header, ProblemList problems)
+    {
+        var all = header.Select(Column.Of).ToList();
+        var name = all.Find(column => column.Kind == "name") ?? all.First(column => column.Kind == "host");
+        var host = all.Exists(column => column.Kind == "address")
+            ? null
+            : all.FindLast(column => column.Kind == "host" && column != name);
+        var used = all.Select(column =>
+                column == name ? column with { Kind = "name" }
+                : column == host ? column with { Kind = "address" }
+                : column.Kind is "name" or "host" ? column with { Kind = null }
+                : column
+            )
+            .ToLookup(column => column.Kind is not null);
+        if (
+            used[false].Select(column => header[column.Index]).Where(cell => cell.Value.Length > 0).ToList()
+            is [var first, ..] ignored
+        )
+        {
+            problems.Add(
+                first.At,
+                TopologyProblemCode.Ignored,
+                $"ignored columns: {string.Join(", ", ignored.Take(16).Select(cell => Spelling.Shown(cell.Value)))}",
+                $"name, address, eid, {string.Join(", ", Inventory.NodeKeys)}",
+                "rename a column to use it"
+            );
+        }
+
+        return [.. used[true].OrderBy(column => column.Number, StringComparer.Ordinal)];
+    }
+
+    /// <param name="Kind">What the column holds; null if unknown.</param>
+    /// <param name="Number">The digits of a heading such as eid1, which order the columns of one kind.</param>
+    private sealed record Column(int Index, string? Kind, string Number)
+    {
+        public static Column Of(Said<string> heading, int index)
+        {
+            var text = heading
+                .Value.ToLowerInvariant()
+                .Replace("ipv4", "ip", StringComparison.Ordinal)
+                .Replace("ipv6", "ip", StringComparison.Ordinal);
+            var number = string.Concat(text.Where(char.IsAsciiDigit));
+            var letters = string.Concat(text.Where(letter => char.IsLetter(letter) || letter is '=' or ',' or ';'))
+                .Replace("die", "", StringComparison.Ordinal);
+            var kind = letters switch
+            {
+                "address"
+                or "addresses"
+                or "addr"
+                or "ip"
+                or "ips"
+                or "ipaddr"
+                or "ipaddress"
+                or "ipaddresses"
+                or "grpc" => "address",
+                "eid" or "eids" => "eid",
+                "switch" => "switch",
+                // "node1" is a host, not a heading.
+                _ when number.Length > 0 => null,
+                "name" or "node" or "nodename" => "name",
+                "host" or "hostname" or "fqdn" or "server" or "servername" => "host",
+                "id" or "nodeid" => "id",
+                "cna" or "rack" or "port" => letters,
+                "panicms" => "panic_ms",
+                "kernelrebootms" => "kernel_reboot_ms",
+                _ => null,
+            };
+            return new Column(index, kind, number);
+        }
+    }
+}

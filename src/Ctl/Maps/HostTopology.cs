@@ -1,0 +1,64 @@
+using System.Text;
+using ClusterRas.Fabric;
+using ClusterRas.Fabric.Drafts;
+
+namespace ClusterRas.Ctl.Maps;
+
+/// <summary>Builds a topology from <c>NAME=ADDRESS[,ADDRESS]</c> arguments and a host list or CSV file.</summary>
+internal static class HostTopology
+{
+    /// <summary>A new topology; the file's hosts come before the arguments.</summary>
+    /// <param name="cluster">Null: the file's <c>cluster=</c> setting, or "cluster".</param>
+    /// <exception cref="RefusedException">The input is invalid; the message lists every problem.</exception>
+    public static TopologyReading.Accepted Create(
+        string? cluster,
+        IReadOnlyList<string> hosts,
+        string? hostsFile = null
+    ) =>
+        cluster is null || DnsLabel.IsValid(cluster)
+            ? Build(new MapDraft(new SourceText(hostsFile ?? "hosts", default).At(0)), cluster, hosts, hostsFile)
+            : throw RefusedException.Usage($"cluster name {Spelling.Shown(cluster)} is not {DnsLabel.Form}.");
+
+    /// <summary>The topology with more hosts. Existing nodes keep their ids.</summary>
+    /// <exception cref="RefusedException">The input is invalid; the message lists every problem.</exception>
+    public static TopologyReading.Accepted Add(Topology existing, IReadOnlyList<string> hosts, string? hostsFile = null)
+    {
+        var grown = Build(TopologyFile.ToDraft(existing, "existing topology"), existing.Cluster, hosts, hostsFile);
+        return grown.Topology.Nodes.Length > existing.Nodes.Length
+            ? grown
+            : throw RefusedException.Usage("no hosts to add; give NAME=ADDRESS, e.g. n04=10.0.0.4.");
+    }
+
+    private static TopologyReading.Accepted Build(
+        MapDraft draft,
+        string? cluster,
+        IReadOnlyList<string> hosts,
+        string? hostsFile
+    )
+    {
+        var inventory = new Inventory(draft, new InventoryOptions(cluster, [], null));
+        if (hostsFile is not null)
+        {
+            if (InputFile.Refusal(hostsFile, out var bytes) is { } reason)
+            {
+                throw RefusedException.Usage(
+                    $"cannot read the host list {Spelling.Plain(hostsFile, int.MaxValue)}: {reason}."
+                );
+            }
+
+            inventory.AddFile(SourceText.Decode(hostsFile, bytes), ipv6IsEid: draft.HasEids);
+        }
+
+        foreach (var host in hosts)
+        {
+            inventory.Add(HostList.ReadArgument(new(host, new SourceText(host, Encoding.UTF8.GetBytes(host)).At(0))));
+        }
+
+        var reading = inventory.Build(Limits.NodeCountMax);
+        return
+            reading is TopologyReading.Accepted accepted
+            && reading.All.All(problem => problem.Code != TopologyProblemCode.LinkLocal)
+            ? accepted
+            : throw RefusedException.Usage($"invalid hosts:\n  {string.Join("\n  ", reading.All)}");
+    }
+}
