@@ -197,4 +197,7 @@ public enum TopologyProblemCode
 
     /// <summary>A node file that needs a flag on rasd's command line, or a check on the node.</summary>
     CheckOnNode,
+
+    /// <summary>A value in a script that is known only at run time.</summary>
+    Unresolved,
 }

@@ -160,6 +160,7 @@ public sealed record TopologyRule(TopologyProblemCode Code, TopologySeverity Sev
             new(Ignored, Note, "this input has no effect on the topology"),
             new(NotImported, Warning, "scripts are never run, so the topology may lack what this command sets"),
             new(Assumed, Note, "if the assumption is wrong, the topology does not match the nodes"),
+            new(Unresolved, Error, "scripts are never run, and a guessed value could give a wrong topology"),
             new(CheckOnNode, Note, "whether rasd starts depends on its command line or its host"),
         ];
 

@@ -113,7 +113,7 @@ internal static class TopologyImportCommand
         {
             if (MapFiles.TryReadBytes(path, out var bytes, out var problem))
             {
-                scripts.Add(new SourceText(path, bytes));
+                scripts.Add(SourceText.Decode(path, bytes));
             }
             else
             {

@@ -52,9 +52,9 @@ internal static class MapFiles
             {
                 maps.Add(new ReadMap([path], new TopologyReading.Refused([problem])));
             }
-            else if (ScriptReader.IsScript(bytes))
+            else if (SourceText.Decode(path, bytes) is var script && ScriptReader.IsScript(script.Bytes))
             {
-                scripts.Add(new SourceText(path, bytes));
+                scripts.Add(script);
             }
             else
             {
@@ -89,6 +89,16 @@ internal static class MapFiles
         foreach (var script in scripts)
         {
             found = ScriptReader.Read(script, NodeNameOf(script.Path), nodes, others, problems) ?? found;
+        }
+
+        // With values missing, the rules would only report follow-on errors.
+        if (
+            problems
+                .InOrderOfText()
+                .Any(problem => problem.Code is TopologyProblemCode.Unresolved or TopologyProblemCode.Syntax)
+        )
+        {
+            return new TopologyReading.Refused(problems.InOrderOfText());
         }
 
         others.Tell(problems);

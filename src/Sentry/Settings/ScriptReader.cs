@@ -1,18 +1,29 @@
-using System.Text.RegularExpressions;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Sentry.Settings;
 
 /// <summary>Reads <c>sentryctl set …</c> lines: a file for a node, or one script with all.</summary>
 /// <remarks>
-/// Whose a line is, in this order: the host of <c>ssh HOST</c> or of a pasted prompt; the last line that names a node
-/// (<c># node n01</c>, <c># n01</c>, or <c>n01)</c> of a shell's case); the file's name. Where nothing names the nodes, a second
-/// <c>--cna</c> or <c>--eid</c> begins the next one.
+/// A command belongs to the host it runs on (ssh, a pasted prompt, a branch on the host name), else to the node of the last
+/// heading, else to the file's name. Where nothing names the nodes, a second <c>--cna</c> or <c>--eid</c> starts the next one.
 /// </remarks>
-public sealed partial class ScriptReader
+public sealed class ScriptReader
 {
-    private const int CommentLengthMax = 200;
+    private const string ScriptAdvice = "write the values out, or import the nodes' live settings with --root";
 
+    private static readonly string[] TopologyOptions =
+    [
+        SettingOption.Cna,
+        SettingOption.Eid,
+        SettingOption.PanicTimeout,
+        SettingOption.RebootTimeout,
+        SettingOption.ServerEid,
+        SettingOption.JettyId,
+        SettingOption.ServerCna,
+    ];
+
+    private readonly Dictionary<(NodeSettings Node, string Option), (string Value, ScriptCall Call)> earlier = [];
+    private readonly HashSet<int> notedBranches = [];
     private readonly ProblemList problems;
     private readonly SettingsSink sink;
     private readonly List<NodeSettings> nodes;
@@ -70,38 +81,79 @@ public sealed partial class ScriptReader
         CommandTally? commands
     )
     {
-        var reader = new ScriptReader(problems, nodes, others, nameOfFile, commands);
-        string? cluster = null;
-        var count = 0;
-        foreach (var command in ShellText.Read(source, problems).TakeWhile(_ => commands is not { IsFull: true }))
+        ScriptFlow flow;
+        try
         {
-            if (command.Comment is { } comment)
-            {
-                // A longer one names nobody, and looking for a name in it takes more than its length.
-                if (comment.Length > CommentLengthMax)
-                {
-                    continue;
-                }
-
-                var heading = Heading().Match(comment);
-                if (heading.Success)
-                {
-                    reader.Begin(heading.Groups["node"].Value);
-                    cluster = heading.Groups["cluster"] is { Success: true } named ? named.Value : cluster;
-                }
-            }
-            else
-            {
-                count += reader.ReadCommand(command.Words, null);
-            }
+            flow = ScriptFlow.Follow(source);
+        }
+        catch (InvalidDataException)
+        {
+            problems.Add(
+                source.At(0),
+                TopologyProblemCode.Syntax,
+                "the script is recursive or too complex to follow",
+                ShellBudget.Limits,
+                ScriptAdvice
+            );
+            return null;
         }
 
-        if (count == 0)
+        var found = new ProblemList();
+        var reader = new ScriptReader(found, nodes, others, nameOfFile, commands);
+        var calls = flow.Trace.Calls;
+        string? cluster = null;
+        foreach (
+            var (call, heading) in calls
+                .Zip(ScriptHeadings.Of(calls, nameOfFile, nodes))
+                .TakeWhile(_ => commands is not { IsFull: true })
+        )
+        {
+            if (heading is not null && call.Host is null)
+            {
+                reader.Begin(heading);
+            }
+
+            cluster = heading?.Cluster ?? cluster;
+            reader.Take(call, flow.Scope);
+        }
+
+        var used =
+            flow.Scope.Defaults.Count == 0
+                ? []
+                : calls.SelectMany(call => call.Words).SelectMany(word => word.Offsets).ToHashSet();
+        foreach (var assumed in flow.Scope.Defaults.Where(word => used.Overlaps(word.Offsets)))
+        {
+            reader.Assume(
+                assumed.At,
+                $"used the default of {Spelling.Plain(assumed.Text, 64)}",
+                "the value used on the node",
+                "set the variable in the script if it differs"
+            );
+        }
+
+        // Loops and functions repeat a line, and with it its problems.
+        foreach (var problem in flow.Trace.Problems.InOrderOfText().Concat(found.InOrderOfText()).Distinct())
+        {
+            problems.Add(problem);
+        }
+
+        if (found.IsFull || flow.Trace.Problems.IsFull)
+        {
+            problems.Add(
+                source.At(0),
+                TopologyProblemCode.Syntax,
+                "the script has too many problems to list",
+                "fewer than 1000",
+                ScriptAdvice
+            );
+        }
+
+        if (calls.Count == 0)
         {
             problems.Add(
                 source.At(0),
                 TopologyProblemCode.NoSettings,
-                "no line of it is a sentryctl set command",
+                "found no sentryctl set command to import",
                 "lines such as: sentryctl set sentry_remote_reporter --cna=N --eid='...'",
                 "check that this is the right file; lines that begin with # are comments"
             );
@@ -110,78 +162,167 @@ public sealed partial class ScriptReader
         return cluster;
     }
 
-    // Counts the commands that set something, right or wrong.
-    private int ReadCommand(List<ShellWord> words, string? host)
-    {
-        if (words is [{ Text: var label }] && CaseLabel().Match(label) is { Success: true } named)
-        {
-            Begin(named.Groups[1].Value);
-            return 0;
-        }
-
-        var at = words.FindIndex(word =>
-            word.Text == "sentryctl" || word.Text.EndsWith("/sentryctl", StringComparison.Ordinal)
+    /// <summary>Whether the flag, which may be abbreviated, sets something that a topology holds.</summary>
+    internal static bool IsTopologyFlag(string flag) =>
+        flag is ['-', '-', .. { Length: > 0 } name]
+        && (
+            TopologyOptions.Contains(name)
+            || (
+                !SettingOption.All.Any(option => option.Name == name)
+                && TopologyOptions.Any(option => option.StartsWith(name, StringComparison.Ordinal))
+            )
         );
-        if (at < 0)
+
+    private void Take(ScriptCall call, ShellScope scope)
+    {
+        var options = KnownArguments(call, scope) is { } words
+            ? CommandReader.Read([.. words], call.At, problems)
+            : null;
+        var node = call.Host is { } host ? Find(NameIn(host.Text), call.At) : LocalNode(call, options ?? []);
+        node.IsTold = true;
+        node.HasBadCommand |= options is null;
+        commands?.Take(
+            new SetCommand(
+                node,
+                call.At,
+                [
+                    .. call
+                        .Words.Skip(1)
+                        .Select(word => word.Text.Replace(ShellScope.Unknown, '?').Replace(ShellScope.ThisHost, '?')),
+                ]
+            )
+        );
+        if (options is not null)
         {
-            // ssh n01 'sentryctl set ...': the command is a word of this one. ssh n01 <<EOF: it is on the lines below.
-            var ssh = words.FindIndex(word => word.Text == "ssh");
-            if (ssh >= 0 && words.Exists(word => word.Text.StartsWith("<<", StringComparison.Ordinal)))
-            {
-                Begin(HostOf(words, ssh));
-                return 0;
-            }
-
-            var inner = ssh < 0 ? null : words.Find(word => word.Text.Contains("sentryctl ", StringComparison.Ordinal));
-            return inner is null
-                ? 0
-                : ShellText
-                    .Read(inner, problems)
-                    .Where(c => c.Comment is null)
-                    .Sum(c => ReadCommand(c.Words, HostOf(words, ssh)));
+            CheckConditions(node, call, options);
+            Apply(node, options);
         }
-
-        if (at + 1 >= words.Count || words[at + 1].Text != "set")
-        {
-            return 0;
-        }
-
-        host ??= HostBefore(words, at);
-        Take(host, words[at].At, CommandReader.Read([.. words.Skip(at + 2)], words[at].At, problems));
-        commands?.Take(new SetCommand(current!, words[at].At, [.. words.Skip(at + 1).Select(word => word.Text)]));
-        return 1;
     }
 
-    private void Take(string? host, Place at, List<GivenOption>? options)
+    /// <returns>The words after <c>set</c>; null, with a problem, if the topology depends on an unknown one.</returns>
+    private List<ShellWord>? KnownArguments(ScriptCall call, ShellScope scope)
     {
-        if (host is not null && host != headingName)
+        if (call.Host is { } host && scope.CauseOf(host) is { } unknownHost)
         {
-            Begin(host);
+            Unresolved(call.At, $"this command's host depends on {unknownHost}");
+            return null;
         }
 
-        current ??= Find(headingName ?? nameOfFile, at);
-        current.IsTold = true;
-        if (options is null)
+        var words = new List<ShellWord>();
+        foreach (var word in call.Words.Skip(2))
         {
-            current.HasBadCommand = true;
-            return;
+            if (scope.CauseOf(word) is not { } cause)
+            {
+                words.Add(word);
+                continue;
+            }
+
+            var isSeparate = !word.Text.StartsWith('-') && words.Count > 0;
+            var flag = isSeparate ? words[^1].Text : word.Text.Split('=')[0];
+            var isOption = SettingOption.All.Any(option => $"--{option.Name}" == flag);
+            if (!isOption || IsTopologyFlag(flag))
+            {
+                Unresolved(call.At, $"{(isOption ? flag : "this command")} depends on {cause}");
+                return null;
+            }
+
+            if (isSeparate)
+            {
+                words.RemoveAt(words.Count - 1);
+            }
+
+            problems.Add(
+                call.At,
+                TopologyProblemCode.Ignored,
+                $"{flag} was not checked: it depends on {cause}",
+                "a literal value",
+                "write the value to have it checked"
+            );
         }
 
-        var startsAnew =
+        return words;
+    }
+
+    private NodeSettings LocalNode(ScriptCall call, List<GivenOption> options)
+    {
+        var node = current ??= Find(headingName ?? nameOfFile, call.At);
+        var startsNext =
             headingName is null
             && options.Exists(option =>
-                (option.Option.Name == SettingOption.Cna && current.HasCna)
-                || (option.Option.Name == SettingOption.Eid && current.OwnEids is not null)
+                (
+                    (option.Option.Name == SettingOption.Cna && node.HasCna)
+                    || (option.Option.Name == SettingOption.Eid && node.OwnEids is not null)
+                )
+                && (
+                    !earlier.TryGetValue((node, option.Option.Name), out var before)
+                    || (before.Value != option.Value.Text && before.Call.Branch == call.Branch)
+                )
             );
-        if (startsAnew)
+        if (startsNext)
         {
-            // Several nodes in one file: its name is nobody's.
-            current.Name = null;
-            current = new NodeSettings(null, at);
-            nodes.Add(current);
+            // The file has several nodes, so its name is not a node's.
+            node.Name = null;
+            current = Find(null, call.At);
         }
 
-        var owner = current.Name is { } name ? $"node {Spelling.Shown(name)}" : "node";
+        return current;
+    }
+
+    private void CheckConditions(NodeSettings node, ScriptCall call, List<GivenOption> options)
+    {
+        var isReported = false;
+        foreach (var option in options.Where(option => TopologyOptions.Contains(option.Option.Name)))
+        {
+            var key = (node, option.Option.Name);
+            if (
+                call.Branch != 0
+                && !isReported
+                && earlier.TryGetValue(key, out var before)
+                && before.Call.Branch != call.Branch
+                && before.Value != option.Value.Text
+            )
+            {
+                isReported = true;
+                Unresolved(
+                    call.At,
+                    $"a condition decides between this --{option.Option.Name} and the one on {before.Call.At.SeenFrom(call.At)}"
+                );
+            }
+            else if (call.Branch != 0 && !isReported && notedBranches.Add(call.Branch))
+            {
+                Assume(
+                    call.At,
+                    "assumed that the condition around this command holds",
+                    "a command that always runs",
+                    "remove the command if it does not apply"
+                );
+            }
+
+            earlier[key] = (option.Value.Text, call);
+        }
+    }
+
+    private void Unresolved(Place at, string found) =>
+        problems.Add(
+            at,
+            TopologyProblemCode.Unresolved,
+            found,
+            "a value that is known without running the script",
+            ScriptAdvice
+        );
+
+    // Assumptions concern the topology, not the verdict on a single command.
+    private void Assume(Place at, string found, string expected, string advice)
+    {
+        if (commands is null)
+        {
+            problems.Add(at, TopologyProblemCode.Assumed, found, expected, advice);
+        }
+    }
+
+    private void Apply(NodeSettings node, List<GivenOption> options)
+    {
+        var owner = node.Name is { } name ? $"node {Spelling.Shown(name)}" : "node";
         foreach (var (place, option) in options.Index())
         {
             if (options.Skip(place + 1).Any(later => later.Option == option.Option))
@@ -190,14 +331,24 @@ public sealed partial class ScriptReader
             }
             else
             {
-                sink.Take(current, owner, option);
+                sink.Take(node, owner, option);
             }
         }
     }
 
-    private void Begin(string? name)
+    private void Begin(ScriptHeadings.Heading heading)
     {
-        headingName = name;
+        if (heading.IsGuess)
+        {
+            Assume(
+                heading.At,
+                $"took the node name {Spelling.Shown(heading.Node)} from this line",
+                "the name of a node",
+                "if it is wrong, remove the line or use --names"
+            );
+        }
+
+        headingName = heading.Node;
         current = null;
     }
 
@@ -214,56 +365,8 @@ public sealed partial class ScriptReader
         return node;
     }
 
-    private static string? HostOf(List<ShellWord> words, int ssh)
-    {
-        // Options of ssh that have a value of their own are few in such scripts: -p, -i, -l, -o, -F.
-        for (var at = ssh + 1; at < words.Count; at++)
-        {
-            var text = words[at].Text;
-            if (text is "-p" or "-i" or "-l" or "-o" or "-F")
-            {
-                at++;
-            }
-            else if (!text.StartsWith('-'))
-            {
-                return NameIn(text[(text.LastIndexOf('@') + 1)..]);
-            }
-        }
-
-        return null;
-    }
-
-    private static string? HostBefore(List<ShellWord> words, int sentryctl)
-    {
-        var ssh = words.FindIndex(0, sentryctl, word => word.Text == "ssh");
-        if (ssh >= 0)
-        {
-            return HostOf(words, ssh);
-        }
-
-        var prompt = words
-            .Take(sentryctl)
-            .Select(word => Prompt().Match(word.Text))
-            .FirstOrDefault(match => match.Success);
-        return prompt is null ? null : NameIn(prompt.Groups[1].Value);
-    }
-
-    private static string? NameIn(string host)
-    {
-        var name = host.Split('.')[0].ToLowerInvariant();
-        return DnsLabel.IsValid(name) ? name : null;
-    }
-
-    // As export writes it; else a word with a digit that stands alone: "# n01", "# --- host n01 ---".
-    [GeneratedRegex(
-        @"^(?:node (?<node>[a-z0-9-]+)(?: of cluster (?<cluster>[a-z0-9-]+))?"
-            + @"|\W*(?:(?:node|host|on)\W+)?(?<node>[a-z0-9][a-z0-9-]*[0-9][a-z0-9-]*?)\W*)$"
-    )]
-    private static partial Regex Heading();
-
-    [GeneratedRegex(@"^\(?([a-z0-9][a-z0-9-]*)\)$")]
-    private static partial Regex CaseLabel();
-
-    [GeneratedRegex(@"^\[?[A-Za-z0-9._-]+@([A-Za-z0-9.-]+)")]
-    private static partial Regex Prompt();
+    private static string NameIn(string host) =>
+        host.AsSpan().ContainsAny('.', ':') && System.Net.IPAddress.TryParse(host, out var address)
+            ? $"ip-{address}".Replace('.', '-').Replace(':', '-')
+            : HostName.FirstLabel(host).Replace('_', '-');
 }

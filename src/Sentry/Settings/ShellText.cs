@@ -1,183 +1,265 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Sentry.Settings;
 
-/// <summary>Splits a text into commands as a shell does: quotes, comments, separators, lines that go on.</summary>
-/// <remarks>
-/// Nothing is expanded. A semicolon right inside a value is what a shell cuts at, and the commonest mistake with lists:
-/// it is told, and the value is read on, so that nothing else is told about it.
-/// </remarks>
-internal sealed class ShellText
+/// <summary>Splits shell text into words and operators, and attaches here-documents. Nothing is expanded.</summary>
+internal sealed partial class ShellText(ShellWord input, ShellBudget budget, ProblemList problems)
 {
-    private readonly SourceText source;
-    private readonly List<(char Letter, int Offset)> letters;
-    private readonly ProblemList problems;
-    private readonly List<ShellCommand> commands = [];
-    private List<ShellWord> words = [];
-    private StringBuilder? word;
-    private bool hasEquals;
-    private List<int> offsets = [];
+    private readonly string text = input.Text;
     private int at;
 
-    private ShellText(SourceText source, List<(char, int)> letters, ProblemList problems)
+    /// <summary>A file's characters with their byte offsets; CRLF and CR become LF.</summary>
+    public static ShellWord Decode(SourceText source)
     {
-        this.source = source;
-        this.letters = letters;
-        this.problems = problems;
-    }
-
-    /// <summary>The commands of a text.</summary>
-    public static List<ShellCommand> Read(SourceText source, ProblemList problems)
-    {
-        var letters = new List<(char, int)>();
+        var letters = new StringBuilder();
+        var offsets = new List<int>();
         Span<char> pair = stackalloc char[2];
         for (var offset = 0; offset < source.Bytes.Length; )
         {
+            offset += source.Bytes[offset..].StartsWith("\r\n"u8) ? 1 : 0;
             Rune.DecodeFromUtf8(source.Bytes[offset..], out var rune, out var taken);
             foreach (var letter in pair[..rune.EncodeToUtf16(pair)])
             {
-                letters.Add((letter, offset));
+                letters.Append(
+                    letter switch
+                    {
+                        '\r' => '\n',
+                        ShellScope.Unknown or ShellScope.ThisHost => '\uFFFD',
+                        _ => letter,
+                    }
+                );
+                offsets.Add(offset);
             }
 
             offset += taken;
         }
 
-        return new ShellText(source, letters, problems).Read();
+        return new ShellWord(source, letters.ToString(), [.. offsets]);
     }
 
-    /// <summary>The commands inside a word, as behind <c>ssh HOST</c>.</summary>
-    public static List<ShellCommand> Read(ShellWord word, ProblemList problems) =>
-        new ShellText(word.Source, [.. word.Text.Zip(word.Offsets)], problems).Read();
-
-    private List<ShellCommand> Read()
+    /// <param name="toParenthesis">Stop after the first unmatched closing parenthesis.</param>
+    public List<ShellToken> Tokens(bool toParenthesis = false)
     {
-        while (at < letters.Count)
+        var tokens = new List<ShellToken>();
+        var documents = new List<ShellToken>();
+        var (open, isSet) = (0, false);
+        while (at < text.Length)
         {
-            var letter = letters[at].Letter;
-            switch (letter)
+            var start = at;
+            if (Skip(Blanks()))
             {
-                case '\\' when Next() is '\n':
-                    at += 2;
-                    break;
-                case '\\' when Next() is not null:
-                    at++;
-                    Take();
-                    break;
-                case '\'' or '"':
-                    ReadQuoted(letter);
-                    break;
-                case '#' when word is null:
-                    ReadComment();
-                    break;
-                case ';' when IsInsideValue():
-                    problems.Add(
-                        source.At(letters[at].Offset),
-                        TopologyProblemCode.Command,
-                        "the shell ends the command at this semicolon",
-                        "a value with semicolons in quotes",
-                        $"write '{Spelling.Plain(word?.ToString(0, Math.Min(word.Length, 64)) ?? "", 32)}...'"
-                    );
-                    Take();
-                    break;
-                case '\n' or ';' or '&' or '|':
-                    EndCommand();
-                    at++;
-                    break;
-                case ' ' or '\t' or '\r':
-                    EndWord();
-                    at++;
-                    break;
-                default:
-                    Take();
-                    break;
+                continue;
+            }
+
+            var token = Skip(Operator()) ? new ShellToken(input.Part(start..at), null) : ReadWord(isSet);
+            isSet = token.Text == "set" || (isSet && token.Parts is not null);
+            open += token.Text switch
+            {
+                "(" => 1,
+                ")" => -1,
+                _ => 0,
+            };
+            if (toParenthesis && open < 0)
+            {
+                break;
+            }
+
+            if (token.Parts is not null && tokens is [.., { Text: "<<" or "<<-" }])
+            {
+                documents.Add(token);
+            }
+            else if (token.Text == "\n")
+            {
+                documents.ForEach(ReadDocument);
+                documents.Clear();
+            }
+
+            tokens.Add(token);
+        }
+
+        return tokens;
+    }
+
+    private bool Skip(Regex pattern)
+    {
+        foreach (var match in pattern.EnumerateMatches(text.AsSpan(at)))
+        {
+            at += match.Length;
+            return true;
+        }
+
+        return false;
+    }
+
+    private ShellToken ReadWord(bool isSetArgument)
+    {
+        var start = at;
+        var parts = new List<ShellPart>();
+        while (at < text.Length)
+        {
+            var from = at;
+            if (text[at] is '\'' or '"' || text.AsSpan(at).StartsWith("$'"))
+            {
+                ReadQuoted(parts);
+            }
+            else if (isSetArgument && ListContinues().IsMatch(text.AsSpan(at)))
+            {
+                // The commonest mistake in lists. Reading on avoids follow-on errors.
+                problems.Add(
+                    input.AtOf(at),
+                    TopologyProblemCode.Command,
+                    "the shell ends the command at this semicolon",
+                    "a value with semicolons in quotes",
+                    $"write '{Spelling.Plain(text[start..Math.Min(at, start + 64)], 32)}...'"
+                );
+                parts.Add(new(input.Part(from..++at), false, false));
+            }
+            else if (text[at] == '(' && (at == start || text[at - 1] == '='))
+            {
+                SkipParentheses();
+                parts.Add(new(input.Part(from..at), true, false));
+            }
+            else if (text[at] is ' ' or '\t' or '\n' or ';' or '&' or '|' or '<' or '>' or '(' or ')')
+            {
+                break;
+            }
+            else
+            {
+                ReadPart(parts, escapable: null);
             }
         }
 
-        EndCommand();
-        return commands;
+        return new ShellToken(input.Part(start..at), parts);
     }
 
-    private char? Next() => at + 1 < letters.Count ? letters[at + 1].Letter : null;
+    private void ReadQuoted(List<ShellPart> parts)
+    {
+        var hasEscapes = text[at] == '$';
+        var opened = hasEscapes ? ++at : at;
+        var quote = text[at++];
+        var count = parts.Count;
+        while (at < text.Length && text[at] != quote)
+        {
+            if (quote == '"')
+            {
+                ReadPart(parts, "$`\\\"");
+            }
+            else
+            {
+                at += hasEscapes && text[at] == '\\' && at + 1 < text.Length ? 2 : 1;
+            }
+        }
 
-    // "--server_cna=1;2" or "--server_cna 1;2": the word has begun a value, and what follows looks like more of it.
-    private bool IsInsideValue() =>
-        word is not null
-        && Next() is { } next
-        && char.IsAsciiHexDigit(next)
-        && (
-            (word.Length > 2 && word[0] == '-' && word[1] == '-' && hasEquals)
-            || (words.Count > 0 && words[^1].Text.StartsWith("--", StringComparison.Ordinal))
+        if (parts.Count == count)
+        {
+            parts.Add(new(input.Part((quote == '"' ? at : opened + 1)..at), false, true));
+        }
+
+        if (at < text.Length)
+        {
+            at++;
+            return;
+        }
+
+        problems.Add(
+            input.AtOf(opened),
+            TopologyProblemCode.Command,
+            "this quote is never closed",
+            $"a second {quote}",
+            "close it at the end of the value"
         );
-
-    private void Take()
-    {
-        word ??= new StringBuilder();
-        word.Append(letters[at].Letter);
-        hasEquals |= letters[at].Letter == '=';
-        offsets.Add(letters[at].Offset);
-        at++;
     }
 
-    private void ReadQuoted(char quote)
+    /// <param name="escapable">What a backslash escapes inside quotes; null outside them.</param>
+    private void ReadPart(List<ShellPart> parts, string? escapable)
     {
-        var opened = letters[at].Offset;
-        word ??= new StringBuilder();
-        at++;
-        while (at < letters.Count && letters[at].Letter != quote)
+        var start = at;
+        if (Skip(Continuation()))
         {
-            if (quote == '"' && letters[at].Letter == '\\' && Next() is '"' or '\\' or '$' or '`')
+            return;
+        }
+
+        if (
+            text[at] == '\\'
+            && at + 1 < text.Length
+            && escapable?.Contains(text[at + 1], StringComparison.Ordinal) != false
+        )
+        {
+            at += 2;
+            parts.Add(new(input.Part((start + 1)..at), false, true));
+            return;
+        }
+
+        var isExpansion = true;
+        if (text.AsSpan(at).StartsWith("$("))
+        {
+            at++;
+            SkipParentheses();
+        }
+        else if (!Skip(Expansion()))
+        {
+            isExpansion = false;
+            Skip(Literal());
+        }
+
+        parts.Add(new(input.Part(start..at), isExpansion, escapable is not null));
+    }
+
+    private void SkipParentheses()
+    {
+        at++;
+        budget.Nested(() => Tokens(toParenthesis: true));
+    }
+
+    private void ReadDocument(ShellToken delimiter)
+    {
+        var name = string.Concat(delimiter.Parts!.Select(part => part.Word.Text));
+        var (start, end) = (at, at);
+        while (at < text.Length)
+        {
+            at = text.IndexOf('\n', at) is >= 0 and var lineEnd ? lineEnd + 1 : text.Length;
+            if (text.AsSpan(end..at).Trim().SequenceEqual(name))
             {
-                at++;
+                break;
             }
 
-            Take();
+            end = at;
         }
 
-        if (at == letters.Count)
-        {
-            problems.Add(
-                source.At(opened),
-                TopologyProblemCode.Command,
-                "this quote is never closed",
-                $"a second {quote}",
-                "close it at the end of the value"
-            );
-        }
-
-        at++;
+        var body = input.Part(start..end);
+        delimiter.Document = delimiter.Parts!.Exists(part => part.IsQuoted)
+            ? [new(body, false, true)]
+            : new ShellText(body, budget, problems).DocumentParts();
     }
 
-    private void ReadComment()
+    private List<ShellPart> DocumentParts()
     {
-        var text = new StringBuilder();
-        for (at++; at < letters.Count && letters[at].Letter != '\n'; at++)
+        var parts = new List<ShellPart>();
+        while (at < text.Length)
         {
-            text.Append(letters[at].Letter);
+            ReadPart(parts, "$`\\");
         }
 
-        EndCommand();
-        commands.Add(new ShellCommand([], text.ToString().Trim()));
+        return parts;
     }
 
-    private void EndWord()
-    {
-        if (word is not null)
-        {
-            words.Add(new ShellWord(source, word.ToString(), [.. offsets]));
-            word = null;
-            hasEquals = false;
-            offsets = [];
-        }
-    }
+    [GeneratedRegex(@"^(?:[ \t]+|\\[ \t]*\n)")]
+    private static partial Regex Blanks();
 
-    private void EndCommand()
-    {
-        EndWord();
-        if (words.Count > 0)
-        {
-            commands.Add(new ShellCommand(words, null));
-            words = [];
-        }
-    }
+    [GeneratedRegex(@"^\\[ \t]*\n")]
+    private static partial Regex Continuation();
+
+    [GeneratedRegex(@"^(?:#.*|&&|\|[|&]?|;;&?|;&|&>>?|[0-9]{0,3}(?:<<[<-]?|<[&>]?|>[>&|]?)|\((?!\()|[;&)\n])")]
+    private static partial Regex Operator();
+
+    [GeneratedRegex(@"^(?:\$(?:[A-Za-z_][A-Za-z0-9_]*|[0-9@*#?$!]|\{(?>[^{}]+|\{[^{}]*\})*\})|`[^`]*`)")]
+    private static partial Regex Expansion();
+
+    [GeneratedRegex(@"(?s)^.[\w:,./=+-]*")]
+    private static partial Regex Literal();
+
+    [GeneratedRegex("^;(?:[0-9]|[0-9a-fA-F]{1,4}:)")]
+    private static partial Regex ListContinues();
 }

@@ -16,6 +16,23 @@ internal sealed record ShellWord(SourceText Source, string Text, int[] Offsets)
             : 0
         );
 
+    /// <summary>Other text, positioned where this word starts.</summary>
+    public ShellWord Replace(string text) => new(Source, text, [.. Enumerable.Repeat(At.Offset, text.Length)]);
+
+    /// <summary>The words joined without separators.</summary>
+    public static ShellWord Concat(SourceText source, IReadOnlyList<ShellWord> words) =>
+        words is [var only]
+            ? only
+            : new(
+                source,
+                string.Concat(words.Select(word => word.Text)),
+                [.. words.SelectMany(word => word.Offsets.Take(word.Text.Length))]
+            );
+
+    /// <summary>The words joined with spaces.</summary>
+    public static ShellWord Join(SourceText source, IEnumerable<ShellWord> words) =>
+        Concat(source, [.. words.SelectMany(word => new[] { word.Replace(" "), word }).Skip(1)]);
+
     /// <summary>A part of it.</summary>
     public ShellWord Part(Range range) => this with { Text = Text[range], Offsets = Offsets[range] };
 
@@ -40,6 +57,3 @@ internal sealed record ShellWord(SourceText Source, string Text, int[] Offsets)
         }
     }
 }
-
-/// <summary>A command: its words, or a comment.</summary>
-internal sealed record ShellCommand(List<ShellWord> Words, string? Comment);

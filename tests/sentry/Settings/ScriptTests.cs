@@ -69,6 +69,7 @@ public class ScriptTests
             TopologyProblemCode.NotImported,
             TopologyProblemCode.Assumed,
             TopologyProblemCode.CheckOnNode,
+            TopologyProblemCode.Unresolved,
         ];
         Enum.GetValues<TopologyProblemCode>()
             .Except(Mutator.All.Select(mutator => mutator.Code))
