@@ -36,9 +36,9 @@ public sealed record ClusterOption(
         300,
         20,
         10_000,
-        "one heartbeat to each peer in this time; its rails take turns while all are sound, else on each",
-        "a busy node is late with its heartbeats, and links go up and down",
-        "a cut link is found late, and so is a silent node"
+        "heartbeat interval per peer; healthy rails alternate, otherwise each rail gets one",
+        "links to busy nodes flap",
+        "failed links and nodes are detected late"
     );
 
     /// <summary>Before a rail counts as silent.</summary>
@@ -48,9 +48,9 @@ public sealed record ClusterOption(
         3,
         2,
         100,
-        "so many heartbeats must be missed before a rail counts as silent",
-        "one lost frame and one late one are a silent node",
-        "nodes that died without a word are found late"
+        "missed heartbeats before a rail counts as down",
+        "brief packet loss marks a node unresponsive",
+        "unreported crashes are detected late"
     );
 
     /// <summary>For the word of others.</summary>
@@ -60,9 +60,9 @@ public sealed record ClusterOption(
         150,
         10,
         10_000,
-        "time for the word of others before silence is declared",
-        "a node that others still hear is called silent before they have said so",
-        "silence is declared late"
+        "wait for peers to confirm that a node is unresponsive",
+        "a node that peers can still reach is declared unresponsive",
+        "unresponsive nodes are detected late"
     );
 
     /// <summary>Of the master.</summary>
@@ -72,9 +72,9 @@ public sealed record ClusterOption(
         100,
         10,
         5_000,
-        "the master's beat to every voter, by which they know that it is there",
-        "sixteen idle nodes are busy with beats",
-        "acks wait for it, and a lost master is found late"
+        "interval of the master's Raft heartbeat",
+        "idle nodes use more CPU",
+        "acks and failover are slower"
     );
 
     /// <summary>Least silence of a master.</summary>
@@ -84,9 +84,9 @@ public sealed record ClusterOption(
         500,
         50,
         30_000,
-        "least silence of a master before the first voter stands for election",
-        "a pause of the machine or of its disk costs the master its place",
-        "no master for that long after one has died; panics wait meanwhile"
+        "shortest election timeout",
+        "a brief CPU or disk stall on the master triggers an election",
+        "failover is slower, and acks wait for it"
     );
 
     /// <summary>Most silence of a master.</summary>
@@ -96,9 +96,9 @@ public sealed record ClusterOption(
         800,
         60,
         60_000,
-        "most silence of a master before the last voter stands for election",
-        "two voters stand at once, split the votes, and nobody is master",
-        "no master for that long after several have died"
+        "longest election timeout",
+        "voters campaign together and split the vote",
+        "failover is slower when several voters fail"
     );
 
     /// <summary>Between two seats.</summary>
@@ -108,9 +108,9 @@ public sealed record ClusterOption(
         60,
         5,
         5_000,
-        "between two voters that stand because the master has said its own last words",
-        "they stand at once and split the votes",
-        "the short way to a new master is no shorter than the long one"
+        "delay between candidates after the master reports its own failure",
+        "voters campaign together and split the vote",
+        "failover is no faster than after an election timeout"
     );
 
     /// <summary>For an acknowledgement of a link.</summary>
@@ -120,9 +120,9 @@ public sealed record ClusterOption(
         100,
         10,
         10_000,
-        "least wait for a link-level acknowledgement; 3 round trips where that is longer",
-        "good links are suspected, and words take detours",
-        "a word sent into a cut link takes its second way late"
+        "link-level acknowledgement timeout (at least 3 round trips)",
+        "reports are rerouted around healthy links",
+        "a report sent on a failed link is rerouted late"
     );
 
     /// <summary>Of a word without an answer.</summary>
@@ -132,9 +132,9 @@ public sealed record ClusterOption(
         500,
         50,
         60_000,
-        "a word without an answer is said again after this time",
-        "copies crowd the links just when everybody dies",
-        "a word that was lost with a master is told to the next one late"
+        "retry interval for an unacknowledged report",
+        "retries congest the links when many nodes fail",
+        "a report lost in a failover reaches the new master late"
     );
 
     /// <summary>Of a word whose window is over.</summary>
@@ -144,9 +144,9 @@ public sealed record ClusterOption(
         5_000,
         100,
         600_000,
-        "a word that nobody waits for any more is said again after this time, until it is recorded",
-        "old words crowd out new ones",
-        "the record of a death without majority is complete late"
+        "retry interval for an unrecorded report after its window",
+        "old reports delay new ones",
+        "events from a loss of quorum are recorded late"
     );
 
     /// <summary>For a handler to be connected.</summary>
@@ -156,9 +156,9 @@ public sealed record ClusterOption(
         1_000,
         100,
         60_000,
-        "a handler must be connected within this time of its start; 2 beats where that is longer",
-        "a handler that has just changed nodes is taken for absent",
-        "a handler that is gone holds up the ack"
+        "wait for a handler to be connected (at least twice beat_ms)",
+        "a reconnecting handler is treated as absent",
+        "an absent handler delays the ack"
     );
 
     /// <summary>Where a claim has no window.</summary>
@@ -168,9 +168,9 @@ public sealed record ClusterOption(
         BlockingTimeouts.MsDefault,
         2_000,
         Fabric.Limits.WindowMsMax,
-        "window assumed for words that have none, when they are sorted into incidents",
-        "late copies of one death become a second incident",
-        "two deaths within it become one incident"
+        "window used to correlate reports that carry none",
+        "a late duplicate opens a second incident",
+        "two failures of a node merge into one incident"
     );
 
     /// <summary>Of the log.</summary>
@@ -181,8 +181,8 @@ public sealed record ClusterOption(
         256,
         1_000_000,
         "log entries kept before a snapshot is taken",
-        "a node that was away for a moment needs a snapshot",
-        "memory on every node"
+        "a node needs a snapshot after a brief outage",
+        "every node uses more memory"
     );
 
     /// <summary>In a snapshot.</summary>
@@ -193,8 +193,8 @@ public sealed record ClusterOption(
         10,
         100_000,
         "closed incidents that a snapshot retains",
-        "incidents are forgotten before anybody has looked",
-        "snapshots grow, and nodes that come back take long"
+        "incidents expire before they are investigated",
+        "snapshots grow and catching up is slower"
     );
 
     /// <summary>Of a node.</summary>
@@ -204,9 +204,9 @@ public sealed record ClusterOption(
         1000,
         16,
         100_000,
-        "words that a node keeps until a master has them",
-        "without a majority the oldest words are lost soon",
-        "disk and memory on every node"
+        "reports a node queues for the master",
+        "without quorum, the oldest reports are dropped sooner",
+        "every node uses more disk and memory"
     );
 
     /// <summary>Of one message.</summary>
@@ -216,9 +216,9 @@ public sealed record ClusterOption(
         64,
         1,
         1024,
-        "log entries of one message",
+        "log entries per replication message",
         "catching up takes a round trip for each entry",
-        "a beat waits behind a long message"
+        "large messages delay heartbeats"
     );
 
     /// <summary>Not yet on disk.</summary>
@@ -228,9 +228,9 @@ public sealed record ClusterOption(
         1024,
         64,
         65_536,
-        "log entries that wait for the disk before a node takes no more",
+        "log entries awaiting fsync before a node accepts no more",
         "a burst of events is held up by each fsync",
-        "memory, where a disk hangs"
+        "a stalled disk costs more memory"
     );
 
     /// <summary>All of them, in the order in which they are written.</summary>

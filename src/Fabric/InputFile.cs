@@ -19,12 +19,12 @@ public static class InputFile
 
         if (path.Contains('\0', StringComparison.Ordinal))
         {
-            return "its name has a NUL in it";
+            return "the path contains a NUL character";
         }
 
         if (Directory.Exists(path))
         {
-            return "it is a folder";
+            return "it is a directory";
         }
 
         try

@@ -29,7 +29,7 @@ internal sealed class JsonMembers
                 problems.Add(
                     member.Offset,
                     TopologyProblemCode.DuplicateMember,
-                    $"{owner}: {Spelling.Shown(member.Name)} is there twice, first on {line}",
+                    $"{owner}: {Spelling.Shown(member.Name)} appears twice, first on {line}",
                     "each member once",
                     "remove one of the two"
                 );
@@ -73,7 +73,7 @@ internal sealed class JsonMembers
                 member.Value.Offset,
                 TopologyProblemCode.WrongType,
                 $"file: {Schema} is {member.Value.Shown}",
-                "where the schema is, as a text",
+                "the schema's path or URL as a string",
                 "write it in quotes, or remove the member"
             );
         }

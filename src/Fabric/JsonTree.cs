@@ -69,7 +69,7 @@ internal abstract record JsonTree(int Offset)
             problem = text.Problem(
                 0,
                 TopologyProblemCode.Syntax,
-                text.Bytes.IsEmpty ? "the file is empty" : "the file has nothing but blanks",
+                text.Bytes.IsEmpty ? "the file is empty" : "the file contains only white space",
                 "JSON (comments and trailing commas are allowed)",
                 "check that this is the right file, and that it was copied whole"
             );
@@ -118,7 +118,7 @@ internal abstract record JsonTree(int Offset)
             "JSON (comments and trailing commas are allowed)",
             why.Contains("is invalid after a value", StringComparison.Ordinal)
                 ? "put a comma before it; nothing else was checked"
-                : "mend the text here; nothing else was checked"
+                : "fix the syntax here; nothing else was checked"
         );
 
     private static JsonTree ReadValue(ref Utf8JsonReader reader)

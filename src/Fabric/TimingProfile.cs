@@ -15,14 +15,14 @@ public sealed record TimingProfile(string Name, string What, ImmutableDictionary
     /// <summary>Without a word.</summary>
     public static readonly TimingProfile Default = new(
         "default",
-        "one machine room: a silent death is known on all nodes in about 1.2 s",
+        "one data center (detects an unresponsive node in about 1.2 s)",
         ImmutableDictionary<ClusterOption, int>.Empty
     );
 
     /// <summary>Silence must outlast the longest election timeout, and that must outlast a pause: there is no room for less.</summary>
     public static readonly TimingProfile Fast = new(
         "fast",
-        "machines and a network of their own, never busy with anything else: about 300 ms",
+        "dedicated, lightly loaded machines and network (about 300 ms)",
         new Dictionary<ClusterOption, int>
         {
             [HeartbeatMs] = 70,
@@ -39,7 +39,7 @@ public sealed record TimingProfile(string Name, string What, ImmutableDictionary
     /// <summary>A probe takes two round trips: these are good for up to 300 ms each.</summary>
     public static readonly TimingProfile Calm = new(
         "calm",
-        "nodes far from each other, or machines that are often busy: 4 to 5 s",
+        "distant or heavily loaded nodes (4 to 5 s)",
         new Dictionary<ClusterOption, int>
         {
             [HeartbeatMs] = 1150,

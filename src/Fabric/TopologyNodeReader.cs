@@ -11,7 +11,7 @@ internal sealed class TopologyNodeReader(ProblemList problems, int nodeCountMax)
     private static readonly JsonMemberForm Name = new("name", DnsLabel.Form, "\"n01\"");
     private static readonly JsonMemberForm NodeCna = new(
         "cna",
-        AddressReader.CnaForm + ", or no cna where the node has no UVB",
+        AddressReader.CnaForm + " (omit it without UVB)",
         "the node's CNA, or remove the member",
         Required: false
     );
@@ -41,7 +41,7 @@ internal sealed class TopologyNodeReader(ProblemList problems, int nodeCountMax)
     private readonly JsonMemberForm id = new(
         "id",
         Invariant($"a whole number, 0 to {nodeCountMax - 1}"),
-        "a number that no other node has"
+        "an unused id"
     );
 
     /// <summary>The node, without what has problems.</summary>
@@ -197,7 +197,7 @@ internal sealed class TopologyNodeReader(ProblemList problems, int nodeCountMax)
                 TopologyProblemCode.Address,
                 $"{die.Owner}: grpc {at.Shown} {refusal}",
                 GrpcForm,
-                "write where this DIE's gRPC listens, or remove it for [eid]:7400"
+                "write this DIE's gRPC address, or omit it to use [eid]:7400"
             );
             return null;
         }
@@ -215,7 +215,7 @@ internal sealed class TopologyNodeReader(ProblemList problems, int nodeCountMax)
         problems.Add(
             eid.At,
             TopologyProblemCode.Address,
-            $"{die.Owner}: eid {eid.Value} cannot be dialled as an address, and there is no grpc",
+            $"{die.Owner}: eid {eid.Value} cannot be dialled as an IPv6 address, and grpc is not set",
             GrpcForm,
             "add grpc to this DIE"
         );

@@ -195,9 +195,12 @@ public enum TopologyProblemCode
     /// <summary>A guess about a script, such as a node name taken from a comment.</summary>
     Assumed,
 
-    /// <summary>A node file that needs a flag on rasd's command line, or a check on the node.</summary>
+    /// <summary>A setting that can only be checked on the node.</summary>
     CheckOnNode,
 
     /// <summary>A value in a script that is known only at run time.</summary>
     Unresolved,
+
+    /// <summary>A node file with which rasd starts only if a flag is added.</summary>
+    NeedsFlag,
 }

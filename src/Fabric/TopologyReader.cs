@@ -140,7 +140,7 @@ internal sealed class TopologyReader
     {
         if (file.Get<JsonTree.Array>(Control) is { } group)
         {
-            var names = ReadNames(file, group, "a member of control");
+            var names = ReadNames(file, group, "an item of control");
             draft.Control = new DraftControl(problems.At(group.Offset), group.Items.Count, names);
         }
     }
@@ -158,7 +158,7 @@ internal sealed class TopologyReader
             var die = gap.GetSaid(GapDie, TopologyProblemCode.GapPair);
             if (gap.Get<JsonTree.Array>(GapBetween) is { } between && die is not null)
             {
-                var names = ReadNames(gap, between, "a member of between");
+                var names = ReadNames(gap, between, "an item of between");
                 if (names.Count == between.Items.Count)
                 {
                     draft.Gaps.Add(new DraftGap(problems.At(tree.Offset), die, names));

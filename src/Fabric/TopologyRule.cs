@@ -161,7 +161,8 @@ public sealed record TopologyRule(TopologyProblemCode Code, TopologySeverity Sev
             new(NotImported, Warning, "scripts are never run, so the topology may lack what this command sets"),
             new(Assumed, Note, "if the assumption is wrong, the topology does not match the nodes"),
             new(Unresolved, Error, "scripts are never run, and a guessed value could give a wrong topology"),
-            new(CheckOnNode, Note, "whether rasd starts depends on its command line or its host"),
+            new(NeedsFlag, Warning, "rasd does not start with this file alone"),
+            new(CheckOnNode, Note, "whether rasd starts depends on the node's own files and resolver"),
         ];
 
     private static string NameOf(TopologyProblemCode code)

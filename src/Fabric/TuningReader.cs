@@ -5,7 +5,7 @@ namespace ClusterRas.Fabric;
 /// <summary>Reads the members <c>timing</c> and <c>limits</c> of a file.</summary>
 internal static class TuningReader
 {
-    public static readonly JsonMemberForm Timing = FormOf(ClusterOption.Timing, "rhythms");
+    public static readonly JsonMemberForm Timing = FormOf(ClusterOption.Timing, "intervals and timeouts");
 
     private static readonly JsonMemberForm Profile = new(
         TimingProfile.Member,
@@ -85,7 +85,7 @@ internal static class TuningReader
         var first = ClusterOption.All.First(option => option.Member == member);
         return new JsonMemberForm(
             member,
-            $"an object with {what} (rasctl config explain tells them)",
+            $"an object with {what} (see rasctl config explain)",
             FormattableString.Invariant($"{{ \"{first.Name}\": {first.Default} }}"),
             Required: false
         );

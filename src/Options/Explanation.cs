@@ -28,27 +28,27 @@ public sealed record Explanation(
 {
     private static readonly (string Text, string[] Names)[] Fits =
     [
-        ("election_min_ms is 3 times beat_ms or more", ["election_min_ms", "beat_ms"]),
-        ("election_max_ms is a fifth more than election_min_ms, or more", ["election_min_ms", "election_max_ms"]),
-        ("seat_delay_ms is a fifth of election_min_ms at most", ["seat_delay_ms", "election_min_ms"]),
-        ("link_ack_ms is heartbeat_ms at most", ["link_ack_ms", "heartbeat_ms"]),
-        ("link_ack_ms plus twice beat_ms is election_min_ms at most", ["link_ack_ms", "beat_ms", "election_min_ms"]),
-        ("probe_ms is heartbeat_ms at most", ["probe_ms", "heartbeat_ms"]),
+        ("election_min_ms >= 3 * beat_ms", ["election_min_ms", "beat_ms"]),
+        ("election_max_ms >= 1.2 * election_min_ms", ["election_min_ms", "election_max_ms"]),
+        ("seat_delay_ms <= election_min_ms / 5", ["seat_delay_ms", "election_min_ms"]),
+        ("link_ack_ms <= heartbeat_ms", ["link_ack_ms", "heartbeat_ms"]),
+        ("link_ack_ms + 2 * beat_ms <= election_min_ms", ["link_ack_ms", "beat_ms", "election_min_ms"]),
+        ("probe_ms <= heartbeat_ms", ["probe_ms", "heartbeat_ms"]),
         (
-            "the silence time, heartbeat_ms times heartbeats_missed plus probe_ms, is over election_max_ms",
+            "heartbeat_ms * heartbeats_missed + probe_ms > election_max_ms",
             ["heartbeat_ms", "heartbeats_missed", "probe_ms", "election_max_ms"]
         ),
-        ("deliver_ms is resend_ms or more", ["deliver_ms", "resend_ms"]),
+        ("deliver_ms >= resend_ms", ["deliver_ms", "resend_ms"]),
         (
-            "a window (panic_ms, kernel_reboot_ms) is 1500 ms (the margin of a stock kernel) plus election_max_ms plus twice resend_ms, or more",
+            "panic_ms, kernel_reboot_ms >= 1500 (a stock kernel's margin) + election_max_ms + 2 * resend_ms",
             ["panic_ms", "kernel_reboot_ms", "election_max_ms", "resend_ms"]
         ),
         (
-            "a window is 1500 ms plus the silence time plus twice beat_ms, or more",
+            "panic_ms, kernel_reboot_ms >= 1500 + heartbeat_ms * heartbeats_missed + probe_ms + 2 * beat_ms",
             ["panic_ms", "kernel_reboot_ms", "heartbeat_ms", "heartbeats_missed", "probe_ms", "beat_ms"]
         ),
         (
-            "deadline_ms of a required handler is 150 ms below the shortest window of its events, or less",
+            "a required handler's deadline_ms <= the shortest window of its events - 150",
             ["handlers", "panic_ms", "kernel_reboot_ms"]
         ),
     ];
@@ -60,7 +60,7 @@ public sealed record Explanation(
             TimingProfile.Member,
             $"the map: {ClusterOption.Timing}",
             true,
-            "rhythms that fit each other, under one name; what is written beside it goes before it",
+            "a preset of timing options; individual options override it",
             "",
             TimingProfile.Default.Name,
             TimingProfile.Expected,
@@ -79,7 +79,7 @@ public sealed record Explanation(
             "none: no URMA is planned",
             $"a whole number, {JettyId.Min} to {JettyId.Max}",
             [],
-            ["a peer's jetty is addressed by the own id: with different ones no link is built"]
+            ["nodes with different jetty ids have no URMA link"]
         ),
         .. NodeOption.All.Select(Of),
     ];
@@ -142,9 +142,9 @@ public sealed record Explanation(
             ),
             RelationsOf(name),
             [
-                "under 1000: a stock kernel never says that it dies",
-                "under 2000: no ack is ever seen by a stock kernel",
-                "larger: a kernel that nobody answers blocks for that long",
+                "under 1000: a stock kernel sends no report",
+                "under 2000: a stock kernel never sees the ack",
+                "larger: without an ack, the kernel blocks for this long",
             ]
         );
 

@@ -46,7 +46,7 @@ public sealed class NodeFileReader
         new("silence", "true or false", "true", Required: false),
     ];
 
-    private static readonly JsonMemberForm TextItem = new("member", "a text that is not empty", "\"...\"");
+    private static readonly JsonMemberForm TextItem = new("member", "a non-empty string", "\"...\"");
 
     private readonly ProblemList problems;
 
@@ -193,7 +193,8 @@ public sealed class NodeFileReader
     }
 
     private Said<string>? ReadName(JsonMembers file, JsonMemberForm form) =>
-        file.GetLabel(form) is { } name && file.Get<JsonTree.Text>(form) is { } text
+        file.Get<JsonTree.Text>(form) is { } text
+        && (HostName.Validate(text.Value) is null ? HostName.Normalize(text.Value) : file.GetLabel(form)) is { } name
             ? new Said<string>(name, problems.At(text.Offset))
             : null;
 
@@ -206,7 +207,12 @@ public sealed class NodeFileReader
     {
         if (text.Value.Contains('\0', StringComparison.Ordinal))
         {
-            Refuse(text.Offset, $"{what} {text.Shown} has a NUL in it", "a text without one", $"write {example}");
+            Refuse(
+                text.Offset,
+                $"{what} {text.Shown} has a NUL in it",
+                "a string without NUL characters",
+                $"write {example}"
+            );
             return null;
         }
 
@@ -248,9 +254,9 @@ public sealed class NodeFileReader
         [
             .. (list?.Items ?? [])
                 .TakeWhile(_ => !problems.IsFull)
-                .Select(item => owner.As<JsonTree.Text>(item, $"a member of {name}", TextItem))
+                .Select(item => owner.As<JsonTree.Text>(item, $"an item of {name}", TextItem))
                 .OfType<JsonTree.Text>()
-                .Select(text => Said(text, $"a member of {name}", example))
+                .Select(text => Said(text, $"an item of {name}", example))
                 .OfType<Said<string>>(),
         ];
 
@@ -292,7 +298,7 @@ public sealed class NodeFileReader
         var settings = new List<ListenSetting>();
         foreach (var item in file.Get<JsonTree.Array>(Form("listen"))?.Items ?? [])
         {
-            if (file.As<JsonTree.Object>(item, "a member of listen", Form("listen")) is not { } tree)
+            if (file.As<JsonTree.Object>(item, "an item of listen", Form("listen")) is not { } tree)
             {
                 continue;
             }
@@ -333,7 +339,7 @@ public sealed class NodeFileReader
         foreach (var item in file.Get<JsonTree.Array>(Form("handlers"))?.Items ?? [])
         {
             if (
-                file.As<JsonTree.Object>(item, "a member of handlers", Form("handlers")) is { } tree
+                file.As<JsonTree.Object>(item, "an item of handlers", Form("handlers")) is { } tree
                 && ReadHandler(tree) is { } handler
             )
             {
@@ -404,7 +410,7 @@ public sealed class NodeFileReader
                 name.At.Offset,
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{what} {Spelling.Shown($"{name.Value}")} is there twice, first on {taken[name.Value].SeenFrom(name.At)}"
+                    $"{what} {Spelling.Shown($"{name.Value}")} appears twice, first on {taken[name.Value].SeenFrom(name.At)}"
                 ),
                 "each once",
                 "remove one of the two"

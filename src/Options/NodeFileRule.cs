@@ -25,7 +25,7 @@ public static class NodeFileRule
                 TopologyProblemCode.Option,
                 $"node {Spelling.Shown(said.Value)} is not in {mapPath}",
                 $"one of {string.Join(", ", map.Nodes.Select(known => known.Name))}",
-                guess is null ? "name a node of the map" : $"did you mean \"{guess}\"?"
+                guess is null ? "use a node name from the topology" : $"did you mean \"{guess}\"?"
             );
         }
 
@@ -34,8 +34,8 @@ public static class NodeFileRule
             problems.Add(
                 listen.Die.At,
                 TopologyProblemCode.Option,
-                $"listen: die {listen.Die.Value}, and nodes of {mapPath} have {map.DieCount}",
-                "a DIE that the map has",
+                $"listen names die {listen.Die.Value}, but the nodes in {mapPath} have only die 0",
+                "a DIE from the topology",
                 "remove it"
             );
         }
@@ -53,9 +53,9 @@ public static class NodeFileRule
                         $"handler {Spelling.Shown(handler.Name.Value)}: deadline_ms is {handler.DeadlineMs.Value}, and the shortest window of its events is {window} ms"
                     ),
                     FormattableString.Invariant(
-                        $"{window - MarginMs} ms at most: an answer leaves {MarginMs} ms before the window ends"
+                        $"{window - MarginMs} ms at most: the ack is sent {MarginMs} ms before the window ends"
                     ),
-                    "shorten it, or lengthen the window in the map"
+                    "shorten it, or raise timeouts in the topology"
                 );
             }
         }

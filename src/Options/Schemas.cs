@@ -11,6 +11,7 @@ public static class Schemas
 {
     private const string Draft = "https://json-schema.org/draft/2020-12/schema";
     private const string Label = "^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$";
+    private const string Host = "^[A-Za-z0-9][A-Za-z0-9.-]{0,253}$";
     private const string Site = "^[A-Za-z0-9._:/-]{1,63}$";
 
     // An eid of zeros means "not set".
@@ -20,14 +21,14 @@ public static class Schemas
     public static string Topology() =>
         Text(
             File(
-                "A ClusterRas topology file: the map of a cluster, the same on every node",
+                "ClusterRas topology; the same on every node",
                 ["version", "cluster", "nodes"],
                 ("version", new JsonObject { ["const"] = Fabric.Topology.FormatVersion }),
                 ("cluster", TextOf("the cluster's name", Label)),
                 (
                     "control",
                     ListOf(
-                        "the nodes that vote first: 1, 3 or 5; without it the first ones by id",
+                        "the 1, 3 or 5 initial voters. Default: the lowest ids",
                         TextOf("a node's name", Label),
                         1,
                         5
@@ -35,12 +36,12 @@ public static class Schemas
                 ),
                 (
                     "jetty",
-                    Number("the client_jetty_id of all nodes; without it no URMA is planned", JettyId.Min, JettyId.Max)
+                    Number("the client_jetty_id of all nodes; omit it if URMA is not used", JettyId.Min, JettyId.Max)
                 ),
                 ("timeouts", Timeouts()),
-                (ClusterOption.Timing, Options(ClusterOption.Timing, "rhythms; all nodes have them alike")),
-                (ClusterOption.Limits, Options(ClusterOption.Limits, "limits; all nodes have them alike")),
-                ("gaps", ListOf("pairs that are not to be linked over URMA on one DIE", Gap(), 0, null)),
+                (ClusterOption.Timing, Options(ClusterOption.Timing, "cluster-wide intervals and timeouts")),
+                (ClusterOption.Limits, Options(ClusterOption.Limits, "cluster-wide size limits")),
+                ("gaps", ListOf("node pairs without a URMA link on one DIE", Gap(), 0, null)),
                 (
                     "nodes",
                     ListOf(
@@ -57,7 +58,7 @@ public static class Schemas
     public static string OfNode() =>
         Text(
             File(
-                "Options of one ClusterRas rasd; what its command line says wins",
+                "ClusterRas node configuration; rasd's flags override it",
                 ["version"],
                 [
                     ("version", new JsonObject { ["const"] = NodeFile.FormatVersion }),
@@ -70,7 +71,7 @@ public static class Schemas
     public static string OfNotifications() =>
         Text(
             File(
-                "Channels by which ClusterRas tells people of incidents; the same file on every node that can be master",
+                "ClusterRas notification channels; the same file on every node that can be master",
                 ["version", "channels"],
                 ("version", new JsonObject { ["const"] = NotificationFile.FormatVersion }),
                 ("channels", ListOf("the channels", Channel(), 0, null))
@@ -79,17 +80,22 @@ public static class Schemas
 
     private static JsonObject Channel()
     {
-        var end = Flag("true: also told when an incident is over");
+        var end = Flag("also notify when an incident closes");
         end["default"] = true;
         var channel = ObjectOf(
             "a webhook, or a program on the master's machine",
             ["name"],
-            ("name", TextOf("unique", Label)),
+            ("name", TextOf("a unique name: a lower-case DNS label", Label)),
             (
                 "events",
-                ListOf("kinds of incidents; without it all but link", WordOf([.. NotificationFile.EventWords]), 1, null)
+                ListOf(
+                    "incident kinds to notify. Default: all except link",
+                    WordOf([.. NotificationFile.EventWords]),
+                    1,
+                    null
+                )
             ),
-            ("webhook", TextOf("an http or https address that is told by POST, at least once", "^https?://.")),
+            ("webhook", TextOf("an HTTP or HTTPS URL to POST to; delivery is at least once", "^https?://.")),
             ("format", WordOf([.. NotificationFile.Formats])),
             ("token_file", TextOf("a file with a bearer token for the webhook", ".")),
             (
@@ -97,8 +103,11 @@ public static class Schemas
                 ListOf("the program's path and its arguments, started at most once; no shell", TextOf("", "."), 1, null)
             ),
             ("end", end),
-            ("timeout_ms", Number("how long one try may take", 1, NotificationFile.MsMax)),
-            ("give_up_ms", Number("since a webhook's first try no other is begun", 1, NotificationFile.MsMax))
+            ("timeout_ms", Number("the timeout of one attempt", 1, NotificationFile.MsMax)),
+            (
+                "give_up_ms",
+                Number("stop retrying a webhook this long after the first attempt", 1, NotificationFile.MsMax)
+            )
         );
         channel["oneOf"] = new JsonArray(
             new JsonObject { ["required"] = new JsonArray("webhook") },
@@ -111,7 +120,7 @@ public static class Schemas
     {
         var form = option.Kind switch
         {
-            NodeOptionKind.Name => TextOf("", Label),
+            NodeOptionKind.Name => TextOf("", Host),
             NodeOptionKind.Paths => ListOf("", TextOf("", "."), 0, null),
             NodeOptionKind.Set => ListOf("", WordOf([.. option.Choices, "all"]), 0, null),
             NodeOptionKind.Preference => ListOf("", WordOf([.. option.Choices]), 1, option.Choices.Length),
@@ -126,10 +135,10 @@ public static class Schemas
 
     private static JsonObject Timeouts() =>
         ObjectOf(
-            "how long a dying kernel waits for its ack",
+            "how long a kernel waits for its ack, in ms",
             [],
-            ("panic_ms", Number("after a panic; without it the drivers' 35000", 0, Fabric.Limits.WindowMsMax)),
-            ("kernel_reboot_ms", Number("before a reboot; without it the drivers' 35000", 0, Fabric.Limits.WindowMsMax))
+            ("panic_ms", Number("after a panic. Default: 35000", 0, Fabric.Limits.WindowMsMax)),
+            ("kernel_reboot_ms", Number("before a reboot. Default: 35000", 0, Fabric.Limits.WindowMsMax))
         );
 
     private static JsonObject Options(string member, string what) =>
@@ -157,7 +166,7 @@ public static class Schemas
                 TimingProfile.Member,
                 new JsonObject
                 {
-                    ["description"] = "rhythms that fit each other; what is written beside it goes before it",
+                    ["description"] = "a preset of timing options; individual options override it",
                     ["enum"] = new JsonArray([.. TimingProfile.All.Select(one => (JsonNode)one.Name)]),
                     ["default"] = TimingProfile.Default.Name,
                 }
@@ -167,9 +176,9 @@ public static class Schemas
 
     private static JsonObject Gap() =>
         ObjectOf(
-            "a pair that is not to be linked",
+            "a node pair without a URMA link",
             ["die", "between"],
-            ("die", Number("on which DIE", 0, Fabric.Limits.DieCountMax - 1)),
+            ("die", Number("the DIE number", 0, Fabric.Limits.DieCountMax - 1)),
             ("between", ListOf("two nodes", TextOf("a node's name", Label), 2, 2))
         );
 
@@ -188,8 +197,15 @@ public static class Schemas
         ObjectOf(
             "a node",
             ["name"],
-            ("id", Number("unique; below the limit of the check", 0, Fabric.Limits.NodeCountMax - 1)),
-            ("name", TextOf("unique", Label)),
+            (
+                "id",
+                Number(
+                    "a unique, permanent id. Default, if no node has one: the position in the list",
+                    0,
+                    Fabric.Limits.NodeCountMax - 1
+                )
+            ),
+            ("name", TextOf("a unique name: a lower-case DNS label", Label)),
             (
                 "addresses",
                 ListOf(
@@ -199,13 +215,13 @@ public static class Schemas
                     Fabric.Limits.DieCountMax
                 )
             ),
-            ("cna", Number("unique; without it the node has no UVB", 0, (int)Cna.Max)),
-            ("rack", TextOf("where it stands", Site)),
+            ("cna", Number("the node's unique UVB address; omit it if UVB is not used", 0, (int)Cna.Max)),
+            ("rack", TextOf("the node's rack; used to check that voters are spread", Site)),
             ("timeouts", Timeouts()),
             (
                 "dies",
                 ListOf(
-                    "die0 first; as many on every node",
+                    "the node's DIEs, die0 first; the same number on every node",
                     Requiring(Die(), "anyOf", ["eid"], ["grpc"]),
                     1,
                     Fabric.Limits.DieCountMax
@@ -217,16 +233,19 @@ public static class Schemas
         ObjectOf(
             "a DIE",
             [],
-            ("eid", TextOf("its address: 8 groups of 4 hex digits, unique", EidText)),
-            ("grpc", TextOf("host:port where its gRPC listens; without it the eid itself, port 7400", ".:[0-9]{1,5}$")),
-            ("switch", TextOf("what it is plugged into", Site))
+            ("eid", TextOf("the DIE's unique UnifiedBus address: 8 groups of 4 hex digits", EidText)),
+            ("grpc", TextOf("the gRPC host:port. Default: the eid, port 7400", ".:[0-9]{1,5}$")),
+            ("switch", TextOf("the DIE's switch; used to check that rails are independent", Site))
         );
 
     private static JsonObject Listen() =>
         ObjectOf(
-            "where a DIE listens",
+            "a local address to listen on instead of the topology's",
             ["die", "address"],
-            ("die", Number("which DIE", 0, Fabric.Limits.DieCountMax - 1)),
+            (
+                "die",
+                Number("the DIE number, or the position in the node's addresses", 0, Fabric.Limits.DieCountMax - 1)
+            ),
             ("address", TextOf("host:port", ".:[0-9]{1,5}$"))
         );
 
@@ -234,12 +253,12 @@ public static class Schemas
         ObjectOf(
             "a program that is started for each incident",
             ["name", "events", "deadline_ms", "command"],
-            ("name", TextOf("unique", Label)),
-            ("events", ListOf("kinds that it is started for", WordOf([.. NodeOption.EventWords]), 1, null)),
-            ("deadline_ms", Number("how long it may take", 1, NodeOption.DeadlineMsMax)),
-            ("required", Flag("true: the ack waits for it")),
-            ("idempotent", Flag("true: it may be started again for one incident")),
-            ("silence", Flag("true: it is started only when the victim is silent")),
+            ("name", TextOf("a unique name: a lower-case DNS label", Label)),
+            ("events", ListOf("event kinds to handle", WordOf([.. NodeOption.EventWords]), 1, null)),
+            ("deadline_ms", Number("the time after which it is killed", 1, NodeOption.DeadlineMsMax)),
+            ("required", Flag("delay the ack until it finishes")),
+            ("idempotent", Flag("allow it to run again for the same incident")),
+            ("silence", Flag("run it only once the node has stopped responding")),
             ("command", ListOf("the program's path and its arguments; no shell", TextOf("", "."), 1, null))
         );
 
@@ -248,7 +267,7 @@ public static class Schemas
         var form = ObjectOf(
             "",
             required,
-            [("$schema", TextOf("where this schema is; for editors only", "")), .. members]
+            [("$schema", TextOf("the path or URL of this schema; used only by editors", "")), .. members]
         );
         form.Remove("description");
         var file = new JsonObject { ["$schema"] = Draft, ["title"] = title };

@@ -54,7 +54,7 @@ public sealed class ApplyTests : IAsyncLifetime
 
         run.ExitCode.ShouldBe(0);
         run.Out.ShouldEndWith(
-            $"\nNothing was changed. To apply just this:\nrasctl topology apply {Next} --onto 8ce1ed40f363\n"
+            $"\nNothing was changed. To apply exactly these changes:\nrasctl topology apply {Next} --onto 8ce1ed40f363\n"
         );
         node.Requests.ShouldBeEmpty();
     }
@@ -65,7 +65,7 @@ public sealed class ApplyTests : IAsyncLifetime
         var run = await AskAsync("apply", Lab);
 
         run.ExitCode.ShouldBe(0);
-        run.Out.ShouldEndWith("\nversion 3 is in force already; nothing was changed\n");
+        run.Out.ShouldEndWith("\nversion 3 is already active; nothing was changed\n");
         node.Requests.ShouldBeEmpty();
     }
 
@@ -80,7 +80,7 @@ public sealed class ApplyTests : IAsyncLifetime
                 "",
                 """
                 rasctl: the cluster has version 3, 8ce1ed40f363, not 0123456789ab; nothing was changed.
-                  look what it would change now: rasctl topology apply FILE --dry-run
+                  review the changes again: rasctl topology apply FILE --dry-run
 
                 """
             )
@@ -105,7 +105,7 @@ public sealed class ApplyTests : IAsyncLifetime
         run.Error.ShouldBe(
             """
             rasctl: n01 at ADDR says: the control group is just being changed; try again in a second
-              which map is in force: rasctl status; who asked for it: rasctl audit
+              see rasctl status for the active topology and rasctl audit for its changes
 
             """
         );
@@ -130,7 +130,7 @@ public sealed class ApplyTests : IAsyncLifetime
         var run = await AskAsync("apply", Next, "--onto", given);
 
         run.ExitCode.ShouldBe(2);
-        run.Error.ShouldStartWith($"rasctl: --onto takes 8 to 64 hex digits of a map's digest, not \"{given}\".");
+        run.Error.ShouldStartWith($"rasctl: --onto takes 8 to 64 hex digits of a topology digest, not \"{given}\".");
     }
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed class ConfigTests : IDisposable
         run.Out.ShouldContain(
             "rasd.json:1:29: error: topology \"map.json\": 1 error, the first: node \"n03\" die1: eid "
         );
-        run.Out.ShouldContain($"see all of it: rasctl topology check {Path.Combine(folder, "map.json")}");
+        run.Out.ShouldContain($"for details run: rasctl topology check {Path.Combine(folder, "map.json")}");
     }
 
     [Fact]
@@ -27,7 +27,7 @@ public sealed class ConfigTests : IDisposable
         var run = await Run.OfAsync("config", "check", Write("rasd.json", Naming("map")));
 
         run.ExitCode.ShouldBe(2);
-        run.Out.ShouldContain("the file cannot be read: it is a folder");
+        run.Out.ShouldContain("the file cannot be read: it is a directory");
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class ConfigTests : IDisposable
         var run = await Run.OfAsync("config", "check", Write("rasd.json", Naming("/nowhere/map.json")));
 
         run.ExitCode.ShouldBe(0);
-        run.Out.ShouldContain("held against no map: /nowhere/map.json is not here");
+        run.Out.ShouldContain("not checked against a topology: /nowhere/map.json not found");
     }
 
     [Fact]
@@ -67,7 +67,38 @@ public sealed class ConfigTests : IDisposable
         await written;
 
         run.ExitCode.ShouldBe(0);
-        run.Out.ShouldContain(": clean (the map lab");
+        run.Out.ShouldContain(": clean (topology lab");
+    }
+
+    [Theory]
+    [InlineData("localhost", "'data': 'd', 'node': 'N1.lab.'", 0, null)]
+    [InlineData("localhost", "'node': 'n1'", 1, "data is not set")]
+    [InlineData("localhost", "'dta': 'd'", 1, "did you mean")]
+    [InlineData("10.0.0.1", "'data': 'd'", 1, "without TLS")]
+    [InlineData("10.0.0.1", "'data': 'd', 'insecure': true", 0, null)]
+    [InlineData("10.0.0.1", "'data': 'd', 'listen': [{ 'die': 0, 'address': '127.0.0.1:1' }]", 0, null)]
+    [InlineData("fe80::1", "'data': 'd'", 1, "link-local")]
+    [InlineData("n1.lab", "'data': 'd', 'insecure': true", 0, "resolves to the node itself")]
+    [InlineData("::1", "'data': 'd', 'wires': ['urma', 'grpc']", 1, "no jetty")]
+    [InlineData("::1", "'data': 'd', 'wires': ['uvb', 'grpc']", 1, "n1 has no CNA")]
+    [InlineData("::1", "'data': 'd', 'cluster_key': 'k'", 0, "not found on this machine")]
+    [InlineData("::1", "'data': 'd', 'notifications': 'channels.json'", 1, "channels.json:1:1: error")]
+    public async Task Check_PredictsWhetherRasdStarts(string address, string members, int exitCode, string? cause)
+    {
+        Write("channels.json", """{ "channels": [] }""");
+        Write(
+            "t.json",
+            $$"""{ "version": 1, "cluster": "c", "nodes": [{ "name": "n1", "addresses": ["{{address}}"] }] }"""
+        );
+        var run = await Run.OfAsync(
+            "config",
+            "check",
+            Write("rasd.json", $"{{ 'version': 1, 'topology': 't.json', {members} }}".Replace('\'', '"'))
+        );
+
+        run.ExitCode.ShouldBe(exitCode, run.Out);
+        run.Out.Split("why: ").Length.ShouldBe(cause is null ? 1 : 2, run.Out);
+        run.Out.ShouldContain(cause ?? ": clean (");
     }
 
     private static string Naming(string map) =>

@@ -105,9 +105,9 @@ public sealed class ProbeTests
         told.ExitCode.ShouldBe(1);
         told.Out.ShouldContain("another: aaaaaaaaaaaa");
         told.Out.ShouldContain(
-            "from this file to the map of n02:\nWHO  WHAT     BEFORE  AFTER\nall  cluster  demo    lab\n"
+            "differences from this file on n02:\nWHO  WHAT     BEFORE  AFTER\nall  cluster  demo    lab\n"
         );
-        silent.Out.ShouldContain("n02 will not say which map");
+        silent.Out.ShouldContain("n02 did not return a readable topology");
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using ClusterRas.Fabric;
+using ClusterRas.Options;
 
 namespace ClusterRas.Ctl.Tests;
 
@@ -8,8 +9,6 @@ namespace ClusterRas.Ctl.Tests;
 public sealed partial class TopologyPageTests : IDisposable
 {
     private const string PageName = "topology.md";
-    private const string RulesStart = "<!-- rules -->\n";
-    private const string RulesEnd = "<!-- end of rules -->";
 
     private readonly string folder = Directory.CreateTempSubdirectory("maps").FullName;
 
@@ -27,8 +26,8 @@ public sealed partial class TopologyPageTests : IDisposable
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
     [Theory]
-    [InlineData(PageName, 15)]
-    [InlineData("config.md", 5)]
+    [InlineData(PageName, 2)]
+    [InlineData("config.md", 1)]
     [InlineData("sysSentry.md", 1)]
     public async Task Commands_OnThePage_SayWhatThePageShows(string name, int least)
     {
@@ -61,18 +60,73 @@ public sealed partial class TopologyPageTests : IDisposable
     }
 
     [Fact]
-    public void Rules_OnThePage_AreAllRules()
+    public async Task SampleCommands_PrintTheirGoldenOutput()
     {
-        var page = ReadPage(PageName);
-        var table = new StringBuilder("| rule | is | why |\n|---|---|---|\n");
-        foreach (var rule in TopologyRule.All)
+        const string name = "topology-commands.txt";
+        var lines = ReadPage($"goldens/{name}").Split('\n').Where(line => line.StartsWith('$')).ToList();
+        var output = new StringBuilder();
+        foreach (var line in lines)
         {
-            table.Append(null, $"| `{rule.Name}` | {TopologyRule.WordOf(rule.Severity)} | {rule.Why} |\n");
+            output.Append(await RunAsync(line));
         }
 
-        var start = page.IndexOf(RulesStart, StringComparison.Ordinal) + RulesStart.Length;
-        var end = page.IndexOf(RulesEnd, StringComparison.Ordinal);
-        Compare(page[..start] + table + page[end..], page, PageName);
+        lines.Count.ShouldBeGreaterThanOrEqualTo(20);
+        output.ToString().ShouldBeGolden(name);
+    }
+
+    [Fact]
+    public void Rules_OnThePage_AreAllRules() =>
+        CompareTable(
+            "validation.md",
+            "rules",
+            ["Rule", "Severity", "Why it matters"],
+            TopologyRule.All.Select(rule => new[] { $"`{rule.Name}`", TopologyRule.WordOf(rule.Severity), rule.Why })
+        );
+
+    [Fact]
+    public void Options_OnThePage_AreAllOptions()
+    {
+        CompareTable(
+            "config.md",
+            "node options",
+            ["Member", "Flag", "Meaning", "Default"],
+            NodeOption.All.Select(option =>
+                new[]
+                {
+                    $"`{option.Name}`",
+                    string.Join(", ", option.Aliases.Prepend(option.CommandLine).Select(flag => $"`{flag}`")),
+                    option.What + (option.Choices.IsEmpty ? "" : $": {string.Join(", ", option.Choices)}"),
+                    option.Default,
+                }
+            )
+        );
+        CompareTable(
+            "config.md",
+            "cluster options",
+            ["Member", "Meaning", "Default", "Range"],
+            ClusterOption.All.Select(option =>
+                new[]
+                {
+                    $"`{option.Member}.{option.Name}`",
+                    option.What,
+                    $"{option.Default}",
+                    $"{option.Min} to {option.Max}",
+                }
+            )
+        );
+    }
+
+    private static void CompareTable(string name, string marker, string[] headings, IEnumerable<string[]> rows)
+    {
+        var page = ReadPage(name);
+        var start = page.IndexOf('\n', page.IndexOf($"<!-- {marker}", StringComparison.Ordinal)) + 1;
+        var end = page.IndexOf($"<!-- end of {marker}", StringComparison.Ordinal);
+        var lines = rows.Prepend([.. headings.Select(_ => "---")])
+            .Prepend(headings)
+            .Select(cells =>
+                $"| {string.Join(" | ", cells.Select(cell => cell.Replace("|", "\\|", StringComparison.Ordinal)))} |\n"
+            );
+        Compare(page[..start] + string.Concat(lines) + page[end..], page, name);
     }
 
     private async Task<string> RunAsync(string line)
@@ -101,7 +155,7 @@ public sealed partial class TopologyPageTests : IDisposable
             return;
         }
 
-        fresh.ShouldBe(page, "CLUSTERRAS_REWRITE_GOLDENS=1 writes the page anew");
+        fresh.ShouldBe(page, "regenerate with: CLUSTERRAS_REWRITE_GOLDENS=1 ./x test ctl options");
     }
 
     [GeneratedRegex(@"^```\n(\$ rasctl (?:topology (?!probe)|config )[\s\S]*?)^```\n", RegexOptions.Multiline)]

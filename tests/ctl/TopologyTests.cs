@@ -70,10 +70,10 @@ public sealed class TopologyTests : IDisposable
 
         refused.ExitCode.ShouldBe(1);
         refused.Out.ShouldContain(
-            "nodes has 32 nodes; expected 1 to 16; remove nodes, or allow more (32 at most) [node-count]"
+            "the topology has 32 nodes; expected 1 to 16; remove nodes, or raise --limit (32 at most) [node-count]"
         );
         taken.ExitCode.ShouldBe(0);
-        taken.Out.ShouldContain("note: nodes has 32 nodes");
+        taken.Out.ShouldContain("note: the topology has 32 nodes");
         taken.Out.ShouldContain("16-node edition");
         (await Run.OfAsync("topology", "check", file, "--limit", "33")).ShouldBe(
             new Run(2, "", "rasctl: --limit takes 1 to 32, not \"33\".\n  try: rasctl topology check --help\n")
@@ -128,15 +128,15 @@ public sealed class TopologyTests : IDisposable
         run.ExitCode.ShouldBe(1);
         run.Out.ShouldBe("");
         run.Error.ShouldContain("[one-way]");
-        run.Error.ShouldEndWith("rasctl: no map was written.\n");
+        run.Error.ShouldEndWith("rasctl: no topology was written.\n");
         File.Exists(map).ShouldBeFalse();
     }
 
     [Theory]
     [InlineData("", "the file cannot be read: its name is empty")]
-    [InlineData("/", "the file cannot be read: it is a folder")]
+    [InlineData("/", "the file cannot be read: it is a directory")]
     [InlineData("/dev/zero", "the file cannot be read: it has more than 1048576 bytes")]
-    [InlineData("-", "name standard input /dev/stdin")]
+    [InlineData("-", "use /dev/stdin for standard input")]
     [InlineData("empty.json", "the file is empty; expected JSON")]
     [InlineData("two\nlines.json", "two\\u000alines.json:1:1: ")]
     public async Task Check_OfWhatIsNoFile_SaysWhatItIs(string file, string says)
@@ -156,7 +156,7 @@ public sealed class TopologyTests : IDisposable
         var run = await Run.OfAsync("topology", "plan", Sample("inventory.txt"), "-o", path);
 
         run.ExitCode.ShouldBe(2);
-        run.Error.ShouldBe($"rasctl: {path} cannot be written: there is no folder {Path.GetDirectoryName(path)}\n");
+        run.Error.ShouldBe($"rasctl: {path} cannot be written: there is no directory {Path.GetDirectoryName(path)}\n");
         (await Run.OfAsync("topology", "plan", Sample("inventory.txt"), "-o", folder)).ExitCode.ShouldBe(2);
         (await Run.OfAsync("topology", "plan", Sample("inventory.txt"), "-o", "")).ExitCode.ShouldBe(2);
     }
@@ -222,11 +222,11 @@ public sealed class TopologyTests : IDisposable
     [InlineData("topology import", "give either FILE..., or --root DIR, or the values of one node")]
     [InlineData("topology import x.sh --root .", "give either FILE..., or --root DIR, or the values of one node")]
     [InlineData("topology import nowhere.sh", "the file cannot be read")]
-    [InlineData("topology import --root /nowhere", "the folder cannot be read")]
+    [InlineData("topology import --root /nowhere", "the directory cannot be read")]
     [InlineData("topology import --server-cna 1,2", "separate CNAs by semicolons (;)")]
     [InlineData("topology plan nowhere.txt", "the file cannot be read")]
-    [InlineData("topology show nowhere.json", "the map is wrong:")]
-    [InlineData("topology diff nowhere.json nowhere.json", "the map is wrong:")]
+    [InlineData("topology show nowhere.json", "the topology is invalid:")]
+    [InlineData("topology diff nowhere.json nowhere.json", "the topology is invalid:")]
     public async Task CommandLine_ThatLeadsNowhere_SaysWhat(string line, string says)
     {
         var run = await Run.OfAsync(line.Split(' '));
@@ -411,7 +411,7 @@ public sealed class TopologyTests : IDisposable
         var run = await Run.OfAsync("topology", "diff", Sample("lab.json"), Sample("lab.json"));
 
         run.ExitCode.ShouldBe(0);
-        run.Out.ShouldContain("the maps say the same");
+        run.Out.ShouldContain("the topologies are identical");
     }
 
     [Fact]

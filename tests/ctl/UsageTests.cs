@@ -54,7 +54,7 @@ public sealed class UsageTests
         var run = await Run.OfAsync("status", "--topology", map.Path);
 
         run.ExitCode.ShouldBe(2);
-        run.Error.ShouldStartWith("rasctl: the map is wrong:\n");
+        run.Error.ShouldStartWith("rasctl: the topology is invalid:\n");
         run.Error.Split('\n').Count(line => line.StartsWith($"  {map.Path}:1:", StringComparison.Ordinal)).ShouldBe(3);
     }
 

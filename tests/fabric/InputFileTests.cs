@@ -8,8 +8,8 @@ public sealed class InputFileTests : IDisposable
 
     [Theory]
     [InlineData("", "its name is empty")]
-    [InlineData("a\0b", "its name has a NUL in it")]
-    [InlineData("/", "it is a folder")]
+    [InlineData("a\0b", "the path contains a NUL character")]
+    [InlineData("/", "it is a directory")]
     [InlineData("/nowhere/map.json", "there is no such file")]
     [InlineData("/dev/zero", "it has more than 1048576 bytes")]
     public void File_ThatIsNone_IsRefusedWithTheReason(string path, string reason)

@@ -114,44 +114,41 @@ public class TopologyFileTests
                     + "write 1, or use the release of ClusterRas that wrote the file",
                 "t.json:2:28: file: cluster \"Demo\" is not a DNS label; "
                     + "expected a DNS label: 1 to 63 of a-z, 0-9 and \"-\", no \"-\" at either end; write \"demo\"",
-                "t.json:3:14: control has 4 members; expected 1, 3 or 5 names of nodes of this file; "
-                    + "name 1, 3 or 5 nodes",
-                "t.json:3:28: control names node \"n01\" twice; expected 1, 3 or 5 names of nodes of this file; "
-                    + "name another node",
+                "t.json:3:14: control has 4 members; expected 1, 3 or 5 node names; " + "name 1, 3 or 5 nodes",
+                "t.json:3:28: control names node \"n01\" twice; expected 1, 3 or 5 node names; " + "name another node",
                 "t.json:4:3: file: unknown member \"nodez\"; expected only version, cluster, control, jetty, timeouts, timing, limits, gaps, nodes; "
                     + "did you mean \"nodes\"?",
-                "t.json:6:38: node \"n01\": cna 16777215 (0xffffff) means \"everyone\" to the driver when it sends; "
-                    + "expected a whole number, 0 to 16777214, or no cna where the node has no UVB; "
+                "t.json:6:38: node \"n01\": cna 16777215 (0xffffff) is the broadcast address; "
+                    + "expected a whole number, 0 to 16777214 (omit it without UVB); "
                     + "write the node's CNA, or remove the member",
                 "t.json:7:18: node \"n01\" die0: eid \"fd00::3\" is not in full form (7 characters, not 39); "
                     + "expected 8 groups of 4 hex digits, e.g. fd00:0000:0000:0000:0000:0000:0000:0001; "
                     + "write fd00:0000:0000:0000:0000:0000:0000:0003",
                 "t.json:7:37: node \"n01\" die0: grpc \"127.1.0.1\" has no port; "
                     + "expected host:port, e.g. n01.example:7400, 10.0.0.1:7400 or [fd00::1]:7400; "
-                    + "write where this DIE's gRPC listens, or remove it for [eid]:7400",
+                    + "write this DIE's gRPC address, or omit it to use [eid]:7400",
                 "t.json:9:13: the node with id 0: id 0 is already taken by node \"n01\" on line 6; "
-                    + "expected a value that nobody else has; change one of the two",
+                    + "expected a unique value; change one of the two",
                 "t.json:9:16: the node with id 0: unknown member \"naem\"; expected only id, name, addresses, cna, rack, timeouts, dies; "
                     + "did you mean \"name\"?",
-                "t.json:9:39: the node with id 0 has 1 DIE; expected 2, as most nodes of this file have; add its other DIE",
+                "t.json:9:39: the node with id 0 has 1 DIE; expected 2, as on most nodes; add its other DIE",
                 "t.json:9:50: the node with id 0 die0: eid is all zero, which means \"not set\"; "
                     + "expected 8 groups of 4 hex digits, e.g. fd00:0000:0000:0000:0000:0000:0000:0001; "
                     + "write the eid of this DIE",
-                "t.json:10:13: node \"n01\": id is 16; expected a whole number, 0 to 15; "
-                    + "write a number that no other node has",
+                "t.json:10:13: node \"n01\": id is 16; expected a whole number, 0 to 15; " + "write an unused id",
                 "t.json:10:25: node \"n01\": name \"n01\" is already taken by node \"n01\" on line 6; "
-                    + "expected a value that nobody else has; change one of the two",
+                    + "expected a unique value; change one of the two",
                 "t.json:10:39: node \"n01\": cna is \"7\"; "
-                    + "expected a whole number, 0 to 16777214, or no cna where the node has no UVB; "
+                    + "expected a whole number, 0 to 16777214 (omit it without UVB); "
                     + "write the node's CNA, or remove the member",
-                "t.json:10:44: node \"n01\": \"cna\" is there twice, first on line 10; expected each member once; "
+                "t.json:10:44: node \"n01\": \"cna\" appears twice, first on line 10; expected each member once; "
                     + "remove one of the two",
                 "t.json:11:19: node \"n01\" die0: grpc \"ä:1\" has a non-ASCII host name (use its xn-- form); "
                     + "expected host:port, e.g. n01.example:7400, 10.0.0.1:7400 or [fd00::1]:7400; "
-                    + "write where this DIE's gRPC listens, or remove it for [eid]:7400",
+                    + "write this DIE's gRPC address, or omit it to use [eid]:7400",
                 "t.json:11:33: node \"n01\" die0: eid fd00:0000:0000:0000:0000:0000:0000:0002 "
                     + "is already taken by node \"n01\" die1 on line 8; "
-                    + "expected a value that nobody else has; change one of the two",
+                    + "expected a unique value; change one of the two",
                 "t.json:11:78: node \"n01\" die1 is 5; expected an object with an eid; write { \"eid\": ... }",
             ]);
     }
@@ -215,7 +212,9 @@ public class TopologyFileTests
     [Fact]
     public void Nodes_SeventeenOfThem_AreRefusedUnlessAllowed() =>
         Refuse(File(Nodes(17)))
-            .ShouldBe(["t.json:1:46: nodes has 17 nodes; expected 1 to 16; remove nodes, or allow more (32 at most)"]);
+            .ShouldBe([
+                "t.json:1:46: the topology has 17 nodes; expected 1 to 16; remove nodes, or raise --limit (32 at most)",
+            ]);
 
     [Theory]
     [InlineData("{},")]

@@ -14,7 +14,7 @@ public class NodeFileTests
     {
         const string text = """
             {
-              "version": 2, "nod": "n01", "node": "N01",
+              "version": 2, "nod": "n01", "node": "n_1",
               "data": "", "devices": ["/d", 5, "/d"],
               "events": ["panic", "rebot"],
               "listen": [{ "die": 2, "address": "10.0.0.1:7400" }, { "die": 0, "address": "nowhere" }],
@@ -67,9 +67,9 @@ public class NodeFileTests
             .Select(problem => problem.ToString())
             .ShouldBe([
                 "rasd.json:1:25: error: node \"n10\" is not in map.json; expected one of n01, n02; did you mean \"n01\"? [option]",
-                "rasd.json:1:52: error: listen: die 1, and nodes of map.json have 1; expected a DIE that the map has; remove it [option]",
+                "rasd.json:1:52: error: listen names die 1, but the nodes in map.json have only die 0; expected a DIE from the topology; remove it [option]",
                 "rasd.json:2:79: warning: handler \"fence\": deadline_ms is 9851, and the shortest window of its events is 10000 ms; "
-                    + "expected 9850 ms at most: an answer leaves 150 ms before the window ends; shorten it, or lengthen the window in the map [handler-deadline]",
+                    + "expected 9850 ms at most: the ack is sent 150 ms before the window ends; shorten it, or raise timeouts in the topology [handler-deadline]",
             ]);
     }
 

@@ -65,6 +65,10 @@ public class SchemaTests
         problems.ShouldBeEmpty();
         NodeFileRule.Check(file, taken.Topology, "topology.json").ShouldBeEmpty();
 
+        var ordinary = Read("examples", "topology-ip.json");
+        SchemaValidator.FirstFault(MapSchema, Parsed(ordinary)).ShouldBeNull();
+        TopologyFile.Read(ordinary, "topology-ip.json").All.ShouldBeEmpty();
+
         var channels = Read("examples", "notifications.json");
         SchemaValidator.FirstFault(Parsed(Schemas.OfNotifications()), Parsed(channels)).ShouldBeNull();
         NotificationFileReader.Read(Encoding.UTF8.GetBytes(channels), "notifications.json").Problems.ShouldBeEmpty();

@@ -13,11 +13,9 @@ internal static class ConfigCheckCommand
 {
     public static Command Create(AskingOptions asking, Surroundings surroundings)
     {
-        var files = TopologyArguments.Files(
-            "Maps, files of nodes, which are held against the map, too, and files of channels"
-        );
+        var files = TopologyArguments.Files("Topology, node (rasd.json) and notification files");
         var limit = TopologyArguments.Limit();
-        var command = new Command("check", "Every mistake of the map and of nodes' files, and between the two.")
+        var command = new Command("check", "Validate configuration files and check them against each other.")
         {
             files,
             limit,

@@ -14,16 +14,10 @@ internal static class ConfigExplainCommand
     {
         var name = new Argument<string?>("NAME")
         {
-            Description = "An option, as a file or rasd's command line has it; without it: all of them",
+            Description = "An option or flag name. Default: list all options",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var command = new Command(
-            "explain",
-            "An option's unit, default and range, what it must fit, and what goes wrong."
-        )
-        {
-            name,
-        };
+        var command = new Command("explain", "Describe an option: its default, range and constraints.") { name };
         command.SetAction(parsed =>
         {
             IReadOnlyList<Explanation> found = parsed.GetValue(name) is { } one ? [Find(one)] : Explanation.All;
@@ -55,7 +49,7 @@ internal static class ConfigExplainCommand
         var guess = Spelling.Closest(name, Explanation.All.Select(one => one.Name));
         throw RefusedException.Usage(
             $"there is no option {Spelling.Shown(name)}; "
-                + (guess is null ? "rasctl config explain lists all" : $"did you mean \"{guess}\"?")
+                + (guess is null ? "list the options with rasctl config explain" : $"did you mean \"{guess}\"?")
         );
     }
 }

@@ -8,12 +8,9 @@ internal static class ConfigSchemaCommand
 {
     public static Command Create(Surroundings surroundings)
     {
-        var file = new Argument<string>("FILE")
-        {
-            Description = "topology (the map), rasd (the file of a node) or notifications (the file of channels)",
-        };
+        var file = new Argument<string>("FILE") { Description = "The file type" };
         file.AcceptOnlyFromAmong("topology", "rasd", "notifications");
-        var command = new Command("schema", "The JSON schema of one of the three files, for editors.") { file };
+        var command = new Command("schema", "Print the JSON schema of a configuration file.") { file };
         command.SetAction(parsed =>
         {
             surroundings.Out.Write(

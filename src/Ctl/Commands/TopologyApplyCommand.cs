@@ -18,20 +18,15 @@ internal static class TopologyApplyCommand
 
     public static Command Create(AskingOptions asking, Surroundings surroundings)
     {
-        var file = TopologyArguments.File("FILE", "The map that is to take the place of the cluster's");
+        var file = TopologyArguments.File("FILE", "The new topology file");
         var onto = new Option<string?>("--onto")
         {
-            Description = "Only if this is the digest of the cluster's map now, or its first digits",
+            Description = "Apply only if the active topology has this digest or digest prefix",
             HelpName = "DIGEST",
         };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Show what would change, and change nothing" };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Show the changes without applying them" };
         var signing = new Signing();
-        var command = new Command("apply", "Has the running cluster take over a map: all nodes or none, no restarts.")
-        {
-            file,
-            onto,
-            dryRun,
-        };
+        var command = new Command("apply", "Change the running cluster's topology atomically.") { file, onto, dryRun };
         signing.AddTo(command);
         command.SetAction(
             async (parsed, stop) =>
@@ -47,7 +42,7 @@ internal static class TopologyApplyCommand
                 {
                     throw RefusedException.No(
                         $"the cluster has version {version}, {Short(now)}, not {wanted}; nothing was changed.\n"
-                            + "  look what it would change now: rasctl topology apply FILE --dry-run"
+                            + "  review the changes again: rasctl topology apply FILE --dry-run"
                     );
                 }
 
@@ -76,7 +71,7 @@ internal static class TopologyApplyCommand
                     .CallAsync(
                         (client, options) => client.ApplyTopologyAsync(request, options),
                         CommitWithin,
-                        "which map is in force: rasctl status; who asked for it: rasctl audit",
+                        "see rasctl status for the active topology and rasctl audit for its changes",
                         stop
                     )
                     .ConfigureAwait(false);
@@ -112,7 +107,7 @@ internal static class TopologyApplyCommand
         return digits.Length is >= OntoDigitsMin and <= 64 && digits.All(char.IsAsciiHexDigitLower)
             ? digits
             : throw RefusedException.Usage(
-                $"--onto takes {OntoDigitsMin} to 64 hex digits of a map's digest, not \"{given}\"."
+                $"--onto takes {OntoDigitsMin} to 64 hex digits of a topology digest, not \"{given}\"."
             );
     }
 
@@ -135,16 +130,16 @@ internal static class TopologyApplyCommand
         page.Line();
         if (change.Diff.IsEmpty)
         {
-            page.Line($"version {change.Version} is in force already; nothing was changed", Tone.Good);
+            page.Line($"version {change.Version} is already active; nothing was changed", Tone.Good);
         }
         else if (applied is not { } version)
         {
-            page.Line("Nothing was changed. To apply just this:");
+            page.Line("Nothing was changed. To apply exactly these changes:");
             page.Line($"rasctl topology apply {path} --onto {Short(change.Before)}");
         }
         else
         {
-            page.Line($"version {version} is in force, after {change.Version}", Tone.Good);
+            page.Line($"applied topology version {version} (was {change.Version})", Tone.Good);
             WriteWhatIsLeft(page, change, path);
         }
     }
@@ -153,25 +148,25 @@ internal static class TopologyApplyCommand
     private static void WriteWhatIsLeft(Page page, MapChange change, string path)
     {
         Line(
-            "start rasd with this map on",
+            "start rasd with this topology on",
             change.After.Nodes.Where(node => change.Before.FindNode(node.Name) is null)
         );
         Line("stop rasd on", change.Before.Nodes.Where(node => change.After.FindNode(node.Name) is null));
         Line(
-            "start rasd again, at its new address, on",
+            "restart rasd to use the new address on",
             change.After.Nodes.Where(node =>
                 change.Before.FindNode(node.Name) is { } before
                 && !before.Dies.Select(die => die.Grpc).SequenceEqual(node.Dies.Select(die => die.Grpc))
             )
         );
-        page.Line($"left to do: put {path} in the place of the old file everywhere; who lags: rasctl status");
+        page.Line($"next: copy {path} over the topology file on every node, and check rasctl status");
 
         void Line(string what, IEnumerable<TopologyNode> nodes)
         {
             var names = string.Join(", ", nodes.Select(node => node.Name));
             if (names.Length > 0)
             {
-                page.Line($"left to do: {what} {names}");
+                page.Line($"next: {what} {names}");
             }
         }
     }

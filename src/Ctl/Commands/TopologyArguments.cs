@@ -23,9 +23,9 @@ internal static class TopologyArguments
     public static int? LimitOf(ParseResult parsed, Option<int?> limit) => parsed.GetValue(limit);
 
     public static Option<string?> Output() =>
-        new("--output", "-o") { Description = "Write there instead of standard output", HelpName = "FILE" };
+        new("--output", "-o") { Description = "Write to this file instead of standard output", HelpName = "FILE" };
 
-    public static Option<bool> Force() => new("--force") { Description = "Replace the file if it is there" };
+    public static Option<bool> Force() => new("--force") { Description = "Overwrite existing files" };
 
     public static Option<string?> Cluster()
     {
@@ -41,16 +41,12 @@ internal static class TopologyArguments
     }
 
     public static Option<string?> Control() =>
-        new("--control")
-        {
-            Description = "The first voters: 1, 3 or 5 names with commas between them",
-            HelpName = "NAMES",
-        };
+        new("--control") { Description = "Initial voters: 1, 3 or 5 comma-separated node names", HelpName = "NAMES" };
 
     public static Option<string?> Grpc() =>
         new("--grpc")
         {
-            Description = "Where gRPC listens, with {name}, {id}, {die}. Default: the eids, port 7400",
+            Description = "Address pattern using {name}, {id} and {die}. Default: the eid, port 7400",
             HelpName = "PATTERN",
         };
 

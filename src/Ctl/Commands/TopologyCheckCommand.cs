@@ -12,15 +12,9 @@ internal static class TopologyCheckCommand
 {
     public static Command Create(AskingOptions asking, Surroundings surroundings)
     {
-        var files = TopologyArguments.Files(
-            "Topology files, or sentryctl lines (all scripts together are one cluster)"
-        );
+        var files = TopologyArguments.Files("Topology files, or the sentryctl scripts of one cluster");
         var limit = TopologyArguments.Limit();
-        var command = new Command("check", "Every mistake of a map at once, before any machine trusts it.")
-        {
-            files,
-            limit,
-        };
+        var command = new Command("check", "Validate topology files.") { files, limit };
         command.SetAction(parsed =>
         {
             var maps = MapFiles.Read(parsed.GetValue(files)!, TopologyArguments.LimitOf(parsed, limit));

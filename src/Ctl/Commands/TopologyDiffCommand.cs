@@ -12,13 +12,9 @@ internal static class TopologyDiffCommand
 {
     public static Command Create(AskingOptions asking, Surroundings surroundings)
     {
-        var before = TopologyArguments.File("A", "The map that holds");
-        var after = TopologyArguments.File("B", "The map that is to take its place");
-        var command = new Command("diff", "What changes for whom from A to B, and which links go down and come up.")
-        {
-            before,
-            after,
-        };
+        var before = TopologyArguments.File("A", "The old topology file");
+        var after = TopologyArguments.File("B", "The new topology file");
+        var command = new Command("diff", "Compare two topologies and show the affected links.") { before, after };
         command.SetAction(parsed =>
         {
             var old = MapFiles.Load(parsed.GetValue(before)!, surroundings);

@@ -14,11 +14,11 @@ internal static class TopologyExportCommand
         var file = TopologyArguments.File("FILE", "A topology file");
         var folder = new Option<string?>("--output-dir")
         {
-            Description = "Write a file for each node there: NAME.sh",
+            Description = "Write one NAME.sh per node to this directory",
             HelpName = "DIR",
         };
         var force = TopologyArguments.Force();
-        var command = new Command("export", "The sentryctl lines that tell each node's sysSentry what the map says.")
+        var command = new Command("export", "Print the sentryctl commands that configure each node.")
         {
             file,
             folder,
@@ -39,7 +39,7 @@ internal static class TopologyExportCommand
 
             if (map.Ub.Jetty is null)
             {
-                surroundings.Note($"{path} names no jetty, so there are no lines for URMA.");
+                surroundings.Note($"{path} has no jetty, so URMA commands are omitted.");
             }
 
             var mayReplace = parsed.GetValue(force);
@@ -70,7 +70,7 @@ internal static class TopologyExportCommand
         if (there.Count > 0 && !mayReplace)
         {
             throw RefusedException.Usage(
-                $"nothing was written, for these are there already: {string.Join(", ", there)}\n  replace them with --force"
+                $"nothing was written because these files exist: {string.Join(", ", there)}\n  replace them with --force"
             );
         }
 
@@ -80,7 +80,7 @@ internal static class TopologyExportCommand
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw RefusedException.Usage($"{target} cannot be made: {failure.Message}");
+            throw RefusedException.Usage($"{target} cannot be created: {failure.Message}");
         }
 
         foreach (var (path, node) in files)

@@ -12,11 +12,7 @@ internal static class TopologyGetCommand
     {
         var output = TopologyArguments.Output();
         var force = TopologyArguments.Force();
-        var command = new Command("get", "The map with which the cluster runs, as a file: to be changed and applied.")
-        {
-            output,
-            force,
-        };
+        var command = new Command("get", "Print the running cluster's topology.") { output, force };
         command.SetAction(
             async (parsed, stop) =>
             {

@@ -13,19 +13,19 @@ internal static class TopologyImportCommand
     {
         var files = new Argument<string[]>("FILE")
         {
-            Description = "sentryctl lines: a file for each node, or one script with all",
+            Description = "Shell scripts with sentryctl commands, per node or for all; never executed",
             Arity = ArgumentArity.ZeroOrMore,
         };
         var root = new Option<string?>("--root")
         {
-            Description = "A copy of /proc/sentry_* of a node, or a folder with one such copy for each",
+            Description = "A copy of a node's /proc/sentry_*, or one subdirectory per node",
             HelpName = "DIR",
         };
         var values = ValueOptions();
         var cluster = TopologyArguments.Cluster();
         var names = new Option<string?>("--names")
         {
-            Description = "Names of the nodes in their order, with commas between them",
+            Description = "Comma-separated node names, in input order",
             HelpName = "NAMES",
         };
         var control = TopologyArguments.Control();
@@ -33,7 +33,7 @@ internal static class TopologyImportCommand
         var limit = TopologyArguments.Limit();
         var output = TopologyArguments.Output();
         var force = TopologyArguments.Force();
-        var command = new Command("import", "Makes a topology file of what sysSentry was told.")
+        var command = new Command("import", "Create a topology from sysSentry settings.")
         {
             files,
             root,
@@ -90,7 +90,7 @@ internal static class TopologyImportCommand
     // Named as sysSentry's own options are, but for the dashes, which are this tool's.
     private static List<(string Setting, Option<string?> Option)> ValueOptions() =>
         [
-            ("server_eid", Value("--server-eid", "One node's server_eid: its lists, as sentryctl takes them")),
+            ("server_eid", Value("--server-eid", "One node's server_eid, as given to sentryctl")),
             ("server_cna", Value("--server-cna", "The same node's server_cna")),
             ("eid", Value("--eid", "The same node's own eids; default: the first of each list")),
             ("cna", Value("--cna", "The same node's own CNA")),

@@ -11,7 +11,7 @@ internal static class TopologyPlanCommand
     {
         var file = TopologyArguments.File(
             "INVENTORY",
-            "A line for each node: NAME EID [EID] [CNA] [rack=R] [switch=S,S]"
+            "A CSV file, or lines of NAME ADDRESS [ADDRESS] or NAME EID [EID] [CNA]"
         );
         var cluster = TopologyArguments.Cluster();
         var control = TopologyArguments.Control();
@@ -19,7 +19,7 @@ internal static class TopologyPlanCommand
         var limit = TopologyArguments.Limit();
         var output = TopologyArguments.Output();
         var force = TopologyArguments.Force();
-        var command = new Command("plan", "Makes the whole topology file of a short inventory.")
+        var command = new Command("plan", "Create a topology from a host list or spreadsheet export.")
         {
             file,
             cluster,

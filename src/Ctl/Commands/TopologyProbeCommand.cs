@@ -14,16 +14,10 @@ internal static class TopologyProbeCommand
     {
         var file = new Argument<string?>("FILE")
         {
-            Description = "A topology file; default: as for every command that asks nodes",
+            Description = "A topology file. Default: as for --topology",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var command = new Command(
-            "probe",
-            "The running cluster against the map: which links are up, who has another map."
-        )
-        {
-            file,
-        };
+        var command = new Command("probe", "Check every node and link against a topology.") { file };
         command.SetAction(
             async (parsed, stop) =>
             {

@@ -15,16 +15,11 @@ internal static class TopologyShowCommand
         var file = TopologyArguments.File("FILE", "A topology file");
         var svg = new Option<string?>("--svg")
         {
-            Description = "Write a picture there instead; \"-\": to standard output",
+            Description = "Write an SVG diagram to this file (- for standard output)",
             HelpName = "FILE",
         };
         var force = TopologyArguments.Force();
-        var command = new Command("show", "The map as a table, as a matrix of links, or as a picture.")
-        {
-            file,
-            svg,
-            force,
-        };
+        var command = new Command("show", "Show a topology's nodes and links.") { file, svg, force };
         command.SetAction(parsed =>
         {
             var map = MapFiles.Load(parsed.GetValue(file)!, surroundings);

@@ -16,7 +16,7 @@ internal static class LiveMap
             .CallAsync(
                 (client, options) => client.GetTopologyAsync(new GetTopologyRequest(), options),
                 TimeSpan.Zero,
-                "who is there, and of which version: rasctl status",
+                "check the nodes and their versions: rasctl status",
                 stop
             )
             .ConfigureAwait(false);
@@ -25,7 +25,7 @@ internal static class LiveMap
         {
             TopologyReading.Accepted accepted => (accepted.Topology, reply.MapVersion),
             TopologyReading.Refused refused => throw RefusedException.No(
-                $"{asked.Title} has a map that this rasctl cannot read: {refused.Problems[0]}\n  use the rasctl of its version"
+                $"{asked.Title} has a topology that this rasctl cannot read: {refused.Problems[0]}\n  use a rasctl of the same version"
             ),
             _ => throw new System.Diagnostics.UnreachableException(),
         };

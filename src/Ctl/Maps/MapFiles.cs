@@ -33,7 +33,7 @@ internal static class MapFiles
         var reading = Read([path], Limits.NodeCountMax)[0].Reading;
         return reading as TopologyReading.Accepted
             ?? throw RefusedException.Usage(
-                $"the map is wrong:\n  {string.Join("\n  ", reading.All)}{(advice.Length > 0 ? $"\n  {advice}" : "")}"
+                $"the topology is invalid:\n  {string.Join("\n  ", reading.All)}{(advice.Length > 0 ? $"\n  {advice}" : "")}"
             );
     }
 
@@ -127,8 +127,8 @@ internal static class MapFiles
                 0,
                 TopologyProblemCode.Unreadable,
                 $"the file cannot be read: {refusal}",
-                "a topology file, or sentryctl lines",
-                path == "-" ? "name standard input /dev/stdin" : "check the path and its permissions"
+                "a readable file",
+                path == "-" ? "use /dev/stdin for standard input" : "check the path and its permissions"
             );
         return refusal is null;
     }

@@ -17,7 +17,7 @@ internal static class MapOutput
         if (reading is not TopologyReading.Accepted { Topology: var map })
         {
             var isUnusable = reading.All.Any(problem => problem.Severity == TopologySeverity.Unusable);
-            surroundings.Note("no map was written.");
+            surroundings.Note("no topology was written.");
             return isUnusable ? ExitCode.Usage : ExitCode.Refused;
         }
 

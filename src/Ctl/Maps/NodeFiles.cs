@@ -12,6 +12,9 @@ namespace ClusterRas.Ctl.Maps;
 /// <param name="Problems">In the order of its text.</param>
 internal sealed record CheckedFile(string Path, string Is, ImmutableArray<TopologyProblem> Problems)
 {
+    /// <summary>What it is, for text output; <see cref="Is"/> is a JSON value and keeps its wording.</summary>
+    public string Description { get; init; } = Is;
+
     /// <summary>Null: nothing is wrong.</summary>
     public TopologySeverity? Worst => Problems.IsEmpty ? null : Problems.Max(problem => problem.Severity);
 }
@@ -31,9 +34,16 @@ internal static class NodeFiles
         var mapPath = read.Count == 1 && given.Count == 1 ? read[0].Paths[0] : null;
         return
         [
-            .. read.Select(map => new CheckedFile(string.Join(' ', map.Paths), Words(map.Reading), map.Reading.All)),
+            .. read.Select(map => new CheckedFile(string.Join(' ', map.Paths), Words(map.Reading), map.Reading.All)
+            {
+                Description = map.Reading is TopologyReading.Accepted { Topology: var topology }
+                    ? $"topology {topology}"
+                    : "not loaded",
+            }),
             .. isNode[true]
-                .Select(node => Check(node.Path, node.Bytes, mapPath, mapPath is null ? null : given[0].Topology)),
+                .Select(node =>
+                    Check(node.Path, node.Bytes, mapPath, mapPath is null ? null : given[0].Topology, paths)
+                ),
             .. isChannels[true].Select(channels => Check(channels.Path, channels.Bytes)),
         ];
     }
@@ -49,33 +59,74 @@ internal static class NodeFiles
         );
     }
 
-    private static CheckedFile Check(string path, byte[] bytes, string? mapPath, Topology? map)
+    private static CheckedFile Check(
+        string path,
+        byte[] bytes,
+        string? mapPath,
+        Topology? map,
+        IReadOnlyList<string> given
+    )
     {
         var (file, problems) = NodeFileReader.Read(bytes, path);
+        var isWhole = problems.IsEmpty;
+        var description = "node file, not checked against a topology";
         var what = "a node's file, held against no map";
         if (map is null && file.Topology is { } named)
         {
             mapPath = Path.Combine(Path.GetDirectoryName(path) ?? "", named.Value);
             if (Path.Exists(mapPath))
             {
-                var reading = MapFiles.Read([mapPath], Limits.NodeCountMax)[0].Reading;
+                var reading = MapFiles.TryReadBytes(mapPath, out var content, out var unreadable)
+                    ? TopologyFile.Read(content, mapPath, new TopologyReadOptions { Limit = Limits.NodeCountMax })
+                    : new TopologyReading.Refused([unreadable]);
                 map = (reading as TopologyReading.Accepted)?.Topology;
-                problems = map is null ? [.. problems, OfWrongMap(named, mapPath, reading)] : problems;
+                problems =
+                    map is null && !IsAmong(given, mapPath)
+                        ? [.. problems, OfWrongMap(named, mapPath, reading)]
+                        : problems;
             }
             else
             {
                 what += $": {Printable.Of(mapPath)} is not here";
+                description += $": {mapPath} not found";
             }
         }
 
         if (map is not null)
         {
             what = $"a node's file, held against {mapPath}";
+            description = $"node file, checked against {mapPath}";
             problems = [.. problems, .. NodeFileRule.Check(file, map, mapPath!)];
         }
 
-        return new CheckedFile(path, what, [.. problems.OrderBy(one => one.Line).ThenBy(one => one.Column)]);
+        // An option that could not be read would be reported again as missing.
+        if (isWhole)
+        {
+            problems = [.. problems, .. NodeStartRule.Check(file, new SourceText(path, bytes), map)];
+        }
+
+        if (
+            file.Notifications is { } channels
+            && Path.Combine(Path.GetDirectoryName(path) ?? "", channels.Value) is var channelsPath
+            && !IsAmong(given, channelsPath)
+            && InputFile.Refusal(channelsPath, out var channelBytes) is null
+        )
+        {
+            problems = [.. problems, .. Check(channelsPath, channelBytes).Problems];
+        }
+
+        return new CheckedFile(
+            path,
+            what,
+            [.. problems.OrderBy(one => one.Path != path).ThenBy(one => one.Line).ThenBy(one => one.Column)]
+        )
+        {
+            Description = description,
+        };
     }
+
+    private static bool IsAmong(IReadOnlyList<string> paths, string path) =>
+        paths.Any(other => Path.Exists(other) && Path.GetFullPath(other) == Path.GetFullPath(path));
 
     // Its own problems are told by a check of it: here it is one.
     private static TopologyProblem OfWrongMap(Said<string> named, string mapPath, TopologyReading reading) =>
@@ -85,8 +136,8 @@ internal static class NodeFiles
                 ? TopologyProblemCode.Unreadable
                 : TopologyProblemCode.Option,
             $"topology {Spelling.Shown(named.Value)}: {ProblemText.Counted(reading.All)}, the first: {reading.All[0].Found}",
-            "a map that rasd starts with",
-            $"see all of it: rasctl topology check {mapPath}"
+            "a valid topology",
+            $"for details run: rasctl topology check {mapPath}"
         );
 
     private static string Words(TopologyReading reading) =>

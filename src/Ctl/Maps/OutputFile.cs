@@ -13,17 +13,17 @@ internal static class OutputFile
     {
         if (path.Length == 0)
         {
-            throw RefusedException.Usage("the file to write has no name.");
+            throw RefusedException.Usage("the output path is empty.");
         }
 
         if (Directory.Exists(path))
         {
-            throw RefusedException.Usage($"{path} is a folder.\n  name a file in it");
+            throw RefusedException.Usage($"{path} is a directory.\n  give a file name");
         }
 
         if (Path.GetDirectoryName(Path.GetFullPath(path)) is { } folder && !Directory.Exists(folder))
         {
-            throw RefusedException.Usage($"{path} cannot be written: there is no folder {folder}");
+            throw RefusedException.Usage($"{path} cannot be written: there is no directory {folder}");
         }
 
         string? draft = null;
@@ -42,7 +42,7 @@ internal static class OutputFile
             if (isThere && !mayReplace)
             {
                 throw RefusedException.Usage(
-                    $"{path} is there already.\n  name another file, or replace it with --force"
+                    $"{path} already exists.\n  choose another path, or overwrite it with --force"
                 );
             }
 

@@ -31,7 +31,7 @@ internal static class ProcTree
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            Refuse(TopologyProblemCode.Unreadable, $"the folder cannot be read: {failure.Message.TrimEnd('.')}");
+            Refuse(TopologyProblemCode.Unreadable, $"the directory cannot be read: {failure.Message.TrimEnd('.')}");
             return nodes;
         }
 
@@ -40,8 +40,8 @@ internal static class ProcTree
             Refuse(
                 TopologyProblemCode.NoSettings,
                 nodes.Count == 0
-                    ? $"no {Markers[0]} in it, nor in proc/, nor in the folders below it"
-                    : $"the {nodes.Count} nodes in it have nothing set"
+                    ? $"{Markers[0]} was not found here, in proc/ or in a subdirectory"
+                    : $"the {nodes.Count} nodes found have no settings"
             );
         }
 
@@ -52,7 +52,7 @@ internal static class ProcTree
                 new SourceText(folder, default).At(0),
                 code,
                 found,
-                "a copy of /proc/sentry_* of one node, or one folder with such a copy for each node",
+                "a copy of a node's /proc/sentry_*, or one subdirectory per node",
                 $"copy it with: cp -r --parents /proc/sentry_* DIR"
             );
     }

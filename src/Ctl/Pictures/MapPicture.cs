@@ -212,7 +212,7 @@ internal sealed class MapPicture
     private int DrawFoot(int top)
     {
         over.Add(Box("voter", Margin, top - 11, 22, 14, 3));
-        over.Add(Label("said", Margin + 32, top, "votes in the first control group"));
+        over.Add(Label("said", Margin + 32, top, "initial voter"));
         var gaps = map.Ub.Gaps.Select(gap => $"{gap.Die} {map[gap.Lower].Name}-{map[gap.Higher].Name}").ToList();
         foreach (var (row, some) in gaps.Chunk(8).Index())
         {

@@ -15,8 +15,16 @@ internal static class ConfigText
 
         foreach (var file in files)
         {
-            var verdict = file.Problems.IsEmpty ? "clean" : ProblemText.Counted(file.Problems);
-            page.Line($"{Printable.Of(file.Path)}: {verdict} ({file.Is})", ProblemText.ToneOf(file.Worst));
+            var verdict = file.Worst switch
+            {
+                null => "clean",
+                TopologySeverity.Note => $"clean, {ProblemText.Counted(file.Problems)}",
+                _ => ProblemText.Counted(file.Problems),
+            };
+            page.Line(
+                $"{Printable.Of(file.Path)}: {verdict} ({Printable.Of(file.Description)})",
+                ProblemText.ToneOf(file.Worst)
+            );
         }
     }
 }

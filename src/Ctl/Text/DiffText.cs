@@ -13,7 +13,7 @@ internal static class DiffText
         page.Line($"after   {after}");
         if (diff.IsEmpty)
         {
-            page.Line("the maps say the same", Tone.Good);
+            page.Line("the topologies are identical", Tone.Good);
             return;
         }
 

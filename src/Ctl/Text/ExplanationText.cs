@@ -8,31 +8,29 @@ internal static class ExplanationText
     public static void Write(Page page, Explanation one)
     {
         page.Line($"{one.Name}: {one.What}");
-        page.Line(
-            $"  where    {one.Where.TrimEnd()}; {(one.IsOfTheCluster ? "the same on all nodes" : "each node its own")}"
-        );
+        page.Line($"  where    {Location(one)}; {(one.IsOfTheCluster ? "the same on all nodes" : "per node")}");
         page.Line($"  default  {one.Default}{(one.Unit.Length > 0 ? $" {one.Unit}" : "")}");
         page.Line($"  range    {one.Range}");
         foreach (var relation in one.Relations)
         {
-            page.Line($"  fits     {relation}");
+            page.Line($"  requires {relation}");
         }
 
         foreach (var outside in one.Outside)
         {
-            page.Line($"  else     {outside}");
+            page.Line($"  note     {outside}");
         }
     }
+
+    // Where is also a JSON value, which keeps its first release's wording.
+    private static string Location(Explanation one) =>
+        (one.IsOfTheCluster ? "topology file:" : "rasd.json, or") + one.Where.Split(':', 2)[^1].TrimEnd();
 
     public static void WriteAll(Page page, IReadOnlyList<Explanation> all)
     {
         foreach (var isOfTheCluster in new[] { true, false })
         {
-            page.Line(
-                isOfTheCluster
-                    ? "In the map, so that all nodes have them alike:"
-                    : "Of each node, in its file or on its command line:"
-            );
+            page.Line(isOfTheCluster ? "Cluster options (topology file):" : "Node options (rasd.json or rasd flags):");
             var sheet = new Sheet("OPTION", "DEFAULT", "RANGE");
             foreach (var one in all.Where(one => one.IsOfTheCluster == isOfTheCluster))
             {
@@ -43,6 +41,6 @@ internal static class ExplanationText
             page.Line();
         }
 
-        page.Line("rasctl config explain NAME says what each is, what it must fit, and what goes wrong.");
+        page.Line("For details, run: rasctl config explain NAME");
     }
 }

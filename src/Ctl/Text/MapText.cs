@@ -25,7 +25,7 @@ internal static class MapText
         foreach (var member in map.Tuning.Said.GroupBy(one => one.Option.Member))
         {
             var values = member.Select(one => string.Create(CultureInfo.InvariantCulture, $"{one.Option} {one.Value}"));
-            page.Line($"{member.Key, -7}  {string.Join(", ", values)}; all others as by default");
+            page.Line($"{member.Key, -7}  {string.Join(", ", values)} (others at their defaults)");
         }
 
         page.Line();
@@ -38,7 +38,7 @@ internal static class MapText
     private static string WindowsOf(Topology map)
     {
         var own = map.Nodes.Where(node => !node.Timeouts.IsEmpty).Select(node => node.Name).ToList();
-        var more = own.Count == 0 ? "" : $"; of their own: {string.Join(", ", own)}";
+        var more = own.Count == 0 ? "" : $"; overridden on {string.Join(", ", own)}";
         return $"panic {Of(map.Ub.Timeouts.PanicMs)}, kernel reboot {Of(map.Ub.Timeouts.KernelRebootMs)}{more}";
 
         static string Of(int? ms) =>

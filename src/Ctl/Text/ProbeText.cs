@@ -17,7 +17,7 @@ internal static class ProbeText
 
     public static void Write(Page page, Probe probe)
     {
-        page.Line($"map  {probe.Map}");
+        page.Line($"topology  {probe.Map}");
         page.Line();
         page.Table(NodesOf(probe));
         page.Line();
@@ -25,7 +25,7 @@ internal static class ProbeText
         page.Line();
         page.Table(LinkMatrix.Of(probe.Map, CellOf(probe)));
         page.Line(
-            "gRPC links, a letter for each DIE: + up, / up at one end only, - down, ? nobody answers. Columns are ids.",
+            "gRPC links, one symbol per DIE: + up, / up at one end only, - down, ? no answer. Columns are ids.",
             Tone.Quiet
         );
         WriteDown(page, probe);
@@ -136,11 +136,11 @@ internal static class ProbeText
             var live = same.Select(node => node.Live).FirstOrDefault(map => map is not null);
             if (live is null)
             {
-                page.Line($"{names} will not say which map: its version is another one", Tone.Bad);
+                page.Line($"{names} did not return a readable topology; check the rasd version", Tone.Bad);
                 continue;
             }
 
-            page.Line($"from this file to the map of {names}:", Tone.Bad);
+            page.Line($"differences from this file on {names}:", Tone.Bad);
             DiffText.WriteChanges(page, TopologyDiff.Between(probe.Map, live));
         }
     }

@@ -75,8 +75,8 @@ public static class AddressReader
         problems.Add(
             text.At,
             TopologyProblemCode.EidForm,
-            $"{owner}: eid {Spelling.Shown(text.Value)} is no IPv6 address of a DIE",
-            "an IPv6 address, in full or short",
+            $"{owner}: eid {Spelling.Shown(text.Value)} is not in IPv6 notation",
+            "an eid such as fd00::1",
             "write the eid of this DIE"
         );
         return null;
@@ -108,7 +108,7 @@ public static class AddressReader
             text.At,
             isEveryone ? TopologyProblemCode.CnaBroadcast : TopologyProblemCode.CnaRange,
             isEveryone
-                ? $"{owner}: cna {text.Value} (0xffffff) means \"everyone\" to the driver when it sends"
+                ? $"{owner}: cna {text.Value} (0xffffff) is the broadcast address"
                 : $"{owner}: cna is {text.Value}",
             expected,
             advice

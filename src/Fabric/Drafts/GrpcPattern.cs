@@ -52,7 +52,7 @@ public static class GrpcPattern
             TopologyProblemCode.Address,
             $"{die.Owner}: eid {die.Eid.Value} cannot be dialled as an address",
             Form,
-            "say where gRPC listens with --grpc PATTERN"
+            "set the gRPC addresses with --grpc PATTERN"
         );
         return null;
     }

@@ -24,8 +24,8 @@ internal static class CnaListRule
                 problems.Add(
                     own.At,
                     TopologyProblemCode.OwnCna,
-                    $"{node.Owner}: its list of CNAs has its own, {own.Value}",
-                    "CNAs of the others only",
+                    $"{node.Owner}: server_cna includes its own CNA, {own.Value}",
+                    "only other nodes' CNAs",
                     "remove it"
                 );
             }

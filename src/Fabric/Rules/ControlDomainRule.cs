@@ -31,10 +31,10 @@ internal static class ControlDomainRule
                     draft.Control?.At ?? PlaceOf(place.First(), kind),
                     TopologyProblemCode.ControlDomain,
                     Invariant(
-                        $"{kind} {Spelling.Shown(place.Key)} holds {names.Count} of the {members.Count} control nodes ({Listed(names)})"
+                        $"{kind} {Spelling.Shown(place.Key)} holds {names.Count} of the {members.Count} voters ({Listed(names)})"
                     ),
                     Invariant($"at most {majority - 1} of them in one {kind}"),
-                    $"name control nodes of other places, or move {names[^1]} to another {kind}"
+                    $"spread the voters in control, or move {names[^1]} to another {kind}"
                 );
             }
         }

@@ -6,7 +6,7 @@ namespace ClusterRas.Fabric.Rules;
 /// <summary>The first voters are 1, 3 or 5 different nodes of the map.</summary>
 internal static class ControlRule
 {
-    public const string Form = "1, 3 or 5 names of nodes of this file";
+    public const string Form = "1, 3 or 5 node names";
 
     public static void Check(MapDraft draft, ProblemList problems)
     {
@@ -38,8 +38,10 @@ internal static class ControlRule
             else if (draft.HasAllNames && !names.Contains(member.Value))
             {
                 var guess = Spelling.Closest(member.Value, names);
-                var advice = guess is null ? "name a node of this file" : $"did you mean {Spelling.Shown(guess)}?";
-                Add(member, $"control names {shown}, which is no node", advice);
+                var advice = guess is null
+                    ? "use a name from the nodes list"
+                    : $"did you mean {Spelling.Shown(guess)}?";
+                Add(member, $"control names {shown}, which is not a node", advice);
             }
         }
 

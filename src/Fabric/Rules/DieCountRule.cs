@@ -22,7 +22,7 @@ internal static class DieCountRule
         {
             Add(
                 node,
-                Invariant($"{usual?.Key}, as most nodes of this file have"),
+                Invariant($"{usual?.Key}, as on most nodes"),
                 node.Dies.Count < usual?.Key
                     ? $"add its other {one}"
                     : $"remove one, or add a second {one} to every other node"

@@ -42,9 +42,9 @@ internal static class DieOrderRule
             problems.Add(
                 odd.DiesAt ?? odd.At,
                 TopologyProblemCode.DieOrder,
-                $"{odd.Owner} has its DIEs in another order than {Listed(against.Select(peer => peer.Owner))}",
-                "the order of DIEs that all other nodes have",
-                "swap the two eids of its --eid and its two lists, or its eids in the lists of the others"
+                $"{odd.Owner} orders its DIEs differently from {Listed(against.Select(peer => peer.Owner))}",
+                "the same DIE order on every node",
+                "swap its --eid values and lists, or swap its eids in the other nodes' lists"
             );
             crossed.RemoveAll(one => one.Node == odd || one.Peer == odd);
         }

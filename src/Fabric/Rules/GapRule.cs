@@ -6,7 +6,7 @@ namespace ClusterRas.Fabric.Rules;
 /// <summary>A listed gap is between two nodes of the map, on a DIE that they have, and is listed once.</summary>
 internal static class GapRule
 {
-    private const string Form = "a DIE of this map and the names of two nodes";
+    private const string Form = "a DIE number and two node names";
 
     public static void Check(MapDraft draft, ProblemList problems)
     {
@@ -47,8 +47,8 @@ internal static class GapRule
                 var guess = Spelling.Closest(name.Value, names);
                 Add(
                     name.At,
-                    $"a gap names {Spelling.Shown(name.Value)}, which is no node",
-                    guess is null ? "name a node of this file" : $"did you mean {Spelling.Shown(guess)}?"
+                    $"a gap names {Spelling.Shown(name.Value)}, which is not a node",
+                    guess is null ? "use a name from the nodes list" : $"did you mean {Spelling.Shown(guess)}?"
                 );
             }
 
@@ -58,7 +58,7 @@ internal static class GapRule
                 if (!seen.TryAdd((gap.Die.Value, pair[0], pair[1]), gap.At))
                 {
                     var first = seen[(gap.Die.Value, pair[0], pair[1])].SeenFrom(gap.At);
-                    Add(gap.At, $"this gap is there twice, first on {first}", "remove one of the two");
+                    Add(gap.At, $"this gap appears twice, first on {first}", "remove one of the two");
                 }
             }
         }

@@ -30,10 +30,10 @@ internal static class NodeCountRule
             problems.Add(
                 draft.NodesAt,
                 TopologyProblemCode.NodeCount,
-                Invariant($"nodes has {count} nodes"),
+                Invariant($"the topology has {count} nodes"),
                 Invariant($"1 to {nodeCountMax}"),
                 count == 0 ? "add a node"
-                    : canRaise ? Invariant($"remove nodes, or allow more ({Limits.NodeCountMax} at most)")
+                    : canRaise ? Invariant($"remove nodes, or raise --limit ({Limits.NodeCountMax} at most)")
                     : "remove nodes"
             );
         }
@@ -42,9 +42,9 @@ internal static class NodeCountRule
             problems.Add(
                 draft.NodesAt,
                 TopologyProblemCode.LargeCluster,
-                Invariant($"nodes has {count} nodes"),
-                Invariant($"{Limits.NodeCountDefaultMax} where every edition of sysSentry is to take them"),
-                "look at the sysSentry of every node: it must be of the 32-node edition"
+                Invariant($"the topology has {count} nodes"),
+                Invariant($"{Limits.NodeCountDefaultMax} or fewer to suit every sysSentry edition"),
+                "check that every node has the 32-node edition"
             );
         }
 
@@ -57,7 +57,7 @@ internal static class NodeCountRule
                 TopologyProblemCode.NodeId,
                 Invariant($"{node.Owner}: id is {node.Id.Value}"),
                 Invariant($"a whole number, 0 to {idMax}"),
-                "write a number that no other node has"
+                "write an unused id"
             );
         }
     }

@@ -93,16 +93,16 @@ internal sealed class PeerLayer<T>(
         {
             var (node, entry) = same.First().Key;
             var others = same.Select(one => one.Key.Node.Owner).Distinct().Skip(1).ToList();
-            var also = others.Count > 0 ? $" (and in those of {Listed(others)})" : "";
+            var also = others.Count > 0 ? $" (also listed by {Listed(others)})" : "";
             var peer = same.First().Value;
             problems.Add(
                 entry.At,
                 TopologyProblemCode.UnknownPeer,
-                $"{node.Owner} {way}: {entry.Value} in its list{also} is no node's",
-                "addresses of nodes of this map only",
+                $"{node.Owner} {way}: {entry.Value} in its list{also} belongs to no node",
+                "only addresses of known nodes",
                 peer is not null && ownOf(peer) is { } own
                     ? $"did you mean {own} of {peer.Owner}?"
-                    : "correct it, or give the lines of that node, too"
+                    : "correct it, or also import that node's script"
             );
         }
     }
@@ -146,13 +146,12 @@ internal sealed class PeerLayer<T>(
         problems.Add(
             lists.TryGetValue(node, out var list) ? list.At : node.At,
             TopologyProblemCode.MeshGap,
-            Invariant(
-                $"{way}: {gaps.Count} of {nodes.Count * (nodes.Count - 1) / 2} pairs list each other on neither side: "
-            ) + Listed(gaps.Select(gap => $"{NameOf(gap.Item1)}-{NameOf(gap.Item2)}")),
+            Invariant($"{way}: {gaps.Count} of {nodes.Count * (nodes.Count - 1) / 2} pairs do not list each other: ")
+                + Listed(gaps.Select(gap => $"{NameOf(gap.Item1)}-{NameOf(gap.Item2)}")),
             "every node in every other node's list",
             keepsGaps
-                ? "add them on both sides, or keep the gaps: import writes them into the map"
-                : "add them on both sides: a map has no place for these gaps, and an export would list everybody"
+                ? "add them on both sides, or let import record them as gaps"
+                : "add them on both sides (a topology cannot record UVB gaps, so export lists every node)"
         );
 
         static bool Is(KeyValuePair<(DraftNode Node, Said<T>), DraftNode?> one, DraftNode node, DraftNode peer) =>

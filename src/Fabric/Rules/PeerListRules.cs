@@ -142,7 +142,7 @@ internal static class PeerListRules
                 item.At,
                 TopologyProblemCode.DieOrder,
                 Invariant($"{owner}: {item.Value} in its list is its own die{1 - die}"),
-                Invariant($"eids of die{die} of the others"),
+                Invariant($"the other nodes' die{die} eids"),
                 "remove it"
             );
         }
@@ -169,7 +169,7 @@ internal static class PeerListRules
             $"{owner}: its list begins with {head.Value}",
             own is not null
                 ? $"its own eid {own.Value} first"
-                : Invariant($"no list, for --eid names {node.Dies.Count} DIEs"),
+                : Invariant($"no list, because --eid names {node.Dies.Count} DIEs"),
             own is null ? "remove this list, or name its eid in --eid"
                 : list.Items.Any(item => item.Value == own.Value) ? $"move {own.Value} to the front"
                 : $"put {own.Value} first, or correct --eid"

@@ -39,7 +39,7 @@ internal static class SharedSwitchRule
                 TopologyProblemCode.SharedSwitch,
                 $"switch {Spelling.Shown(plugged.Key)} carries both rails: {named[0]} and {named[1]}",
                 "one rail on one switch",
-                $"plug {strayed.Owner} into a switch of its own rail, or write the one that it is in "
+                $"plug {strayed.Owner} into a switch of its own rail, or correct the switch name "
                     + $"(compare {other.Owner} on {other.Switch.At.SeenFrom(strayed.Switch.At)})"
             );
         }

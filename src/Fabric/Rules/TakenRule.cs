@@ -50,7 +50,7 @@ internal static class TakenRule
                 said.At,
                 code,
                 $"{owner}: {shown(said.Value)} is already taken by {first.Owner} on {first.At.SeenFrom(said.At)}",
-                "a value that nobody else has",
+                "a unique value",
                 "change one of the two"
             );
             return false;

@@ -57,7 +57,7 @@ internal static class TimeoutRule
                 problems.Add(
                     said.At,
                     TopologyProblemCode.WindowTooShort,
-                    $"{found}: through a stock kernel no ack comes within 2000 ms",
+                    $"{found}: a stock kernel needs at least 2000 ms to see an ack",
                     expected,
                     "write 35000"
                 );
@@ -70,7 +70,7 @@ internal static class TimeoutRule
                         TopologyProblemCode.WindowFraction,
                         found,
                         expected,
-                        Invariant($"write {said.Value / 1000 * 1000}, which is what it does")
+                        Invariant($"write {said.Value / 1000 * 1000}, the effective value")
                     );
                 }
 

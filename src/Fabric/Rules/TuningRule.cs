@@ -25,7 +25,7 @@ internal static class TuningRule
                         $"{option.Name} is {said.Value}: {(said.Value < option.Min ? option.Below : option.Above)}"
                     ),
                     option.Expected,
-                    Invariant($"write {option.Default}, which it is without a word")
+                    Invariant($"remove it to use the default, {option.Default}")
                 );
             }
         }
@@ -54,7 +54,7 @@ internal static class TuningRule
             TopologyProblemCode.TuningElection,
             ElectionMaxMs,
             tuning[ElectionMaxMs] * 5L >= tuning[ElectionMinMs] * 6L,
-            Invariant($"a fifth more than {ElectionMinMs} ({tuning[ElectionMinMs]}), or more"),
+            Invariant($"at least 1.2 times {ElectionMinMs} ({tuning[ElectionMinMs]})"),
             ElectionMinMs
         );
         Want(
@@ -83,7 +83,7 @@ internal static class TuningRule
             HeartbeatsMissed,
             tuning.SilentAfterMs > tuning[ElectionMaxMs],
             Invariant(
-                $"{HeartbeatMs} times {HeartbeatsMissed} plus {ProbeMs} (now {tuning.SilentAfterMs} ms) over {ElectionMaxMs} ({tuning[ElectionMaxMs]})"
+                $"{HeartbeatMs} times {HeartbeatsMissed} plus {ProbeMs} (now {tuning.SilentAfterMs} ms) to exceed {ElectionMaxMs} ({tuning[ElectionMaxMs]})"
             ),
             HeartbeatMs,
             ProbeMs,
@@ -102,7 +102,7 @@ internal static class TuningRule
             TopologyProblemCode.TuningLink,
             LinkAckMs,
             !allHold || tuning[LinkAckMs] + (2 * tuning[BeatMs]) <= tuning[ElectionMinMs],
-            Invariant($"{ElectionMinMs} ({tuning[ElectionMinMs]}) less twice {BeatMs} ({tuning[BeatMs]}) at most"),
+            Invariant($"{ElectionMinMs} ({tuning[ElectionMinMs]}) minus twice {BeatMs} ({tuning[BeatMs]}) at most"),
             ElectionMinMs,
             BeatMs
         );
@@ -138,15 +138,15 @@ internal static class TuningRule
         var silenceMs = tuning.SilentAfterMs + (2L * tuning[BeatMs]);
         return changeMs >= silenceMs
             ? (
-                "a change of masters",
+                "a failover",
                 changeMs,
                 Invariant($"{ElectionMaxMs} ({tuning[ElectionMaxMs]}) and twice {ResendMs} ({tuning[ResendMs]})"),
                 [ElectionMaxMs, ResendMs]
             )
             : (
-                "knowing a silence",
+                "detecting an unresponsive node",
                 silenceMs,
-                Invariant($"the silence time ({tuning.SilentAfterMs}) and twice {BeatMs} ({tuning[BeatMs]})"),
+                Invariant($"the detection time ({tuning.SilentAfterMs}) and twice {BeatMs} ({tuning[BeatMs]})"),
                 [HeartbeatMs, HeartbeatsMissed]
             );
     }
@@ -170,9 +170,9 @@ internal static class TuningRule
                     .Select(option => draft.Tuning[option].At)
                     .FirstOrDefault(draft.At),
                 TopologyProblemCode.TuningWindow,
-                Invariant($"a window of {BlockingTimeouts.MsDefault}, the drivers' own: {what} takes longer"),
-                Invariant($"windows of {least} ms or more, or shorter rhythms"),
-                $"write timeouts, or change {options[0]} or {options[1]}"
+                Invariant($"{what} takes longer than the default window of {BlockingTimeouts.MsDefault} ms"),
+                Invariant($"windows of {least} ms or more, or faster timing"),
+                $"set timeouts, or lower {options[0]} or {options[1]}"
             );
         }
 
@@ -193,8 +193,8 @@ internal static class TuningRule
                 said.At,
                 TopologyProblemCode.TuningWindow,
                 Invariant($"{owner}: {name} is {said.Value}: {what} takes longer"),
-                Invariant($"{least} ms or more: {MarginMs} before its end, {sum}"),
-                "write 35000"
+                Invariant($"{least} ms or more: a margin of {MarginMs}, {sum}"),
+                Invariant($"write {Math.Max(BlockingTimeouts.MsDefault, (least + 999) / 1000 * 1000)}")
             );
         }
     }

@@ -17,9 +17,9 @@ public sealed class OtherSettings
             problems.Add(
                 at,
                 TopologyProblemCode.NotOfTheMap,
-                $"not taken into the map: {string.Join(", ", names)}",
+                $"not part of a topology: {string.Join(", ", names)}",
                 "addresses, lists, jetty and timeouts",
-                "keep these lines for the nodes"
+                "keep setting these on each node"
             );
         }
     }

@@ -86,7 +86,7 @@ public static class SettingsMap
                 TopologyProblemCode.EidMissing,
                 $"{node.Owner} has no eid of its own",
                 "1 or 2 eids",
-                "give its line: sentryctl set sentry_remote_reporter --eid='...'"
+                "add: sentryctl set sentry_remote_reporter --eid='...'"
             );
         }
 
@@ -111,13 +111,13 @@ public static class SettingsMap
         var cnas = only.Cnas?.Items.Where(cna => cna.Value != only.Cna?.Value).ToList() ?? [];
         var hasAll = cnas.Count == count - 1;
         var peers = FormattableString.Invariant($"{count - 1} node{(count == 2 ? " is" : "s are")}");
-        var misfit = FormattableString.Invariant($"; its {cnas.Count} CNAs fit no {count - 1} nodes");
+        var misfit = FormattableString.Invariant($"; its {cnas.Count} CNAs do not match {count - 1} nodes");
         problems.Add(
             lists[0].At,
             TopologyProblemCode.AssumedPeers,
-            $"{peers} known from the lists of {draft.Nodes[0].Owner} only{(hasAll || cnas.Count == 0 ? "" : misfit)}",
-            "the lines of every node",
-            "compare names, eids and CNAs with the nodes, or give the lines of all"
+            $"{peers} known only from the peer lists of {draft.Nodes[0].Owner}{(hasAll || cnas.Count == 0 ? "" : misfit)}",
+            "a script for every node",
+            "verify the names, eids and CNAs, or import every node's script"
         );
         var names = NamesOf(count, draft.Nodes[0].Name!.Value, options);
         for (var place = 1; place < count; place++)

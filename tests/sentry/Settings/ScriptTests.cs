@@ -70,6 +70,7 @@ public class ScriptTests
             TopologyProblemCode.Assumed,
             TopologyProblemCode.CheckOnNode,
             TopologyProblemCode.Unresolved,
+            TopologyProblemCode.NeedsFlag,
         ];
         Enum.GetValues<TopologyProblemCode>()
             .Except(Mutator.All.Select(mutator => mutator.Code))
