@@ -31,7 +31,8 @@ public readonly record struct HostPort
         IPAddress.TryParse(Host, out var address) ? IPAddress.IsLoopback(address) : Host?.Split('.')[^1] == "localhost";
 
     /// <summary>Whether the host is in fe80::/10, which needs a zone. Such addresses parse because stored topologies may hold them.</summary>
-    public bool IsLinkLocal => IPAddress.TryParse(Host, out var address) && address.IsIPv6LinkLocal;
+    public bool IsLinkLocal =>
+        Host is ['f', 'e', ..] && IPAddress.TryParse(Host, out var address) && address.IsIPv6LinkLocal;
 
     /// <summary>Parses an address whose port is optional; IPv6 needs brackets only before a port.</summary>
     public static bool TryParse(string text, int defaultPort, out HostPort place) =>

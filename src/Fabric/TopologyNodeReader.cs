@@ -48,7 +48,9 @@ internal sealed class TopologyNodeReader(ProblemList problems, int nodeCountMax)
     /// <param name="hasIds">Whether any node has an id. If none has, nodes with addresses are numbered in order.</param>
     public DraftNode Read(JsonTree.Object tree, int place, bool hasIds)
     {
-        var hasDies = tree.Members.Exists(member => Spelling.Closest(member.Name, [Dies.Name, id.Name]) == Dies.Name);
+        var hasDies =
+            tree.Members.Exists(member => member.Name == Dies.Name)
+            || tree.Members.Exists(member => Spelling.Closest(member.Name, [Dies.Name, id.Name]) == Dies.Name);
         var needsId = hasIds || hasDies;
         var node = new JsonMembers(
             tree,

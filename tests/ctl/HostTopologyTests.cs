@@ -54,6 +54,8 @@ public sealed class HostTopologyTests
 
     [Theory]
     [InlineData("n1 10.0.0.1\n\n# spare\nN2.lab.\t10.0.0.2:7400  # new ")]
+    [InlineData("Machine,IP\nn1,10.0.0.1\nn2,10.0.0.2")]
+    [InlineData("Hostname,BMC IP,Mgmt IP\nn1,10.1.0.1,10.0.0.1\nn2,10.1.0.2,10.0.0.2")]
     [InlineData("n1=10.0.0.1\nn2=10.0.0.2")]
     [InlineData("n1,10.0.0.1\n\"n2\";\"10.0.0.2\"\n,,")]
     [InlineData("127.0.0.1 localhost\nff02::1 ip6-allnodes\n10.0.0.1 n1.lab n1\n10.0.0.2 n2")]
@@ -77,6 +79,7 @@ public sealed class HostTopologyTests
     [InlineData("name,eid0,eid1,cna\nn1,fd00::1,fd01::1,16")]
     [InlineData("CNA;DIE1 EID;DIE0 EID;Node\n0x10;fd01::1;fd00::1;n1")]
     [InlineData("name,eids,cna\nn1,\"fd00::1, fd01::1\",16.0")]
+    [InlineData("主机名,EID0,EID1,CNA\nn1,fd00::1,fd01::1,16")]
     [InlineData("n1,fd00::1,fd01::1,16")]
     public void Spreadsheet_WithEids_EqualsTheInventory(string text) =>
         Accept(Plan(text)).ShouldBe(Accept(Plan("n1 fd00::1 fd01::1 16")));

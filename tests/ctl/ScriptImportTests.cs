@@ -26,6 +26,7 @@ public sealed class ScriptImportTests
     [InlineData("t=60000; function f { local t=1; }; f; (t=2); SET --panic_timeout_ms=$t")]
     [InlineData("for try in 1 2 3; do NODE1; WINDOW && break; done")]
     [InlineData("[ $(id -u) = 0 ] || exit 1\na=(x 'y)'); ((n = 1 << 2))\nWINDOW")]
+    [InlineData("WINDOW || die 'sentryctl set failed'")]
     [InlineData("ExecStart=/usr/bin/WINDOW")]
     [InlineData("# 2025-01-31\n# step2\n# node settings\n# ticket42\nWINDOW # n7\n# WINDOW")]
     public void OrdinaryShell_IsUnderstood(string script)
@@ -41,6 +42,7 @@ public sealed class ScriptImportTests
     [Theory]
     [InlineData("case $(hostname -s) in\n n1) NODE1;;\n 'n2'|n2.lab) NODE2;;\n *) exit 1\nesac\nWINDOW")]
     [InlineData("case $1 in n1) CNA=1;; (n2) CNA=2;; esac; SET --cna=$CNA --eid=PREFIX$CNA; WINDOW")]
+    [InlineData("case $(hostname | cut -d. -f1) in n1*) NODE1;; n2.*) NODE2;; esac; WINDOW")]
     [InlineData("h=`hostname`; WINDOW; if [ \"$h\" = n1 ]; then NODE1; elif [[ $h == n2 ]]; then NODE2; fi")]
     [InlineData("for i in {1..2}; do ssh -J gw -tp 22 root@N$i.lab. \"SET --cna=$i --eid=PREFIX$i; WINDOW\"; done")]
     [InlineData("NODE1\nssh n2 'sudo bash -s' <<EOF\nNODE2\nWINDOW\nEOF\nWINDOW")]

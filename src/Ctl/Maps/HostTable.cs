@@ -59,10 +59,12 @@ internal static class HostTable
     {
         var kinds = cells.ConvertAll(cell => Column.Of(cell, 0).Kind);
         // A host may be called "server": its line has an address, which a header does not.
-        return kinds.Exists(kind => kind is "name" or "host")
-            && (
-                kinds.OfType<string>().Count() > 1
-                || (isOnlyCandidate && !cells.Exists(cell => cell.Value.AsSpan().ContainsAny(".:=")))
+        var hasName = kinds.Exists(kind => kind is "name" or "host");
+        return (hasName && kinds.OfType<string>().Count() > 1)
+            || (
+                isOnlyCandidate
+                && (hasName || (kinds[0] is null && kinds.Exists(kind => kind is "address" or "eid")))
+                && !cells.Exists(cell => cell.Value.AsSpan().ContainsAny(".:="))
             );
     }
 
@@ -177,14 +179,20 @@ internal static class HostTable
     private static List<Column> ColumnsOf(List<Said<string>> header, ProblemList problems)
     {
         var all = header.Select(Column.Of).ToList();
-        var name = all.Find(column => column.Kind == "name") ?? all.First(column => column.Kind == "host");
-        var host = all.Exists(column => column.Kind == "address")
-            ? null
+        var name =
+            all.Find(column => column.Kind == "name")
+            ?? all.Find(column => column.Kind == "host")
+            ?? all.Find(column => column.Kind is null && header[column.Index].Value.Any(char.IsLetter))
+            ?? all[0];
+        var qualified = all.FindAll(column => column.Kind == "network");
+        var host =
+            all.Exists(column => column.Kind == "address") ? null
+            : qualified is [var only] ? only
             : all.FindLast(column => column.Kind == "host" && column != name);
         var used = all.Select(column =>
                 column == name ? column with { Kind = "name" }
                 : column == host ? column with { Kind = "address" }
-                : column.Kind is "name" or "host" ? column with { Kind = null }
+                : column.Kind is "name" or "host" or "network" ? column with { Kind = null }
                 : column
             )
             .ToLookup(column => column.Kind is not null);
@@ -220,6 +228,8 @@ internal static class HostTable
                 .Replace("die", "", StringComparison.Ordinal);
             var kind = letters switch
             {
+                _ when number.Length > 1 => null,
+                "ip地址" or "地址" => "address",
                 "address"
                 or "addresses"
                 or "addr"
@@ -233,12 +243,20 @@ internal static class HostTable
                 "switch" => "switch",
                 // "node1" is a host, not a heading.
                 _ when number.Length > 0 => null,
-                "name" or "node" or "nodename" => "name",
-                "host" or "hostname" or "fqdn" or "server" or "servername" => "host",
+                "name" or "node" or "nodename" or "节点" or "节点名" or "节点名称" => "name",
+                "host" or "hostname" or "fqdn" or "server" or "servername" or "主机名" => "host",
                 "id" or "nodeid" => "id",
                 "cna" or "rack" or "port" => letters,
                 "panicms" => "panic_ms",
                 "kernelrebootms" => "kernel_reboot_ms",
+                // "Mgmt IP" is used if it is the only address; a BMC's address is not the node's.
+                _ when text.Split(' ', '_')
+                        is [
+                            not ("bmc" or "ibmc" or "ipmi" or "ilo" or "idrac" or "mac" or "gateway"),
+                            "ip"
+                            or "address",
+                            ..,
+                        ] => "network",
                 _ => null,
             };
             return new Column(index, kind, number);

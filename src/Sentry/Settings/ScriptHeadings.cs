@@ -18,6 +18,11 @@ internal static partial class ScriptHeadings
         var candidates = calls.ConvertAll(call =>
             call.Headings.Select(Parse).OfType<Heading>().Reverse().MaxBy(heading => heading.IsExplicit)
         );
+        if (candidates.TrueForAll(heading => heading is null or { Cluster: not null }))
+        {
+            return candidates;
+        }
+
         var options = new HashSet<(string Node, string Option)>();
         string? section = null;
         foreach (var (call, heading) in calls.Zip(candidates))

@@ -20,7 +20,7 @@ internal sealed partial class ScriptTrace(ShellWord script, ShellBudget budget)
 {
     private readonly SortedSet<int> pending =
     [
-        .. Mention().Matches(script.Text).Select(match => script.Offsets[match.Groups["set"].Index]),
+        .. Mention().Matches(script.Text).Select(match => script.Offsets[match.Index]),
     ];
     private readonly Dictionary<int, (string Cause, bool IsHarmless)> causes = [];
     private readonly HashSet<(int, string)> noted = [];
@@ -93,6 +93,7 @@ internal sealed partial class ScriptTrace(ShellWord script, ShellBudget budget)
         }
     }
 
-    [GeneratedRegex("""sentryctl[\s\\"',]+(?<set>set)\b|\b(?<set>set)[\s\\"',]+sentry_""")]
+    // Not messages such as "sentryctl set failed".
+    [GeneratedRegex("""set(?:(?<=\bset)[\s\\"',]+sentry_|(?<=sentryctl[\s\\"',]+set)\b(?! +(?!sentry)[a-z]))""")]
     private static partial Regex Mention();
 }

@@ -69,7 +69,7 @@ internal sealed partial class ShellConditions(ShellScope scope, ScriptTrace trac
 
         if (isGuess || IsThisHost(subject))
         {
-            AddHosts(patterns);
+            AddHosts(patterns.ConvertAll(WithoutDomainWildcard));
             subject = scope.Host ?? subject;
         }
         else if (!ShellScope.IsKnown(subject))
@@ -103,6 +103,10 @@ internal sealed partial class ShellConditions(ShellScope scope, ScriptTrace trac
             : pattern == "*"
                 || pattern == text
                 || FileSystemName.MatchesSimpleExpression(pattern, text, ignoreCase: false);
+
+    // "n01*" and "n01.*" name one host, whatever its domain.
+    private static ShellWord WithoutDomainWildcard(ShellWord pattern) =>
+        pattern.Text is [.., (>= '0' and <= '9') or '.', '*'] ? pattern.Part(..^1) : pattern;
 
     private static bool IsStart(string name) => name is "start" or "enable" or "on" or "up";
 

@@ -163,7 +163,7 @@ internal sealed partial class ShellScope(SourceText source, ShellBudget budget, 
     }
 
     [GeneratedRegex(
-        @"^(?:\$HOSTNAME|\$\{HOSTNAME(?:%%\.\*)?\}|(?:\$\(|`) *(?:(?:/usr)?(?:/bin/)?hostname(?: -[sf]| --short| --fqdn)?|uname -n|cat /etc/hostname) *[)`])$"
+        @"^(?:\$HOSTNAME|\$\{HOSTNAME(?:%%\.\*)?\}|(?:\$\(|`) *(?:(?:/usr)?(?:/bin/)?hostname(?: -[sf]| --short| --fqdn)?|uname -n|cat /etc/hostname)(?: *\| *cut -d ?'?\.'? -f ?1)? *[)`])$"
     )]
     private static partial Regex HostLookup();
 

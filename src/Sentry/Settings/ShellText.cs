@@ -13,6 +13,15 @@ internal sealed partial class ShellText(ShellWord input, ShellBudget budget, Pro
     /// <summary>A file's characters with their byte offsets; CRLF and CR become LF.</summary>
     public static ShellWord Decode(SourceText source)
     {
+        if (Ascii.IsValid(source.Bytes) && !source.Bytes.Contains((byte)'\r'))
+        {
+            return new ShellWord(
+                source,
+                Encoding.ASCII.GetString(source.Bytes),
+                [.. Enumerable.Range(0, source.Bytes.Length)]
+            );
+        }
+
         var letters = new StringBuilder();
         var offsets = new List<int>();
         Span<char> pair = stackalloc char[2];

@@ -20,14 +20,23 @@ internal sealed record ShellWord(SourceText Source, string Text, int[] Offsets)
     public ShellWord Replace(string text) => new(Source, text, [.. Enumerable.Repeat(At.Offset, text.Length)]);
 
     /// <summary>The words joined without separators.</summary>
-    public static ShellWord Concat(SourceText source, IReadOnlyList<ShellWord> words) =>
-        words is [var only]
-            ? only
-            : new(
-                source,
-                string.Concat(words.Select(word => word.Text)),
-                [.. words.SelectMany(word => word.Offsets.Take(word.Text.Length))]
-            );
+    public static ShellWord Concat(SourceText source, IReadOnlyList<ShellWord> words)
+    {
+        if (words is [var only])
+        {
+            return only;
+        }
+
+        var text = string.Concat(words.Select(word => word.Text));
+        var (offsets, at) = (new int[text.Length], 0);
+        foreach (var word in words)
+        {
+            Array.Copy(word.Offsets, 0, offsets, at, word.Text.Length);
+            at += word.Text.Length;
+        }
+
+        return new(source, text, offsets);
+    }
 
     /// <summary>The words joined with spaces.</summary>
     public static ShellWord Join(SourceText source, IEnumerable<ShellWord> words) =>
