@@ -63,6 +63,7 @@ internal static class Daemon
             .AddWebConsole()
             .AddHandlers(options)
             .AddNotifications(options)
+            .AddSystemdWatchdog()
             .AddOtlpExport(options)
             .AddSysSentry(options)
             .AddKernelModule(options, state.Listening)
