@@ -1,0 +1,70 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Protocol;
+using ClusterRas.Transport;
+using ClusterRas.Transport.Tests;
+
+namespace ClusterRas.Fuzz;
+
+/// <summary>Starting inputs, mostly from the other tests. Paths are relative to the repository.</summary>
+internal static partial class Seeds
+{
+    private static readonly string[] Lines =
+    [
+        "[fd00::1]:7400",
+        "n1.example:7400",
+        "fd00:0000:0000:0000:0000:0000:0000:0001",
+        "fence:panic,reboot:5000:required:idempotent=/bin/true now",
+        "3,71,5000000,-;Out of memory: Killed process 42 (tail) total-vm:100kB",
+    ];
+
+    public static IEnumerable<byte[]> Of(string target) =>
+        target switch
+        {
+            "codecs" => Codecs(),
+            "packets" => Packets(),
+            "json" => [.. Files("examples", "*.json"), .. Files("tests/ctl/maps", "*.json")],
+            "text" =>
+            [
+                .. Files("tests/ctl/maps", "*.sh"),
+                .. Files("tests/ctl/maps", "*.txt"),
+                .. Lines.Select(Encoding.UTF8.GetBytes),
+            ],
+            _ => throw new ArgumentException($"unknown target {target}", nameof(target)),
+        };
+
+    private static byte[][] Codecs() =>
+        [
+            .. Samples.Frames.Select(byte[] (frame) => [0, .. FrameCodec.Encode(frame, Samples.Now)]),
+            .. Samples.Payloads.Select(byte[] (payload) => [1, .. EntryCodec.EncodePayload(payload)]),
+            [2, .. SnapshotCodec.Encode(new Snapshot(new LogIndex(9), new Term(1), Samples.Entries))],
+            [3, .. HardStateCodec.Encode(new HardState(Samples.Cluster, new Term(3), new Voter(new(1), Samples.Disk)))],
+            [4, .. StoredReportCodec.Encode(new StoredReport(Samples.Report, new DeviceRef(1, 2)))],
+        ];
+
+    private static byte[][] Packets() =>
+        [
+            new KernelDatagram(
+                DatagramType.Report,
+                new(new(3), Samples.Life, EventKind.Panic, 1),
+                new(1),
+                5,
+                true,
+                35_000,
+                34_900,
+                "test"
+            ).Sign([2]),
+            [.. "RASU"u8, .. Enumerable.Repeat((byte)1, 44)],
+            [.. "RASV"u8, .. Enumerable.Repeat((byte)1, 44)],
+            .. HexString()
+                .Matches(File.ReadAllText("tests/vectors/syssentry-vectors.json"))
+                .Select(match => Convert.FromHexString(match.Groups[1].Value)),
+        ];
+
+    private static IEnumerable<byte[]> Files(string directory, string pattern) =>
+        Directory.GetFiles(directory, pattern).Order(StringComparer.Ordinal).Select(File.ReadAllBytes);
+
+    [GeneratedRegex("\"((?:[0-9a-f]{2}){16,})\"")]
+    private static partial Regex HexString();
+}

@@ -1,0 +1,157 @@
+using System.Runtime.CompilerServices;
+using System.Text;
+using ClusterRas.Ctl.Maps;
+using ClusterRas.Fabric;
+using ClusterRas.Node;
+using ClusterRas.Node.Sources;
+using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Node.Sources.Kmsg;
+using ClusterRas.Options;
+using ClusterRas.Sentry;
+using ClusterRas.Transport;
+using ClusterRas.Transport.Tests;
+using ClusterRas.Transport.Urma;
+using ClusterRas.Transport.Uvb;
+
+namespace ClusterRas.Fuzz;
+
+/// <summary>No parser may throw or hang, and what one accepts must survive being written and read again.</summary>
+internal static class Targets
+{
+    private const int NodeCountMax = 32;
+
+    private delegate bool Decoder<T>(ReadOnlySpan<byte> bytes, out T? value, out string? reason);
+
+    public static Action<byte[]> Named(string name) =>
+        name switch
+        {
+            "codecs" => Codecs,
+            "packets" => Packets,
+            "json" => Json,
+            "text" => Text,
+            _ => throw new ArgumentException($"unknown target {name}", nameof(name)),
+        };
+
+    // The first byte picks the codec: most inputs of one are slow exceptions in the others.
+    private static void Codecs(byte[] input)
+    {
+        switch (input)
+        {
+            case [0, .. var bytes] when FrameCodec.TryDecode(bytes, Samples.Now, out var frame, out _):
+                Require(FrameCodec.TryDecode(FrameCodec.Encode(frame, Samples.Now), Samples.Now, out var again, out _));
+                Equal(frame with { SentAt = Samples.Now }, again);
+                break;
+            case [1, .. var bytes]:
+                RoundTrip<Protocol.EntryPayload>(bytes, EntryCodec.TryDecodePayload, EntryCodec.EncodePayload);
+                break;
+            case [2, .. var bytes]:
+                RoundTrip<Protocol.Snapshot>(bytes, SnapshotCodec.TryDecode, SnapshotCodec.Encode);
+                break;
+            case [3, .. var bytes]:
+                RoundTrip<Protocol.HardState>(bytes, HardStateCodec.TryDecode, HardStateCodec.Encode);
+                break;
+            case [4, .. var bytes]:
+                RoundTrip<Protocol.StoredReport>(bytes, StoredReportCodec.TryDecode, StoredReportCodec.Encode);
+                break;
+        }
+    }
+
+    private static void Packets(byte[] bytes)
+    {
+        if (KernelDatagram.Parse(bytes)?.ToAck(17) is { } ack)
+        {
+            Require(!KernelDatagram.IsSigned(bytes, [1]));
+            Equal(ack, KernelDatagram.Parse(ack.Sign([2])));
+        }
+
+        var written = new byte[256];
+        if (Packet.TryRead(bytes, out var urma))
+        {
+            urma.Write(written);
+            Require(Packet.TryRead(written, out var again) && again == urma);
+        }
+
+        if (UvbPacket.TryRead(bytes, out var uvb))
+        {
+            uvb.Write(written);
+            Require(UvbPacket.TryRead(written, out var again) && again == uvb);
+        }
+
+        _ = SessionOffer.TryRead(bytes, out _);
+        _ = UvbNames.TryRead(bytes, out _);
+        _ = UvbAnswer.TryRead(bytes, out _);
+        _ = NodeMessageCodec.TryRead(bytes, out _);
+        _ = DeviceRecordCodec.Read(bytes);
+        Require(RecordSplit.Split(bytes, Samples.Now).All(piece => piece.Offset + piece.Length <= bytes.Length));
+    }
+
+    private static void Json(byte[] bytes)
+    {
+        CheckTopology(TopologyFile.Read(bytes, "input"));
+        _ = NodeFileReader.Read(bytes, "input");
+        _ = NotificationFileReader.Read(bytes, "input");
+    }
+
+    private static void Text(byte[] bytes)
+    {
+        var text = Encoding.UTF8.GetString(bytes);
+        _ = Eid.TryParse(text, out _);
+        _ = HandlerOptionsReader.Read([text], []);
+        if (HostPort.TryParse(text, out var address))
+        {
+            Require(HostPort.TryParse(address.ToString(), out var again) && again == address);
+        }
+
+        if (KmsgRecord.Parse(text) is { } record)
+        {
+            _ = KernelLogRule.Find(record.Text);
+        }
+
+        _ = MapFiles.Read([new ReadFile("input", bytes, null)], NodeCountMax);
+        CheckTopology(
+            Inventory.Read(new SourceText("input", bytes), new InventoryOptions(null, [], null), NodeCountMax)
+        );
+    }
+
+    private static void CheckTopology(TopologyReading reading)
+    {
+        if (reading is not TopologyReading.Accepted accepted)
+        {
+            Require(reading.All.Length > 0);
+            return;
+        }
+
+        var text = TopologyFile.Write(accepted.Topology);
+        var again = TopologyFile.Read(text, "written");
+        Equal(
+            text,
+            again is TopologyReading.Accepted read ? TopologyFile.Write(read.Topology) : string.Join('\n', again.All)
+        );
+    }
+
+    private static void RoundTrip<T>(byte[] bytes, Decoder<T> decode, Func<T, byte[]> encode)
+        where T : class
+    {
+        if (decode(bytes, out var value, out _))
+        {
+            Require(decode(encode(value!), out var again, out var reason), reason);
+            Equal(value, again);
+        }
+    }
+
+    private static void Equal<T>(T expected, T actual)
+    {
+        if (!Equals(expected, actual))
+        {
+            throw new InvalidOperationException($"wrote {expected}\nread  {actual}");
+        }
+    }
+
+    private static void Require(bool condition, [CallerArgumentExpression(nameof(condition))] string? what = null)
+    {
+        if (!condition)
+        {
+            throw new InvalidOperationException($"failed: {what}");
+        }
+    }
+}
