@@ -10,6 +10,8 @@ usage: ./x build            build everything, Release, warnings are errors
        ./x test --all       those and the rest: simulator, power cuts, transports, browser, NativeAOT daemons; --rest: only the rest
        ./x test --long      long runs: 100 failovers, full outboxes, a console with 10,000 incidents
        ./x test PART...     all tests of the projects whose name contains a PART
+       ./x package [...]    build deb, rpm and tar packages in artifacts/packages (docs/install.md; --help)
+       ./x install [...]    install from this checkout; --prefix DIR (default: /usr/local)
        ./x demo [options]   sixteen real nodes on this machine; --kernel: a real Linux guest panics and is acked
        ./x e2e SUITE [...]  end-to-end tests with QEMU guests (tests/e2e/README.md; --help)
        ./x chaos [options]  sixteen real nodes whose links are cut while nodes panic (docs/chaos.md; --help)
@@ -21,6 +23,7 @@ usage: ./x build            build everything, Release, warnings are errors
        ./x bench [name ...] run the benchmark in bench/NAME with its options; no name: list them
        ./x mutants [options] slips of the hand in src/Protocol, drawn by seed: which ones no test and no oracle notices
        ./x reach [options]  which lines of src/Protocol the default sweep, or one with these options, never runs
+       ./x fuzz [TARGET...] fuzz the parsers, five minutes per target (tests/fuzz/README.md; --help)
        ./x native           build the native parts and run their own tests: under sanitizers, and for aarch64
        ./x lint             formatting, machine-specific paths, ShellCheck, ESLint and tsc
        ./x check            lint, then test --all
@@ -450,6 +453,8 @@ case " $* " in *" -h "* | *" --help "*)
     case $verb in
         demo) exec demo/run --help ;;
         e2e) exec tests/e2e/run --help ;;
+        package | install) exec "packaging/$verb" --help ;;
+        fuzz) exec tests/fuzz/run --help ;;
         chaos) exec tests/chaos/run --help ;;
         containers) exec tests/integration/run --help ;;
     esac
@@ -465,11 +470,18 @@ case $verb in
         build_and_test "$@"
         finish ;;
     native) build && exec native/test ;;
+    package | install)
+        if [ -z "${CLUSTERRAS_RASD:-}" ] || [ -z "${CLUSTERRAS_RASCTL:-}" ]; then
+            find_dotnet; lock; fetch_page_packages; unlock
+        fi
+        cd "$here" && exec "$root/packaging/$verb" "$@" ;;
+    fuzz) build ClusterRas.Fuzz && cd "$here" && exec "$root/tests/fuzz/run" "$@" ;;
     lint) lint; finish ;;
     check) lint; build_and_test; finish ;;
     format) find_dotnet; formatted format ;;
     e2e)
         [ $# -gt 0 ] || exec tests/e2e/run
+        [ "$1" != install ] || { find_dotnet; compile_ahead Ctl rasctl; }
         build_e2e && exec tests/e2e/run "$@" ;;
     demo)
         if [[ " $* " == *" --kernel "* ]]; then

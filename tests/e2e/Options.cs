@@ -78,7 +78,7 @@ internal sealed class Options
     /// <summary>The chosen scenarios of a suite, with the kernel and NIC overrides applied.</summary>
     public IReadOnlyList<Scenario> Select(IReadOnlyList<Scenario> all)
     {
-        var chosen = names.Count > 0 ? names.Select(Find) : all.Where(s => s.Quick || !quick);
+        var chosen = Select(all, s => s.Name, s => s.Quick);
         return
         [
             .. chosen.Select(s =>
@@ -88,9 +88,15 @@ internal sealed class Options
                 }
             ),
         ];
+    }
 
-        Scenario Find(string name) =>
-            all.FirstOrDefault(s => s.Name == name)
+    public IReadOnlyList<T> Select<T>(IReadOnlyList<T> all, Func<T, string> nameOf, Func<T, bool> isQuick)
+        where T : class
+    {
+        return [.. names.Count > 0 ? names.Select(Find) : all.Where(s => isQuick(s) || !quick)];
+
+        T Find(string name) =>
+            all.FirstOrDefault(s => nameOf(s) == name)
             ?? throw new FormatException($"unknown scenario \"{name}\"; --list shows them");
     }
 }

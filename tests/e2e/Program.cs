@@ -1,5 +1,6 @@
 using ClusterRas.E2e;
 using ClusterRas.E2e.Fixture;
+using ClusterRas.E2e.Install;
 using ClusterRas.E2e.Panic;
 
 if (args is ["forward"])
@@ -14,11 +15,16 @@ IReadOnlyList<Scenario> scenarios;
 try
 {
     options = Options.Parse(args);
+    if (options.Suite == "install")
+    {
+        return await InstallSuite.MainAsync(options, EnterFixture);
+    }
+
     scenarios = options.Suite switch
     {
         "panic" => options.Panics > 0 ? PanicSuite.Campaign(options) : options.Select(PanicSuite.All),
         "demo" => [],
-        _ => throw new FormatException($"unknown suite \"{options.Suite}\"; expected panic"),
+        _ => throw new FormatException($"unknown suite \"{options.Suite}\"; expected panic or install"),
     };
 }
 catch (FormatException e)
@@ -44,15 +50,20 @@ if (options.PrintImages)
     return 0;
 }
 
-// The fixture reconfigures the network it runs in, so that must never be the host's.
-if (Environment.ProcessId != 1 || Environment.GetEnvironmentVariable("E2E_HOME") is null)
-{
-    await Console.Error.WriteLineAsync("e2e: start this program with ./x e2e, which gives it private namespaces");
-    return 2;
-}
-
-ExitWithCaller();
+EnterFixture();
 return options.Suite == "demo" ? await KernelDemo.RunAsync(options) : await Runner.RunAsync(scenarios, options);
+
+// The fixture reconfigures the network it runs in, so that must never be the host's.
+static void EnterFixture()
+{
+    if (Environment.ProcessId != 1 || Environment.GetEnvironmentVariable("E2E_HOME") is null)
+    {
+        Console.Error.WriteLine("e2e: start this program with ./x e2e, which gives it private namespaces");
+        Environment.Exit(2);
+    }
+
+    ExitWithCaller();
+}
 
 // The calling script holds standard input open for as long as it lives.
 static void ExitWithCaller() =>

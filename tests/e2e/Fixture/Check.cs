@@ -38,12 +38,12 @@ internal static class Check
     }
 
     /// <summary>Waits for a condition that is cheap to evaluate.</summary>
-    public static async Task UntilAsync(Func<bool> condition, string what)
+    public static async Task UntilAsync(Func<bool> condition, string what, TimeSpan? limit = null)
     {
         var clock = Stopwatch.StartNew();
         while (!condition())
         {
-            That(clock.Elapsed < Limit, $"timed out waiting for {what}");
+            That(clock.Elapsed < (limit ?? Limit), $"timed out waiting for {what}");
             await Task.Delay(50);
         }
     }

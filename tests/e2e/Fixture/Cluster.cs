@@ -7,7 +7,6 @@ namespace ClusterRas.E2e.Fixture;
 /// <summary>Three voters: n1 and n2 are rasd processes on this machine, n3 is the guest.</summary>
 internal sealed class Cluster : IAsyncDisposable
 {
-    private const int TailLines = 30;
     private readonly string directory = Path.Combine(Paths.Home, Path.GetRandomFileName());
     private readonly Options options;
     private readonly Dictionary<int, Child> peers = [];
@@ -157,27 +156,8 @@ internal sealed class Cluster : IAsyncDisposable
             }
         });
 
-    /// <summary>Prints the tail of each log and saves the whole logs.</summary>
-    public void DumpLogs(string name)
-    {
-        var target = Path.Combine(Paths.Logs, name);
-        if (Directory.Exists(target))
-        {
-            Directory.Delete(target, recursive: true);
-        }
-
-        Directory.CreateDirectory(target);
-        foreach (var log in boots.TakeLast(2).SelectMany(boot => new[] { boot.Console, boot.Log }).Concat(logs.Values))
-        {
-            File.WriteAllLines(Path.Combine(target, $"{log.Name}.log"), log.Lines);
-            foreach (var line in log.Lines.TakeLast(TailLines))
-            {
-                Console.WriteLine($"    {log.Name} | {line}");
-            }
-        }
-
-        Console.WriteLine($"    full logs: {target}");
-    }
+    public void DumpLogs(string name) =>
+        LineLog.Dump(name, boots.TakeLast(2).SelectMany(boot => new[] { boot.Console, boot.Log }).Concat(logs.Values));
 
     public Task StayAsync()
     {

@@ -70,11 +70,11 @@ internal sealed class Guest(GuestSpec spec, string directory, int boot, bool ver
     }
 
     /// <summary>Runs a shell script that must succeed and returns its output.</summary>
-    public async Task<string> RunAsync(string script)
+    public async Task<string> RunAsync(string script, TimeSpan? limit = null)
     {
         var from = replies.Lines.Length;
         await SendAsync(script);
-        await UntilAsync(() => replies.Find("^@exit ", from) is not null, $"`{script}`");
+        await UntilAsync(() => replies.Find("^@exit ", from) is not null, $"`{script}`", limit);
         var lines = replies.Lines[from..];
         var output = string.Join('\n', lines[..^1]).Trim();
         Check.That(lines[^1] == "@exit 0", $"`{script}` failed in the guest: {output}");
@@ -125,9 +125,9 @@ internal sealed class Guest(GuestSpec spec, string directory, int boot, bool ver
         sockets.ForEach(socket => socket.Dispose());
     }
 
-    private async Task UntilAsync(Func<bool> condition, string what)
+    private async Task UntilAsync(Func<bool> condition, string what, TimeSpan? limit = null)
     {
-        await Check.UntilAsync(() => HasStopped || condition(), what);
+        await Check.UntilAsync(() => HasStopped || condition(), what, limit);
         Check.That(condition(), $"the guest stopped while waiting for {what}");
     }
 

@@ -6,6 +6,9 @@ internal sealed record GuestSpec(string Kernel = "6.1", string Nic = "virtio-net
     /// <summary>Boot Debian with systemd instead of staying in the BusyBox initramfs.</summary>
     public bool Systemd { get; init; }
 
+    /// <summary>Boot the persistent root.img, without rasd, and mount data.img on /mnt.</summary>
+    public bool Clean { get; init; }
+
     /// <summary>Load clusterras.ko before rasd starts.</summary>
     public bool Module { get; init; } = true;
 

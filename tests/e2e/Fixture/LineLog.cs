@@ -5,6 +5,7 @@ namespace ClusterRas.E2e.Fixture;
 /// <summary>Collects the lines of a console or log.</summary>
 internal sealed class LineLog(string name, bool echo = false)
 {
+    private const int TailLines = 30;
     private readonly List<string> lines = [];
 
     public string Name => name;
@@ -18,6 +19,28 @@ internal sealed class LineLog(string name, bool echo = false)
                 return [.. lines];
             }
         }
+    }
+
+    /// <summary>Prints the tail of each log and saves the whole logs.</summary>
+    public static void Dump(string scenario, IEnumerable<LineLog> logs)
+    {
+        var target = Path.Combine(Paths.Logs, scenario);
+        if (Directory.Exists(target))
+        {
+            Directory.Delete(target, recursive: true);
+        }
+
+        Directory.CreateDirectory(target);
+        foreach (var log in logs)
+        {
+            File.WriteAllLines(Path.Combine(target, $"{log.Name}.log"), log.Lines);
+            foreach (var line in log.Lines.TakeLast(TailLines))
+            {
+                Console.WriteLine($"    {log.Name} | {line}");
+            }
+        }
+
+        Console.WriteLine($"    full logs: {target}");
     }
 
     public Match? Find(string pattern, int from = 0) =>

@@ -4,15 +4,17 @@ using System.Text.Json.Serialization;
 namespace ClusterRas.E2e.Fixture;
 
 /// <summary>Queries the cluster as an operator does.</summary>
-internal sealed class Rasctl(string topology)
+internal sealed class Rasctl(string[] command)
 {
     private static readonly JsonSerializerOptions Json = new()
     {
         PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
     };
 
-    public Task<string> RunAsync(params string[] args) =>
-        Child.RunAsync([Paths.Rasctl, "--topology", topology, .. args]);
+    public Rasctl(string topology)
+        : this([Paths.Rasctl, "--topology", topology]) { }
+
+    public Task<string> RunAsync(params string[] args) => Child.RunAsync([.. command, .. args]);
 
     public Task<Status> StatusAsync() => ReadAsync<Status>("n1", "status");
 

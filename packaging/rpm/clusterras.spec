@@ -1,0 +1,81 @@
+# packaging/package stages the files and defines staged, package_version and glibc.
+%global debug_package %{nil}
+%global __os_install_post %{nil}
+%global _build_id_links none
+%global _binary_payload w6.gzdio
+%global _buildhost localhost
+
+Name: clusterras
+Version: %{package_version}
+Release: 1
+Summary: Cluster-wide reporting of panics, reboots and OOM kills
+License: Apache-2.0
+# SQLite and OpenSSL are opened at run time, so rpm cannot detect them.
+AutoReqProv: no
+Requires: glibc >= %{glibc}, libsqlite3.so.0()(64bit), libssl.so.3()(64bit)
+Recommends: ca-certificates, dbus, kmod
+
+%description
+rasd forwards a node's events to an elected master, which commits them, runs
+handlers and acknowledges them while the kernel waits. rasctl is its client.
+
+%package dkms
+Summary: ClusterRas kernel module (DKMS source)
+License: MIT OR GPL-2.0-only
+BuildArch: noarch
+Requires: dkms, gcc, make, kernel-devel
+
+%description dkms
+Reports a panic or reboot to other nodes and holds the kernel until the
+cluster acknowledges it.
+
+%install
+mkdir -p "%{buildroot}"
+cp -a "%{staged}/programs/." "%{staged}/module/." "%{buildroot}"
+
+%post
+if [ -d /run/systemd/system ]; then
+    systemctl daemon-reload || :
+    systemctl kill --signal=HUP systemd-logind.service 2>/dev/null || :
+    systemctl try-restart rasd.service || :
+fi
+
+%preun
+if [ "$1" = 0 ]; then
+    systemctl disable --now rasd.service || :
+fi
+
+%postun
+if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then
+    systemctl daemon-reload || :
+    systemctl kill --signal=HUP systemd-logind.service 2>/dev/null || :
+fi
+
+%posttrans dkms
+# This runs after the old package's preun, which would otherwise remove a reinstalled module.
+dkms install -m clusterras -v %{version} && { [ ! -d /run/systemd/system ] || modprobe clusterras; } ||
+    echo "The clusterras module is not loaded. Install kernel-devel-$(uname -r), then run: dkms autoinstall && modprobe clusterras" >&2
+
+%preun dkms
+if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then
+    rmmod clusterras 2>/dev/null || :
+fi
+dkms remove -m clusterras -v %{version} --all || :
+
+%files
+%defattr(-,root,root)
+%dir /etc/clusterras
+/usr/bin/*
+/usr/lib/systemd/*/*
+/usr/libexec/clusterras
+/usr/share/bash-completion/completions/*
+/usr/share/fish/vendor_completions.d/*
+/usr/share/zsh/site-functions/*
+/usr/share/clusterras
+%doc /usr/share/doc/clusterras
+%doc /usr/share/man/*/*
+
+%files dkms
+%defattr(-,root,root)
+/usr/lib/modules-load.d/*
+/usr/src/clusterras-%{version}
