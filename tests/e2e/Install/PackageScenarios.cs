@@ -173,6 +173,7 @@ internal static class PackageScenarios
         await cluster.WaitHealthyAsync();
         await cluster.WaitArmedAsync();
         await cluster.MakeMasterAsync("n1");
+        Check.That(guest.Log.Find("Failed with result") is null, "rasd.service failed before the panic");
         await guest.SendAsync($"sync; {Trigger.Sysrq.Command}");
         var result = await guest.WaitAsync(guest.Console, Trigger.Sysrq.ResultPattern);
         var incident = await cluster.ExpectIncidentAsync("panic", Trigger.Sysrq.Message);
