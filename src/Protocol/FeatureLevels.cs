@@ -12,6 +12,9 @@ public static class FeatureLevels
     /// <summary>Entries carry the master's wall clock.</summary>
     public const int EntryTimes = 3;
 
+    /// <summary>Every node replaces a disk id that is declared lost, so that of a non-voter may be declared lost too.</summary>
+    public const int DiskRenewal = 3;
+
     /// <summary>The highest level that this build supports.</summary>
     public const int Supported = EntryTimes;
 

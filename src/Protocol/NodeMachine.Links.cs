@@ -6,6 +6,7 @@ public sealed partial class NodeMachine
 {
     private readonly Dictionary<NodeId, Message.Hello> peers = [];
     private readonly PeerProcesses processes = new();
+    private readonly PeerRestarts restarts = new();
     private readonly Dictionary<LinkId, string> refusals = [];
     private readonly Dictionary<LinkId, string> refusedBy = [];
     private Instant repeatsFrom;
@@ -28,7 +29,7 @@ public sealed partial class NodeMachine
             return;
         }
 
-        link.IsRefused = closed.Loss == LinkLoss.Refused;
+        link.NoteLoss(outlet.Now, closed.Loss, options.SilentAfter * 2);
         if (link.State != LinkState.Down)
         {
             link.State = LinkState.Down;
@@ -217,6 +218,7 @@ public sealed partial class NodeMachine
             case Message.Heartbeat heartbeat:
                 NoteMapOf(from, heartbeat.MapVersion);
                 links.NoteVector(outlet.Now, from, heartbeat.Vector);
+                restarts.NoteVector(outlet.Now, from, heartbeat.Vector);
                 if (from == link.Peer)
                 {
                     links.NoteBeat(outlet.Now, link, heartbeat.TakesTurns);
@@ -364,6 +366,7 @@ public sealed partial class NodeMachine
         {
             links.NoteListensAnew(hello.Node);
             raft.NoteStartedAnew(hello.Node);
+            restarts.NoteStart(outlet.Now, hello.Node);
         }
 
         peers[hello.Node] = hello;

@@ -169,6 +169,13 @@ public sealed partial class NodeMachine
                 continue;
             }
 
+            var silentAfter = links.RhythmOf(node).SilentAfter;
+            if (restarts.ListenedInLoop(now, other, node, watch.SignOf(node), silentAfter) is { } listened)
+            {
+                voters += listened > silentAfter && IsVoterNow(other) ? 1 : 0;
+                continue;
+            }
+
             // Who is out of the map goes by an old one: what it hears counts, and nobody waits for it to listen.
             var isWaitedFor = map.Has(other);
             if (links.FreshVector(now, other, node) is not { } vector)

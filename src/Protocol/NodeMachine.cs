@@ -84,8 +84,8 @@ public sealed partial class NodeMachine
             IsHeard = node => links.IsHeard(outlet.Now, node),
             IsHeardInTime = node => links.IsHeardInTime(outlet.Now, node),
             IsLost = voter => book.Group.IsLost(voter),
-            NameOf = Name,
             EntryTime = () => book.FeatureLevel >= FeatureLevels.EntryTimes ? entryClock.UnixMs(outlet.Now) : null,
+            NameOf = Name,
             IsStopping = node => book.Group.IsStopping(node) || !map.Has(node),
             IsDiskStalled = () => storageStalled is not null,
             Appended = entry => master!.OnAppended(entry),
@@ -178,6 +178,14 @@ public sealed partial class NodeMachine
 
     /// <summary>When to call <see cref="Step"/> with <see cref="Input.Woke"/>; later than the last step's instant.</summary>
     public Instant NextWake { get; private set; }
+
+    /// <summary>This disk id can never vote again (B5). Restarted with a new one, the node joins like any new non-voter.</summary>
+    /// <remarks>Not before its removal is committed: until then a group of two may need its vote. Never after a recovery excluded it: its log may have diverged.</remarks>
+    public bool NeedsNewDiskId =>
+        book.Group.WasEverLost(new Voter(self, disk))
+        && !HasSeat(self)
+        && raft.RetiredBy == 0
+        && storageStalled is null;
 
     /// <summary>Takes one input and appends what is to be done, in order.</summary>
     /// <param name="now">Never earlier than at the last step.</param>

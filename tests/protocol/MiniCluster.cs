@@ -427,7 +427,9 @@ internal sealed class MiniDisk(DiskId id)
     private HardState hardState = new(default, default, null);
     private Snapshot? snapshot;
 
-    public StoredState State => new(id, hardState, snapshot, new([.. entries]), new([.. outbox]), CommitIndex);
+    public DiskId Id { get; set; } = id;
+
+    public StoredState State => new(Id, hardState, snapshot, new([.. entries]), new([.. outbox]), CommitIndex);
 
     public IReadOnlyList<Entry> Entries => entries;
 

@@ -76,7 +76,8 @@ internal sealed class LedgerExam(SqliteConnection connection, LedgerCodec codec)
     private bool Agrees(HighWaterMark mark, HighWaterMark at)
     {
         var wrong =
-            mark.Disk != at.Disk ? "the mark beside the database belongs to another disk id"
+            mark.Disk != at.Disk && !DiskRenewal.WasInterrupted(mark, at)
+                ? "the mark beside the database belongs to another disk id"
             : at.Writes < mark.Writes
                 ? $"its tail is lost: the database ends at write {at.Writes} (entry {at.LastIndex}), "
                     + $"the mark at write {mark.Writes} (entry {mark.LastIndex})"

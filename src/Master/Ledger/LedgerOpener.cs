@@ -150,6 +150,16 @@ internal sealed class LedgerOpener(LedgerOptions options, LedgerCodec codec)
 
         marks.Write(sound.Mark);
         var writer = new LedgerWriter(files, options, codec, marks, connection, sound.Mark);
+        if (options.RenewDiskId && condition == LedgerCondition.Sound)
+        {
+            var disk = DiskRenewal.Next(sound.Mark.Disk, options.NewDisk());
+            writer.Take(sound.Mark with { Disk = disk, Writes = sound.Mark.Writes + 1 });
+            notes.Add(
+                $"this data directory was restored or lost writes, so its disk id {sound.Mark.Disk} is replaced by {disk}; the data is kept and the node can become a voter again"
+            );
+            sound = new LedgerFinding.Sound(sound.State with { Disk = disk }, writer.At);
+        }
+
         var ledger = new Ledger(options, writer, new LedgerReader(files), marks);
         ledger.Recall(sound.State);
         return new LedgerOpening(ledger, sound.State, condition, reason, setAside, notes);

@@ -10,6 +10,9 @@ public sealed record LedgerOptions
     /// <summary>Folder of the ledger's own; made if absent. Must be on a local file system.</summary>
     public required string Folder { get; init; }
 
+    /// <summary>Give the ledger a new disk id when it opens. Its log, term, vote and outbox are kept.</summary>
+    public bool RenewDiskId { get; init; }
+
     /// <summary>A write that the disk refused is tried again this often. Default 500 ms.</summary>
     public TimeSpan RetryEvery { get; init; } = TimeSpan.FromMilliseconds(500);
 

@@ -18,6 +18,7 @@ internal sealed class CoreInstance : IAsyncDisposable
 
     private readonly CancellationTokenSource stopping = new();
     private readonly TaskCompletionSource<string> failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource diskLost = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly AsyncServiceScope scope;
     private readonly NodeOptions options;
     private readonly ILogger log;
@@ -62,9 +63,17 @@ internal sealed class CoreInstance : IAsyncDisposable
             Now = MonotonicClock.Now,
         };
         recording = RunRecording.Begin(options, start, log);
+        var (machine, runner) = (start.NewMachine(), NewRunner(sources));
         loop = new NodeLoop(
-            start.NewMachine(),
-            NewRunner(sources).Run,
+            machine,
+            effects =>
+            {
+                runner.Run(effects);
+                if (machine.NeedsNewDiskId)
+                {
+                    diskLost.TrySetResult();
+                }
+            },
             error => Fail($"a rule was broken: {error}"),
             recording
         )
@@ -98,6 +107,9 @@ internal sealed class CoreInstance : IAsyncDisposable
     /// <summary>That has come well after the others have begun anew.</summary>
     public bool IsLate => timing.IsLate;
 
+    /// <summary>Ends when the core is to restart with a new disk id; see <see cref="NodeMachine.NeedsNewDiskId"/>.</summary>
+    public Task DiskRenewalDue { get; private set; } = Task.CompletedTask;
+
     /// <summary>Starts the ledger, the observers and the loop.</summary>
     public void Start()
     {
@@ -124,6 +136,7 @@ internal sealed class CoreInstance : IAsyncDisposable
         var sink = new LoopSink(loop, Service<PeerClocks>(), Service<PanicReportingTracker>(), log);
         await wires.All.StartAsync(sink, stopping.Token).ConfigureAwait(false);
         OtherTiming = timing.ChangedAsync(stopping.Token);
+        DiskRenewalDue = WaitForDiskRenewalAsync(stopping.Token);
         logStarted();
     }
 
@@ -171,7 +184,7 @@ internal sealed class CoreInstance : IAsyncDisposable
         if (!stopping.IsCancellationRequested)
         {
             await stopping.CancelAsync().ConfigureAwait(false);
-            await OtherTiming.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll(OtherTiming, DiskRenewalDue).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await observing.ConfigureAwait(false);
             await wires.All.DisposeAsync().ConfigureAwait(false);
         }
@@ -265,10 +278,18 @@ internal sealed class CoreInstance : IAsyncDisposable
         }
 
         // What they do for a machine that is dead by now nobody would do again. But two rhythms in a cluster hide the next death, so this ends.
-        await Task.WhenAny(Service<HandlerRoster>().DrainAsync(), Task.Delay(HandlersEndWithin, stop))
-            .ConfigureAwait(false);
+        await DrainHandlersAsync(stop).ConfigureAwait(false);
         return true;
     }
+
+    private async Task WaitForDiskRenewalAsync(CancellationToken stop)
+    {
+        await diskLost.Task.WaitAsync(stop).ConfigureAwait(false);
+        await DrainHandlersAsync(stop).ConfigureAwait(false);
+    }
+
+    private Task<Task> DrainHandlersAsync(CancellationToken stop) =>
+        Task.WhenAny(Service<HandlerRoster>().DrainAsync(), Task.Delay(HandlersEndWithin, stop));
 
     private void Fail(string reason) => failure.TrySetResult(reason);
 }

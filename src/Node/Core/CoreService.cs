@@ -3,7 +3,7 @@ using ClusterRas.Node.Sources;
 
 namespace ClusterRas.Node;
 
-/// <summary>Runs the core, replaces it when the cluster's timing changes, and hands over mastership before a stop.</summary>
+/// <summary>Runs the core, replaces it when the cluster's timing or its disk id changes, and hands over mastership before a stop.</summary>
 /// <remarks>The lifecycle phases give the order: it starts after the listeners, disconnects before any service stops, and closes the ledger last.</remarks>
 internal sealed class CoreService(
     IServiceProvider services,
@@ -84,7 +84,7 @@ internal sealed class CoreService(
     /// <returns>False: the daemon is stopping.</returns>
     private async Task<bool> WaitForRestartAsync()
     {
-        await Task.WhenAny(signal.Received, Core.Failure, Core.OtherTiming).ConfigureAwait(false);
+        await Task.WhenAny(signal.Received, Core.Failure, Core.OtherTiming, Core.DiskRenewalDue).ConfigureAwait(false);
         var restarts = !signal.Received.IsCompleted;
 
         // A node that restarts on time does not hand over: all the others are restarting too.
@@ -119,7 +119,11 @@ internal sealed class CoreService(
     /// <summary>Completes even if a stop is requested meanwhile, so that the reports queued in the gateway reach the outbox.</summary>
     private async Task RestartAsync()
     {
-        log.TimingChanged();
+        var renewDiskId = Core.DiskRenewalDue.IsCompleted;
+        if (Core.OtherTiming.IsCompleted)
+        {
+            log.TimingChanged();
+        }
 
         // A service manager cannot see a restart that hangs inside the process.
         using (
@@ -139,7 +143,7 @@ internal sealed class CoreService(
 
             // Each core has its own recording, which is replayed from its start.
             var record = options.RecordPath is { } first ? RunRecording.NameAfter(first) : null;
-            Prepare(CoreState.Open(Core.NextOptions with { RecordPath = record }, log, signal.Received));
+            Prepare(CoreState.Open(Core.NextOptions with { RecordPath = record }, log, signal.Received, renewDiskId));
             Core.Start();
         }
 

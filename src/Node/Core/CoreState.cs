@@ -21,9 +21,12 @@ internal sealed record CoreState(
 {
     /// <summary>Opens the ledger. May wait some seconds for an address of this machine, unless <paramref name="stopped"/> completes.</summary>
     /// <exception cref="LedgerException">The ledger cannot be used; the message says why and what to do.</exception>
-    public static CoreState Open(NodeOptions options, ILogger log, Task stopped)
+    public static CoreState Open(NodeOptions options, ILogger log, Task stopped, bool renewDiskId = false)
     {
-        var opening = Ledger.Open(new LedgerOptions { Folder = options.DataFolder }, LedgerWire.Codec);
+        var opening = Ledger.Open(
+            new LedgerOptions { Folder = options.DataFolder, RenewDiskId = renewDiskId },
+            LedgerWire.Codec
+        );
         log.LedgerOpened(opening);
         var life = BootTag.Take(options.Boot, options.TagPath, opening.Ledger, log);
         var identity = new NodeIdentity(options.Node.Id, life, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)))

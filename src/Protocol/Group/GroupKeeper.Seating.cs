@@ -100,7 +100,7 @@ internal sealed partial class GroupKeeper
     /// <summary>The seat that a follower could have with the disk with which it answers; null: it does not, or nothing can be built on that disk.</summary>
     private Voter? SoundSeat(NodeId node) =>
         raft.AnsweringDisk(node) is { } disk
-        && !Appended().Group.IsLost(new Voter(node, disk))
+        && !Appended().Group.WasEverLost(new Voter(node, disk))
         && !raft.HasGoneBack(node)
             ? new Voter(node, disk)
             : null;

@@ -141,6 +141,7 @@ internal sealed partial class GroupKeeper(
     private void Review()
     {
         TellLostDisks();
+        DeclareRolledBackNonVoters();
         if (raft.OpenChange is { } open)
         {
             if (raft.IsChangeOverdue)
@@ -333,6 +334,28 @@ internal sealed partial class GroupKeeper(
             )
             {
                 raft.Propose(new EntryPayload.DiskLost(voter.Node, voter.Disk, said.Disk));
+            }
+        }
+    }
+
+    /// <summary>Otherwise such a node could not replace a failed voter for the rest of this term.</summary>
+    private void DeclareRolledBackNonVoters()
+    {
+        if (Book().FeatureLevel < FeatureLevels.DiskRenewal || raft.OpenChange is not null)
+        {
+            return;
+        }
+
+        foreach (var node in map.Topology.Nodes)
+        {
+            if (
+                raft.HasGoneBack(node.Id)
+                && SeatOf(node.Id) is null
+                && raft.AnsweringDisk(node.Id) is { } disk
+                && !Appended().Group.WasEverLost(new Voter(node.Id, disk))
+            )
+            {
+                raft.Propose(new EntryPayload.DiskLost(node.Id, disk, disk));
             }
         }
     }

@@ -4,9 +4,11 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>What the log says about the control group, beside who sits in it: why, whose disk is lost, who is to stop.</summary>
-/// <remarks>At most one item per node, so it does not grow with the log. Who sits in it is computed by consensus itself.</remarks>
+/// <remarks>A bounded number of items per node, so it does not grow with the log. Who sits in it is computed by consensus itself.</remarks>
 public sealed record GroupRecord
 {
+    private const int LossesPerNodeMax = 16;
+
     /// <summary>The record of an empty log.</summary>
     public static readonly GroupRecord Empty = new();
 
@@ -27,16 +29,34 @@ public sealed record GroupRecord
     /// <summary>What <see cref="Newest"/> says; null: the group is still the first one.</summary>
     public EntryPayload.GroupChanged? Change => Newest?.Payload as EntryPayload.GroupChanged;
 
+    /// <summary>The recent losses of each node, oldest first: the same backup may be put back more than once.</summary>
+    private EquatableArray<(Voter Voter, LogIndex Index)> Losses { get; init; }
+
     /// <summary>The entries that a snapshot must keep.</summary>
     internal IEnumerable<LogIndex> Retained =>
         DisksLost
             .Values.Select(lost => lost.Index)
+            .Concat(Losses.Select(loss => loss.Index))
             .Concat(Stops.Values.Select(stop => stop.Index))
             .Concat(Recoveries.Select(recovery => recovery.Index))
             .Concat(Newest is { } newest ? [newest.Index] : []);
 
     /// <summary>This disk of a node counts no more.</summary>
     public bool IsLost(Voter voter) => DisksLost.TryGetValue(voter.Node, out var lost) && lost.Disk == voter.Disk;
+
+    /// <summary>This disk id must not become a voter again, even if the node has lost another since (S1).</summary>
+    public bool WasEverLost(Voter voter)
+    {
+        foreach (var loss in Losses.AsSpan())
+        {
+            if (loss.Voter == voter)
+            {
+                return true;
+            }
+        }
+
+        return IsLost(voter);
+    }
 
     /// <summary>The node is to stop.</summary>
     public bool IsStopping(NodeId node) => Stops.ContainsKey(node);
@@ -57,6 +77,12 @@ public sealed record GroupRecord
             EntryPayload.DiskLost lost => this with
             {
                 DisksLost = DisksLost.SetItem(lost.Node, (lost.Old, entry.Index)),
+                Losses =
+                [
+                    .. Losses.Where(loss => loss.Voter.Node != lost.Node),
+                    .. Losses.Where(loss => loss.Voter.Node == lost.Node).TakeLast(LossesPerNodeMax - 1),
+                    (new Voter(lost.Node, lost.Old), entry.Index),
+                ],
             },
             EntryPayload.StopPlanned { IsOff: true } off => this with { Stops = Stops.Remove(off.Node) },
             EntryPayload.StopPlanned stop => this with { Stops = Stops.SetItem(stop.Node, (stop.Life, entry.Index)) },

@@ -32,6 +32,7 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
 
     private readonly List<Pending> pending = [];
     private int beats;
+    private Instant refusalExpires = Instant.Never;
     private Instant waitsSince = Instant.Never;
     private ulong nextSequence = lastSequence;
     private ulong ackHighest;
@@ -87,6 +88,17 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
 
     /// <summary>The last attempt to connect was refused by a live host.</summary>
     public bool IsRefused { get; set; }
+
+    /// <summary>A refusal outlasts the first other failure by <paramref name="grace"/>: an agent that is starting may answer too slowly.</summary>
+    /// <remarks>Further failures do not extend it, because the machine may have died while its agent was down.</remarks>
+    public void NoteLoss(Instant now, LinkLoss loss, TimeSpan grace)
+    {
+        IsRefused |= loss == LinkLoss.Refused;
+        refusalExpires = loss == LinkLoss.Refused ? Instant.Never : Instant.Min(refusalExpires, now + grace);
+        ExpireRefusal(now);
+    }
+
+    public void ExpireRefusal(Instant now) => IsRefused &= now < refusalExpires;
 
     /// <summary>Nonce of the peer's process that is accepted on this link; 0: none.</summary>
     public ulong PeerNonce { get; set; }
@@ -311,6 +323,7 @@ internal sealed class Link(LinkId id, ulong lastSequence = 0)
         }
 
         OpenedAt = Instant.Min(OpenedAt + pause, now);
+        refusalExpires += pause;
         Score.Forgive(now, pause);
     }
 

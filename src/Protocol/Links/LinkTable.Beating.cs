@@ -56,6 +56,10 @@ internal sealed partial class LinkTable
                 link.IsRefused &= now - link.OpenedAt <= options.SilentAfter * 2;
                 SayHello(link);
             }
+            else if (link.State == LinkState.Down)
+            {
+                link.ExpireRefusal(now);
+            }
             else if (link.IsUsable)
             {
                 if (link.BeatNumber != clock.Number)
