@@ -49,6 +49,7 @@ internal sealed class HelpPage : SynchronousCommandLineAction
     public static ((string Line, string Says)[] Examples, string Notes) Of(string command) =>
         command switch
         {
+            "rasctl ledger" or "rasctl ledger backup" or "rasctl ledger verify" => Commands.LedgerCommands.Help,
             "rasctl status" => (
                 [
                     ("rasctl status", "master, members, health"),

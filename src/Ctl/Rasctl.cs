@@ -73,6 +73,7 @@ internal static class Rasctl
         root.Add(ReportCommand.Create(asking, surroundings));
         root.Add(TransferCommand.Create(asking, surroundings));
         root.Add(DrainCommand.Create(asking, surroundings));
+        root.Add(LedgerCommands.Create(asking, surroundings));
         root.Add(RecoverCommand.Create(asking, surroundings));
         root.Add(new Command("cluster", "Bootstrap the cluster.") { ClusterInitCommand.Create(asking, surroundings) });
         root.Add(MuteCommands.Create(asking, surroundings));

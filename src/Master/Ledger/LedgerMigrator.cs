@@ -14,7 +14,7 @@ internal sealed class LedgerMigrator(SqliteConnection connection, LedgerCodec co
     /// <summary>After an exception the caller must close the connection, which rolls the migration back.</summary>
     /// <param name="mark">Null for a backup, which has none.</param>
     /// <exception cref="LedgerException">The schema is not supported, or the migration failed.</exception>
-    internal LedgerFinding Run(HighWaterMark? mark)
+    internal LedgerFinding Run(HighWaterMark? mark, bool readOnly = false)
     {
         if (connection.Number("SELECT count(*) FROM sqlite_schema WHERE name = 'meta'") is not > 0)
         {
@@ -39,7 +39,9 @@ internal sealed class LedgerMigrator(SqliteConnection connection, LedgerCodec co
             );
         }
 
-        return version == current ? new LedgerExam(connection, codec).Run(mark) : Migrate((int)version, mark);
+        return version == current || readOnly
+            ? new LedgerExam(connection, codec).Run(mark)
+            : Migrate((int)version, mark);
     }
 
     // Failure stops the start. Treating it as corruption would let one faulty migration empty every node's ledger.

@@ -25,6 +25,11 @@ public static class LedgerRestore
                 throw new LedgerException($"There is a ledger in {files.Folder} already: move it away first.");
             }
 
+            if (BackupChecksum.Problem(copy) is { } problem)
+            {
+                throw Damaged(problem);
+            }
+
             var half = files.Database + ".restoring";
             DeleteDatabase(half);
             try
@@ -53,13 +58,16 @@ public static class LedgerRestore
         }
     }
 
-    private static void DeleteDatabase(string path)
+    internal static void DeleteDatabase(string path)
     {
         foreach (var suffix in (ReadOnlySpan<string>)["", "-wal", "-shm", "-journal"])
         {
             File.Delete(path + suffix);
         }
     }
+
+    private static LedgerException Damaged(string reason) =>
+        new($"The backup is damaged: {reason}. Use another backup.");
 
     private static LedgerFinding.Sound Adopt(string path, LedgerOptions options, LedgerCodec codec)
     {
@@ -68,7 +76,7 @@ public static class LedgerRestore
             new LedgerMigrator(database, codec, options.Migrations).Run(mark: null) is LedgerFinding.Untrusted untrusted
         )
         {
-            throw new LedgerException($"The copy is no sound ledger: {untrusted.Reason}.");
+            throw Damaged(untrusted.Reason);
         }
 
         database.Execute("PRAGMA synchronous=FULL; PRAGMA journal_mode=WAL; BEGIN IMMEDIATE");

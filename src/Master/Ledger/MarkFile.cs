@@ -49,6 +49,27 @@ internal sealed class MarkFile : IDisposable
         }
     }
 
+    /// <summary>Reads the mark without creating the file or keeping it locked.</summary>
+    /// <param name="mark">Null: missing or unreadable.</param>
+    /// <returns>False: a running daemon holds it.</returns>
+    internal static bool TryPeek(string path, out HighWaterMark? mark)
+    {
+        const int wouldBlock = 11;
+        mark = null;
+        try
+        {
+            using var file = new MarkFile(File.OpenHandle(path), path);
+            file.Load(0);
+            file.Load(1);
+            mark = file.Latest;
+            return true;
+        }
+        catch (IOException error) when (error is FileNotFoundException || error.HResult == wouldBlock)
+        {
+            return error is FileNotFoundException;
+        }
+    }
+
     /// <summary>Writes the first mark of a new file into both slots, and fsyncs.</summary>
     internal void Create(HighWaterMark mark)
     {

@@ -17,6 +17,7 @@ internal sealed class ClusterService(
     Drain drain,
     RecoveryDoor recovery,
     MuteDoor mutes,
+    LedgerRpcs ledger,
     WordDesk words,
     Action<Input> post
 ) : V1.Cluster.ClusterBase
@@ -267,6 +268,19 @@ internal sealed class ClusterService(
         V1.ApplyTopologyRequest request,
         ServerCallContext context
     ) => maps.ApplyAsync(request, Signed(request.By, request.Why), context.CancellationToken);
+
+    /// <inheritdoc />
+    public override Task BackupLedger(
+        V1.BackupLedgerRequest request,
+        IServerStreamWriter<V1.BackupChunk> responseStream,
+        ServerCallContext context
+    ) => ledger.BackupAsync(responseStream, context.CancellationToken);
+
+    /// <inheritdoc />
+    public override Task<V1.VerifyLedgerReply> VerifyLedger(
+        V1.VerifyLedgerRequest request,
+        ServerCallContext context
+    ) => ledger.VerifyAsync();
 
     /// <inheritdoc />
     public override async Task Watch(

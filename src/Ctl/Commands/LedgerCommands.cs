@@ -1,0 +1,245 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Json;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Master;
+using ClusterRas.Transport;
+using ClusterRas.Wire.V1;
+using Grpc.Core;
+
+namespace ClusterRas.Ctl.Commands;
+
+/// <summary><c>rasctl ledger backup</c> and <c>verify</c>.</summary>
+internal static class LedgerCommands
+{
+    private const string RebuildAdvice =
+        "if the other nodes have a quorum, stop rasd on that node, move its data directory away and start it again";
+
+    /// <summary>Added to --timeout: the node reads its whole ledger.</summary>
+    private static readonly TimeSpan ExtraTime = TimeSpan.FromMinutes(10);
+
+    public static ((string Line, string Says)[] Examples, string Notes) Help =>
+        (
+            [
+                ("rasctl ledger backup ras.db --node n03", "back up n03 while it runs"),
+                ("rasctl ledger verify ras.db", "check a backup"),
+                ("rasctl ledger verify --node n03", "check a running node"),
+            ],
+            "Restore with rasd --restore FILE. Exit codes: 0 intact, 1 damaged or no answer, 2 unusable path."
+        );
+
+    private static LedgerCodec Codec =>
+        new(
+            EntryCodec.EncodePayload,
+            bytes => EntryCodec.DecodeDated(bytes).Payload,
+            StoredReportCodec.Encode,
+            bytes =>
+                StoredReportCodec.TryDecode(bytes, out var report, out var reason)
+                    ? report
+                    : throw new InvalidDataException(reason)
+        );
+
+    public static Command Create(AskingOptions asking, Surroundings surroundings) =>
+        new("ledger", "Back up and verify a node's ledger.")
+        {
+            Backup(asking, surroundings),
+            Verify(asking, surroundings),
+        };
+
+    private static Command Backup(AskingOptions asking, Surroundings surroundings)
+    {
+        var file = new Argument<string>("FILE") { Description = "The backup to write on this machine" };
+        var force = new Option<bool>("--force") { Description = "Replace an existing backup" };
+        var command = new Command("backup", "Save a verified copy of a running node's ledger.") { file, force };
+        command.SetAction(
+            async (parsed, stop) =>
+            {
+                var (path, overwrite) = (parsed.GetRequiredValue(file), parsed.GetValue(force));
+                if (WhyNotWritable(path, overwrite) is { } reason)
+                {
+                    throw RefusedException.Usage(Printable.Of($"cannot write \"{path}\": {reason}"));
+                }
+
+                using var node = await Reach
+                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
+                    .ConfigureAwait(false);
+                if (node.Status.Cluster.Length == 0)
+                {
+                    throw RefusedException.No(
+                        $"{node.Name} has not joined a cluster, so its ledger is empty.\n  choose another node with --node"
+                    );
+                }
+
+                if (node.Status.Master is not { HasNode: true })
+                {
+                    surroundings.Note($"{node.Name} has no master; its ledger may lack recent entries.");
+                }
+
+                try
+                {
+                    var saved = await LedgerBackup
+                        .SaveAsync(
+                            path,
+                            overwrite,
+                            output => DownloadAsync(node, output, asking.Within(parsed) + ExtraTime, stop),
+                            Codec
+                        )
+                        .ConfigureAwait(false);
+                    surroundings.Out.WriteLine(
+                        asking.IsJson(parsed)
+                            ? ToJson(saved, node.Name, path)
+                            : Printable.Of($"Saved the ledger of {node.Name} to {path}: {Summary(saved)}.")
+                    );
+                    return ExitCode.Done;
+                }
+                catch (LedgerException error)
+                {
+                    throw RefusedException.Usage(Printable.Of(error.Message));
+                }
+            }
+        );
+        return command;
+    }
+
+    private static Command Verify(AskingOptions asking, Surroundings surroundings)
+    {
+        var target = new Argument<string?>("PATH")
+        {
+            Description = "A backup or data directory on this machine. Default: ask a running node",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var command = new Command("verify", "Check a ledger or backup for damage, without changing it.") { target };
+        command.SetAction(
+            async (parsed, stop) =>
+            {
+                var path = parsed.GetValue(target);
+                if (path is not null && asking.NodeName(parsed) is not null)
+                {
+                    throw RefusedException.Usage("PATH is read on this machine: give either PATH or --node.");
+                }
+
+                using var node = path is null
+                    ? await Reach.AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop).ConfigureAwait(false)
+                    : null;
+                var result = node is null
+                    ? VerifyPath(path)
+                    : await VerifyNodeAsync(node, asking.Within(parsed) + ExtraTime, stop).ConfigureAwait(false);
+                var subject = Printable.Of(path ?? $"The ledger of {node?.Name}");
+                surroundings.Out.WriteLine(
+                    asking.IsJson(parsed) ? ToJson(result, node?.Name, path)
+                    : result.Damage is { } damage
+                        ? $"{subject} is damaged: {Printable.Of(damage)}.\n  {(File.Exists(path) ? "use another backup" : RebuildAdvice)}"
+                    : $"{subject} is intact: {Summary(result)}."
+                );
+                return result.Damage is null ? ExitCode.Done : ExitCode.Refused;
+            }
+        );
+        return command;
+    }
+
+    private static string? WhyNotWritable(string path, bool overwrite)
+    {
+        if (Path.GetFileName(path) is "" or "-" || Directory.Exists(path))
+        {
+            return "expected the name of a file";
+        }
+
+        var file = new FileInfo(path);
+        return file.Directory is not { Exists: true } ? "its directory does not exist"
+            : file.LinkTarget is not null || file.DirectoryName == "/dev"
+                ? "it is a link or device; name a regular file"
+            : file.Name is "ledger.db" or "ledger.db-wal" or "ledger.db-shm" or "ledger.mark"
+            && File.Exists(Path.Combine(file.Directory.FullName, "ledger.mark"))
+                ? "it belongs to a node's ledger; name another file"
+            : file.Exists && !overwrite ? "it already exists; name another file, or add --force"
+            : null;
+    }
+
+    private static async Task DownloadAsync(ReachedNode node, Stream output, TimeSpan timeout, CancellationToken stop)
+    {
+        try
+        {
+            using var call = node.Client.BackupLedger(
+                new BackupLedgerRequest(),
+                deadline: DateTime.UtcNow + timeout,
+                cancellationToken: stop
+            );
+            while (await call.ResponseStream.MoveNext(stop).ConfigureAwait(false))
+            {
+                await output.WriteAsync(call.ResponseStream.Current.Data.Memory, stop).ConfigureAwait(false);
+            }
+        }
+        catch (RpcException error) when (!stop.IsCancellationRequested)
+        {
+            throw node.Refusal(error, timeout, "no backup was written; choose another node with --node");
+        }
+    }
+
+    private static LedgerVerification VerifyPath(string? path)
+    {
+        try
+        {
+            return string.IsNullOrEmpty(path)
+                ? throw RefusedException.Usage("PATH is empty: name a backup or a data directory.")
+                : LedgerVerifier.Run(path, Codec);
+        }
+        catch (LedgerException error)
+        {
+            throw RefusedException.Usage(Printable.Of(error.Message));
+        }
+    }
+
+    private static async Task<LedgerVerification> VerifyNodeAsync(
+        ReachedNode node,
+        TimeSpan timeout,
+        CancellationToken stop
+    )
+    {
+        try
+        {
+            var reply = await node
+                .Client.VerifyLedgerAsync(
+                    new VerifyLedgerRequest(),
+                    deadline: DateTime.UtcNow + timeout,
+                    cancellationToken: stop
+                )
+                .ConfigureAwait(false);
+            return new(
+                null,
+                Printable.Of(reply.Cluster),
+                (long)reply.Term,
+                (long)reply.CommitIndex,
+                (long)reply.LastIndex
+            );
+        }
+        catch (RpcException error) when (!stop.IsCancellationRequested)
+        {
+            return error.StatusCode == StatusCode.DataLoss
+                ? new(error.Status.Detail)
+                : throw node.Refusal(
+                    error,
+                    timeout,
+                    "try again, or run rasctl ledger verify DATA_DIRECTORY on that node"
+                );
+        }
+    }
+
+    private static string Summary(LedgerVerification ledger) =>
+        ledger.Cluster.Length == 0
+            ? "no cluster yet"
+            : $"cluster {ledger.Cluster}, term {ledger.Term}, committed up to entry {ledger.CommitIndex}";
+
+    private static string ToJson(LedgerVerification ledger, string? node, string? path) =>
+        JsonLine.Of(json =>
+        {
+            var isIntact = ledger.Damage is null;
+            json.Word("node", node);
+            json.Word("path", path);
+            json.WriteBoolean("intact", isIntact);
+            json.Word("damage", ledger.Damage);
+            json.Word("cluster", ledger.Cluster);
+            json.Number("term", isIntact ? (ulong)ledger.Term : null);
+            json.Number("commit_index", isIntact ? (ulong)ledger.CommitIndex : null);
+            json.Number("last_index", isIntact ? (ulong)ledger.LastIndex : null);
+        });
+}

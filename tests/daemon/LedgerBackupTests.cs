@@ -1,0 +1,58 @@
+namespace ClusterRas.Daemon.Tests;
+
+public sealed class LedgerBackupTests : IDisposable
+{
+    private readonly RealCluster cluster = new(nodeCount: 3);
+
+    public void Dispose() => cluster.Dispose();
+
+    [Fact]
+    public async Task Backup_Verify_Damage_Restore()
+    {
+        await cluster.StartAsync();
+        var node = cluster[3];
+        await cluster.AckedAsync(cluster[2].Kernel.Tell(RealCluster.Panic(1)));
+        var known = await cluster.SameOnAllAsync("the panic", all => all is [{ AckedCount: > 0 }]);
+        var (backup, damaged) = (Path.Combine(cluster.Folder, "ras.db"), Path.Combine(cluster.Folder, "damaged.db"));
+
+        await ExpectAsync(0, "The ledger of n3 is intact", "verify", "--node", "n3");
+        await ExpectAsync(0, "Saved the ledger of n3", "backup", backup, "--node", "n3");
+        await ExpectAsync(2, "already exists", "backup", backup);
+        await ExpectAsync(2, "belongs to a node's ledger", "backup", Path.Combine(node.Data, "ledger.db"), "--force");
+        await ExpectAsync(0, "\"intact\":true", "verify", backup, "--json");
+        await ExpectAsync(2, "Cannot read", "verify", damaged);
+
+        cluster[1].Kill();
+        cluster[2].Kill();
+        await node.StopAsync();
+        File.Copy(backup, damaged);
+        Overwrite(damaged);
+        Overwrite(Path.Combine(node.Data, "ledger.db"));
+        await ExpectAsync(1, "checksum does not match", "verify", damaged);
+        await ExpectAsync(1, "is damaged", "verify", node.Data);
+
+        Directory.Delete(node.Data, recursive: true);
+        (await Rasd.RunAsync([.. node.Arguments(), "--restore", damaged])).Status.ShouldBe(1);
+        (await Rasd.RunAsync([.. node.Arguments(), "--restore", backup])).Status.ShouldBe(0);
+
+        // Alone, it can only know the incident from the backup.
+        node.Start();
+        await cluster.SameOnAllAsync(
+            "the restored panic",
+            all => all is [{ AckedCount: > 0 } one] && one.Id == known[0].Id
+        );
+    }
+
+    private static void Overwrite(string path)
+    {
+        using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write);
+        RandomAccess.Write(file, new byte[4096], fileOffset: 3 * 4096);
+    }
+
+    private async Task ExpectAsync(int status, string text, params string[] arguments)
+    {
+        var run = await Rasctl.RunAsync(cluster.TopologyPath, ["ledger", .. arguments, "--timeout", "30000"]);
+        (run.Out + run.Error).ShouldContain(text);
+        run.Status.ShouldBe(status);
+    }
+}

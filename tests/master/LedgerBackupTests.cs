@@ -1,0 +1,103 @@
+using static ClusterRas.Master.Tests.Samples;
+
+namespace ClusterRas.Master.Tests;
+
+public sealed class LedgerBackupTests : IDisposable
+{
+    private readonly TestFolder source = new();
+    private readonly string directory = Directory.CreateTempSubdirectory("backup-").FullName;
+
+    public LedgerBackupTests() => source.Keep(State(1), Append(Text(1, 1, "a"), Text(2, 1, "b")));
+
+    private string Backup => Path.Combine(directory, "ras.db");
+
+    public void Dispose()
+    {
+        source.Dispose();
+        Directory.Delete(directory, recursive: true);
+    }
+
+    [Fact]
+    public async Task Backup_DuringWrites_HoldsEverythingPersistedBeforeIt()
+    {
+        using var ledger = source.Open().Ledger;
+        var told = new Told();
+        ledger.Start(told.Signals);
+        for (var index = 3; index <= 100; index++)
+        {
+            ledger.Enqueue(new(index), Append(Text(index, 1, "c")));
+            if (index % 20 == 0)
+            {
+                told.WaitForPersisted(index);
+            }
+            else if (index % 20 == 19)
+            {
+                (await SaveAsync()).LastIndex.ShouldBeInRange(index - 19, index);
+                Damage(source.Options.Folder).ShouldBeNull();
+            }
+        }
+
+        Directory.GetFiles(directory).ShouldBe([Backup]);
+        Directory.GetFiles(source.Options.Folder, "*backup*").ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task Verify_FindsAnyFlippedBitOrTruncation()
+    {
+        await SaveAsync();
+        var intact = File.ReadAllBytes(Backup);
+        var random = new Random(71);
+        for (var round = 0; round < 50; round++)
+        {
+            var bytes = intact.ToArray();
+            bytes[random.Next(bytes.Length)] ^= (byte)(1 << random.Next(8));
+            File.WriteAllBytes(Backup, bytes);
+            Damage(Backup).ShouldBe("the backup's SHA-256 checksum does not match");
+        }
+
+        for (var length = 0; length < intact.Length - 32; length += 2048)
+        {
+            File.WriteAllBytes(Backup, intact[..length]);
+            Damage(Backup).ShouldNotBeNull($"cut to {length} bytes");
+        }
+    }
+
+    [Fact]
+    public async Task Save_OfAnIncompleteBackup_KeepsThePreviousOne()
+    {
+        await SaveAsync();
+        var intact = File.ReadAllBytes(Backup);
+
+        await Should.ThrowAsync<LedgerException>(() =>
+            LedgerBackup.SaveAsync(
+                Backup,
+                overwrite: true,
+                output => output.WriteAsync(intact.AsMemory(0, 8192), TestContext.Current.CancellationToken).AsTask(),
+                WireCodec.Instance
+            )
+        );
+
+        File.ReadAllBytes(Backup).SequenceEqual(intact).ShouldBeTrue();
+        Directory.GetFiles(directory).ShouldBe([Backup]);
+    }
+
+    [Fact]
+    public void Verify_OfAStoppedNode_FindsADatabaseOlderThanItsMark()
+    {
+        File.Copy(source.Database, Backup);
+        source.Keep(Append(Text(3, 1, "c")));
+        Damage(source.Options.Folder).ShouldBeNull();
+
+        File.Copy(Backup, source.Database, overwrite: true);
+
+        Damage(source.Options.Folder).ShouldNotBeNull().ShouldContain("the database ends at write");
+    }
+
+    private static string? Damage(string path) => LedgerVerifier.Run(path, WireCodec.Instance).Damage;
+
+    private async Task<LedgerVerification> SaveAsync()
+    {
+        using var backup = LedgerBackup.Create(source.Options.Folder);
+        return await LedgerBackup.SaveAsync(Backup, overwrite: true, backup.CopyToAsync, WireCodec.Instance);
+    }
+}
