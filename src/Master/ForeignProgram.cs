@@ -23,7 +23,7 @@ internal static class ForeignProgram
         + status switch
         {
             126 => ": the program, or one that it calls, cannot be executed",
-            127 => ": the program, or one that it calls, is not there",
+            127 => ": the program, or one that it calls, was not found",
             _ => "",
         };
 

@@ -129,7 +129,7 @@ public abstract record Fact
     public sealed record FrameDropped(LinkId Link, string Reason) : Fact
     {
         /// <summary>The reason where its sender is not the process that is taken to run at the peer.</summary>
-        public const string OfAnotherProcess = "of another process";
+        public const string OfAnotherProcess = "from a different process of the peer";
     }
 }
 

@@ -104,13 +104,13 @@ public sealed partial class NodeMachine
     private string? WhyNotFounded(Dictionary<NodeId, DiskId> empty)
     {
         var missing = Missing(empty);
-        return missing.Length > 0 ? $"not heard of the control group: {Names(missing)}" : WhyTooFew(empty);
+        return missing.Length > 0 ? $"waiting for control nodes: {Names(missing)}" : WhyTooFew(empty);
     }
 
     private string? WhyTooFew(Dictionary<NodeId, DiskId> empty)
     {
         var (here, all) = (empty.Count, map.Topology.Nodes.Length);
-        return here * 2 <= all ? $"{here} of {all} nodes are heard, and more than half must be" : null;
+        return here * 2 <= all ? $"only {here} of {all} nodes are reachable; more than half are needed" : null;
     }
 
     private string? WhyNotOrdered(Dictionary<NodeId, DiskId> empty, EquatableArray<NodeId> without)
@@ -118,16 +118,16 @@ public sealed partial class NodeMachine
         var group = map.Topology.ControlGroup;
         var missing = Missing(empty);
         var here = group.Except(missing).ToArray();
-        return !raft.Cluster.IsNone ? $"{Name(self)} belongs to cluster {raft.Cluster} already"
-            : KnowsCluster() ? "a node that is heard has the log of a cluster: this is no first start"
-            : storageStalled is { } stalled ? $"the disk of {Name(self)} takes no writes: {stalled}"
+        return !raft.Cluster.IsNone ? $"{Name(self)} already belongs to cluster {raft.Cluster}"
+            : KnowsCluster() ? "a reachable node already belongs to a cluster; wait for this node to join it"
+            : storageStalled is { } stalled ? $"{Name(self)} cannot write its ledger: {stalled}"
             : without.Except(missing).ToArray() is { Length: > 0 } heard
-                ? $"not missing from the control group: {Names(heard)}"
+                ? $"these nodes are reachable or are not control nodes: {Names(heard)}"
             : missing.Except(without).ToArray() is { Length: > 0 } unnamed
-                ? $"{Names(unnamed)} of the control group not heard either: wait for them, or name them too"
+                ? $"more control nodes are unreachable: {Names(unnamed)}; start them, or list them too"
             : here.Length * 2 <= group.Length
-                ? $"{here.Length} of {group.Length} control nodes are here, and more than half must be: change the control list of the topology file on every node"
-            : here[0] != self ? $"{Name(here[0])} is to do it: ask there"
+                ? $"only {here.Length} of {group.Length} control nodes are reachable, and more than half are needed: change the control list in the topology file on every node"
+            : here[0] != self ? $"only {Name(here[0])} can bootstrap the cluster: send the request to that node"
             : WhyTooFew(empty);
     }
 

@@ -206,7 +206,7 @@ public sealed partial class NodeMachine
 
             if (!IsForAnyLineage(message))
             {
-                outlet.Note(new Fact.FrameDropped(link, "of another lineage"));
+                outlet.Note(new Fact.FrameDropped(link, "from a different cluster or recovery"));
                 return;
             }
         }
@@ -400,7 +400,7 @@ public sealed partial class NodeMachine
     {
         if (hello.Node != link.Id.Peer)
         {
-            return $"node {hello.Node} speaks where {link.Id.Peer} is expected";
+            return $"expected {map.Name(link.Id.Peer)} on this link, but {map.Name(hello.Node)} answered: check the addresses in the topology";
         }
 
         if (map.WhyForeign(hello) is { } foreign)
@@ -411,12 +411,12 @@ public sealed partial class NodeMachine
         if (map.IsTakenOut && hello.Cluster.IsNone)
         {
             // It would tell a new cluster the log of the one that it was taken out of.
-            return $"{map.Name(self)} was taken out of the map of cluster {raft.Cluster}: stop rasd there";
+            return $"{map.Name(self)} was removed from cluster {raft.Cluster}: stop rasd there";
         }
 
         // Also a disk that belongs to no cluster yet may have been declared lost: it had a seat from the first entry on, and may never have read that.
         return !hello.Cluster.IsNone && !raft.Cluster.IsNone && hello.Cluster != raft.Cluster
-            ? $"another cluster: theirs {hello.Cluster}, ours {raft.Cluster}"
+            ? $"cluster id mismatch: theirs {hello.Cluster}, ours {raft.Cluster}; check that both nodes use the right data directory"
             : raft.WhyRetired
                 ?? raft.WhyApart(hello.Recoveries, new Voter(hello.Node, hello.Disk))
                 ?? features.RefusalOf(hello, book.FeatureLevel);

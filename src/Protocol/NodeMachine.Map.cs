@@ -21,8 +21,8 @@ public sealed partial class NodeMachine
     private string? WhyRemoved =>
         map.HasSelf
             ? null
-            : $"this node is not in the map any more since version {map.Version}: stop rasd here. To have it back, add it to the map "
-                + "(rasctl topology apply) and start it with that map";
+            : $"this node is not in topology version {map.Version}: stop rasd here. To rejoin, add it again "
+                + "(rasctl topology apply) and start it with the new file";
 
     private void BeginLinks(Instant now)
     {
@@ -134,13 +134,13 @@ public sealed partial class NodeMachine
 
         if (id.Die.Value >= map.Topology.DieCount)
         {
-            return $"there is no {id.Die} by map version {map.Version}";
+            return $"topology version {map.Version} has no {id.Die}";
         }
 
         // An empty disk may have an old file: whoever has the cluster's log can tell it the rest.
         return (raft.Cluster.IsNone && hello.Cluster.IsNone) || !(map.MayBeBehind(hello) || HasSeat(id.Peer))
-            ? $"node {id.Peer} has no link here by map version {map.Version}: stop rasd there, or add it again (rasctl topology apply) and start it "
-                + "with that map"
+            ? $"{map.Name(id.Peer)} is not a peer in topology version {map.Version}: stop rasd there, or add it again (rasctl topology apply) and start it "
+                + "with the new file"
             : null;
     }
 

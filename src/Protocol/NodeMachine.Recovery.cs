@@ -64,7 +64,7 @@ public sealed partial class NodeMachine
         plan = null;
         if (storageStalled is { } stalled)
         {
-            return $"the disk of this node takes no writes: {stalled}";
+            return $"this node cannot write its ledger: {stalled}";
         }
 
         if (order.Said.FirstOrDefault(state => state.Node == self) is not { } said)
@@ -77,7 +77,7 @@ public sealed partial class NodeMachine
             != (here.Disk, here.Epoch, here.LastTerm, here.LastIndex)
         )
         {
-            return "the log of this node has moved since it was asked: look again, without a confirmation";
+            return "this node's log has changed since the dry run: run it again without --confirm";
         }
 
         EquatableArray<SurvivorState> now = new([.. order.Said.Select(state => state.Node == self ? here : state)]);
@@ -89,12 +89,12 @@ public sealed partial class NodeMachine
 
         if (plan.Chosen.Node != self)
         {
-            return $"the log of {Name(plan.Chosen.Node)} is newer: it must go on, not this node";
+            return $"the log of {Name(plan.Chosen.Node)} is newer: recover from that node";
         }
 
         return plan.Confirmation == order.Confirmation
             ? null
-            : "the confirmation is for another state than the present one: look again, without a confirmation";
+            : "the confirmation token does not match the current state: run again without --confirm for a new one";
     }
 
     private void GrantRecovery()

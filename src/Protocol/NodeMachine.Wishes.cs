@@ -47,7 +47,7 @@ public sealed partial class NodeMachine
     {
         if (pending.OnlyIn != default && pending.OnlyIn != raft.Term)
         {
-            return $"the master of term {pending.OnlyIn} leads no more";
+            return $"the master of term {pending.OnlyIn} has stepped down";
         }
 
         if (raft.IsReady)

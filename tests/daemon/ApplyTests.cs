@@ -130,7 +130,9 @@ public sealed class ApplyTests : IDisposable
         byRules.StatusCode.ShouldBe(StatusCode.InvalidArgument);
         byRules.Status.Detail.ShouldContain("[name-taken]");
         byParent.StatusCode.ShouldBe(StatusCode.FailedPrecondition);
-        byParent.Status.Detail.ShouldStartWith("it was made for the map 000000000000, and the cluster has ");
+        byParent.Status.Detail.ShouldStartWith(
+            "the change is based on topology 000000000000, but the cluster now has "
+        );
         foreach (var node in cluster.Nodes)
         {
             var status = (await node.StatusAsync())!;

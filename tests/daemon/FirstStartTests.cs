@@ -17,7 +17,7 @@ public sealed class FirstStartTests : IDisposable
 
         await cluster.UntilAsync(
             "both that are there say for whom they wait",
-            async () => (await cluster[2].StatusAsync())?.FirstStartWaits == "not heard of the control group: n1"
+            async () => (await cluster[2].StatusAsync())?.FirstStartWaits == "waiting for control nodes: n1"
         );
 
         var done = await Rasctl.RunAsync(

@@ -24,7 +24,7 @@ public sealed class ForeignerTests : IDisposable
         foreigner.TopologyPath = Path.Combine(cluster.Folder, "other.json");
         File.WriteAllText(foreigner.TopologyPath, TopologyFile.Write(other));
 
-        await ShouldBeRefusedAsync(foreigner, "another topology");
+        await ShouldBeRefusedAsync(foreigner, "topology mismatch");
 
         // An operator's tool can ask it for its map, and its log says what is odd about that.
         var told = await foreigner.Operator.GetTopologyAsync(new Wire.V1.GetTopologyRequest());
@@ -48,7 +48,7 @@ public sealed class ForeignerTests : IDisposable
         await foreigner.StopAsync();
         foreigner.Data = foreigner.Data[..^"-new".Length];
 
-        await ShouldBeRefusedAsync(foreigner, "another cluster");
+        await ShouldBeRefusedAsync(foreigner, "cluster id mismatch");
     }
 
     public void Dispose() => cluster.Dispose();

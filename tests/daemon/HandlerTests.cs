@@ -180,7 +180,7 @@ public sealed class HandlerTests : IDisposable
         using (await Subscriber.ConnectAsync(Node, Fence(LongMs)))
         {
             var early = await Should.ThrowAsync<RpcException>(async () => await Node.Operator.DropHandlerAsync(drop));
-            early.Status.Detail.ShouldStartWith("n1 has it still");
+            early.Status.Detail.ShouldStartWith("n1 still has this handler");
         }
 
         await cluster.UntilAsync(

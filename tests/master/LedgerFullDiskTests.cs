@@ -183,7 +183,7 @@ public sealed class LedgerFullDiskTests : IDisposable
         }
 
         told.WaitForFailed();
-        told.Failed.ShouldHaveSingleItem().ShouldContain("Another database, or none");
+        told.Failed.ShouldHaveSingleItem().ShouldContain("ledger.db was replaced or deleted");
         told.Persisted.ShouldBeEmpty();
     }
 
@@ -210,7 +210,7 @@ public sealed class LedgerFullDiskTests : IDisposable
 
         ledger.Enqueue(new(2), Samples.Append(Samples.Text(2, 1, "b")));
         told.WaitForFailed();
-        told.Failed.ShouldHaveSingleItem().ShouldContain("Another database, or none");
+        told.Failed.ShouldHaveSingleItem().ShouldContain("ledger.db was replaced or deleted");
         told.Persisted.ShouldBe([1]);
     }
 

@@ -73,7 +73,7 @@ public sealed class LedgerTests : IDisposable
         ledger.Start(told.Signals);
         ledger.Enqueue(new(1), State(3));
         told.WaitForFailed();
-        told.Failed.ShouldHaveSingleItem().ShouldContain("out by recovery 3");
+        told.Failed.ShouldHaveSingleItem().ShouldContain("excluded by recovery 3");
     }
 
     [Fact]

@@ -39,16 +39,16 @@ public sealed class LedgerTrustTests : IDisposable
         },
         { "UPDATE entries SET term = 2 WHERE log_index = 4", "the hash chain breaks after entry 3, at entry 4" },
         { "DELETE FROM entries WHERE log_index = 4", "the hash chain breaks after entry 3, at entry 5" },
-        { "DELETE FROM entries WHERE log_index = 5", "the database is not the one that the mark was written for" },
+        { "DELETE FROM entries WHERE log_index = 5", "the database does not match ledger.mark" },
         { "DELETE FROM snapshot", "the hash chain breaks after entry 0, at entry 3" },
-        { "DELETE FROM snapshot_entries", "the snapshot at entry 2 does not fit its hash" },
-        { "UPDATE hard_state SET term = 0", "the database is not the one that the mark was written for" },
+        { "DELETE FROM snapshot_entries", "the snapshot at entry 2 does not match its hash" },
+        { "UPDATE hard_state SET term = 0", "the database does not match ledger.mark" },
         { "DELETE FROM hard_state", "table hard_state holds no term and vote" },
         { "UPDATE meta SET disk_id = '" + Zeros + "'", "another disk id" },
-        { "UPDATE meta SET writes = writes - 1", "its tail is lost" },
-        { "UPDATE meta SET writes = writes + 2", "one of them was put back" },
+        { "UPDATE meta SET writes = writes - 1", "recent writes are missing" },
+        { "UPDATE meta SET writes = writes + 2", "one of them was replaced" },
         { "DROP TABLE outbox", "no such table: outbox" },
-        { "DROP TABLE meta", "the database has no tables of ours" },
+        { "DROP TABLE meta", "the database is not a ClusterRas ledger" },
     };
 
     private const string Zeros = "00000000000000000000000000000000";
@@ -72,7 +72,9 @@ public sealed class LedgerTrustTests : IDisposable
         folder.Keep(Append(Text(6, 1, "f")));
         File.Move(folder.Database + ".copy", folder.Database, overwrite: true);
 
-        ShouldBeWiped("its tail is lost: the database ends at write 5 (entry 5), the mark at write 6 (entry 6)");
+        ShouldBeWiped(
+            "recent writes are missing: the database ends at write 5 (entry 5), ledger.mark at write 6 (entry 6)"
+        );
     }
 
     [Fact]
@@ -91,7 +93,7 @@ public sealed class LedgerTrustTests : IDisposable
         File.Move(folder.Database + ".copy", folder.Database, overwrite: true);
         File.Delete(folder.Database + "-wal");
 
-        ShouldBeWiped("its tail is lost");
+        ShouldBeWiped("recent writes are missing");
     }
 
     [Fact]
@@ -100,7 +102,7 @@ public sealed class LedgerTrustTests : IDisposable
         File.Delete(folder.Database);
         File.Delete(folder.Database + "-wal");
 
-        ShouldBeWiped("the database is gone; the mark tells of 5 writes");
+        ShouldBeWiped("ledger.db is missing, but ledger.mark records 5 writes");
     }
 
     [Fact]
@@ -109,7 +111,7 @@ public sealed class LedgerTrustTests : IDisposable
         File.Delete(folder.Database);
         File.Exists(folder.Database + "-wal").ShouldBeTrue();
 
-        ShouldBeWiped("the database is gone; the mark tells of 5 writes");
+        ShouldBeWiped("ledger.db is missing, but ledger.mark records 5 writes");
     }
 
     [Fact]
@@ -137,7 +139,7 @@ public sealed class LedgerTrustTests : IDisposable
     {
         File.Delete(folder.Mark);
 
-        ShouldBeWiped("the mark beside the database is missing");
+        ShouldBeWiped("ledger.mark is missing");
     }
 
     [Fact]
@@ -146,7 +148,7 @@ public sealed class LedgerTrustTests : IDisposable
         Damage(slot: 0);
         Damage(slot: 1);
 
-        ShouldBeWiped("the mark beside the database is unreadable");
+        ShouldBeWiped("ledger.mark is unreadable");
     }
 
     [Theory]
@@ -188,7 +190,7 @@ public sealed class LedgerTrustTests : IDisposable
 
         opening.Condition.ShouldBe(LedgerCondition.Sound);
         opening.State.Entries.Count.ShouldBe(4);
-        opening.Notes.ShouldHaveSingleItem().ShouldContain("another program reads the database");
+        opening.Notes.ShouldHaveSingleItem().ShouldContain("another program is reading the database");
     }
 
     public void Dispose() => folder.Dispose();

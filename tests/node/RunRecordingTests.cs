@@ -26,10 +26,10 @@ public sealed class RunRecordingTests : IDisposable
         await RecordAsync(steps: 5000, fileBytesMax: 10_000);
 
         var agrees = Replay().ShouldBeOfType<ReplayOutcome.Agrees>();
-        agrees.End.ShouldBe("the file has its full size");
+        agrees.End.ShouldBe("the file reached its size limit");
         agrees.StepCount.ShouldBeInRange(50, 1000);
         new FileInfo(Path.Combine(folder, "file")).Length.ShouldBeLessThan(11_000);
-        log.Said.ShouldHaveSingleItem().ShouldContain("the file has its full size");
+        log.Said.ShouldHaveSingleItem().ShouldContain("the file reached its size limit");
     }
 
     [Fact]

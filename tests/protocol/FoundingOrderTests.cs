@@ -39,18 +39,24 @@ public sealed class FoundingOrderTests
         var cluster = Waiting(3, 3, 0);
         Order(cluster, 2, 0);
         cluster.RunUntil(() => Answer(cluster) is not null).ShouldBeTrue();
-        Answer(cluster)!.ShouldContain("n01 is to do it");
+        Answer(cluster)!.ShouldContain("n01 can bootstrap the cluster");
         Order(cluster, 1, 0);
         cluster.RunUntil(() => Answer(cluster) == "", 2).ShouldBeTrue();
     }
 
     [Theory]
-    [InlineData(5, 0, new[] { 2 }, new[] { 1, 2 }, "not missing from the control group: n01")]
-    [InlineData(5, 0, new[] { 2 }, new[] { 2, 4 }, "not missing from the control group: n04")]
-    [InlineData(5, 0, new[] { 2 }, new int[0], "n02 of the control group not heard either")]
-    [InlineData(7, 0, new[] { 1, 2 }, new[] { 1, 2 }, "1 of 3 control nodes are here, and more than half must be")]
-    [InlineData(7, 0, new[] { 2, 3, 4, 5 }, new[] { 2 }, "3 of 7 nodes are heard, and more than half must be")]
-    [InlineData(5, 3, new[] { 2 }, new[] { 2 }, "n00 is to do it")]
+    [InlineData(5, 0, new[] { 2 }, new[] { 1, 2 }, "these nodes are reachable or are not control nodes: n01")]
+    [InlineData(5, 0, new[] { 2 }, new[] { 2, 4 }, "these nodes are reachable or are not control nodes: n04")]
+    [InlineData(5, 0, new[] { 2 }, new int[0], "more control nodes are unreachable: n02")]
+    [InlineData(
+        7,
+        0,
+        new[] { 1, 2 },
+        new[] { 1, 2 },
+        "1 of 3 control nodes are reachable, and more than half are needed"
+    )]
+    [InlineData(7, 0, new[] { 2, 3, 4, 5 }, new[] { 2 }, "only 3 of 7 nodes are reachable; more than half are needed")]
+    [InlineData(5, 3, new[] { 2 }, new[] { 2 }, "n00 can bootstrap the cluster")]
     public void Order_ThatDoesNotFit_IsRefusedAndNothingIsFounded(
         int nodes,
         int at,

@@ -321,7 +321,7 @@ public class GroupChangeTests
         cluster.Run(2);
         AskToStop(cluster, others[1]);
         cluster.RunUntil(() => Answer(cluster) is not null, 2).ShouldBeTrue();
-        Answer(cluster)!.ShouldContain("no majority");
+        Answer(cluster)!.ShouldContain("would lose quorum");
         Group(cluster).ShouldBe([0, 1, 2]);
     }
 
@@ -337,7 +337,7 @@ public class GroupChangeTests
         cluster.Run(2);
         AskToStop(cluster, others[1], nonce: 12);
         cluster.RunUntil(() => Answer(cluster, 12) is not null, 2).ShouldBeTrue();
-        Answer(cluster, 12)!.ShouldContain("no majority");
+        Answer(cluster, 12)!.ShouldContain("would lose quorum");
     }
 
     [Fact]
@@ -351,7 +351,7 @@ public class GroupChangeTests
         AskToStop(cluster, others[1], nonce: 12);
         cluster.RunUntil(() => Answer(cluster) is not null && Answer(cluster, 12) is not null, 2).ShouldBeTrue();
         Answer(cluster).ShouldBe("");
-        Answer(cluster, 12)!.ShouldContain("no majority");
+        Answer(cluster, 12)!.ShouldContain("would lose quorum");
     }
 
     [Fact]
@@ -360,7 +360,7 @@ public class GroupChangeTests
         var cluster = Joined(1, 1);
         AskToStop(cluster, 0);
         cluster.RunUntil(() => Answer(cluster) is not null, 2).ShouldBeTrue();
-        Answer(cluster)!.ShouldContain("no majority");
+        Answer(cluster)!.ShouldContain("would lose quorum");
     }
 
     [Fact]

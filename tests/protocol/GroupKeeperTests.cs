@@ -149,7 +149,7 @@ public class GroupKeeperTests
         bed.CountOf(12, () => bed.Master.Said<Message.TimeoutNow>().Length, 1).ShouldBe(0);
         bed.Master.Raft.WhyNoSuccessor(RaftBed.Seat(1))
             .ShouldNotBeNull()
-            .ShouldContain("the master's own disk is lost");
+            .ShouldContain("the master cannot vote because its disk was declared lost");
         bed.Beats(2, 1, 2);
         bed.Master.Raft.IsTransferring.ShouldBeTrue();
     }

@@ -86,7 +86,9 @@ public class GroupTests
             .Of<Effect.Note>()
             .Select(note => note.Fact)
             .OfType<Fact.GroupChangeWaits>()
-            .ShouldContain(waits => waits.Node == new NodeId(victim) && waits.Reason.Contains("still hears"));
+            .ShouldContain(waits =>
+                waits.Node == new NodeId(victim) && waits.Reason.Contains("still receives its heartbeats")
+            );
     }
 
     [Fact]
@@ -129,7 +131,7 @@ public class GroupTests
         cluster
             .Of<Effect.Note>()
             .ShouldContain(note =>
-                note.Fact is Fact.GroupChangeWaits && $"{note.Fact}".Contains("no other live voter")
+                note.Fact is Fact.GroupChangeWaits && $"{note.Fact}".Contains("no second voter has confirmed")
             );
     }
 

@@ -92,7 +92,7 @@ public class HandoverTests
         cluster.Run(3);
 
         (cluster.Master, cluster.Status(master).Term).ShouldBe((master, term));
-        Answer(cluster, 22).ShouldBe($"the master of term {led} leads no more");
+        Answer(cluster, 22).ShouldBe($"the master of term {led} has stepped down");
     }
 
     [Fact]
@@ -124,7 +124,7 @@ public class HandoverTests
         cluster.RunUntil(() => Answer(cluster) is not null && Answer(cluster, 22) is not null, 5).ShouldBeTrue();
         new[] { Answer(cluster)!, Answer(cluster, 22)! }
             .Order()
-            .ShouldBe(["", "another handover is going on; try again in a second"]);
+            .ShouldBe(["", "another handover is in progress; try again in a second"]);
         cluster.Run(1);
         cluster.Status(cluster.Master).Book.Audit.Acts.Count.ShouldBe(1);
     }
@@ -195,7 +195,7 @@ public class HandoverTests
         var closed = cluster.Status(master).Book.Incidents.Keys.Single();
         Ask(cluster, master, new EntryPayload.Closed(closed, CloseReason.Operator, "anna"), nonce: 22);
         cluster.RunUntil(() => Answer(cluster, 22) == "").ShouldBeTrue();
-        AnswerOf(cluster, master, To(behind)).ShouldContain("it is not caught up: its disk has the log up to");
+        AnswerOf(cluster, master, To(behind)).ShouldContain("it is not caught up: its log ends at entry");
         cluster.Status(master).IsReady.ShouldBeTrue();
     }
 
@@ -216,7 +216,7 @@ public class HandoverTests
         cluster.Status(master).Book.Lives[new NodeId(back)].Current.ShouldNotBe(cluster.LifeOf(back));
 
         // At once, and not after it was tried.
-        AnswerOf(cluster, master, To(back)).ShouldBe($"n{back:00} cannot take over: its own death is told");
+        AnswerOf(cluster, master, To(back)).ShouldBe($"n{back:00} cannot take over: it is reported to be going down");
     }
 
     [Fact]
@@ -236,7 +236,7 @@ public class HandoverTests
         var master = cluster.Master;
         HoldTimeoutNow(cluster);
         AnswerOf(cluster, Other(cluster, master), To(null))
-            .ShouldBe($"nobody took over within 500 ms; n{master:00} is still master");
+            .ShouldBe($"no voter took over within 500 ms; n{master:00} is still master");
         cluster.Status(master).IsReady.ShouldBeTrue();
         cluster.Give(master, new Input.Raised(cluster.Panic(4, master), new DeviceRef(0, 1)));
         cluster.RunUntil(() => cluster.Of<Effect.Release>(master).Any(), 2).ShouldBeTrue();
@@ -249,13 +249,13 @@ public class HandoverTests
         var cluster = Joined();
         var master = cluster.Master;
         HoldTimeoutNow(cluster);
-        AnswerOf(cluster, master, To(null)).ShouldContain("nobody took over");
+        AnswerOf(cluster, master, To(null)).ShouldContain("no voter took over");
         Ask(cluster, master, To(null, "once more"), nonce: 22);
         cluster.Run(0.1);
         Ask(cluster, Other(cluster, master), To(null), nonce: 23);
         cluster.Run(0.1);
         Answer(cluster, 22).ShouldBeNull();
-        Answer(cluster, 23).ShouldBe($"it came to nothing, and another has begun since; n{master:00} is still master");
+        Answer(cluster, 23).ShouldBe($"the handover failed and another has started; n{master:00} is still master");
     }
 
     [Fact]
@@ -301,7 +301,7 @@ public class HandoverTests
 
         Ask(cluster, cluster.Master, new EntryPayload.Muted(null, [], 1, false, new Warrant("anna", "", 0)), nonce: 22);
         cluster.Run(0.1);
-        Answer(cluster, 22).ShouldBe("the master takes no entries now");
+        Answer(cluster, 22).ShouldBe("the master is handing over or waiting for its disk; try again");
     }
 
     // No voter has all of the log when the first word is committed. Here none stands by itself either.
@@ -330,7 +330,7 @@ public class HandoverTests
     public void Handover_OfTheOnlyVoter_IsRefused()
     {
         var cluster = Joined(1, 1);
-        AnswerOf(cluster, 0, To(null)).ShouldBe("there is no voter but n00");
+        AnswerOf(cluster, 0, To(null)).ShouldBe("n00 is the only voter");
     }
 
     [Fact]
@@ -387,7 +387,7 @@ public class HandoverTests
         );
         Ask(cluster, master, stop, nonce: 22);
         cluster.RunUntil(() => cluster.Status(master).Book.Group.IsStopping(new NodeId(leaves))).ShouldBeTrue();
-        AnswerOf(cluster, master, To(leaves)).ShouldContain("it is to give up its seat");
+        AnswerOf(cluster, master, To(leaves)).ShouldContain("it is being drained or removed");
     }
 
     // While it hands over it takes no entries: a master that nobody relieves must not try for ever.
@@ -479,6 +479,6 @@ public class HandoverTests
         var another = new EntryPayload.HandoverAsked(null, new Warrant("bert", "", 0));
         Ask(cluster, cluster.Master, another, nonce: 22);
         cluster.Run(0.1);
-        Answer(cluster, 22)!.ShouldStartWith("another handover is going on");
+        Answer(cluster, 22)!.ShouldStartWith("another handover is in progress");
     }
 }

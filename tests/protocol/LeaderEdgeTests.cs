@@ -183,7 +183,7 @@ public class LeaderEdgeTests
         bed.Raft.IsLeader.ShouldBeTrue();
         bed.Wakes(0.001);
         bed.Raft.IsLeader.ShouldBeFalse();
-        bed.Asked<Message.AppendEntries>().ShouldBeEmpty("its beat was due, and it leads no more");
+        bed.Asked<Message.AppendEntries>().ShouldBeEmpty("its beat was due, and it has stepped down");
         bed.Raft.Leader.ShouldBeNull();
         bed.WakesIn.ShouldBeGreaterThanOrEqualTo(500);
     }
@@ -301,17 +301,17 @@ public class LeaderEdgeTests
     {
         var bed = Leads(have: [1]);
         Why(1).ShouldBeNull();
-        Why(2).ShouldBe("it has not answered with the disk of its seat");
+        Why(2).ShouldBe("it has not responded with the disk id that it votes under");
         bed.Has(2, 6, disk: new DiskId(77));
-        Why(2).ShouldBe("it has not answered with the disk of its seat");
+        Why(2).ShouldBe("it has not responded with the disk id that it votes under");
         bed.Told[1] = RaftBed.Word(1);
-        Why(1).ShouldBe("its own death is told");
+        Why(1).ShouldBe("it is reported to be going down");
         bed.Told.Clear();
         bed.Stopping.Add(1);
-        Why(1).ShouldBe("it is to give up its seat");
+        Why(1).ShouldBe("it is being drained or removed");
         bed.Stopping.Clear();
         Proposes(bed);
-        Why(1).ShouldBe("it is not caught up: its disk has the log up to 6, the master's up to 7");
+        Why(1).ShouldBe("it is not caught up: its log ends at entry 6, the master's at 7");
         bed.Raft.WhyNoSuccessor(bed.Voters[1], isCaughtUp: true).ShouldBeNull();
         bed.Has(1, 7);
         bed.Passes(300);
@@ -393,7 +393,7 @@ public class LeaderEdgeTests
                 []
             )
         );
-        bed.Raft.WhyRetired.ShouldNotBeNull().ShouldContain("has not kept what it knows as committed");
+        bed.Raft.WhyRetired.ShouldNotBeNull().ShouldContain("discarded entries that it had committed");
     }
 
     // Nobody was ever told that it stands, so nothing is lost with it, and no disk is to be emptied for it.

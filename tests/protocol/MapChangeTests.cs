@@ -155,7 +155,7 @@ public class MapChangeTests : MapChangeBed
         Apply(cluster, 0, cluster.Topology, second).ShouldBeEmpty();
         cluster.Run(1);
         var refusal = Apply(cluster, 1, cluster.Topology, cluster.MapOf(Enumerable.Range(0, 4), [0, 1, 2]));
-        refusal.ShouldStartWith("it was made for the map ");
+        refusal.ShouldStartWith("the change is based on topology ");
         refusal.ShouldContain("(version 1)");
         cluster.Run(1);
         Run(cluster, second, 1, Enumerable.Range(0, 5)).ShouldBeTrue();
@@ -219,16 +219,16 @@ public class MapChangeTests : MapChangeBed
         var stranger = cluster.Add(cluster.MapOf(Enumerable.Range(0, 6), [0, 1, 2]));
         cluster.Run(3);
         cluster.Status(0).Links.ShouldNotContain(link => link.Link.Peer == new NodeId(stranger));
-        cluster.Status(stranger).Links.ShouldContain(link => link.Refusal.Contains("another topology"));
+        cluster.Status(stranger).Links.ShouldContain(link => link.Refusal.Contains("topology mismatch"));
     }
 
     [Theory]
-    [InlineData("other", "it is the map of cluster \"other\", and this is \"mini\"")]
-    [InlineData("same", "the cluster has this very map already")]
-    [InlineData("garbage", "the map is refused: ")]
-    [InlineData("nobody", "of the voters that would stay 0 of 0 answer")]
+    [InlineData("other", "the topology is for cluster \"other\", but this is \"mini\"")]
+    [InlineData("same", "the cluster already uses this topology")]
+    [InlineData("garbage", "invalid topology: ")]
+    [InlineData("nobody", "only 0 of 0 remaining voters respond")]
     [InlineData("name", "id ")]
-    [InlineData("id", "n07 has id ")]
+    [InlineData("id", "n07 cannot change its id from 7 to 9")]
     public void Apply_OfWhatMayNotBe_IsRefusedAndChangesNothing(string what, string expected)
     {
         var cluster = Joined(8);
@@ -297,7 +297,7 @@ public class MapChangeTests : MapChangeBed
     {
         var cluster = Joined(5);
         Apply(cluster, 0, cluster.Topology, new MiniCluster(5, 5, dies: 1).Topology)
-            .ShouldStartWith("it has 1 DIEs a node, and the cluster runs with 2");
+            .ShouldStartWith("the number of DIEs per node cannot change from 2 to 1");
     }
 
     [Fact]
@@ -308,7 +308,7 @@ public class MapChangeTests : MapChangeBed
         Ask(cluster, cluster.Master, Wish(cluster.Topology, next));
         var second = Ask(cluster, cluster.Master, Wish(cluster.Topology, next, "another reason"));
         cluster.RunUntil(() => Answer(cluster, second) is not null, 1).ShouldBeTrue();
-        Answer(cluster, second)!.ShouldStartWith("another change of the map is going on");
+        Answer(cluster, second)!.ShouldStartWith("another topology change is in progress");
     }
 
     // G8, where there are fewer nodes than seats are wanted.

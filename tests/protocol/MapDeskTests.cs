@@ -37,8 +37,8 @@ public class MapDeskTests
     [Fact]
     public void Map_ThatWasMadeForAnother_IsRefused_AndThatOneNamed()
     {
-        Wishes().ShouldStartWith("it was made for the map no map");
-        Wishes("0123456789abcdef").ShouldStartWith("it was made for the map 0123456789ab,");
+        Wishes().ShouldStartWith("the change is based on topology (none)");
+        Wishes("0123456789abcdef").ShouldStartWith("the change is based on topology 0123456789ab,");
         Wishes(Nodes.Topology.Digest.ToString()).ShouldBeEmpty();
     }
 
@@ -46,7 +46,7 @@ public class MapDeskTests
     public void Map_OfMoreThanSoManyCharacters_IsRefused()
     {
         var parent = Nodes.Topology.Digest.ToString();
-        Wishes(MapRecord.TextLengthMax + 1, parent).ShouldStartWith("the map has 131073 characters");
+        Wishes(MapRecord.TextLengthMax + 1, parent).ShouldStartWith("the topology has 131073 characters");
         Wishes(MapRecord.TextLengthMax, parent).ShouldBeEmpty();
     }
 
@@ -55,6 +55,6 @@ public class MapDeskTests
     {
         var seat = RaftBed.Seat(3);
         bed.Does(0, () => bed.Raft.ChangeGroup([.. bed.Voters, seat], seat, GroupCause.Seated).ShouldBeTrue());
-        Wishes(Nodes.Topology.Digest.ToString()).ShouldStartWith("the control group is just being changed");
+        Wishes(Nodes.Topology.Digest.ToString()).ShouldStartWith("a voter change is in progress");
     }
 }

@@ -15,7 +15,7 @@ public class NodeRemovalTests : MapChangeBed
         Apply(cluster, 0, cluster.Topology, next).ShouldBeEmpty();
         cluster.RunUntil(() => Run(cluster, next, 1, Enumerable.Range(0, 7)), 2).ShouldBeTrue();
         cluster.Run(5);
-        cluster.Status(gone).Out.ShouldNotBeNull().ShouldContain("not in the map any more since version 1");
+        cluster.Status(gone).Out.ShouldNotBeNull().ShouldContain("not in topology version 1");
         cluster.Status(gone).Links.ShouldBeEmpty();
         cluster.Status(0).Links.ShouldNotContain(link => link.Link.Peer == new NodeId(gone));
         cluster.Status(0).Map.Former.ShouldBe([new FormerNode(new NodeId(gone), "n06")]);
@@ -252,8 +252,9 @@ public class NodeRemovalTests : MapChangeBed
         RecoveryStory.Lose(cluster, lost);
         SeatsOf(cluster, survivor).ShouldContain(leaver);
 
-        Refusal(lost, nonce: 901).ShouldContain($"n{leaver:00} is out of the map, and has still a vote");
-        Refusal([.. lost, leaver], nonce: 902).ShouldContain($"hears n{leaver:00} on its links: it is not lost");
+        Refusal(lost, nonce: 901).ShouldContain($"n{leaver:00} was removed from the topology but is still a voter");
+        Refusal([.. lost, leaver], nonce: 902)
+            .ShouldContain($"is still connected to n{leaver:00}: remove it from --lost");
         RecoveryStory.Recover(cluster, [survivor, leaver], lost, nonce: 903).ShouldBe(leaver);
         cluster.RunUntil(() => SeatsOf(cluster, survivor).SequenceEqual([survivor]), 20).ShouldBeTrue();
 
@@ -278,7 +279,8 @@ public class NodeRemovalTests : MapChangeBed
         SeatsOf(cluster, master).ShouldContain(first);
 
         var both = cluster.MapOf(Enumerable.Range(0, 5).Where(node => node != first && node != second));
-        Apply(cluster, master, without, both).ShouldStartWith($"n{first:00} has still to give up its seat");
+        Apply(cluster, master, without, both)
+            .ShouldStartWith($"n{first:00} was removed by the last topology change but is still a voter");
 
         cluster.RunUntil(() => !SeatsOf(cluster, master).Contains(first), 10).ShouldBeTrue();
         cluster.Run(1);

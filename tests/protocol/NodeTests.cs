@@ -176,7 +176,9 @@ public class NodeTests
         var own = bed.Said<Message.Hello>().ShouldHaveSingleItem();
         bed.Comes(1, own with { Node = new NodeId(2), Nonce = 502, Answers = own.Nonce });
         bed.Facts<Fact.LinkUp>().ShouldBeEmpty();
-        bed.Said<Message.Refused>().ShouldHaveSingleItem().Reason.ShouldBe("node #2 speaks where #1 is expected");
+        bed.Said<Message.Refused>()
+            .ShouldHaveSingleItem()
+            .Reason.ShouldBe("expected n01 on this link, but n02 answered: check the addresses in the topology");
     }
 
     // It believes only what answers its own hello, and shall know by whom it is out.

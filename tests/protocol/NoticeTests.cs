@@ -27,7 +27,7 @@ public sealed class NoticeTests
 
         Told.Notices.ShouldHaveSingleItem().By.ShouldBe(First);
         Told.WhyNot(Notified(NoticeStage.Started, 1, Second))
-            .ShouldBe("attempt 1 of this notice to pager is another node's");
+            .ShouldBe("attempt 1 of the notification to pager belongs to another node");
     }
 
     // Found by simulated lives: a process that was started anew took the start of the one before it for its own.
@@ -140,7 +140,7 @@ public sealed class NoticeTests
 
     // It was sent, whoever takes entries now: who is refused would forget that, and people would be told again.
     [Theory]
-    [InlineData(NoticeStage.Started, "the master takes no entries now")]
+    [InlineData(NoticeStage.Started, "the master is handing over or waiting for its disk; try again")]
     [InlineData(NoticeStage.Sent, "")]
     [InlineData(NoticeStage.Failed, "")]
     public void Outcome_ThatTheMasterCannotTakeNow_IsNotRefused(NoticeStage stage, string refusal)

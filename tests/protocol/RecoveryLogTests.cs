@@ -164,7 +164,7 @@ public class RecoveryLogTests
         cluster.Stop(3);
         cluster.Run(7);
         cluster.Status(0).Cluster.IsNone.ShouldBeTrue();
-        Waits(0).ShouldBe(["2 of 4 nodes are heard, and more than half must be"]);
+        Waits(0).ShouldBe(["only 2 of 4 nodes are reachable; more than half are needed"]);
         Waits(1).ShouldBe(Waits(0));
         cluster.Start(3);
         cluster.RunUntil(() => cluster.Status(0).IsReady, 3).ShouldBeTrue();

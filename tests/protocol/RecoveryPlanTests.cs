@@ -86,7 +86,7 @@ public class RecoveryPlanTests
     {
         var empty = Says(3, 4) with { Cluster = default };
         Plan(empty, Says(4)).Chosen.Node.ShouldBe(new NodeId(4));
-        Problem(empty).ShouldBe("no survivor has the log of a cluster on its disk");
+        Problem(empty).ShouldBe("every survivor's ledger is empty; restore a backup with rasd --restore first");
     }
 
     [Theory]
@@ -100,7 +100,9 @@ public class RecoveryPlanTests
         var (plan, problems) = Draw([.. said]);
         (plan is null).ShouldBe(isRefused);
         problems
-            .Count(problem => problem.StartsWith("a majority of the control group survives (n00, n01, n02 of "))
+            .Count(problem =>
+                problem.StartsWith("no recovery is needed, because a majority survives (n00, n01, n02 of ")
+            )
             .ShouldBe(isRefused ? 1 : 0);
     }
 
@@ -118,23 +120,24 @@ public class RecoveryPlanTests
     {
         var (plan, problems) = Draw(Says(3, epoch: 1), Says(4, epoch: 1) with { EpochHeard = heard });
         (plan is null).ShouldBe(isRefused);
-        problems.Count(problem => problem.StartsWith("n04 has heard of recovery 2,")).ShouldBe(isRefused ? 1 : 0);
+        problems.Count(problem => problem.StartsWith("n04 knows of recovery 2,")).ShouldBe(isRefused ? 1 : 0);
     }
 
     [Fact]
     public void Recoveries_HaveALimit()
     {
         Plan(Says(3, epoch: 63)).Epoch.ShouldBe(64);
-        Problem(Says(3, epoch: 64)).ShouldBe("this cluster was recovered 64 times: begin a new one");
+        Problem(Says(3, epoch: 64))
+            .ShouldBe("this cluster has reached the limit of 64 recoveries: create a new cluster");
     }
 
     [Fact]
     public void SurvivorsThatKnowMore_AreToldOf()
     {
         Problem(Says(3), Says(4) with { Master = new NodeId(0) })
-            .ShouldStartWith("n04 hears n00 as master: the cluster works");
+            .ShouldStartWith("n04 still sees n00 as master: check rasctl status");
         Problem(Says(3), Says(4) with { Hears = [new NodeId(3), new NodeId(1)] })
-            .ShouldBe("n04 hears n01 on its links: it is not lost");
+            .ShouldBe("n04 is still connected to n01: remove it from --lost, or fence it");
         Problem(Says(3), Says(4) with { IsRetired = true }).ShouldStartWith("the disk of n04 was declared lost");
         Problem(Says(3), Says(4) with { Cluster = new ClusterId(8) })
             .ShouldStartWith("the survivors belong to different clusters: ");
@@ -147,7 +150,7 @@ public class RecoveryPlanTests
     {
         var hears = Says(4) with { Master = new NodeId(3) };
         Plan(Says(3), hears).Chosen.Node.ShouldBe(new NodeId(3));
-        Problem(Says(3, index: 8), hears).ShouldStartWith("n04 hears n03 as master: the cluster works");
+        Problem(Says(3, index: 8), hears).ShouldStartWith("n04 still sees n03 as master: check rasctl status");
         Draw(Says(3) with { Master = new NodeId(3) }, hears).Problems.Count.ShouldBe(2);
     }
 
@@ -161,11 +164,11 @@ public class RecoveryPlanTests
         );
         plan.ShouldBeNull();
         problems.ShouldBe([
-            "n03 is named as survivor and as lost, and it answers: it is not lost",
-            "n03 hears n02, which is not named: its log may be the newest, so name it as survivor",
-            "n02 has a vote: say whether it is a survivor or lost",
-            "n04 has a vote: say whether it is a survivor or lost",
-            "n06 may have entries that no survivor has: say whether it is a survivor or lost",
+            "n03 is listed as lost but still responds: remove it from --lost, or fence it",
+            "n03 is connected to n02, which may have the newest log: list it as a survivor",
+            "n02 is a voter: list it as a survivor or as lost",
+            "n04 is a voter: list it as a survivor or as lost",
+            "n06 may have entries that no survivor has: list it as a survivor or as lost",
         ]);
     }
 

@@ -12,8 +12,8 @@ public class RecoveryRefusedTests
     {
         var cluster = Joined();
         var problems = Problems(cluster, [0, 1], [2, 3, 4]);
-        problems.Count(problem => problem.Contains("as master: the cluster works")).ShouldBe(2);
-        problems.ShouldContain("n00 hears n02 on its links: it is not lost");
+        problems.Count(problem => problem.Contains("as master: check rasctl status")).ShouldBe(2);
+        problems.ShouldContain("n00 is still connected to n02: remove it from --lost, or fence it");
 
         // Two of five lost: whoever is left has a majority, also while nobody leads.
         var master = cluster.Master;
@@ -22,7 +22,7 @@ public class RecoveryRefusedTests
         int[] left = [.. cluster.Running.Order()];
         cluster.Run(0.2);
         Problems(cluster, left, lost)
-            .ShouldContain(problem => problem.StartsWith("a majority of the control group survives ("));
+            .ShouldContain(problem => problem.StartsWith("no recovery is needed, because a majority survives ("));
     }
 
     [Fact]
@@ -38,7 +38,7 @@ public class RecoveryRefusedTests
         // The state that was confirmed is still that of its log, but one of the lost is there.
         Order(cluster, chosen, said, lost, plan.Confirmation);
         cluster.RunUntil(() => Answer(cluster) is not null, 1).ShouldBeTrue();
-        Answer(cluster)!.ShouldContain($"hears n{lost[0]:00} on its links: it is not lost");
+        Answer(cluster)!.ShouldContain($"is still connected to n{lost[0]:00}: remove it from --lost");
         cluster.RunUntil(() => HasMaster(cluster), 5).ShouldBeTrue();
         cluster.Status(chosen).Book.Group.Recoveries.ShouldBeEmpty();
     }
@@ -58,7 +58,7 @@ public class RecoveryRefusedTests
 
         Order(cluster, chosen, Said(cluster, left), lost, plan.Confirmation);
         cluster.RunUntil(() => Answer(cluster) is not null, 1).ShouldBeTrue();
-        Answer(cluster)!.ShouldContain("look again, without a confirmation");
+        Answer(cluster)!.ShouldContain("without --confirm");
         HasMaster(cluster).ShouldBeFalse();
         Recover(cluster, left, lost, nonce: 32);
     }
@@ -71,7 +71,7 @@ public class RecoveryRefusedTests
         plan.Confirmation.ShouldStartWith("mini-");
         Order(cluster, plan.Chosen.Node.Value, Said(cluster, left), lost, "mini-000000000000");
         cluster.RunUntil(() => Answer(cluster) is not null, 1).ShouldBeTrue();
-        Answer(cluster)!.ShouldStartWith("the confirmation is for another state");
+        Answer(cluster)!.ShouldStartWith("the confirmation token does not match");
     }
 
     [Fact]
@@ -83,10 +83,10 @@ public class RecoveryRefusedTests
         plan.Chosen.Node.Value.ShouldBe(newest);
         Order(cluster, behind, Said(cluster, left), lost, plan.Confirmation);
         cluster.RunUntil(() => Answer(cluster) is not null, 1).ShouldBeTrue();
-        Answer(cluster).ShouldBe($"the log of n{newest:00} is newer: it must go on, not this node");
+        Answer(cluster).ShouldBe($"the log of n{newest:00} is newer: recover from that node");
 
         // Nor by leaving the newer one away: it is heard.
-        Problems(cluster, [behind], lost).ShouldContain(problem => problem.Contains("its log may be the newest"));
+        Problems(cluster, [behind], lost).ShouldContain(problem => problem.Contains("may have the newest log"));
         Recover(cluster, left, lost, nonce: 32).ShouldBe(newest);
         var kept = cluster.Status(newest).Book.Incidents.Values.First(incident => incident.Kind == EventKind.Panic).Id;
         cluster.RunUntil(() => cluster.Status(behind).Book.Incidents.ContainsKey(kept), 3).ShouldBeTrue();
@@ -99,16 +99,21 @@ public class RecoveryRefusedTests
         var (cluster, lost, left) = ThreeOfFiveLost();
         var problems = Problems(cluster, [left[0], left[0]], [lost[0], lost[1], left[0]]);
         problems.ShouldContain($"n{left[0]:00} is named twice among the survivors");
-        problems.ShouldContain($"n{left[0]:00} is named as survivor and as lost, and it answers: it is not lost");
-        problems.ShouldContain($"n{lost[2]:00} has a vote: say whether it is a survivor or lost");
-        problems.ShouldContain(problem => problem.Contains($"n{left[0]:00} hears n{left[1]:00}, which is not named"));
+        problems.ShouldContain(
+            $"n{left[0]:00} is listed as lost but still responds: remove it from --lost, or fence it"
+        );
+        problems.ShouldContain($"n{lost[2]:00} is a voter: list it as a survivor or as lost");
+        problems.ShouldContain(problem =>
+            problem.Contains($"n{left[0]:00} is connected to n{left[1]:00}, which may have the newest log")
+        );
     }
 
     [Fact]
     public void Plan_OfNobody_SaysSo()
     {
         var cluster = Joined(3, 3);
-        Problems(cluster, [], [0, 1, 2]).ShouldBe(["no survivor has the log of a cluster on its disk"]);
+        Problems(cluster, [], [0, 1, 2])
+            .ShouldBe(["every survivor's ledger is empty; restore a backup with rasd --restore first"]);
     }
 
     [Fact]
@@ -126,7 +131,7 @@ public class RecoveryRefusedTests
         int[] lostToo = [.. lost, chosen];
         Problems(cluster, [last], lostToo)
             .ShouldHaveSingleItem()
-            .ShouldStartWith($"n{last:00} has heard of recovery 1, which no survivor has in its log");
+            .ShouldStartWith($"n{last:00} knows of recovery 1, which is in no survivor's log");
 
         cluster.Stop(last);
         cluster.Start(last);
@@ -175,7 +180,7 @@ public class RecoveryRefusedTests
         cluster.Stop(left[3]);
         cluster.Run(4);
         Problems(cluster, left[..3], lost)
-            .ShouldBe([$"n{left[3]:00} may have entries that no survivor has: say whether it is a survivor or lost"]);
+            .ShouldBe([$"n{left[3]:00} may have entries that no survivor has: list it as a survivor or as lost"]);
         Plan(cluster, left[..3], [.. lost, left[3]]);
     }
 

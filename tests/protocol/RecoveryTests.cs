@@ -47,7 +47,7 @@ public class RecoveryTests
         Masters(cluster).ShouldBe([chosen]);
         cluster.Status(chosen).Term.ShouldBe(term, "nobody is disturbed");
         Group(cluster).ShouldBe(group);
-        Retired(cluster, lost[0]).ShouldHaveSingleItem().Reason.ShouldContain("empty its data folder");
+        Retired(cluster, lost[0]).ShouldHaveSingleItem().Reason.ShouldContain("empty its data directory");
         cluster.Disks[lost[0]].State.HardState.RetiredBy.ShouldBe(1);
         cluster
             .Of<Effect.Note>(chosen)
@@ -128,7 +128,7 @@ public class RecoveryTests
         cluster.Run(3);
         Masters(cluster).ShouldBe([behind]);
         Retired(cluster, newest).ShouldHaveSingleItem();
-        cluster.Status(newest).Out.ShouldNotBeNull().ShouldContain("empty its data folder");
+        cluster.Status(newest).Out.ShouldNotBeNull().ShouldContain("empty its data directory");
     }
 
     [Fact]
@@ -245,7 +245,7 @@ public class RecoveryTests
             .Of<Effect.Note>()
             .Select(note => note.Fact)
             .OfType<Fact.PeerRefused>()
-            .ShouldContain(refused => refused.Reason.StartsWith("another recovery 1"));
+            .ShouldContain(refused => refused.Reason.StartsWith("conflicting recovery 1"));
         cluster.Running.ShouldAllBe(node => cluster.Status(node).Voters.Count == 1);
     }
 
@@ -339,7 +339,8 @@ public class RecoveryTests
         cluster
             .Of<Effect.Note>(wiped)
             .ShouldNotContain(note =>
-                note.Fact is Fact.FrameDropped && ((Fact.FrameDropped)note.Fact).Reason == "of another lineage"
+                note.Fact is Fact.FrameDropped
+                && ((Fact.FrameDropped)note.Fact).Reason == "from a different cluster or recovery"
             );
     }
 
@@ -361,6 +362,6 @@ public class RecoveryTests
             .Of<Effect.Note>(chosen)
             .Select(note => note.Fact)
             .OfType<Fact.PeerRefused>()
-            .ShouldContain(refused => refused.Reason.Contains("empty its data folder"));
+            .ShouldContain(refused => refused.Reason.Contains("empty its data directory"));
     }
 }

@@ -25,7 +25,7 @@ public class RefusalTests : MapChangeBed
         var asked = AskWithOneLateCopy(2);
         cluster.Run(4);
         cluster.Master.ShouldBe(master);
-        Answer(cluster, asked).ShouldBe("the master takes no entries now");
+        Answer(cluster, asked).ShouldBe("the master is handing over or waiting for its disk; try again");
         IsApplied.ShouldBeFalse();
     }
 
@@ -38,7 +38,7 @@ public class RefusalTests : MapChangeBed
         cluster.Run(0.1);
         var asked = AskWithOneLateCopy(3);
         cluster.Run(1);
-        Answer(cluster, asked).ShouldBe("the master takes no entries now");
+        Answer(cluster, asked).ShouldBe("the master is handing over or waiting for its disk; try again");
         HandOver(master);
         cluster.Run(4);
         cluster.Master.ShouldBe(master);

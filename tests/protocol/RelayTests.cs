@@ -44,6 +44,8 @@ public class RelayTests
         bed.Comes(1, new Message.Relayed(new NodeId(2), new NodeId(0), 1, 0, ask) { Lineage = lineage });
 
         bed.Done<Effect.Persist>().Any(persist => persist.Write.HardState?.Vote is not null).ShouldBe(isOfOurs);
-        bed.Facts<Fact.FrameDropped>().Any(dropped => dropped.Reason == "of another lineage").ShouldBe(!isOfOurs);
+        bed.Facts<Fact.FrameDropped>()
+            .Any(dropped => dropped.Reason == "from a different cluster or recovery")
+            .ShouldBe(!isOfOurs);
     }
 }

@@ -119,6 +119,6 @@ public class TwoRhythmsTests : MapChangeBed
         var now = cluster.Topology;
         var fast = Topology.Create(now.Cluster, now.Nodes, now.ControlGroup, now.Ub, TimingProfile.Fast.Tuning);
         var refusal = Apply(cluster, master, now, fast);
-        refusal.ShouldMatch(isTaken ? "^$" : @"^elections would begin after 150 ms, .* n0\d took 10\d ms");
+        refusal.ShouldMatch(isTaken ? "^$" : @"^the election timeout would be 150 ms, .* n0\d took 10\d ms");
     }
 }

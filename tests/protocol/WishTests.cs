@@ -41,10 +41,10 @@ public class WishTests
     public void Notice_IsOfAnIncidentThatIsThere_AndItsNextStep()
     {
         Asks(Notified(1) with { Incident = new IncidentId(new LogIndex(9_999)) }).ShouldBe(("no incident 9999", 0));
-        Asks(Notified(2)).ShouldBe(("attempt 0 of this notice to pager is another node's", 0));
+        Asks(Notified(2)).ShouldBe(("attempt 0 of the notification to pager belongs to another node", 0));
         Asks(Notified(1)).ShouldBe(("", 1));
         Asks(Notified(1)).ShouldBe(("", 0), "it is so already");
-        Asks(Notified(1, by: 2)).ShouldBe(("attempt 1 of this notice to pager is another node's", 0));
+        Asks(Notified(1, by: 2)).ShouldBe(("attempt 1 of the notification to pager belongs to another node", 0));
     }
 
     [Fact]
@@ -161,7 +161,7 @@ public class WishTests
 
     [Fact]
     public void Wish_ThatIsNone_IsRefused() =>
-        Asks(new EntryPayload.NoOp()).ShouldBe(("NoOp is not a wish that the master grants", 0));
+        Asks(new EntryPayload.NoOp()).ShouldBe(("NoOp is not a supported request", 0));
 
     [Fact]
     public void Handler_IsDeclaredAndDroppedOnce_AndAnotherOfItsNameIsAnother()
@@ -190,7 +190,7 @@ public class WishTests
         var asker = cluster.Running.First(node => node != cluster.Master);
         cluster.Give(asker, new Input.Asked(9, Notified(5)));
         cluster.RunUntil(() => cluster.Of<Effect.Granted>(asker).Any(), 2).ShouldBeTrue();
-        cluster.Of<Effect.Granted>(asker).Single().Refusal.ShouldContain("is another node's");
+        cluster.Of<Effect.Granted>(asker).Single().Refusal.ShouldContain("belongs to another node");
     }
 
     // The drain that this node has read may have been taken back since, and the seat given back.
@@ -273,7 +273,7 @@ public class WishTests
         cluster.RunUntil(() => Book.Group.IsStopping(new NodeId(2))).ShouldBeTrue();
         Asks(back).ShouldBe(("", 1));
         cluster.RunUntil(() => cluster.Of<Effect.Granted>(1).Any(), 2).ShouldBeTrue();
-        cluster.Of<Effect.Granted>(1).Single().Refusal.ShouldContain("taken back since");
+        cluster.Of<Effect.Granted>(1).Single().Refusal.ShouldContain("cancelled the drain");
         Book.Group.IsStopping(new NodeId(2)).ShouldBeFalse();
     }
 }

@@ -14,8 +14,8 @@ public sealed class AnswerOracleTests
     internal static readonly Words OfA = WordsOf(A, C);
 
     [Theory]
-    [InlineData("of another lineage", 1UL, false)]
-    [InlineData("of another lineage", 2UL, true)]
+    [InlineData("from a different cluster or recovery", 1UL, false)]
+    [InlineData("from a different cluster or recovery", 2UL, true)]
     [InlineData("before its hello", 1UL, true)]
     public void HeldBack_RelayedAnswerAfterOneThatWasDropped_CountsUnlessItIsItsCopy(
         string droppedAs,

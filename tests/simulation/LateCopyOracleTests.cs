@@ -69,8 +69,8 @@ public sealed class LateCopyOracleTests
     }
 
     [Theory]
-    [InlineData("of another lineage", 7, false)]
-    [InlineData("of another lineage", 8, true)]
+    [InlineData("from a different cluster or recovery", 7, false)]
+    [InlineData("from a different cluster or recovery", 8, true)]
     [InlineData("before its hello", 7, true)]
     public void LaterTerm_InACopyOfWhatWasUnwrappedAndDropped_NeedNotBeTaken(
         string droppedAs,

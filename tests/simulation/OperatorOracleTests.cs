@@ -104,7 +104,7 @@ public sealed class OperatorOracleTests
                 )
             )
             .Take(A, new Input.Asked(1, wish))
-            .Decide(A, new Effect.Granted(1, "this notice to people is over: Sent"));
+            .Decide(A, new Effect.Granted(1, "the notification to people has already ended: Sent"));
         IsReported(trace.Judge(new OneSender()), "people is not told that incident 2 is Closed").ShouldBe(isReported);
     }
 

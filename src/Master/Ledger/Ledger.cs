@@ -71,7 +71,7 @@ public sealed class Ledger : IDisposable
         }
         catch (Exception trouble) when (trouble is not LedgerException)
         {
-            throw new LedgerException($"The tag of this boot cannot be written. {trouble.Message}", trouble);
+            throw new LedgerException($"Cannot write the boot counter to the ledger. {trouble.Message}", trouble);
         }
 
         return next.Tag;

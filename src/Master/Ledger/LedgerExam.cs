@@ -37,7 +37,7 @@ internal sealed class LedgerExam(SqliteConnection connection, LedgerCodec codec)
     {
         if (connection.Text("PRAGMA quick_check(1)") is var check && check != "ok")
         {
-            return Distrust($"SQLite's own check fails: {check}");
+            return Distrust($"SQLite's integrity check failed: {check}");
         }
 
         if (ReadMeta() is not { } meta || ReadHardState() is not { } hardState)
@@ -76,15 +76,13 @@ internal sealed class LedgerExam(SqliteConnection connection, LedgerCodec codec)
     private bool Agrees(HighWaterMark mark, HighWaterMark at)
     {
         var wrong =
-            mark.Disk != at.Disk && !DiskRenewal.WasInterrupted(mark, at)
-                ? "the mark beside the database belongs to another disk id"
+            mark.Disk != at.Disk && !DiskRenewal.WasInterrupted(mark, at) ? "ledger.mark belongs to another disk id"
             : at.Writes < mark.Writes
-                ? $"its tail is lost: the database ends at write {at.Writes} (entry {at.LastIndex}), "
-                    + $"the mark at write {mark.Writes} (entry {mark.LastIndex})"
+                ? $"recent writes are missing: the database ends at write {at.Writes} (entry {at.LastIndex}), "
+                    + $"ledger.mark at write {mark.Writes} (entry {mark.LastIndex})"
             : at.Writes > mark.Writes + 1
-                ? $"the mark is of write {mark.Writes}, the database of write {at.Writes}: one of them was put back"
-            : at.Writes == mark.Writes && at != mark
-                ? $"the database is not the one that the mark was written for, at write {at.Writes}"
+                ? $"ledger.mark is at write {mark.Writes} but the database is at write {at.Writes}: one of them was replaced"
+            : at.Writes == mark.Writes && at != mark ? $"the database does not match ledger.mark at write {at.Writes}"
             : null;
         reason = wrong;
         return wrong is null;
@@ -149,7 +147,7 @@ internal sealed class LedgerExam(SqliteConnection connection, LedgerCodec codec)
 
         if (!chained || sum != content)
         {
-            reason = $"the snapshot at entry {lastIndex} does not fit its hash";
+            reason = $"the snapshot at entry {lastIndex} does not match its hash";
             return null;
         }
 

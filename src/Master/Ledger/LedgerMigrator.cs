@@ -18,12 +18,12 @@ internal sealed class LedgerMigrator(SqliteConnection connection, LedgerCodec co
     {
         if (connection.Number("SELECT count(*) FROM sqlite_schema WHERE name = 'meta'") is not > 0)
         {
-            return new LedgerFinding.Untrusted("the database has no tables of ours");
+            return new LedgerFinding.Untrusted("the database is not a ClusterRas ledger");
         }
 
         if (connection.Number("SELECT schema_version FROM meta") is not { } version)
         {
-            return new LedgerFinding.Untrusted("the database does not say which disk it is");
+            return new LedgerFinding.Untrusted("table meta is empty");
         }
 
         if (version > current || version < LedgerSchema.BaseVersion)

@@ -61,13 +61,13 @@ internal sealed class LedgerOpener(LedgerOptions options, LedgerCodec codec)
         if (!marks.Existed)
         {
             return database
-                ? new LedgerFinding.Untrusted("the mark beside the database is missing")
+                ? new LedgerFinding.Untrusted("ledger.mark is missing")
                 : Create(marks, HighWaterMark.Fresh(options.NewDisk(), default, 0), ref connection);
         }
 
         if (marks.Latest is not { } mark)
         {
-            return new LedgerFinding.Untrusted("the mark beside the database is unreadable");
+            return new LedgerFinding.Untrusted("ledger.mark is unreadable");
         }
 
         // Whoever removes the one file, or a move that was cut short, leaves the write-ahead log, which is no database by itself.
@@ -76,7 +76,7 @@ internal sealed class LedgerOpener(LedgerOptions options, LedgerCodec codec)
             // The mark is made first; without a write yet this is a first start that was cut short.
             return mark.Writes == 0
                 ? Create(marks, mark, ref connection)
-                : new LedgerFinding.Untrusted($"the database is gone; the mark tells of {mark.Writes} writes");
+                : new LedgerFinding.Untrusted($"ledger.db is missing, but ledger.mark records {mark.Writes} writes");
         }
 
         try
@@ -132,7 +132,7 @@ internal sealed class LedgerOpener(LedgerOptions options, LedgerCodec codec)
     {
         if (finding is not LedgerFinding.Sound sound || connection is null)
         {
-            throw new LedgerException($"The ledger in {files.Folder} cannot be made.");
+            throw new LedgerException($"Cannot create a ledger in {files.Folder}.");
         }
 
         // What was read may be in the page cache alone: the process before this one may have ended because of a failed
@@ -140,12 +140,12 @@ internal sealed class LedgerOpener(LedgerOptions options, LedgerCodec codec)
         // true.
         if (!connection.CheckpointAll())
         {
-            notes.Add("another program reads the database, so its write-ahead log could not be emptied at the start");
+            notes.Add("skipped the startup checkpoint because another program is reading the database");
         }
 
         if (marks.Latest is { } mark && mark.Writes < sound.Mark.Writes)
         {
-            notes.Add("the last write before the stop had reached the database and not the mark; it is kept");
+            notes.Add("recovered the last write before the stop, which ledger.mark did not record yet");
         }
 
         marks.Write(sound.Mark);

@@ -54,7 +54,7 @@ public static class LedgerRestore
         }
         catch (Exception trouble) when (trouble is SqliteException or IOException or UnauthorizedAccessException)
         {
-            throw new LedgerException($"{copy} cannot be put into {files.Folder}. {trouble.Message}", trouble);
+            throw new LedgerException($"Cannot restore {copy} into {files.Folder}. {trouble.Message}", trouble);
         }
     }
 
@@ -84,6 +84,6 @@ public static class LedgerRestore
         database.Execute("UPDATE hard_state SET vote_node = NULL, vote_disk = NULL; COMMIT");
         return database.CheckpointAll() && new LedgerExam(database, codec).Run(mark: null) is LedgerFinding.Sound sound
             ? sound
-            : throw new LedgerException("The copy cannot be read again after it was written.");
+            : throw new LedgerException("The restored ledger failed verification; check the disk.");
     }
 }

@@ -12,7 +12,7 @@ internal sealed class LedgerWriter : IDisposable
     internal static readonly TimeSpan BusyTimeout = TimeSpan.FromMilliseconds(250);
 
     private const string Replaced =
-        "Another database, or none, was put in the place of the ledger while it was in use.";
+        "ledger.db was replaced or deleted while rasd was running. Stop rasd before changing its data directory.";
 
     private readonly LedgerFiles files;
     private readonly LedgerOptions options;
@@ -228,7 +228,7 @@ internal sealed class LedgerWriter : IDisposable
             if (writes != at.Writes)
             {
                 throw new LedgerException(
-                    $"The ledger's database is at write {writes}, and {at.Writes} was the last that was made here."
+                    $"The ledger's database is at write {writes}, but {at.Writes} was expected. Restart rasd."
                 );
             }
 

@@ -77,7 +77,7 @@ internal sealed class LogTables(SqliteConnection connection, LedgerCodec codec)
         statement.Clear();
         if (knownCluster != none && knownCluster != cluster)
         {
-            throw new LedgerException($"This disk belongs to cluster {knownCluster} for ever (B2), not to {cluster}.");
+            throw new LedgerException($"The ledger's cluster id cannot change from {knownCluster} to {cluster} (B2).");
         }
 
         if (state.Term.Value < knownTerm)
@@ -96,7 +96,7 @@ internal sealed class LogTables(SqliteConnection connection, LedgerCodec codec)
 
         if (knownRetirement != 0 && state.RetiredBy != knownRetirement)
         {
-            throw new LedgerException($"This disk is out by recovery {knownRetirement} for ever (R5).");
+            throw new LedgerException($"This disk was permanently excluded by recovery {knownRetirement} (R5).");
         }
 
         connection

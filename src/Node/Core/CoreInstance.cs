@@ -74,7 +74,7 @@ internal sealed class CoreInstance : IAsyncDisposable
                     diskLost.TrySetResult();
                 }
             },
-            error => Fail($"a rule was broken: {error}"),
+            error => Fail($"internal error, please report it: {error}"),
             recording
         )
         {

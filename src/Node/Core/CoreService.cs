@@ -90,7 +90,7 @@ internal sealed class CoreService(
         // A node that restarts on time does not hand over: all the others are restarting too.
         if (!Core.Failure.IsCompleted && (!restarts || Core.IsLate))
         {
-            await HandOverAsync(restarts ? "rasd begins anew with other timing" : "rasd is stopped")
+            await HandOverAsync(restarts ? "rasd is restarting to apply new timing" : "rasd is stopped")
                 .ConfigureAwait(false);
         }
 
@@ -112,7 +112,7 @@ internal sealed class CoreService(
         }
         catch (Exception error) when (error is TimeoutException or OperationCanceledException)
         {
-            log.NotHandedOver("this process is too busy to say whether it is master");
+            log.NotHandedOver("the core did not respond in time");
         }
     }
 
@@ -128,7 +128,7 @@ internal sealed class CoreService(
         // A service manager cannot see a restart that hangs inside the process.
         using (
             var watchdog = new Timer(
-                _ => exit.Fail("it could not begin anew"),
+                _ => exit.Fail("the core restart timed out"),
                 null,
                 StepLimit,
                 Timeout.InfiniteTimeSpan

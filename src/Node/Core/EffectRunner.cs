@@ -132,7 +132,7 @@ internal sealed class EffectRunner(
         if (!isTaken && !stop.IsCancellationRequested)
         {
             // What comes later may not be written without this, so nothing may come later.
-            Failed("the ledger takes no more writes");
+            Failed("the ledger has failed or its write queue is full; check the disk");
         }
     }
 

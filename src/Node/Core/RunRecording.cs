@@ -19,7 +19,7 @@ internal sealed class RunRecording : IAsyncDisposable
 
     private const int BufferBytes = 256 * 1024;
     private const string Stopped = "stopped";
-    private const string FullSize = "the file has its full size";
+    private const string FullSize = "the file reached its size limit";
 
     private readonly Channel<Taken> waiting = Channel.CreateBounded<Taken>(
         new BoundedChannelOptions(WaitingMax) { SingleReader = true, FullMode = BoundedChannelFullMode.Wait }

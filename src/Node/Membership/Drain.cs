@@ -21,7 +21,7 @@ internal sealed class Drain(StatusFeed feed, WishDesk wishes, Action<Input> post
         var before = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
         if (!before.Book.Lives.TryGetValue(node, out var lives))
         {
-            return ($"{nameOf(node)} has never joined this cluster, so it has no seat to give up", before);
+            return ($"{nameOf(node)} has never joined this cluster, so there is nothing to drain", before);
         }
 
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -42,10 +42,10 @@ internal sealed class Drain(StatusFeed feed, WishDesk wishes, Action<Input> post
     }
 
     private string WhyNotYet(NodeStatus now, NodeId node, bool isOff) =>
-        now.Master is not { } master ? "no master is known, so nobody can move a seat"
-        : now.Book.Group.IsStopping(node) == isOff ? "the master has not taken the wish; nothing has changed"
+        now.Master is not { } master ? "no master is known, so the voters cannot change; check rasctl status"
+        : now.Book.Group.IsStopping(node) == isOff ? "the master has not accepted the request; nothing has changed"
         : !isOff && now.Voters.All(voter => voter.Node != node)
-            ? $"{nameOf(node)} has no seat as far as this node knows, but no master has confirmed that; ask another node"
-        : $"{nameOf(node)} has its seat still and gives it up as soon as the group can spare it; why it cannot now"
-            + $" is in the log of {nameOf(master)}, as group.waits";
+            ? $"{nameOf(node)} appears to be drained, but no master has confirmed it; ask another node"
+        : $"{nameOf(node)} is still a voter and will be removed as soon as quorum allows; for the reason,"
+            + $" see group.waits in the log of {nameOf(master)}";
 }

@@ -59,7 +59,7 @@ internal sealed class Handover(StatusFeed feed, WishDesk wishes, Action<Input> p
 
         var after = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
         refusal ??= after.Master is null
-            ? "no master is known, so nobody can hand over"
+            ? "no master is known; check rasctl status"
             : string.Create(
                 CultureInfo.InvariantCulture,
                 $"the master has not handed over within {within.TotalMilliseconds} ms"

@@ -8,14 +8,14 @@ internal static partial class PlaceLines
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "map.place_awaited",
-        Message = "This machine does not have {Missing} yet, where map version {Version} of the ledger has it: waiting for up to {WaitS} s"
+        Message = "Address {Missing} from stored topology version {Version} is not configured on this machine yet; waiting up to {WaitS} s"
     )]
     public static partial void MapPlaceAwaited(this ILogger log, string missing, long version, double waitS);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "map.place_missing",
-        Message = "This machine does not have {Missing}, where map version {Version} of the ledger has it: listening at {Place}, where {Path} has it"
+        Message = "Address {Missing} from stored topology version {Version} is not configured on this machine; listening on {Place} from {Path} instead"
     )]
     public static partial void MapPlaceMissing(
         this ILogger log,
@@ -28,7 +28,7 @@ internal static partial class PlaceLines
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "map.place_refused",
-        Message = "By map version {Version} of the ledger {Problem}. Listening where {Path} has it"
+        Message = "Cannot listen as stored topology version {Version} specifies: {Problem}. Using the addresses in {Path} instead"
     )]
     public static partial void MapPlaceRefused(this ILogger log, long version, string problem, string path);
 }

@@ -57,15 +57,13 @@ internal sealed class EventsService(
         if (detail is EventDetail.OutOfMemory { Sync: true } && victim != self)
         {
             throw Refused(
-                "out_of_memory.sync is said of another node; expected this one, whose handlers would free the memory: say it where the task waits"
+                "out_of_memory.sync cannot be reported for another node: send it to the node where the task is waiting"
             );
         }
 
         if (kind == EventKind.PowerOff && victim != self && !request.Drill)
         {
-            throw Refused(
-                "POWER_OFF is said of another node; expected this one, as only it knows which boot asks: say it at the node that is to go off"
-            );
+            throw Refused("POWER_OFF cannot be reported for another node: send it to the node that is powering off");
         }
 
         UInt128? nonce =
@@ -139,7 +137,7 @@ internal sealed class EventsService(
                 new Status(
                     StatusCode.NotFound,
                     $"no call of handler \"{request.Handler}\" for incident {request.Incident} is open here: "
-                        + "answered already, over its deadline, or never made by this node"
+                        + "it was already completed, has timed out, or came from another node"
                 )
             );
     }
@@ -157,7 +155,7 @@ internal sealed class EventsService(
         };
         return its == kind
             ? detail
-            : throw Refused($"kind {kind} has the detail of {its}; expected its own, a text, or none");
+            : throw Refused($"kind {kind} cannot carry {its} details; use matching details, text, or none");
     }
 
     private static V1.ReportReply Reply(WordEnding ending)
@@ -171,7 +169,7 @@ internal sealed class EventsService(
         if (ending.Answer is not { } answer)
         {
             reply.Ending = V1.ReportEnding.WindowOver;
-            reply.Message = "nobody has answered within the window; the word is kept and sent on";
+            reply.Message = "no ack within the window; the report is stored and will be retried";
             return reply;
         }
 

@@ -77,13 +77,9 @@ internal sealed partial class FailureInterceptor(ILoggerFactory logs) : Intercep
         }
 
         LogFailure(log, error, context.Method);
-        return new Status(StatusCode.Unknown, "The handler failed.");
+        return new Status(StatusCode.Unknown, "Internal error; see grpc.handler-failed in the node's log.");
     }
 
-    [LoggerMessage(
-        Level = LogLevel.Error,
-        EventName = "grpc.handler-failed",
-        Message = "The handler of {Method} failed"
-    )]
+    [LoggerMessage(Level = LogLevel.Error, EventName = "grpc.handler-failed", Message = "RPC {Method} failed")]
     private static partial void LogFailure(ILogger log, Exception failure, string method);
 }

@@ -56,10 +56,10 @@ internal sealed class MapDoor(NodeOptions options, StatusFeed feed, WishDesk wis
             var here = await feed.ReadAsync().ConfigureAwait(false);
             throw Refused(
                 here.Master is null
-                    ? "no master is known, so nobody can apply it; nothing was changed as far as this node knows"
+                    ? "no master is known and this node has seen no change; check rasctl status and try again"
                     : string.Create(
                         CultureInfo.InvariantCulture,
-                        $"the master has not committed it within {Within.TotalSeconds} s; it may still come: see the map version in rasctl status"
+                        $"the master has not committed it within {Within.TotalSeconds} s; it may still be applied: check the topology version in rasctl status"
                     )
             );
         }
@@ -78,11 +78,11 @@ internal sealed class MapDoor(NodeOptions options, StatusFeed feed, WishDesk wis
     {
         if (text.Length > MapRecord.TextLengthMax)
         {
-            return $"the map has {text.Length} characters, more than {MapRecord.TextLengthMax}";
+            return $"the topology has {text.Length} characters; the limit is {MapRecord.TextLengthMax}";
         }
 
         var added = string.Join("; ", ProblemsHere(next).Except(ProblemsHere(present)));
-        return added.Length > 0 ? $"rasd could not be started with it: {added}" : null;
+        return added.Length > 0 ? $"rasd could not restart with this topology: {added}" : null;
     }
 
     private List<string> ProblemsHere(Topology map)
@@ -121,7 +121,7 @@ internal sealed class MapDoor(NodeOptions options, StatusFeed feed, WishDesk wis
             : throw new RpcException(
                 new Status(
                     StatusCode.InvalidArgument,
-                    $"parent_digest has {digest.Length} characters; expected the 64 hex digits of the map that it was made for"
+                    $"parent_digest has {digest.Length} characters; expected the 64 hex digits of the current topology's digest"
                 )
             );
 

@@ -19,7 +19,7 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, WishDesk wishes
         {
             throw Refused(
                 StatusCode.InvalidArgument,
-                $"the end is not between now and {LongestMute.TotalDays:F0} days later by the clock of the asked node, {now:u}"
+                $"a mute must end within the next {LongestMute.TotalDays:F0} days; this node's clock reads {now:u}"
             );
         }
 
@@ -34,7 +34,7 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, WishDesk wishes
         var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
         return status.Book.NoticeRules.IndexOf(entry) is { } index
             ? new V1.MuteReply { Mute = Of(index, entry) }
-            : throw Refused(StatusCode.FailedPrecondition, "the mute was ended at once by another operator");
+            : throw Refused(StatusCode.FailedPrecondition, "another operator has already removed the mute");
     }
 
     public async Task<V1.UnmuteReply> UnmuteAsync(ulong id, Warrant warrant, CancellationToken stop)

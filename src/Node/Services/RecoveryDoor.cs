@@ -48,15 +48,15 @@ internal sealed class RecoveryDoor(
     {
         if (!request.Fenced)
         {
-            throw Refused("nothing is done before somebody says that the lost nodes are fenced");
+            throw Refused("confirm that the lost nodes are fenced (--i-have-fenced); nothing was changed");
         }
 
         var (said, lost) = Read(request.Plan ?? new V1.PlanRecoveryRequest());
         var order = new RecoveryOrder(said, lost, request.Confirmation, warrant);
         var after = await OrderAsync(
                 nonce => new Input.RecoveryOrdered(nonce, order),
-                "on the disk",
-                "it is taken back, unless the disk had it in that very moment",
+                "written to disk",
+                "it is cancelled unless the write has just completed",
                 stop
             )
             .ConfigureAwait(false);
@@ -73,7 +73,7 @@ internal sealed class RecoveryDoor(
         var after = await OrderAsync(
                 nonce => new Input.FoundingOrdered(nonce, without, warrant),
                 "committed by a majority of the control nodes",
-                "it may still come",
+                "it may still complete",
                 stop
             )
             .ConfigureAwait(false);
@@ -106,7 +106,7 @@ internal sealed class RecoveryDoor(
             throw Refused(
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"the order is taken, and not {done} after {Within.TotalSeconds} s; {otherwise}: see rasctl audit"
+                    $"the request was accepted but not {done} within {Within.TotalSeconds} s; {otherwise}: see rasctl audit"
                 )
             );
         }
@@ -118,7 +118,9 @@ internal sealed class RecoveryDoor(
     {
         if (request.Survivors.Count > Limits.NodeCountMax || request.LostNodeNames.Count > Limits.NodeCountMax)
         {
-            throw new RpcException(new Status(StatusCode.InvalidArgument, "more nodes than a cluster may have"));
+            throw new RpcException(
+                new Status(StatusCode.InvalidArgument, $"too many nodes; the limit is {Limits.NodeCountMax}")
+            );
         }
 
         var unknown = request.LostNodeNames.Where(name => map.Find(name) is null).ToArray();

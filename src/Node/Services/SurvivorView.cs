@@ -80,7 +80,7 @@ internal static class SurvivorView
 
     // Terms are counted up from what is given here: far from the end of their range, and far beyond any election.
     private static long Number(ulong value) =>
-        value <= long.MaxValue / 2 ? (long)value : throw Wrong($"{value} is too much");
+        value <= long.MaxValue / 2 ? (long)value : throw Wrong($"{value} is out of range");
 
     private static RpcException Wrong(string what) => new(new Status(StatusCode.InvalidArgument, what));
 }

@@ -56,7 +56,7 @@ internal static partial class BootTag
             return its == boot.Value ? tag : null;
         }
 
-        log.TagUnread(path, refusal ?? "it holds no boot id and tag");
+        log.TagUnread(path, refusal ?? "expected a boot id and a boot counter");
         return null;
     }
 
@@ -80,14 +80,14 @@ internal static partial class BootTag
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "tag.unread",
-        Message = "{Path} cannot be used: {Reason}; this boot's tag is the ledger's"
+        Message = "Cannot read {Path}: {Reason}; using the ledger's boot counter"
     )]
     private static partial void TagUnread(this ILogger log, string path, string reason);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "tag.not_kept",
-        Message = "This boot's tag cannot be kept in {Path}: {Reason}; a start with another data folder may pass for a reboot"
+        Message = "Cannot save the boot counter to {Path}: {Reason}; a restart with a different data directory may be mistaken for a reboot"
     )]
     private static partial void TagNotKept(this ILogger log, string path, string reason);
 }

@@ -24,7 +24,7 @@ internal static partial class LedgerLines
     [LoggerMessage(
         Level = LogLevel.Error,
         EventName = "ledger.wiped",
-        Message = "The ledger is not to be trusted and is treated as wiped: {Reason}; the old files are kept in {SetAside}"
+        Message = "The ledger is damaged: {Reason}. Starting with an empty one, which catches up from the master; the old files are kept in {SetAside}"
     )]
     public static partial void LedgerWiped(this ILogger log, string reason, string setAside);
 }

@@ -101,7 +101,7 @@ internal sealed partial class GroupKeeper(
     {
         if (Appended().Lives.GetValueOrDefault(wish.Node)?.Current != wish.Life)
         {
-            return $"{map.Name(wish.Node)} is not in the life {wish.Life}";
+            return $"{map.Name(wish.Node)} is no longer in boot {wish.Life}; try again";
         }
 
         var isSo = Appended().Group.IsStopping(wish.Node) != wish.IsOff;
@@ -117,16 +117,16 @@ internal sealed partial class GroupKeeper(
         if (isAppended)
         {
             return wish.IsOff
-                ? $"somebody has asked since that {map.Name(wish.Node)} be drained"
-                : $"somebody has taken back since that {map.Name(wish.Node)} be drained";
+                ? $"a later request drained {map.Name(wish.Node)} again"
+                : $"a later request cancelled the drain of {map.Name(wish.Node)}";
         }
 
         if (!isSo && !wish.IsOff && SeatOf(wish.Node) is { } seat && !HasSuccessor(wish.Node) && !MayGo(seat))
         {
-            return "the live voters without it are no majority, and no follower can take its seat";
+            return "the cluster would lose quorum, and no other node can replace it as voter; start the nodes that are down first";
         }
 
-        return raft.Propose(wish) ? "" : "the master takes no entries now";
+        return raft.Propose(wish) ? "" : "the master is handing over or waiting for its disk; try again";
     }
 
     /// <summary>The committed log shows what was wished: whoever is to stop has no seat any more.</summary>
@@ -238,9 +238,9 @@ internal sealed partial class GroupKeeper(
         }
 
         // Add, then remove: while there is somebody to take the seat, it is kept for him.
-        return SeatsKept < SeatsWanted || !KnowsFollowers ? Wait(voter.Node, "a follower is to be seated first")
+        return SeatsKept < SeatsWanted || !KnowsFollowers ? Wait(voter.Node, "a replacement voter must be added first")
             : raft.IsLive(voter) && !WriteWithout(voter)
-                ? Wait(voter.Node, "of the others too few write what they are sent")
+                ? Wait(voter.Node, "too few other voters are writing their logs; check their disks")
             : Remove(voter, GroupCause.Stopped, null);
     }
 
@@ -255,7 +255,7 @@ internal sealed partial class GroupKeeper(
     private bool Remove(Voter voter, GroupCause cause, IncidentId? incident) =>
         MayGo(voter)
             ? Change(new([.. raft.Voters.Where(other => other != voter)]), voter, cause, incident)
-            : Wait(voter.Node, "the live voters without it are no majority of the group without it");
+            : Wait(voter.Node, "the remaining voters would have no quorum");
 
     /// <summary>(c) of G3, and of every other removal.</summary>
     /// <remarks>An agent that has just ended seems live for a moment, and may come back without its disk. A master that finds its own disk lost has
@@ -291,7 +291,7 @@ internal sealed partial class GroupKeeper(
     {
         if (!IsSilentHere(node))
         {
-            return "the master still hears it";
+            return "the master still receives its heartbeats";
         }
 
         var hasWitness = false;
@@ -308,7 +308,7 @@ internal sealed partial class GroupKeeper(
             }
         }
 
-        return hasWitness ? "no other live voter has listened and heard nothing of it" : null;
+        return hasWitness ? "no second voter has confirmed that it is unresponsive" : null;
     }
 
     /// <summary>B4 and B5: what a node itself says of its disk, by its presence or by what it acknowledges.</summary>

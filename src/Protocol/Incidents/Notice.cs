@@ -95,8 +95,8 @@ public sealed partial record Incident
     public string WhyNot(EntryPayload.Notified next)
     {
         var last = FindNotice(next.Channel, next.Moment);
-        return last is { IsFinal: true } ? $"this notice to {next.Channel} is over: {last.Stage}"
+        return last is { IsFinal: true } ? $"the notification to {next.Channel} has already ended: {last.Stage}"
             : next.Stage != NoticeStage.Started || next.Attempt == (last?.Attempt ?? 0) + 1 ? ""
-            : $"attempt {last?.Attempt ?? 0} of this notice to {next.Channel} is another node's";
+            : $"attempt {last?.Attempt ?? 0} of the notification to {next.Channel} belongs to another node";
     }
 }

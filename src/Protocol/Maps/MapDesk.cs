@@ -31,12 +31,12 @@ internal sealed class MapDesk(MapInForce map, RaftMachine raft)
 
         if (wish.Text.Length > MapRecord.TextLengthMax)
         {
-            return $"the map has {wish.Text.Length} characters, more than {MapRecord.TextLengthMax}";
+            return $"the topology has {wish.Text.Length} characters; the limit is {MapRecord.TextLengthMax}";
         }
 
         if (MapInForce.Read(wish.Text, out var problem) is not { } next)
         {
-            return $"the map is refused: {problem}";
+            return $"invalid topology: {problem}";
         }
 
         if (WhyNot(next) is { } reason)
@@ -51,7 +51,7 @@ internal sealed class MapDesk(MapInForce map, RaftMachine raft)
             FormerOf(next),
             wish.Warrant
         );
-        return raft.Propose(entry) ? "" : "the master takes no entries now";
+        return raft.Propose(entry) ? "" : "the master is handing over or waiting for its disk; try again";
     }
 
     private string? WhyNotNow(EntryPayload.MapChanged wish)
@@ -59,20 +59,20 @@ internal sealed class MapDesk(MapInForce map, RaftMachine raft)
         if (Appended().Map.Version != map.Version)
         {
             return Book().Map.Version == Appended().Map.Version
-                ? "the master cannot read the map in its own ledger: it may be of a newer rasd"
-                : "another change of the map is going on; try again in a second";
+                ? "the master cannot parse the topology in its ledger; upgrade rasd on the master"
+                : "another topology change is in progress; try again in a second";
         }
 
         if (wish.Ancestors.Count == 0 || wish.Ancestors[^1] != map.Digest)
         {
-            var built = wish.Ancestors.Count == 0 ? "no map" : MapInForce.Short(wish.Ancestors[^1]);
-            return $"it was made for the map {built}, and the cluster has {MapInForce.Short(map.Digest)} (version {map.Version}) by now; "
-                + "look what it would change now, and apply it again";
+            var built = wish.Ancestors.Count == 0 ? "(none)" : MapInForce.Short(wish.Ancestors[^1]);
+            return $"the change is based on topology {built}, but the cluster now has {MapInForce.Short(map.Digest)} (version {map.Version}); "
+                + "review the differences and apply it again";
         }
 
         if (raft.OpenChange is not null)
         {
-            return "the control group is just being changed; try again in a second";
+            return "a voter change is in progress; try again in a second";
         }
 
         return null;
@@ -83,17 +83,17 @@ internal sealed class MapDesk(MapInForce map, RaftMachine raft)
         var now = map.Topology;
         if (next.Cluster != now.Cluster)
         {
-            return $"it is the map of cluster \"{next.Cluster}\", and this is \"{now.Cluster}\"";
+            return $"the topology is for cluster \"{next.Cluster}\", but this is \"{now.Cluster}\"";
         }
 
         if (next.Digest == now.Digest)
         {
-            return "the cluster has this very map already";
+            return "the cluster already uses this topology";
         }
 
         if (next.DieCount != now.DieCount)
         {
-            return $"it has {next.DieCount} DIEs a node, and the cluster runs with {now.DieCount}: stop all nodes for that, and start them with the new file and empty data folders";
+            return $"the number of DIEs per node cannot change from {now.DieCount} to {next.DieCount} in a running cluster: stop all nodes, then start them with the new file and empty data directories";
         }
 
         return WhyNotTheSame(next) ?? WhyNoSeatMayGo(next) ?? WhyTooQuick(next);
@@ -111,8 +111,8 @@ internal sealed class MapDesk(MapInForce map, RaftMachine raft)
         var nearCount = raft.Voters.Count(raft.IsLive) - far.Length;
         var isQuicker = timeoutMs < map.Topology.Tuning[ClusterOption.ElectionMinMs];
         return isQuicker && far.Length > 0 && nearCount <= raft.Voters.Count / 2
-            ? $"elections would begin after {timeoutMs} ms, and the quickest round trip to {map.Name(far[0].Node)} took {(int?)far[0].Ms} ms; "
-                + "a majority of the voters must answer in half of that time, or there would be no master to take this back: choose a slower timing"
+            ? $"the election timeout would be {timeoutMs} ms, but the fastest round trip to {map.Name(far[0].Node)} took {(int?)far[0].Ms} ms; "
+                + "electing a master needs a majority of voters to answer within half the timeout: choose a slower timing"
             : null;
     }
 
@@ -124,7 +124,7 @@ internal sealed class MapDesk(MapInForce map, RaftMachine raft)
         var late = leaving.Where(voter => !map.Has(voter.Node)).ToArray();
         return late.Length == leaving.Length ? null
             : late.Length > 0
-                ? $"{map.Name(late[0].Node)} has still to give up its seat after the last change of the map; see rasctl status, and try again"
+                ? $"{map.Name(late[0].Node)} was removed by the last topology change but is still a voter; check rasctl status and try again"
             : WhyNoMajority(next);
     }
 
@@ -135,12 +135,12 @@ internal sealed class MapDesk(MapInForce map, RaftMachine raft)
         {
             if (map.Topology.FindNode(node.Id) is { } held && held.Name != node.Name)
             {
-                return $"id {node.Id} is {held.Name}'s, and would be {node.Name}'s; give {node.Name} an id that is free, or remove {held.Name} first";
+                return $"id {node.Id.Value} belongs to {held.Name}; give {node.Name} an unused id, or remove {held.Name} first";
             }
 
             if (map.Topology.FindNode(node.Name) is { } known && known.Id != node.Id)
             {
-                return $"{node.Name} has id {known.Id}, and would have {node.Id}; keep its id, or remove it first and add it anew";
+                return $"{node.Name} cannot change its id from {known.Id.Value} to {node.Id.Value}; keep the id, or remove the node and add it again";
             }
         }
 
@@ -160,7 +160,7 @@ internal sealed class MapDesk(MapInForce map, RaftMachine raft)
         var leaving = raft
             .Voters.Where(voter => next.FindNode(voter.Node) is null)
             .Select(voter => map.Name(voter.Node));
-        return $"of the voters that would stay {live} of {staying.Length} answer, and they must be a majority; "
+        return $"only {live} of {staying.Length} remaining voters respond, which is not a majority; "
             + $"remove {string.Join(", ", leaving)} in several steps, or start the others first";
     }
 

@@ -117,8 +117,8 @@ internal sealed class MapInForce(NodeId self, Topology file)
             return null;
         }
 
-        return $"another topology: theirs {Short(hello.TopologyDigest)}, ours {Short(ours)}; start both with one map of this cluster, or "
-            + "have theirs applied where it is to hold: rasctl topology apply";
+        return $"topology mismatch: theirs {Short(hello.TopologyDigest)}, ours {Short(ours)}; start both nodes with the same topology file, or "
+            + "apply the new one with rasctl topology apply";
     }
 
     /// <summary>A peer runs with another map and knows this one, so its own may be newer (M8).</summary>

@@ -35,12 +35,12 @@ internal sealed class HandoverDesk(
             // A wish of this term that is over has failed, though only the last one's reason is kept.
             return entry.Term != raft.Term || wish == (running ?? appended) ? ""
                 : failed is { } ended && ended.Wish == wish ? ended.Reason
-                : $"it came to nothing, and another has begun since; {Name(self)} is still master";
+                : $"the handover failed and another has started; {Name(self)} is still master";
         }
 
         if ((running ?? appended) is not null)
         {
-            return "another handover is going on; try again in a second";
+            return "another handover is in progress; try again in a second";
         }
 
         if (WhyNot(wish.To, isBegun: false) is { } reason)
@@ -50,7 +50,7 @@ internal sealed class HandoverDesk(
 
         if (!raft.Propose(wish))
         {
-            return "the master takes no entries now";
+            return "the master is handing over or waiting for its disk; try again";
         }
 
         appended = wish;
@@ -84,8 +84,8 @@ internal sealed class HandoverDesk(
         {
             running = null;
             var reason = hasLeft
-                ? $"nobody took over within {options.ElectionTimeoutMin.TotalMilliseconds} ms"
-                : WhyNot(wish.To, isBegun: true) ?? "nobody could take over in time";
+                ? $"no voter took over within {options.ElectionTimeoutMin.TotalMilliseconds} ms"
+                : WhyNot(wish.To, isBegun: true) ?? "no voter could take over in time";
             failed = (wish, $"{reason}; {Name(self)} is still master");
         }
     }
@@ -118,7 +118,7 @@ internal sealed class HandoverDesk(
 
         return reasons.Count > 0 ? string.Join("; ", reasons)
             : to is { } node ? $"{Name(node)} is not a voter; voters are {VoterNames()}"
-            : $"there is no voter but {Name(self)}";
+            : $"{Name(self)} is the only voter";
     }
 
     /// <summary>What is on its way to a voter's disk when the wish comes may arrive in time.</summary>

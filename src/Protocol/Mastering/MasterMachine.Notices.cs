@@ -69,5 +69,6 @@ internal sealed partial class MasterMachine
         }
     }
 
-    private string Take(EntryPayload wish) => raft.Propose(wish) ? "" : "the master takes no entries now";
+    private string Take(EntryPayload wish) =>
+        raft.Propose(wish) ? "" : "the master is handing over or waiting for its disk; try again";
 }

@@ -162,7 +162,7 @@ internal sealed partial class MasterMachine
     {
         if (!raft.IsReady)
         {
-            return "this node is not master, or not ready yet";
+            return "the master is changing; try again";
         }
 
         switch (wish)
@@ -173,7 +173,9 @@ internal sealed partial class MasterMachine
                     return $"no incident {closed.Incident}";
                 }
 
-                return !incident.IsOpen || raft.Propose(closed) ? "" : "the master takes no entries now";
+                return !incident.IsOpen || raft.Propose(closed)
+                    ? ""
+                    : "the master is handing over or waiting for its disk; try again";
             case EntryPayload.HandlerDeclared declared:
                 return OnDeclared(declared);
             case EntryPayload.StopPlanned stop:
@@ -185,13 +187,13 @@ internal sealed partial class MasterMachine
             case EntryPayload.HandlerDropped dropped:
                 return !appended.Handlers.ContainsKey(dropped.Name) ? ""
                     : (places.Find(dropped.Name) ?? places.FindAway(dropped.Name)) is { } holder
-                        ? $"{map.Name(holder)} has it still: take it out of its configuration, start rasd there anew, and drop it then"
+                        ? $"{map.Name(holder)} still has this handler: remove it from that node's configuration and restart rasd there first"
                     : raft.Propose(dropped) ? ""
-                    : "the master takes no entries now";
+                    : "the master is handing over or waiting for its disk; try again";
             case EntryPayload.Notified or EntryPayload.ChannelDeclared or EntryPayload.Muted or EntryPayload.Unmuted:
                 return OnNoticeWish(wish);
             default:
-                return $"{wish.GetType().Name} is not a wish that the master grants";
+                return $"{wish.GetType().Name} is not a supported request";
         }
     }
 
@@ -355,8 +357,8 @@ internal sealed partial class MasterMachine
 
         return appended.Handlers.Count < HandlerDeclaration.CountMax
             ? Take(declared)
-            : $"{appended.Handlers.Count} handlers are declared, and there may be {HandlerDeclaration.CountMax}: "
-                + "drop those that nobody needs any more (rasctl handlers drop NAME)";
+            : $"{appended.Handlers.Count} handlers are declared, and the limit is {HandlerDeclaration.CountMax}: "
+                + "drop unused ones (rasctl handlers drop NAME)";
     }
 
     private void OnReady(LogIndex firstOfTerm)

@@ -83,8 +83,8 @@ internal sealed partial class RaftMachine
         {
             if (ours[at] != theirs[at])
             {
-                return $"another recovery {ours[at].Epoch}: theirs went on with {NameOf(theirs[at].Survivor.Node)}, ours with {NameOf(ours[at].Survivor.Node)}; "
-                    + "one of the two halves must be given up: stop its nodes and empty their data folders";
+                return $"conflicting recovery {ours[at].Epoch}: theirs continued from {NameOf(theirs[at].Survivor.Node)}, ours from {NameOf(ours[at].Survivor.Node)}; "
+                    + "choose one side to discard, stop its nodes and empty their data directories";
             }
         }
 
@@ -92,7 +92,7 @@ internal sealed partial class RaftMachine
         {
             if (mark.Lost.Contains(peer))
             {
-                return $"disk {peer.Disk} of {NameOf(peer.Node)} was declared lost by recovery {mark.Epoch}: stop rasd there, empty its data folder, start it again";
+                return $"disk {peer.Disk} of {NameOf(peer.Node)} was declared lost by recovery {mark.Epoch}: stop rasd there, empty its data directory and start it again";
             }
         }
 
@@ -125,8 +125,8 @@ internal sealed partial class RaftMachine
     public string? WhyRetired =>
         RetiredBy == 0
             ? null
-            : $"disk {disk} of {NameOf(self)} is out by recovery {RetiredBy}, which declared it lost or has not kept what it knows as committed: "
-                + "stop rasd here, empty its data folder, start it again";
+            : $"disk {disk} of {NameOf(self)} was excluded by recovery {RetiredBy}, which declared it lost or discarded entries that it had committed: "
+                + "stop rasd here, empty its data directory and start it again";
 
     private void NoteDurableRecovery()
     {

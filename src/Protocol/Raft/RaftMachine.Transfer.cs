@@ -46,14 +46,15 @@ internal sealed partial class RaftMachine
     /// <summary>Why another voter cannot take over from this leader now; null: it can.</summary>
     /// <param name="isCaughtUp">Its log is not looked at.</param>
     public string? WhyNoSuccessor(Voter voter, bool isCaughtUp = false) =>
-        progress[voter.Node] is var peer && !peer.Holds(voter) ? "it has not answered with the disk of its seat"
+        progress[voter.Node] is var peer && !peer.Holds(voter)
+            ? "it has not responded with the disk id that it votes under"
         : !peer.IsAnswering(outlet.Now, options.BeatEvery * 3) ? "it does not answer the master"
-        : ReportOn(voter.Node) is not null ? "its own death is told"
-        : IsStopping(voter.Node) && !IsLostOfTwo ? "it is to give up its seat"
+        : ReportOn(voter.Node) is not null ? "it is reported to be going down"
+        : IsStopping(voter.Node) && !IsLostOfTwo ? "it is being drained or removed"
         : IsOut && !CanElectWithoutSelf
-            ? "the master's own disk is lost and has no vote, and too few others answer to elect it"
+            ? "too few voters respond to elect it, and the master cannot vote because its disk was declared lost"
         : !isCaughtUp && peer.Match != log.LastIndex
-            ? $"it is not caught up: its disk has the log up to {peer.Match}, the master's up to {log.LastIndex}"
+            ? $"it is not caught up: its log ends at entry {peer.Match}, the master's at {log.LastIndex}"
         : null;
 
     /// <summary>The others that answer are enough to elect one of them. Of a group of two, the other one needs its own vote alone (<see cref="VotesWanted"/>).</summary>

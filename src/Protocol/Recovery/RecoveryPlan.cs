@@ -40,7 +40,7 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
         FindMistakes(Name, newest, said, lost, problems);
         if (newest is null)
         {
-            problems.Add("no survivor has the log of a cluster on its disk");
+            problems.Add("every survivor's ledger is empty; restore a backup with rasd --restore first");
             return (null, new([.. problems]));
         }
 
@@ -49,22 +49,22 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
         if (seats.Length > newest.Voters.Count / 2)
         {
             problems.Add(
-                $"a majority of the control group survives ({Names(Name, seats)} of {newest.Voters.Count} seats): "
-                    + "it elects a master by itself as soon as its nodes reach each other"
+                $"no recovery is needed, because a majority survives ({Names(Name, seats)} of {newest.Voters.Count} voters): "
+                    + "these nodes elect a master once they can reach each other"
             );
         }
 
         foreach (var state in said.Where(state => state.EpochHeard > newest.Epoch))
         {
             problems.Add(
-                $"{Name(state.Node)} has heard of recovery {state.EpochHeard}, which no survivor has in its log: who went on then must "
-                    + "come back; if it is gone for ever, too, name it as lost, stop rasd on all survivors, and only then start it again"
+                $"{Name(state.Node)} knows of recovery {state.EpochHeard}, which is in no survivor's log: start the node that performed it. "
+                    + "If that node is gone too, list it as lost and stop rasd on all survivors before starting any of them again"
             );
         }
 
         if (newest.Epoch >= EpochMax)
         {
-            problems.Add($"this cluster was recovered {EpochMax} times: begin a new one");
+            problems.Add($"this cluster has reached the limit of {EpochMax} recoveries: create a new cluster");
         }
 
         if (problems.Count > 0)
@@ -95,7 +95,7 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
 
         foreach (var node in lost.Where(named.Contains).Distinct())
         {
-            problems.Add($"{nameOf(node)} is named as survivor and as lost, and it answers: it is not lost");
+            problems.Add($"{nameOf(node)} is listed as lost but still responds: remove it from --lost, or fence it");
         }
 
         var clusters = said.Select(state => state.Cluster).Where(cluster => !cluster.IsNone).Distinct().ToArray();
@@ -109,25 +109,27 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
             var name = nameOf(state.Node);
             if (state.IsRetired)
             {
-                problems.Add($"the disk of {name} was declared lost: stop rasd there and empty its data folder first");
+                problems.Add(
+                    $"the disk of {name} was declared lost: stop rasd there and empty its data directory first"
+                );
             }
 
             // Others hear also one that stays alone of two. It goes on itself, and says in the very step whether it leads anybody.
             if (state.Master is { } master && (newest?.Node != master || newest.Master is not null))
             {
-                problems.Add($"{name} hears {nameOf(master)} as master: the cluster works, or did a moment ago");
+                problems.Add($"{name} still sees {nameOf(master)} as master: check rasctl status before recovering");
             }
 
             foreach (var node in state.Hears)
             {
                 if (lost.Contains(node) && !named.Contains(node))
                 {
-                    problems.Add($"{name} hears {nameOf(node)} on its links: it is not lost");
+                    problems.Add($"{name} is still connected to {nameOf(node)}: remove it from --lost, or fence it");
                 }
                 else if (!lost.Contains(node) && !named.Contains(node))
                 {
                     problems.Add(
-                        $"{name} hears {nameOf(node)}, which is not named: its log may be the newest, so name it as survivor"
+                        $"{name} is connected to {nameOf(node)}, which may have the newest log: list it as a survivor"
                     );
                 }
             }
@@ -151,10 +153,10 @@ public sealed record RecoveryPlan(long Epoch, SurvivorState Chosen, EquatableArr
         {
             var (why, how) =
                 topology.FindNode(node) is null
-                    ? ("is out of the map, and has still a vote", ", with a topology file that has it")
-                : voters.Contains(node) ? ("has a vote", "")
+                    ? ("was removed from the topology but is still a voter", ", using a topology file that includes it")
+                : voters.Contains(node) ? ("is a voter", "")
                 : ("may have entries that no survivor has", "");
-            problems.Add($"{nameOf(node)} {why}: say whether it is a survivor or lost{how}");
+            problems.Add($"{nameOf(node)} {why}: list it as a survivor or as lost{how}");
         }
     }
 

@@ -147,7 +147,7 @@ public sealed class WireChoice : ITransport
     {
         foreach (var place in RoadOf(link).GiveUpIfRefused(Sink))
         {
-            wires[place].Close(NameOn(place, link), "its machine says that no agent listens any more");
+            wires[place].Close(NameOn(place, link), "the peer refuses connections: rasd is not running there");
         }
     }
 

@@ -17,7 +17,7 @@ internal static class LogReader
     {
         if (wire is null)
         {
-            check.Refuse("life is not set");
+            check.Refuse("boot is not set");
             return default;
         }
 
@@ -53,13 +53,13 @@ internal static class LogReader
     {
         if (wire is null)
         {
-            check.Refuse("words are not set");
+            check.Refuse("report content is not set");
             return NoWords;
         }
 
         if (wire.HasVictimEidHigh != wire.HasVictimEidLow)
         {
-            check.Refuse("half an eid");
+            check.Refuse("incomplete eid");
         }
 
         if (wire.HasVictimCna && !new Cna(wire.VictimCna).IsValid)

@@ -27,7 +27,7 @@ internal static class MapChanges
     {
         if (wire.Text.Length > MapRecord.TextLengthMax)
         {
-            check.Refuse($"the map has {wire.Text.Length} characters");
+            check.Refuse($"the topology has {wire.Text.Length} characters");
         }
 
         var former = Array.Empty<FormerNode>();

@@ -142,7 +142,7 @@ internal static class MessageReader
                 // doubted and dialled anew, again and again, until all nodes run the same.
                 if (wire.Sequence == 0)
                 {
-                    check.Refuse("says nothing that is known here");
+                    check.Refuse("unknown message type");
                 }
 
                 return Nothing;

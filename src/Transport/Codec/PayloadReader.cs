@@ -43,7 +43,7 @@ internal static class PayloadReader
         // The hash chain goes over these bytes, and whoever passes the entry on writes them anew.
         if (check.Refusal is null && !EntryCodec.EncodeDated(payload, unixMs).AsSpan().SequenceEqual(bytes))
         {
-            check.Refuse($"{wire.PayloadCase} is not written as it is here");
+            check.Refuse($"{wire.PayloadCase} has unknown fields or a non-canonical encoding");
         }
 
         return payload;

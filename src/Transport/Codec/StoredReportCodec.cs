@@ -50,7 +50,7 @@ public static class StoredReportCodec
         var check = new FieldCheck();
         if (wire.HasDeviceSource != wire.HasDeviceEpoch)
         {
-            check.Refuse("half a device");
+            check.Refuse("incomplete device reference");
         }
 
         var read = new StoredReport(

@@ -29,7 +29,7 @@ internal static class VectorFields
     {
         if (fields.Count % 2 != 0)
         {
-            check.Refuse("half a place of a vector");
+            check.Refuse("truncated heartbeat vector");
         }
 
         var count = fields.Count / 2;

@@ -45,7 +45,7 @@ internal static class RecordStream
             || !magic.SequenceEqual(Magic)
         )
         {
-            throw new InvalidDataException("this is no recording of rasd");
+            throw new InvalidDataException("not a rasd recording");
         }
     }
 

@@ -40,7 +40,7 @@ public sealed class LedgerCrashTests(ITestOutputHelper output)
     /// <param name="hows">Some of a file's pages may have reached the disk all the same: which are left decides how it is broken.</param>
     [Theory]
     [InlineData("ledger.db-wal", "it holds no state after any of the writes", "database disk image is malformed")]
-    [InlineData("ledger.mark", "one of them was put back")]
+    [InlineData("ledger.mark", "one of them was replaced")]
     [InlineData("ledger.db", "another disk")]
     public void Ledger_FsyncLies_IsFoundByTheCheck(string file, params string[] hows)
     {

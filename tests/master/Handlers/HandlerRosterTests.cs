@@ -135,7 +135,7 @@ public sealed class HandlerRosterTests : IDisposable
     }
 
     [Theory]
-    [InlineData("/nowhere/fence", "exit status 127: the program, or one that it calls, is not there")]
+    [InlineData("/nowhere/fence", "exit status 127: the program, or one that it calls, was not found")]
     [InlineData("/etc/passwd", "exit status 126: the program, or one that it calls, cannot be executed")]
     public async Task Start_OfWhatIsNoProgram_IsFailedAndSaysWhy(string program, string message)
     {

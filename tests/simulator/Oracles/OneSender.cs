@@ -57,7 +57,7 @@ internal sealed class OneSender : IOracle
     }
 
     private string? Untold(EntryPayload.Notified wish, string refusal) =>
-        refusal.Contains("is over", StringComparison.Ordinal)
+        refusal.Contains("has already ended", StringComparison.Ordinal)
         && !appended.Contains((wish.Incident, wish.Channel, wish.Moment))
             ? $"{wish.Channel} is not told that incident {wish.Incident} is {wish.Moment}, as if somebody had done so"
             : null;

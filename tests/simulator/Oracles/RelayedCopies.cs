@@ -42,7 +42,7 @@ internal sealed class RelayedCopies : IRegister
                 break;
             case Sighting.Decided
             {
-                Effect: Effect.Note { Fact: Fact.FrameDropped { Reason: not "of another lineage" } }
+                Effect: Effect.Note { Fact: Fact.FrameDropped { Reason: not "from a different cluster or recovery" } }
             } when newest is not null:
                 here.Remove((newest.Origin, newest.Sequence));
                 break;

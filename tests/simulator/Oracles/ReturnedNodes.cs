@@ -18,7 +18,7 @@ internal sealed class ReturnedNodes : IOracle
         {
             Sighting.Decided { Effect: Effect.Committed } => JoinedTwice(chronicle),
             Sighting.Decided { Effect: Effect.Note { Fact: Fact.PeerRefused refused } }
-                when refused.Reason.Contains("was taken out of the map", StringComparison.Ordinal)
+                when refused.Reason.Contains("was removed from cluster", StringComparison.Ordinal)
                     && chronicle.Maps.IsUpToDate(sighting.Node) =>
                 $"{sighting.Node} refuses {refused.Link.Peer} as if it were out of the map that it runs with",
             _ => null,

@@ -29,7 +29,7 @@ internal sealed class TrueAcks : IOracle
                 return null;
             case Sighting.Decided
             {
-                Effect: Effect.Note { Fact: Fact.FrameDropped { Reason: not "of another lineage" } }
+                Effect: Effect.Note { Fact: Fact.FrameDropped { Reason: not "from a different cluster or recovery" } }
             } when newest[sighting.Node.Value] is var (link, before):
                 // Of a peer that is not let in: nothing is owed for it. What is only not listened to has come.
                 came[sighting.Node, link] = before;

@@ -53,7 +53,7 @@ public sealed class EntryCodecTests
 
         EntryCodec.TryDecodePayload(bytes, out _, out var reason).ShouldBeFalse();
 
-        reason.ShouldBe("FellSilent is not written as it is here");
+        reason.ShouldBe("FellSilent has unknown fields or a non-canonical encoding");
     }
 
     [Fact]

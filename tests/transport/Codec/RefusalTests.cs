@@ -9,8 +9,7 @@ public sealed class RefusalTests
     private static readonly Instant Now = Samples.Now;
 
     [Fact]
-    public void Frame_OfNoBytes_IsRefused() =>
-        Refusal(_ => { }, new V1.Frame()).ShouldBe("says nothing that is known here");
+    public void Frame_OfNoBytes_IsRefused() => Refusal(_ => { }, new V1.Frame()).ShouldBe("unknown message type");
 
     [Fact]
     public void Frame_OfAnUnknownMessage_IsRefused()
@@ -18,7 +17,7 @@ public sealed class RefusalTests
         // Field 1000, a message of no bytes.
         FrameCodec.TryDecode([0xc2, 0x3e, 0x00], Now, out _, out var reason).ShouldBeFalse();
 
-        reason.ShouldBe("says nothing that is known here");
+        reason.ShouldBe("unknown message type");
     }
 
     [Fact]
@@ -74,7 +73,7 @@ public sealed class RefusalTests
     [Fact]
     public void HalfAPlaceOfAVector_IsRefused() =>
         Refusal(frame => frame.Heartbeat.Vector.Add(4), Wire(new Message.Heartbeat(Samples.Life, [])))
-            .ShouldBe("half a place of a vector");
+            .ShouldBe("truncated heartbeat vector");
 
     [Fact]
     public void Die_OutOfRange_IsRefused() =>
@@ -113,7 +112,7 @@ public sealed class RefusalTests
 
     [Fact]
     public void Eid_OfOneHalf_IsRefused() =>
-        Refusal(frame => frame.Reporting.Report.Words.ClearVictimEidLow(), Reporting()).ShouldBe("half an eid");
+        Refusal(frame => frame.Reporting.Report.Words.ClearVictimEidLow(), Reporting()).ShouldBe("incomplete eid");
 
     [Fact]
     public void Term_BeyondALong_IsRefused() =>
