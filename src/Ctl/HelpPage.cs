@@ -82,6 +82,10 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                 ],
                 ""
             ),
+            "rasctl notify" or "rasctl notify test" => (
+                [("rasctl notify test pager --node n02", "check that n02 can reach the pager")],
+                "The message is marked as a drill but routed like a real incident, so it can page."
+            ),
             "rasctl maintenance" => (
                 [("rasctl maintenance n03 --for 30m", "no notifications about n03 for 30 minutes")],
                 ""

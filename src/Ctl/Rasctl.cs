@@ -76,6 +76,7 @@ internal static class Rasctl
         root.Add(LedgerCommands.Create(asking, surroundings));
         root.Add(RecoverCommand.Create(asking, surroundings));
         root.Add(new Command("cluster", "Bootstrap the cluster.") { ClusterInitCommand.Create(asking, surroundings) });
+        root.Add(NotifyCommand.Create(asking, surroundings));
         root.Add(MuteCommands.Create(asking, surroundings));
         root.Add(MuteCommands.Maintenance(asking, surroundings));
         root.Add(

@@ -27,7 +27,7 @@ public sealed record NotificationFile(ImmutableArray<ChannelSetting> Channels)
 /// <param name="Name">A DNS label.</param>
 /// <param name="Events">Words of <see cref="NotificationFile.EventWords"/>, at least one.</param>
 /// <param name="TellsEnd">Also when an incident is over.</param>
-/// <param name="Webhook">An absolute http or https address; null: a program.</param>
+/// <param name="Webhook">An absolute http or https address; null: a program, or a <c>webhook_file</c>.</param>
 /// <param name="Format">One of <see cref="NotificationFile.Formats"/>.</param>
 /// <param name="TokenFile">Holds a bearer token for the webhook; null: none is sent.</param>
 /// <param name="Command">A program and its arguments; empty: a webhook.</param>
@@ -43,4 +43,25 @@ public sealed record ChannelSetting(
     ImmutableArray<Said<string>> Command,
     int TimeoutMs,
     int GiveUpMs
+)
+{
+    /// <summary>Credentials, TLS and proxy of a webhook.</summary>
+    public ChannelHttpSetting Http { get; init; } = new(ImmutableDictionary<string, Said<string>>.Empty, []);
+
+    /// <summary>How often alerts are resent to Alertmanager; null for the default.</summary>
+    public int? ResendMs { get; init; }
+
+    /// <summary>The shortest time an alert fires in Alertmanager; null for the default.</summary>
+    public int? MinFiringMs { get; init; }
+}
+
+/// <summary>The HTTP client settings of a webhook.</summary>
+/// <param name="Values">By member name without its section, such as <c>ca_file</c>.</param>
+/// <param name="Headers">In the file's order.</param>
+public sealed record ChannelHttpSetting(
+    ImmutableDictionary<string, Said<string>> Values,
+    ImmutableArray<HeaderSetting> Headers
 );
+
+/// <summary>One value of a custom header, or the path of the file that holds it.</summary>
+public sealed record HeaderSetting(string Name, string Value, bool IsFile);

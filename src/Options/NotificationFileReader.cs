@@ -67,17 +67,28 @@ public sealed class NotificationFileReader
         Required: false
     );
 
+    private static readonly JsonMemberForm ResendMs = TimeoutMs with { Name = "resend_ms", Example = "30000" };
+    private static readonly JsonMemberForm MinFiringMs = TimeoutMs with { Name = "min_firing_ms", Example = "315000" };
+
+    private static readonly JsonMemberForm[] WebhookForms =
+    [
+        Format,
+        TokenFile,
+        GiveUpMs,
+        .. NotificationHttpOption.All.Select(option => option.Form),
+    ];
+
     private static readonly JsonMemberForm[] ChannelForms =
     [
         Name,
         Events,
         Webhook,
-        Format,
-        TokenFile,
         Command,
         End,
         TimeoutMs,
-        GiveUpMs,
+        .. WebhookForms,
+        ResendMs,
+        MinFiringMs,
     ];
 
     private readonly ProblemList problems;
@@ -165,30 +176,7 @@ public sealed class NotificationFileReader
         var events = ReadEvents(one);
         var webhook = ReadWebhook(one);
         var command = ReadCommand(one);
-        var isWebhook = tree.Members.Exists(member => member.Name == Webhook.Name);
-        if (isWebhook == tree.Members.Exists(member => member.Name == Command.Name))
-        {
-            Refuse(
-                tree.Offset,
-                $"{owner} has {(isWebhook ? "both webhook and command" : "neither webhook nor command")}",
-                "one of the two",
-                isWebhook ? "split it into two channels" : $"add \"webhook\": {Webhook.Example}"
-            );
-        }
-
-        foreach (var form in new[] { Format, TokenFile, GiveUpMs })
-        {
-            if (!isWebhook && !command.IsEmpty && tree.Members.Find(member => member.Name == form.Name) is { } useless)
-            {
-                Refuse(
-                    useless.Offset,
-                    $"{owner}: {form.Name} does not apply to a command",
-                    $"{form.Name} only in a webhook channel",
-                    "remove it"
-                );
-            }
-        }
-
+        CheckTarget(tree, owner);
         var format = ReadFormat(one);
         var token = one.Get<JsonTree.Text>(TokenFile) is { Value.Length: > 0 } text
             ? new Said<string>(text.Value, problems.At(text.Offset))
@@ -196,7 +184,11 @@ public sealed class NotificationFileReader
         var end = ReadEnd(one);
         var timeout = Milliseconds(one, TimeoutMs, TimeoutMsDefault);
         var giveUp = Milliseconds(one, GiveUpMs, GiveUpMsDefault);
-        return name is null || !isFirst || (webhook is null && command.IsEmpty)
+        var http = new NotificationHttpReader(one, problems).Read(token);
+        var resend = AlertInterval(one, ResendMs);
+        var minFiring = AlertInterval(one, MinFiringMs);
+        return
+            name is null || !isFirst || (webhook is null && command.IsEmpty && !http.Values.ContainsKey("webhook_file"))
             ? null
             : new ChannelSetting(
                 new Said<string>(name, problems.At(named!.Offset)),
@@ -208,7 +200,70 @@ public sealed class NotificationFileReader
                 command,
                 timeout,
                 giveUp
+            )
+            {
+                Http = http,
+                ResendMs = resend,
+                MinFiringMs = minFiring,
+            };
+    }
+
+    private void CheckTarget(JsonTree.Object tree, string owner)
+    {
+        string[] targets = [Webhook.Name, "webhook_file", Command.Name];
+        switch (Array.FindAll(targets, name => tree.Members.Exists(member => member.Name == name)))
+        {
+            case []:
+                Refuse(
+                    tree.Offset,
+                    $"{owner} has neither webhook nor command",
+                    "one of the two",
+                    $"add \"webhook\": {Webhook.Example}"
+                );
+                break;
+            case [var first, var second, ..]:
+                Refuse(
+                    tree.Offset,
+                    $"{owner} has both {first} and {second}",
+                    "one of the two",
+                    "split it into two channels"
+                );
+                break;
+            case ["command"]:
+                foreach (var member in tree.Members.Where(member => WebhookForms.Any(form => form.Name == member.Name)))
+                {
+                    Refuse(
+                        member.Offset,
+                        $"{owner}: {member.Name} does not apply to a command",
+                        $"{member.Name} only in a webhook channel",
+                        "remove it"
+                    );
+                }
+
+                break;
+            default:
+                break;
+        }
+    }
+
+    private int? AlertInterval(JsonMembers one, JsonMemberForm form)
+    {
+        if (one.Get<JsonTree.Number>(form) is not { } number)
+        {
+            return null;
+        }
+
+        if (one.Get<JsonTree.Text>(Format)?.Value is null or "plain" or "slack")
+        {
+            Refuse(
+                number.Offset,
+                $"{one.Owner}: {form.Name} applies only to Alertmanager",
+                "\"format\": \"alertmanager\"",
+                "remove it or set the format"
             );
+        }
+
+        return Milliseconds(one, form, 0);
     }
 
     private bool IsFirst(Said<string> name)
@@ -276,7 +331,13 @@ public sealed class NotificationFileReader
             return address;
         }
 
-        Refuse(text.Offset, $"{one.Owner}: webhook is {text.Shown}", Webhook.Expected, $"write {Webhook.Example}");
+        // Not quoted: its password, path or query may be a secret.
+        Refuse(
+            text.Offset,
+            $"{one.Owner}: webhook is not a valid URL",
+            Webhook.Expected,
+            $"write it like {Webhook.Example}, and percent-encode any password"
+        );
         return null;
     }
 

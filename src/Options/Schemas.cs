@@ -109,12 +109,47 @@ public static class Schemas
                 Number("stop retrying a webhook this long after the first attempt", 1, NotificationFile.MsMax)
             )
         );
+        var members = channel["properties"]!;
+        members["resend_ms"] = Number("how often firing alerts are resent to Alertmanager", 1, NotificationFile.MsMax);
+        members["min_firing_ms"] = Number(
+            "the shortest time an alert fires in Alertmanager",
+            1,
+            NotificationFile.MsMax
+        );
+        foreach (var option in NotificationHttpOption.All)
+        {
+            members[option.Name] = FormOf(option);
+        }
+
         channel["oneOf"] = new JsonArray(
             new JsonObject { ["required"] = new JsonArray("webhook") },
+            new JsonObject { ["required"] = new JsonArray("webhook_file") },
             new JsonObject { ["required"] = new JsonArray("command") }
         );
         return channel;
     }
+
+    private static JsonObject FormOf(NotificationHttpOption option) =>
+        option switch
+        {
+            { Name: NotificationHttpOption.Headers } => new JsonObject
+            {
+                ["description"] = option.Description,
+                ["type"] = "object",
+                ["additionalProperties"] = ObjectOf(
+                    "one header",
+                    [],
+                    [
+                        .. NotificationHttpOption.HeaderSources.Select(name =>
+                            (name, ListOf("", TextOf("", "."), 0, null))
+                        ),
+                    ]
+                ),
+            },
+            { IsFlag: true } => new JsonObject { ["description"] = option.Description, ["type"] = "boolean" },
+            { Members: [] } => TextOf(option.Description, ""),
+            _ => ObjectOf(option.Description, [], [.. option.Members.Select(member => (member.Name, FormOf(member)))]),
+        };
 
     private static JsonObject FormOf(NodeOption option)
     {

@@ -28,37 +28,18 @@ public sealed class AlertmanagerTests : IDisposable
     public async Task Panic_FiresThereUnderItsLabels_UntilTheNodeIsBack()
     {
         var there = await StartAlertmanagerAsync();
-        var path = Path.Combine(cluster.Folder, "notifications.json");
-        var channel = new JsonObject
-        {
-            ["name"] = "alertmanager",
-            ["webhook"] = there.Webhook,
-            ["format"] = "alertmanager",
-            ["events"] = new JsonArray("panic"),
-        };
-        await File.WriteAllTextAsync(
-            path,
-            new JsonObject { ["version"] = 1, ["channels"] = new JsonArray(channel) }.ToJsonString()
-        );
-        foreach (var node in cluster.Nodes)
-        {
-            node.Options.AddRange(["--notifications", path]);
-        }
-
         var victim = cluster[4];
-        await cluster.StartAsync();
-        await cluster.UntilAsync(
-            "the channel is declared",
-            async () =>
-                (await cluster[1].Operator.ListMutesAsync(new ListMutesRequest(), RealNode.Soon)).Channels.Count == 1
-        );
+        await StartClusterAsync(("min_firing_ms", 1));
         await cluster.AckedAsync(victim.Kernel.Tell(RealCluster.Panic(victim.Number)));
         victim.Kill();
 
         await cluster.UntilAsync("the alert is there", async () => (await there.AlertsAsync()).Count == 1);
         var incident = (await cluster.SameOnAllAsync("it", list => list.Count == 1))[0];
         var alert = (await there.AlertsAsync())[0];
-        Labels(alert).ShouldBe($"alertname=ClusterRasIncident cluster=real incident={incident.Id} node=n4");
+        Labels(alert)
+            .ShouldBe(
+                $"alertname=ClusterRasIncident cluster=real incident={incident.Id} kind=panic node=n4 severity=critical"
+            );
         alert.GetProperty("status").GetProperty("state").GetString().ShouldBe("active");
         var annotations = alert.GetProperty("annotations");
         annotations.GetProperty("summary").GetString().ShouldBe($"n4 of real: kernel panic (incident {incident.Id})");
@@ -104,7 +85,7 @@ public sealed class AlertmanagerTests : IDisposable
             Incident = new IncidentId(new LogIndex(7)),
             Node = "n4",
             Kind = Kind.Panic,
-            At = now.AddSeconds(-5),
+            At = now - AlertTiming.Default.MinFiring,
             Master = "n1",
         };
         (await there.PostAsync(WebhookBody.Of(opened, WebhookFormat.Alertmanager, now))).ShouldBe(HttpStatusCode.OK);
@@ -119,10 +100,147 @@ public sealed class AlertmanagerTests : IDisposable
         await PagedAsync("resolved");
     }
 
-    private async Task<Alertmanager> StartAlertmanagerAsync()
+    [Fact]
+    public async Task PanicThatClosesWithinGroupWait_StillPages_WithItsTrueStart()
+    {
+        await StartAlertmanagerAsync(groupWaitSeconds: 2);
+        await StartClusterAsync(("min_firing_ms", 5000));
+        var before = DateTimeOffset.UtcNow;
+        await cluster.AckedAsync(cluster[4].Kernel.Tell(RealCluster.Panic(4)));
+        var after = DateTimeOffset.UtcNow;
+        await CloseAsync();
+
+        Time(await PagedAsync("firing"), "startsAt").ShouldBeInRange(before.AddSeconds(-1), after.AddSeconds(1));
+        Time(await PagedAsync("resolved"), "startsAt").ShouldBeInRange(before.AddSeconds(-1), after.AddSeconds(1));
+    }
+
+    [Fact]
+    public async Task Alert_SurvivesOutagesEscalationAndFailover_AndStillResolves()
+    {
+        var port = new Uri((await StartAlertmanagerAsync()).Webhook).Port;
+        await StartClusterAsync(("min_firing_ms", 1), ("resend_ms", 200), ("give_up_ms", 1));
+        StopAlertmanager();
+        await cluster.AckedAsync(cluster[4].Kernel.Tell(RealCluster.Reboot(4)));
+        await cluster.SaidAsync(cluster[1], "notice.failed");
+        await StartAlertmanagerAsync(port: port);
+        await FiringAsync("kind=reboot node=n4 severity=warning");
+
+        await cluster.AckedAsync(cluster[4].Kernel.Tell(RealCluster.Panic(4)));
+        cluster[4].Kill();
+        await FiringAsync("kind=panic node=n4 severity=critical");
+        await PagedAsync("firing");
+
+        StopAlertmanager();
+        (await (await cluster.MasterAsync()).StopAsync()).ShouldBe(0);
+        await StartAlertmanagerAsync(port: port);
+        await FiringAsync("kind=panic node=n4 severity=critical");
+
+        await CloseAsync();
+        await NoneFiringAsync();
+    }
+
+    /// <summary>Explicit, because the first run builds release 0.1.0.</summary>
+    [Fact(Explicit = true)]
+    public async Task AlertOfThePreviousRelease_KeepsItsLabels_AndResolvesAfterTheUpgrade()
+    {
+        var there = await StartAlertmanagerAsync();
+        string[] previous = ["sh", "-c", "shift; exec \"$0\" \"$@\"", await RollingUpgradeTests.PreviousRasdAsync()];
+        cluster.Nodes.ToList().ForEach(node => node.Around = previous);
+        await StartClusterAsync();
+        await cluster.AckedAsync(cluster[4].Kernel.Tell(RealCluster.Panic(4)));
+        cluster[4].Kill();
+        await cluster.SaidAsync(cluster[1], "notice.recorded");
+        var original = (await there.AlertsAsync()).ShouldHaveSingleItem();
+
+        await WriteChannelAsync(("min_firing_ms", 1));
+        foreach (var node in cluster.Live.ToList())
+        {
+            await node.StopAsync();
+            node.Around = [];
+            node.Start();
+            await cluster.MasterAsync();
+        }
+
+        await cluster.UntilAsync(
+            "a resend",
+            async () => Time((await there.AlertsAsync())[0], "endsAt") > Time(original, "endsAt")
+        );
+        Labels((await there.AlertsAsync()).ShouldHaveSingleItem()).ShouldBe(Labels(original));
+        await CloseAsync();
+        await NoneFiringAsync();
+    }
+
+    private Task FiringAsync(string labels) =>
+        cluster.UntilAsync(
+            $"only {labels} fires",
+            async () =>
+                await alertmanager!.AlertsAsync() is [var alert]
+                && Labels(alert).EndsWith(labels, StringComparison.Ordinal)
+        );
+
+    private Task NoneFiringAsync() =>
+        cluster.UntilAsync("no alert fires", async () => await alertmanager!.AlertsAsync() is []);
+
+    private async Task CloseAsync()
+    {
+        var master = await cluster.MasterAsync();
+        var incident = (await cluster.UntilAsync("the incidents", master.IncidentsAsync)).Single(one =>
+            one.Kind == Wire.V1.EventKind.Panic
+        );
+        await master.Operator.CloseIncidentAsync(
+            new() { Id = incident.Id, By = "test" },
+            deadline: DateTime.UtcNow + RealCluster.Patience
+        );
+    }
+
+    private void StopAlertmanager()
+    {
+        alertmanager!.Dispose();
+        alertmanager = null;
+    }
+
+    private async Task<string> WriteChannelAsync(params (string Name, int Value)[] settings)
+    {
+        var path = Path.Combine(cluster.Folder, "notifications.json");
+        var channel = new JsonObject
+        {
+            ["name"] = "alertmanager",
+            ["webhook"] = alertmanager!.Webhook,
+            ["format"] = "alertmanager",
+            ["events"] = new JsonArray("panic", "reboot"),
+        };
+        foreach (var (name, value) in settings)
+        {
+            channel[name] = value;
+        }
+
+        await File.WriteAllTextAsync(
+            path,
+            new JsonObject { ["version"] = 1, ["channels"] = new JsonArray(channel) }.ToJsonString()
+        );
+        return path;
+    }
+
+    private async Task StartClusterAsync(params (string Name, int Value)[] settings)
+    {
+        var path = await WriteChannelAsync(settings);
+        foreach (var node in cluster.Nodes)
+        {
+            node.Options.AddRange(["--notifications", path]);
+        }
+
+        await cluster.StartAsync();
+        await cluster.UntilAsync(
+            "the channel is declared",
+            async () =>
+                (await cluster[1].Operator.ListMutesAsync(new ListMutesRequest(), RealNode.Soon)).Channels.Count == 1
+        );
+    }
+
+    private async Task<Alertmanager> StartAlertmanagerAsync(int groupWaitSeconds = 0, int port = 0)
     {
         Assert.SkipWhen(Alertmanager.WhyNot is not null, Alertmanager.WhyNot ?? "");
-        var started = alertmanager = new Alertmanager(cluster.Folder, $"{pager.Address}/pager");
+        var started = alertmanager = new Alertmanager(cluster.Folder, $"{pager.Address}/pager", groupWaitSeconds, port);
         await cluster.UntilAsync("Alertmanager answers", started.IsReadyAsync);
         return started;
     }

@@ -26,7 +26,11 @@ public sealed class NotificationTests : IDisposable
     {
         var token = Path.Combine(cluster.Folder, "token");
         await File.WriteAllTextAsync(token, "s3cret\n");
-        Channels(Hook("plain", "plain", ("token_file", token)), Hook("alerts", "alertmanager"), Hook("chat", "slack"));
+        Channels(
+            Hook("plain", "plain", ("token_file", token)),
+            Hook("alerts", "alertmanager", ("min_firing_ms", 1), ("resend_ms", 3_600_000)),
+            Hook("chat", "slack")
+        );
         var victim = cluster[4];
         await cluster.StartAsync();
         await DeclaredAsync(3);

@@ -118,7 +118,7 @@ public sealed class RollingUpgradeTests : IDisposable
                 (await Rasctl.RunAsync(cluster.TopologyPath, ["status", "--node", "n1", .. options])).Out.Contains(text)
         );
 
-    private static async Task<string> PreviousRasdAsync()
+    internal static async Task<string> PreviousRasdAsync()
     {
         var script = Path.GetFullPath("../../../../build/previous-rasd", AppContext.BaseDirectory);
         using var process = Process.Start(new ProcessStartInfo(script) { RedirectStandardOutput = true })!;

@@ -66,7 +66,7 @@ public sealed class NotificationFileTests
                 3: channel "siren": end is null
                 4: channel "pager" has both webhook and command
                 4: channel "pager" is defined twice, first on line 2
-                4: channel "pager": webhook is "ftp://x"
+                4: channel "pager": webhook is not a valid URL
                 4: channel "pager" has no events
                 5: a channel has no "name"
                 5: a channel: token_file is 7
@@ -82,6 +82,30 @@ public sealed class NotificationFileTests
     [InlineData("{ \"nodes\": [] }", false)]
     public void File_IsKnownByItsMembers(string text, bool isOne) =>
         NotificationFileReader.IsNotificationFile(Encoding.UTF8.GetBytes(text)).ShouldBe(isOne);
+
+    [Theory]
+    [InlineData("'basic_auth': 'ann:73317'", "basic_auth is invalid")]
+    [InlineData("'basic_auth': { 'username': 'ann', 'password': 73317 }", "password is invalid")]
+    [InlineData("'basic_auth': { 'password': '73317' }", "basic_auth is set without username")]
+    [InlineData("'token_file': 't', 'authorization': { 'credentials': '73317' }", "both token_file and authorization")]
+    [InlineData("'authorization': { 'credentials': '73317\\nX: y' }", "credentials is invalid")]
+    [InlineData("'tls_config': { 'cert_file': 'c' }", "cert_file is set without key_file")]
+    [InlineData("'tls_config': { 'cafile': 'c' }", "did you mean \"ca_file\"")]
+    [InlineData("'tls_config': { 'insecure_skip_verify': 'false' }", "insecure_skip_verify is invalid")]
+    [InlineData("'proxy_url': 'ann:73317@proxy'", "proxy_url is invalid")]
+    [InlineData("'http_headers': { 'X-Key': '73317' }", "http_headers is invalid")]
+    [InlineData("'http_headers': { 'host': { 'values': ['a'] } }", "the header host is reserved")]
+    [InlineData("'webhook_file': 'u'", "both webhook and webhook_file")]
+    [InlineData("'resend_ms': 1000", "resend_ms applies only to Alertmanager")]
+    public void WebhookMistake_IsOneError_WithoutTheSecret(string member, string expected)
+    {
+        var text = $"{{ 'version': 1, 'channels': [{{ 'name': 'a', 'webhook': 'https://a.test', {member} }}] }}";
+
+        var problem = Read(text.Replace('\'', '"')).Problems.ShouldHaveSingleItem().ToString();
+
+        problem.ShouldContain(expected);
+        problem.ShouldNotContain("73317");
+    }
 
     private static (NotificationFile File, IReadOnlyList<Fabric.TopologyProblem> Problems) Read(string text)
     {

@@ -21,7 +21,7 @@ internal static partial class LogBook
                 "notice.retried",
                 "Notifications",
                 "A webhook request failed. rasd retries with backoff.",
-                "If it persists, check the channel's URL and its receiver."
+                "If it persists, fix the logged cause and run rasctl notify test CHANNEL."
             ),
             new(
                 "notice.no-channel",
@@ -35,6 +35,7 @@ internal static partial class LogBook
                 "A channel fell behind, and a closed incident expired before it was sent.",
                 "Check the receiver, or mute the noisy node with rasctl mute add."
             ),
+            new("notice.tested", "Notifications", "Gives the result of rasctl notify test on this node.", ""),
             new("notice.channel", "Notifications", "A channel was registered. It covers incidents from now on.", ""),
         ];
 

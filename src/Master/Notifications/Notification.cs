@@ -51,11 +51,19 @@ public sealed record Notification
     /// <summary>The master of now, by name.</summary>
     public required string Master { get; init; }
 
+    /// <summary>Identifies a test message, which has no incident; otherwise null.</summary>
+    public string? TestId { get; init; }
+
+    /// <summary>How long Alertmanager shows an event without duration, such as an OOM kill.</summary>
+    public TimeSpan FiresFor { get; init; } = TimeSpan.FromMinutes(5);
+
+    internal AlertLabels Labels { get; init; } = AlertLabels.Current;
+
     /// <summary>The same for each attempt, and for nothing else in the world.</summary>
     public string Key =>
         string.Create(
             CultureInfo.InvariantCulture,
-            $"{ClusterId.Value:x32}/{Incident.Index.Value}/{MomentWord}/{Channel}"
+            $"{ClusterId.Value:x32}/{TestId ?? Incident.ToString()}/{MomentWord}/{Channel}"
         );
 
     /// <summary><c>opened</c> or <c>closed</c>.</summary>
@@ -86,12 +94,14 @@ public sealed record Notification
 
     /// <summary>One line for a person.</summary>
     public string Summary =>
-        (IsDrill ? "[drill] " : "")
-        + (
-            Moment == NoticeMoment.Closed
-                ? $"{Node} of {Cluster}: resolved, {EndWords} (incident {Incident})"
-                : $"{Node} of {Cluster}: {KindWords} (incident {Incident})"
-        );
+        TestId is not null
+            ? $"[test] {Node} of {Cluster}: test of channel {Channel}, no action needed"
+            : (IsDrill ? "[drill] " : "")
+                + (
+                    Moment == NoticeMoment.Closed
+                        ? $"{Node} of {Cluster}: resolved, {EndWords} (incident {Incident})"
+                        : $"{Node} of {Cluster}: {KindWords} (incident {Incident})"
+                );
 
     private string KindWords =>
         Kind switch

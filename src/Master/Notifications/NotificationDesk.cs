@@ -53,6 +53,7 @@ public sealed class NotificationDesk(
     private readonly ConcurrentQueue<NoticeKey> ended = new();
     private readonly List<NoticeKey> withoutPlace = [];
     private readonly HashSet<(IncidentId Incident, string Channel)> missed = [];
+    private readonly Dictionary<string, AlertTracker> trackers = [];
     private bool isLeader;
     private long? masterSince;
     private Term masterTerm;
@@ -98,6 +99,14 @@ public sealed class NotificationDesk(
     /// <remarks>The declaration of every channel is requested before this returns its task.</remarks>
     public async Task RunAsync(CancellationToken stop)
     {
+        foreach (var channel in channels)
+        {
+            if (channel.Delivery is Webhook { Alerts: { } timing } webhook)
+            {
+                trackers[channel.Name] = new AlertTracker(channel, webhook, timing, process, time);
+            }
+        }
+
         var declaring = channels.Select(channel => DeclareAsync(channel.Name, stop)).ToList();
         try
         {
@@ -128,7 +137,8 @@ public sealed class NotificationDesk(
             // The end of the process.
         }
 
-        await Task.WhenAll([.. declaring, .. running.Values]).ConfigureAwait(false);
+        await Task.WhenAll([.. declaring, .. running.Values, .. trackers.Values.Select(tracker => tracker.Posting)])
+            .ConfigureAwait(false);
     }
 
     private void Wake() => news.Release();
@@ -157,10 +167,20 @@ public sealed class NotificationDesk(
         {
             masterSince = now;
             masterTerm = status.Term;
+            foreach (var tracker in trackers.Values)
+            {
+                tracker.Reset();
+            }
+
             foreach (var id in status.Book.Incidents.Keys)
             {
                 pending.TryAdd(id, now);
             }
+        }
+
+        foreach (var tracker in trackers.Values)
+        {
+            tracker.Update(status);
         }
 
         var plan = new NotificationPlan(
@@ -183,6 +203,20 @@ public sealed class NotificationDesk(
         }
 
         missed.RemoveWhere(one => !status.Book.Incidents.ContainsKey(one.Incident));
+        return ResendAlerts(status, soonest, stop);
+    }
+
+    private TimeSpan ResendAlerts(NodeStatus status, TimeSpan soonest, CancellationToken stop)
+    {
+        foreach (var (name, tracker) in trackers)
+        {
+            bool IsResolving(IncidentId id) => running.ContainsKey(new NoticeKey(id, name, NoticeMoment.Closed));
+            if (tracker.Resend(status, IsResolving, doors.Failed, Wake, stop) is { } wait)
+            {
+                soonest = Sooner(soonest, wait);
+            }
+        }
+
         return soonest;
     }
 
@@ -223,6 +257,15 @@ public sealed class NotificationDesk(
                 }
 
                 var step = plan.Of(incident, channel, moment, age);
+                if (
+                    trackers.TryGetValue(name, out var tracker)
+                    && moment == NoticeMoment.Closed
+                    && step is NotificationStep.Send
+                )
+                {
+                    step = tracker.BeforeResolving(incident.Id, step);
+                }
+
                 isSettled &= step is NotificationStep.Over;
                 if (step is NotificationStep.Wait { For: { } wait })
                 {
@@ -242,7 +285,7 @@ public sealed class NotificationDesk(
                 else if (step is NotificationStep.Send send)
                 {
                     var what = NotificationText.Of(status, incident, name, moment, time.GetUtcNow());
-                    what = what with { Attempt = send.Attempt };
+                    what = (tracker?.Prepare(what, incident) ?? what) with { Attempt = send.Attempt };
                     Begin(key, () => SendAsync(key, status.Node, channel.Delivery, what, stop), stop);
                 }
             }
@@ -296,7 +339,8 @@ public sealed class NotificationDesk(
     )
     {
         // First the word that it may be sent, then the sending: who comes after this node knows of it.
-        var start = Entry(key, NoticeStage.Started, what.Attempt, self, "");
+        var detail = trackers.ContainsKey(key.Channel) ? AlertLabels.StartDetail(what.Kind) : "";
+        var start = Entry(key, NoticeStage.Started, what.Attempt, self, detail);
         if (!await RecordAsync(start, stop).ConfigureAwait(false))
         {
             return;

@@ -82,6 +82,11 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
 
         return incident.FindNotice(channel.Name, NoticeMoment.Opened) switch
         {
+            // A resend may have delivered the alert after all.
+            { Stage: NoticeStage.Failed } when channel.Delivery is Webhook { Alerts: not null } => incident.IsOpen
+                ? new NotificationStep.Wait(null)
+                : new NotificationStep.Send(1),
+
             // Who was not told that it began is not told that it is over.
             { IsFinal: true, Stage: not NoticeStage.Sent } => Over,
             { IsFinal: true } when !incident.IsOpen => new NotificationStep.Send(1),

@@ -31,7 +31,9 @@ internal static class NotificationText
                 .. reports.Select(report => report.Words.Id.Witness).Distinct().Select(node => NameOf(status, node)),
             ],
             Words = incident.Message,
-            At = now - (status.At - incident.ClaimedAt),
+            At = incident.OpenedUnixMs is { } opened
+                ? DateTimeOffset.FromUnixTimeMilliseconds(opened)
+                : now - (status.At - incident.ClaimedAt),
             Ended = incident.Closed,
             Master = NameOf(status, status.Node),
         };

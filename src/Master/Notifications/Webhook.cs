@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
+using ClusterRas.Master.Http;
 using Polly;
 using Polly.Retry;
 
@@ -14,11 +15,29 @@ public sealed class Webhook(WebhookOptions options, HttpClient http, TimeProvide
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(30);
 
+    private readonly Lock gate = new();
+    private (long Since, TimeSpan For) retryAfter;
+
     /// <inheritdoc />
     public bool IsAtMostOnce => false;
 
     /// <inheritdoc />
     public TimeSpan Patience => options.Timeout;
+
+    /// <summary>Null unless the receiver is an Alertmanager.</summary>
+    internal AlertTiming? Alerts => options.Format == WebhookFormat.Alertmanager ? options.Alerts : null;
+
+    /// <summary>What is left of the receiver's Retry-After. It holds for every notification of the channel.</summary>
+    internal TimeSpan PauseLeft
+    {
+        get
+        {
+            lock (gate)
+            {
+                return Longer(retryAfter.For - time.GetElapsedTime(retryAfter.Since), TimeSpan.Zero);
+            }
+        }
+    }
 
     /// <inheritdoc />
     public async Task<DeliveryOutcome?> DeliverAsync(
@@ -42,7 +61,7 @@ public sealed class Webhook(WebhookOptions options, HttpClient http, TimeProvide
                     ShouldHandle = outcome =>
                         ValueTask.FromResult(
                             outcome.Outcome.Result is { IsWorthAnother: true }
-                                && time.GetElapsedTime(began) < options.GiveUpAfter
+                                && time.GetElapsedTime(began) + PauseLeft < options.GiveUpAfter
                         ),
                     OnRetry = retry =>
                     {
@@ -50,7 +69,7 @@ public sealed class Webhook(WebhookOptions options, HttpClient http, TimeProvide
                             new FailedTry(
                                 notification,
                                 notification.Attempt + tries - 1,
-                                retry.RetryDelay,
+                                Longer(retry.RetryDelay, PauseLeft),
                                 retry.Outcome.Result?.What ?? ""
                             )
                         );
@@ -63,7 +82,14 @@ public sealed class Webhook(WebhookOptions options, HttpClient http, TimeProvide
             .ExecuteAsync(
                 async stop =>
                 {
-                    if (tries > 0 && !goesOn())
+                    var hasWaited = tries > 0;
+                    while (PauseLeft is { Ticks: > 0 } pause)
+                    {
+                        hasWaited = true;
+                        await Task.Delay(Longer(pause, FirstPause), time, stop).ConfigureAwait(false);
+                    }
+
+                    if (hasWaited && !goesOn())
                     {
                         return Try.Ended;
                     }
@@ -83,15 +109,56 @@ public sealed class Webhook(WebhookOptions options, HttpClient http, TimeProvide
             );
     }
 
-    private async Task<Try> PostAsync(Notification notification, CancellationToken stop)
+    /// <summary>Updates alerts in Alertmanager with one request and no retry.</summary>
+    internal async Task<DeliveryOutcome> ResendAsync(IReadOnlyList<Notification> alerts, CancellationToken stop)
+    {
+        // A fresh key, or a deduplicating gateway would drop the request.
+        var result = await PostAsync(AlertBody.Of(alerts, time.GetUtcNow()), Guid.NewGuid().ToString(), 1, stop)
+            .ConfigureAwait(false);
+        return new DeliveryOutcome(result.IsTaken, result.What);
+    }
+
+    private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
+
+    /// <returns>A suffix for the failure's description.</returns>
+    private string ApplyRetryAfter(HttpResponseHeaders headers)
+    {
+        // A date is relative to the receiver's clock.
+        var requested = headers.RetryAfter?.Delta ?? (headers.RetryAfter?.Date - (headers.Date ?? time.GetUtcNow()));
+        if (requested is not { Ticks: > 0 } pause)
+        {
+            return "";
+        }
+
+        lock (gate)
+        {
+            retryAfter = (
+                time.GetTimestamp(),
+                Longer(PauseLeft, pause < options.GiveUpAfter ? pause : options.GiveUpAfter)
+            );
+        }
+
+        return string.Create(CultureInfo.InvariantCulture, $" (Retry-After {pause.TotalSeconds:F0} s)");
+    }
+
+    private Task<Try> PostAsync(Notification notification, CancellationToken stop) =>
+        PostAsync(
+            WebhookBody.Of(notification, options.Format, time.GetUtcNow()),
+            notification.Key,
+            notification.Attempt,
+            stop
+        );
+
+    private async Task<Try> PostAsync(byte[] body, string key, int attempt, CancellationToken stop)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, options.Address)
         {
-            Content = new ByteArrayContent(WebhookBody.Of(notification, options.Format, time.GetUtcNow())),
+            Content = new ByteArrayContent(body),
         };
         request.Content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
-        request.Headers.Add("Idempotency-Key", notification.Key);
-        request.Headers.Add("Clusterras-Attempt", notification.Attempt.ToString(CultureInfo.InvariantCulture));
+        request.Headers.Add("Idempotency-Key", key);
+        request.Headers.Add("User-Agent", "ClusterRas");
+        request.Headers.Add("Clusterras-Attempt", attempt.ToString(CultureInfo.InvariantCulture));
         if (options.Token is { Length: > 0 } token)
         {
             request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
@@ -104,19 +171,26 @@ public sealed class Webhook(WebhookOptions options, HttpClient http, TimeProvide
             using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token)
                 .ConfigureAwait(false);
             var code = (int)response.StatusCode;
+            var isTransient =
+                code >= 500 || response.StatusCode is HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests;
+            var pause = isTransient ? ApplyRetryAfter(response.Headers) : "";
             return new Try(
                 response.IsSuccessStatusCode,
-                code >= 500 || response.StatusCode is HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests,
-                string.Create(CultureInfo.InvariantCulture, $"HTTP {code}")
+                isTransient,
+                string.Create(CultureInfo.InvariantCulture, $"HTTP {code}{pause}{HttpFailure.Route(request)}")
             );
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            return new Try(false, true, $"no answer within {options.Timeout.TotalMilliseconds:F0} ms");
+            return new Try(
+                false,
+                true,
+                $"no answer within {options.Timeout.TotalMilliseconds:F0} ms{HttpFailure.Route(request)}"
+            );
         }
         catch (HttpRequestException error)
         {
-            return new Try(false, true, error.Message);
+            return new Try(false, true, HttpFailure.Cause(error) + HttpFailure.Route(request));
         }
     }
 
@@ -136,4 +210,11 @@ public sealed record WebhookOptions(
     TimeSpan Timeout,
     TimeSpan GiveUpAfter,
     string? Token
-);
+)
+{
+    /// <summary>For the <see cref="ConfiguredHttpHandler"/> of the webhook's client.</summary>
+    public HttpClientSettings Http { get; init; } = new();
+
+    /// <summary>Applies to the Alertmanager format only.</summary>
+    public AlertTiming Alerts { get; init; } = AlertTiming.Default;
+}

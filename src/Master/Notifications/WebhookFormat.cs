@@ -1,6 +1,5 @@
 using System.Text.Json;
 using ClusterRas.Master.Handlers;
-using ClusterRas.Protocol;
 
 namespace ClusterRas.Master.Notifications;
 
@@ -20,15 +19,6 @@ public enum WebhookFormat
 /// <summary>Notifications as the bytes of requests.</summary>
 public static class WebhookBody
 {
-    /// <summary>An alert whose end is never told would be called resolved by Alertmanager after minutes; this long it fires.</summary>
-    private static readonly TimeSpan FiresFor = TimeSpan.FromDays(7);
-
-    /// <summary>What was over at once, such as a memory fault, has no end that is told.</summary>
-    private static readonly TimeSpan FiresForOnceOver = TimeSpan.FromMinutes(5);
-
-    /// <summary>By so much our clock may be ahead of Alertmanager's. An end that lies in its future is no end to it: it keeps the later one, of days ahead.</summary>
-    private static readonly TimeSpan ClockAheadMax = TimeSpan.FromMinutes(1);
-
     /// <summary>UTF-8 JSON.</summary>
     /// <param name="now">By the sender's wall clock.</param>
     public static byte[] Of(Notification notification, WebhookFormat format, DateTimeOffset now)
@@ -39,7 +29,7 @@ public static class WebhookBody
             switch (format)
             {
                 case WebhookFormat.Alertmanager:
-                    WriteAlerts(json, notification, now);
+                    AlertBody.Write(json, [notification], now);
                     break;
                 case WebhookFormat.Slack:
                     WriteText(json, notification);
@@ -78,43 +68,6 @@ public static class WebhookBody
         json.WriteString("at", one.At.UtcDateTime);
         json.WriteString("master", one.Master);
         json.WriteEndObject();
-    }
-
-    private static void WriteAlerts(Utf8JsonWriter json, Notification one, DateTimeOffset now)
-    {
-        json.WriteStartArray();
-        json.WriteStartObject();
-
-        // The same labels when it is over: they are what an alert is known by.
-        json.WriteStartObject("labels");
-        json.WriteString("alertname", "ClusterRasIncident");
-        json.WriteString("cluster", one.Cluster);
-        json.WriteString("incident", one.Incident.ToString());
-        json.WriteString("node", one.Node);
-        if (one.IsDrill)
-        {
-            json.WriteString("drill", "true");
-        }
-
-        json.WriteEndObject();
-        json.WriteStartObject("annotations");
-        json.WriteString("summary", one.Summary);
-        json.WriteString("kind", one.KindWord);
-        json.WriteString("severity", one.Severity);
-        json.WriteString("words", one.Words);
-        json.WriteString("witnesses", string.Join(", ", one.Witnesses));
-        json.WriteString("attempt", one.Attempt.ToString(System.Globalization.CultureInfo.InvariantCulture));
-        json.WriteEndObject();
-
-        // It refuses an end before the start.
-        var end =
-            one.Moment == NoticeMoment.Closed ? now - ClockAheadMax
-            : one.Ended == CloseReason.Noted ? now + FiresForOnceOver
-            : now + FiresFor;
-        json.WriteString("startsAt", (one.At < end ? one.At : end).UtcDateTime);
-        json.WriteString("endsAt", end.UtcDateTime);
-        json.WriteEndObject();
-        json.WriteEndArray();
     }
 
     private static void WriteText(Utf8JsonWriter json, Notification one)

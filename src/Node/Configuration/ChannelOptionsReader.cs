@@ -48,40 +48,21 @@ internal static class ChannelOptionsReader
             }
         }
 
-        string? token = null;
-        if (channel.TokenFile is { } named)
+        WebhookOptions? webhook = null;
+        try
         {
-            var path = Path.Combine(folder, named.Value);
-            if (InputFile.Refusal(path, out var bytes) is { } refusal)
-            {
-                problems.Add(Told(channel, named, $"{path} cannot be read: {refusal}; expected a file with a token"));
-            }
-            else
-            {
-                token = System.Text.Encoding.UTF8.GetString(bytes).Trim();
-                if (token.Length == 0 || token.Any(letter => letter is <= ' ' or > '~'))
-                {
-                    problems.Add(
-                        Told(channel, named, $"{path} holds no token; expected one word of printable ASCII letters")
-                    );
-                    token = null;
-                }
-            }
+            webhook = command.Length == 0 ? WebhookOptionsReader.Read(channel, folder) : null;
+        }
+        catch (HttpRequestException error)
+        {
+            problems.Add(Told(channel, channel.Name, error.Message));
         }
 
         return new ChannelOptions(
             channel.Name.Value,
             [.. channel.Events.Select(KindOf)],
             channel.TellsEnd,
-            channel.Webhook is { } address
-                ? new WebhookOptions(
-                    address,
-                    Enum.Parse<WebhookFormat>(channel.Format, ignoreCase: true),
-                    TimeSpan.FromMilliseconds(channel.TimeoutMs),
-                    TimeSpan.FromMilliseconds(channel.GiveUpMs),
-                    token
-                )
-                : null,
+            webhook,
             [.. command],
             TimeSpan.FromMilliseconds(channel.TimeoutMs)
         );

@@ -92,4 +92,11 @@ internal static partial class NoticeLines
         Message = "{By} ended mute {Mute}: {Why} (entry {Index})"
     )]
     public static partial void UnmuteAsked(this ILogger log, string by, long mute, string why, long index);
+
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        EventName = "notice.tested",
+        Message = "Test of channel {Channel}: {Detail}"
+    )]
+    public static partial void ChannelTested(this ILogger log, string channel, string detail);
 }

@@ -5,6 +5,7 @@ internal static class NotificationsRegistration
     /// <summary>Webhooks and notification programs. Scoped, because each core derives what is owed from the log.</summary>
     public static IServiceCollection AddNotifications(this IServiceCollection services, NodeOptions options) =>
         services
+            .AddSingleton<NotificationsService>()
             .AddScoped(provider =>
             {
                 var requests = provider.GetRequiredService<WishDesk>();

@@ -6,15 +6,7 @@ namespace ClusterRas.Node;
 /// <summary>The configured channels, and the desk that tells them.</summary>
 internal sealed class Notifier : IDisposable
 {
-    // Whoever is told is one of a few, and may be behind an address that changes.
-    private static readonly TimeSpan ConnectionsLastFor = TimeSpan.FromMinutes(2);
-
-    private readonly HttpClient http = new(
-        new SocketsHttpHandler { PooledConnectionLifetime = ConnectionsLastFor, AllowAutoRedirect = false }
-    )
-    {
-        Timeout = Timeout.InfiniteTimeSpan,
-    };
+    private readonly DeliveryFactory deliveries = new();
     private readonly NotificationDesk desk;
     private Task running = Task.CompletedTask;
 
@@ -31,9 +23,7 @@ internal sealed class Notifier : IDisposable
                     one.Name,
                     one.Kinds,
                     one.TellsEnd,
-                    one.Webhook is { } webhook
-                        ? new Webhook(webhook, http, time)
-                        : new NotifyProgram(one.Command, one.Timeout, time)
+                    deliveries.Create(one, time)
                 )),
             ],
             new NotificationDoors
@@ -63,5 +53,5 @@ internal sealed class Notifier : IDisposable
     /// <summary>Once the token of the start is cancelled.</summary>
     public Task EndAsync() => running;
 
-    public void Dispose() => http.Dispose();
+    public void Dispose() => deliveries.Dispose();
 }

@@ -53,6 +53,7 @@ internal static class ApiRegistration
     {
         routes.MapGrpcService<ClusterService>();
         routes.MapGrpcService<EventsService>();
+        routes.MapGrpcService<NotificationsService>();
         routes.MapGrpcService<LinkService>();
         routes.MapGrpcService<HealthService>();
         routes.MapGrpcService<ReflectionServiceImpl>();
@@ -65,6 +66,7 @@ internal static class ApiRegistration
             Wire.V1.Cluster.Descriptor,
             Wire.V1.Events.Descriptor,
             Wire.V1.Link.Descriptor,
+            Wire.V1.Notifications.Descriptor,
             Grpc.Health.V1.Health.Descriptor,
         ];
 }

@@ -18,10 +18,10 @@ internal sealed class Alertmanager : IDisposable
 
     /// <param name="folder">For its configuration and data.</param>
     /// <param name="pager">Whom it tells.</param>
-    public Alertmanager(string folder, string pager)
+    public Alertmanager(string folder, string pager, int groupWaitSeconds = 0, int port = 0)
     {
         string address;
-        using (var trial = new TcpListener(IPAddress.Loopback, 0))
+        using (var trial = new TcpListener(IPAddress.Loopback, port))
         {
             trial.Start();
             address = trial.LocalEndpoint.ToString()!;
@@ -33,8 +33,14 @@ internal sealed class Alertmanager : IDisposable
         File.WriteAllText(
             configuration,
             $$"""
-            route: { receiver: pager, group_by: [incident], group_wait: 0s, group_interval: 1s }
+            route:
+              receiver: nobody
+              group_by: [incident]
+              group_wait: {{groupWaitSeconds}}s
+              group_interval: 1s
+              routes: [{ receiver: pager, matchers: [severity=critical, kind=panic] }]
             receivers:
+            - name: nobody
             - name: pager
               webhook_configs: [{ url: '{{pager}}', send_resolved: true }]
             """

@@ -43,7 +43,6 @@ public sealed class WebhookBodyTests
             Panic with
             {
                 Moment = NoticeMoment.Closed,
-                Kind = EventKind.KernelReboot,
                 Ended = CloseReason.Rebooted,
             },
             WebhookFormat.Alertmanager
@@ -52,11 +51,8 @@ public sealed class WebhookBodyTests
         opened.GetProperty("labels").ToString().ShouldBe(closed.GetProperty("labels").ToString());
         opened.GetProperty("startsAt").GetDateTimeOffset().ShouldBe(Panic.At);
         opened.GetProperty("endsAt").GetDateTimeOffset().ShouldBe(Now.AddDays(7));
-        closed.GetProperty("endsAt").GetDateTimeOffset().ShouldBe(Now.AddMinutes(-1));
-        closed
-            .GetProperty("startsAt")
-            .GetDateTimeOffset()
-            .ShouldBe(Now.AddMinutes(-1), "it may not end before it starts");
+        closed.GetProperty("endsAt").GetDateTimeOffset().ShouldBe(Panic.At, "it may not end before it starts");
+        closed.GetProperty("startsAt").GetDateTimeOffset().ShouldBe(Panic.At);
         closed
             .GetProperty("annotations")
             .GetProperty("summary")

@@ -1,0 +1,89 @@
+using System.Globalization;
+using System.Text.Json;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Master.Notifications;
+
+/// <summary>The body of Alertmanager's <c>POST /api/v2/alerts</c>.</summary>
+internal static class AlertBody
+{
+    /// <summary>Long, so that a cluster that loses its master does not appear to have recovered.</summary>
+    private static readonly TimeSpan Expiry = TimeSpan.FromDays(7);
+
+    /// <summary>Alertmanager ignores an earlier end that is still in its future, so ends are backdated by this much.</summary>
+    private static readonly TimeSpan ClockSkewMax = TimeSpan.FromMinutes(1);
+
+    public static byte[] Of(IEnumerable<Notification> notifications, DateTimeOffset now)
+    {
+        using var bytes = new MemoryStream();
+        using (var json = new Utf8JsonWriter(bytes))
+        {
+            Write(json, notifications, now);
+        }
+
+        return bytes.ToArray();
+    }
+
+    public static void Write(Utf8JsonWriter json, IEnumerable<Notification> notifications, DateTimeOffset now)
+    {
+        json.WriteStartArray();
+        foreach (var one in notifications)
+        {
+            var end =
+                one.Moment == NoticeMoment.Closed
+                    ? now - ClockSkewMax
+                    : now + (one.Ended == CloseReason.Noted ? one.FiresFor : Expiry);
+            if (one.Labels.HasKind)
+            {
+                WriteAlert(json, one, hasKind: true, end);
+            }
+
+            if (one.Labels.HasLegacy)
+            {
+                WriteAlert(json, one, hasKind: false, end);
+            }
+
+            foreach (var kind in one.Labels.Superseded)
+            {
+                WriteAlert(json, one with { Kind = kind }, hasKind: true, now - ClockSkewMax);
+            }
+        }
+
+        json.WriteEndArray();
+    }
+
+    private static void WriteAlert(Utf8JsonWriter json, Notification one, bool hasKind, DateTimeOffset end)
+    {
+        json.WriteStartObject();
+        json.WriteStartObject("labels");
+        json.WriteString("alertname", "ClusterRasIncident");
+        json.WriteString("cluster", one.Cluster);
+        json.WriteString("incident", one.TestId ?? one.Incident.ToString());
+        json.WriteString("node", one.Node);
+        if (hasKind)
+        {
+            json.WriteString("kind", one.KindWord);
+            json.WriteString("severity", one.Severity);
+        }
+
+        if (one.IsDrill)
+        {
+            json.WriteString("drill", "true");
+        }
+
+        json.WriteEndObject();
+        json.WriteStartObject("annotations");
+        json.WriteString("summary", one.Summary);
+        json.WriteString("kind", one.KindWord);
+        json.WriteString("severity", one.Severity);
+        json.WriteString("words", one.Words);
+        json.WriteString("witnesses", string.Join(", ", one.Witnesses));
+        json.WriteString("attempt", one.Attempt.ToString(CultureInfo.InvariantCulture));
+        json.WriteEndObject();
+
+        // Alertmanager rejects an end before the start.
+        json.WriteString("startsAt", one.At.UtcDateTime);
+        json.WriteString("endsAt", (end > one.At ? end : one.At).UtcDateTime);
+        json.WriteEndObject();
+    }
+}

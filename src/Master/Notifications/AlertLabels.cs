@@ -1,0 +1,41 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Master.Notifications;
+
+/// <summary>The label sets that an incident has in Alertmanager, which identifies an alert by all its labels.</summary>
+/// <remarks>The ledger entry that starts a delivery records the kind label, so every later master can resolve it.</remarks>
+/// <param name="HasLegacy">Release 0.1.0 sent it, without kind and severity.</param>
+/// <param name="HasKind">It is sent with kind and severity.</param>
+/// <param name="Superseded">Kinds that it may have been sent with before it escalated.</param>
+internal sealed record AlertLabels(bool HasLegacy, bool HasKind, IReadOnlyList<EventKind> Superseded)
+{
+    public static AlertLabels Current { get; } = new(false, true, []);
+
+    /// <summary>The detail of a start entry. This is a stored format; release 0.1.0 wrote an empty one.</summary>
+    public static string StartDetail(EventKind kind) => $"kind={kind}";
+
+    /// <param name="isOpening">A delivery of the opening is about to start, and is not in the ledger yet.</param>
+    public static AlertLabels Of(Incident incident, string channel, bool isOpening = false)
+    {
+        var sent = SentKinds(incident, channel, NoticeMoment.Opened);
+        var first = sent.Min();
+        var kinds = sent.OfType<EventKind>().Concat(incident.Reports.Select(report => report.Words.Kind));
+        return new AlertLabels(
+            sent.Contains(null),
+            isOpening || first is not null,
+            [.. kinds.Where(kind => kind >= first && kind < incident.Kind).Distinct()]
+        );
+    }
+
+    /// <summary>The kind label of each started delivery; null where it had none.</summary>
+    public static List<EventKind?> SentKinds(Incident incident, string channel, NoticeMoment moment) =>
+        [
+            .. incident
+                .Notices.Where(notice => notice.Channel == channel && notice.Moment == moment && !notice.IsFinal)
+                .Select(notice =>
+                    notice.Detail.Split('=') is ["kind", var name] && Enum.TryParse<EventKind>(name, out var kind)
+                        ? kind
+                        : (EventKind?)null
+                ),
+        ];
+}

@@ -1,0 +1,237 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Master.Notifications;
+
+/// <summary>Keeps one Alertmanager in step with the ledger after an incident's first delivery. Not thread-safe.</summary>
+/// <remarks>Resends are not written to the ledger: they are idempotent, and a new master derives them again.</remarks>
+/// <param name="process">Identifies this process's deliveries in the ledger.</param>
+internal sealed class AlertTracker(
+    NotificationChannel channel,
+    Webhook webhook,
+    AlertTiming timing,
+    ulong process,
+    TimeProvider time
+)
+{
+    private const int BatchSize = 64;
+
+    private readonly Dictionary<IncidentId, Alert> alerts = [];
+    private List<(Alert Alert, Notification Update)> inFlight = [];
+    private long? postedAt;
+
+    /// <summary>The latest resend; its result is the number of alerts that were accepted.</summary>
+    public Task<int> Posting { get; private set; } = Task.FromResult(0);
+
+    /// <summary>Call at the start of each term as master.</summary>
+    public void Reset()
+    {
+        alerts.Clear();
+        postedAt = null;
+    }
+
+    /// <summary>Takes in the ledger and the outcome of the last resend.</summary>
+    public void Update(NodeStatus status)
+    {
+        CollectOutcome();
+        foreach (var incident in status.Book.Incidents.Values)
+        {
+            if (
+                incident.FindNotice(channel.Name, NoticeMoment.Opened)
+                is not { Stage: NoticeStage.Sent or NoticeStage.Failed } opened
+            )
+            {
+                continue;
+            }
+
+            if (!alerts.TryGetValue(incident.Id, out var alert))
+            {
+                alerts[incident.Id] = alert = new Alert
+                {
+                    Incident = incident,
+                    Kind = AlertLabels.SentKinds(incident, channel.Name, NoticeMoment.Opened).Max() ?? incident.Kind,
+                    Since = time.GetTimestamp(),
+                    IsDelivered = opened.Stage == NoticeStage.Sent,
+                    IsRecent = incident.IsOpen || opened.Process == process,
+                };
+            }
+
+            alert.Incident = incident;
+            if (alert.Kind != incident.Kind)
+            {
+                // New labels make a new alert, which must also outlast group_wait.
+                (alert.Kind, alert.Since, alert.IsDelivered) = (incident.Kind, time.GetTimestamp(), false);
+                postedAt = null;
+            }
+        }
+
+        foreach (var (id, alert) in alerts)
+        {
+            alert.IsEvicted = !status.Book.Incidents.ContainsKey(id);
+            if (alert.IsEvicted && Due(alert) is null)
+            {
+                alerts.Remove(id);
+            }
+        }
+    }
+
+    /// <summary>Delays a resolution until the alert has fired long enough and no resend can overtake it.</summary>
+    public NotificationStep BeforeResolving(IncidentId id, NotificationStep send) =>
+        inFlight.Count > 0 ? new NotificationStep.Wait(null)
+        : alerts.TryGetValue(id, out var alert) && HoldLeft(alert) is { Ticks: > 0 } left
+            ? new NotificationStep.Wait(left)
+        : send;
+
+    /// <summary>Adds what only Alertmanager needs to a delivery that is about to start.</summary>
+    public Notification Prepare(Notification notification, Incident incident) =>
+        notification with
+        {
+            Labels = AlertLabels.Of(incident, channel.Name, notification.Moment == NoticeMoment.Opened),
+            FiresFor = timing.MinFiring > notification.FiresFor ? timing.MinFiring : notification.FiresFor,
+        };
+
+    /// <summary>Starts a resend if one is due.</summary>
+    /// <param name="isResolving">Whether an incident's resolution is being delivered.</param>
+    /// <param name="ended">Called when the resend is over.</param>
+    /// <returns>The time until the next one; null if none is scheduled.</returns>
+    public TimeSpan? Resend(
+        NodeStatus status,
+        Func<IncidentId, bool> isResolving,
+        Action<FailedTry> failed,
+        Action ended,
+        CancellationToken stop
+    )
+    {
+        if (inFlight.Count > 0)
+        {
+            return null;
+        }
+
+        var interval = postedAt is { } last ? timing.Resend - time.GetElapsedTime(last) : TimeSpan.Zero;
+        if ((interval > TimeSpan.Zero ? interval : webhook.PauseLeft) is { Ticks: > 0 } wait)
+        {
+            return wait;
+        }
+
+        postedAt = time.GetTimestamp();
+        foreach (var (id, alert) in alerts)
+        {
+            if (!isResolving(id) && Due(alert) is { } moment)
+            {
+                inFlight.Add((alert, UpdateFor(status, alert, moment)));
+            }
+        }
+
+        if (inFlight.Count > 0)
+        {
+            var updates = inFlight.ConvertAll(one => one.Update);
+            Posting = Task.Run(() => PostAsync(updates, failed, stop), CancellationToken.None);
+            _ = Posting.ContinueWith(_ => ended(), TaskScheduler.Default);
+        }
+
+        return timing.Resend;
+    }
+
+    private void CollectOutcome()
+    {
+        if (!Posting.IsCompleted)
+        {
+            return;
+        }
+
+        foreach (var (alert, update) in inFlight.Take(Posting.IsCompletedSuccessfully ? Posting.Result : 0))
+        {
+            alert.IsResolved = update.Moment == NoticeMoment.Closed;
+            if (!alert.IsDelivered && update.Kind == alert.Kind)
+            {
+                (alert.IsDelivered, alert.Since) = (true, time.GetTimestamp());
+            }
+        }
+
+        inFlight = [];
+    }
+
+    private TimeSpan HoldLeft(Alert alert) => timing.MinFiring - time.GetElapsedTime(alert.Since);
+
+    /// <summary>Opened: post it as firing. Closed: post it as resolved. Null: leave it.</summary>
+    private NoticeMoment? Due(Alert alert)
+    {
+        var incident = alert.Incident;
+        if (alert.IsResolved)
+        {
+            return null;
+        }
+
+        if (incident.FindNotice(channel.Name, NoticeMoment.Closed) is { } closed)
+        {
+            // A 0.1.0 master resolves only the labels that it knows.
+            var isMissed =
+                closed.Stage == NoticeStage.Failed
+                || (closed.IsFinal && HadKind(NoticeMoment.Opened) && !HadKind(NoticeMoment.Closed));
+            return isMissed ? NoticeMoment.Closed : null;
+        }
+
+        if ((incident.IsOpen && !alert.IsEvicted) || (alert.IsRecent && HoldLeft(alert) > TimeSpan.Zero))
+        {
+            return NoticeMoment.Opened;
+        }
+
+        return alert.IsEvicted && channel.TellsEnd && !incident.Kind.IsOnlyNoted() ? NoticeMoment.Closed : null;
+
+        bool HadKind(NoticeMoment moment) => AlertLabels.SentKinds(incident, channel.Name, moment).Max() is not null;
+    }
+
+    private Notification UpdateFor(NodeStatus status, Alert alert, NoticeMoment moment)
+    {
+        var labels = AlertLabels.Of(alert.Incident, channel.Name);
+        return NotificationText.Of(status, alert.Incident, channel.Name, moment, time.GetUtcNow()) with
+        {
+            Labels = alert.IsDelivered && moment == NoticeMoment.Opened ? labels with { Superseded = [] } : labels,
+            FiresFor = alert.IsDelivered ? HoldLeft(alert) : timing.MinFiring,
+        };
+    }
+
+    private async Task<int> PostAsync(List<Notification> updates, Action<FailedTry> failed, CancellationToken stop)
+    {
+        var accepted = 0;
+        try
+        {
+            foreach (var batch in updates.Chunk(BatchSize))
+            {
+                var outcome = await webhook.ResendAsync(batch, stop).ConfigureAwait(false);
+                if (!outcome.IsTaken)
+                {
+                    failed(new FailedTry(batch[0], 1, timing.Resend, $"{outcome.Detail} (periodic resend)"));
+                    break;
+                }
+
+                accepted += batch.Length;
+            }
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            // The next master resends them.
+        }
+
+        return accepted;
+    }
+
+    private sealed class Alert
+    {
+        public required Incident Incident { get; set; }
+
+        public EventKind Kind { get; set; }
+
+        /// <summary>When it started firing with this kind, or when this master took it over.</summary>
+        public long Since { get; set; }
+
+        public bool IsDelivered { get; set; }
+
+        /// <summary>False for incidents that closed under an earlier master, which must not fire again.</summary>
+        public bool IsRecent { get; init; }
+
+        /// <summary>Newer incidents have pushed it out of the ledger's history.</summary>
+        public bool IsEvicted { get; set; }
+
+        public bool IsResolved { get; set; }
+    }
+}

@@ -1,0 +1,92 @@
+using ClusterRas.Master.Notifications;
+using ClusterRas.Protocol;
+using Grpc.Core;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Node;
+
+/// <summary>Serves <c>rasctl notify test</c>, with the daemon's own files, environment and network.</summary>
+internal sealed class NotificationsService(NodeOptions options, StatusFeed feed, TimeProvider time, ILoggerFactory logs)
+    : V1.Notifications.NotificationsBase
+{
+    private const int RunningMax = 4;
+    private static readonly TimeSpan TimeoutMax = TimeSpan.FromSeconds(60);
+
+    private readonly ILogger log = logs.CreateLogger("notify");
+    private int running;
+
+    public override async Task<V1.TestChannelReply> Test(V1.TestChannelRequest request, ServerCallContext context)
+    {
+        var channel = Find(request.Channel);
+        try
+        {
+            if (Interlocked.Increment(ref running) > RunningMax)
+            {
+                throw new RpcException(
+                    new Status(StatusCode.ResourceExhausted, "too many tests are running; try again later")
+                );
+            }
+
+            var status = await feed.ReadAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false);
+            using var deliveries = new DeliveryFactory();
+            var outcome = await deliveries
+                .Create(SingleAttempt(channel), time)
+                .DeliverAsync(Message(channel, status), static () => true, static _ => { }, context.CancellationToken)
+                .ConfigureAwait(false);
+            log.ChannelTested(channel.Name, outcome!.Detail);
+            return new V1.TestChannelReply { Delivered = outcome.IsTaken, Detail = outcome.Detail };
+        }
+        finally
+        {
+            Interlocked.Decrement(ref running);
+        }
+    }
+
+    private static ChannelOptions SingleAttempt(ChannelOptions channel)
+    {
+        var timeout = channel.Timeout < TimeoutMax ? channel.Timeout : TimeoutMax;
+        return channel with
+        {
+            Timeout = timeout,
+            Webhook = channel.Webhook is { } webhook
+                ? webhook with
+                {
+                    Timeout = timeout,
+                    GiveUpAfter = TimeSpan.Zero,
+                }
+                : null,
+        };
+    }
+
+    private ChannelOptions Find(string name)
+    {
+        var known = options.Channels.IsEmpty ? "none" : string.Join(", ", options.Channels.Select(one => one.Name));
+        return options.Channels.FirstOrDefault(one => one.Name == name)
+            ?? throw new RpcException(new Status(StatusCode.NotFound, $"no such channel; this node has {known}"));
+    }
+
+    private Notification Message(ChannelOptions channel, NodeStatus status) =>
+        new()
+        {
+            TestId = $"test-{Guid.NewGuid():N}",
+            Channel = channel.Name,
+            Moment = NoticeMoment.Opened,
+            ClusterId = status.Cluster,
+            Cluster = status.Map.Topology.Cluster,
+            Incident = default,
+            Node = options.Node.Name,
+            Master = status.Master is { } master
+                ? FormerNode.NameOf(master, status.Map.Topology, status.Map.Former)
+                : "",
+
+            // A real kind, so that the message takes the route of a real incident.
+            Kind = channel.Kinds.Contains(EventKind.Panic) ? EventKind.Panic : channel.Kinds.Min(),
+            IsDrill = true,
+            At = time.GetUtcNow(),
+            Ended = CloseReason.Noted,
+            FiresFor =
+                channel.Webhook?.Alerts.MinFiring is { } firing && firing > AlertTiming.Default.MinFiring
+                    ? firing
+                    : AlertTiming.Default.MinFiring,
+        };
+}
