@@ -18,30 +18,30 @@ tests:
         alertname: ClusterRasNodeDied
         exp_alerts:
           - exp_labels: { severity: critical, node: n03, state: told }
-            exp_annotations: { summary: "n03 is told: its end was told, or it fell silent" }
+            exp_annotations: { summary: "n03 reported a panic, reboot or power-off" }
       - { eval_time: 10s, alertname: ClusterRasNoMaster, exp_alerts: [] }
       - eval_time: 20s
         alertname: ClusterRasNoMaster
         exp_alerts:
           - exp_labels: { severity: critical }
-            exp_annotations: { summary: "No node knows a master: what happens now is kept, and nobody can ack it" }
+            exp_annotations: { summary: "The cluster has no master, so reports are not acked; run rasctl status" }
       - { eval_time: 35s, alertname: ClusterRasNoSpareVoter, exp_alerts: [] }
       - eval_time: 45s
         alertname: ClusterRasNoSpareVoter
         exp_alerts:
           - exp_labels: { severity: warning }
-            exp_annotations: { summary: "The control group can lose no more voter" }
+            exp_annotations: { summary: "The cluster cannot tolerate another voter failure; run rasctl status" }
       - eval_time: 60s
         alertname: ClusterRasDiskStalled
         exp_alerts:
           - exp_labels: { severity: critical, instance: a }
-            exp_annotations: { summary: "The disk of a takes no writes" }
-      # A dead node hides what its links say.
+            exp_annotations: { summary: "a cannot write its ledger; check its disk" }
+      # Links to a dead node do not alert.
       - eval_time: 60s
         alertname: ClusterRasLinkLossy
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, peer: n02, die: "1" }
-            exp_annotations: { summary: "a loses heartbeats of n02 on DIE 1" }
+            exp_annotations: { summary: "a is losing heartbeats from n02 on DIE 1" }
   - interval: 1m
     input_series:
       - { series: 'clusterras_panic_reporting_state{instance="a",node="n01",state="armed"}', values: "1x10" }
@@ -57,3 +57,69 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, node: n02, state: module_missing }
             exp_annotations: { summary: "n02 would not report a panic (module_missing); rasctl status shows the fix" }
+  # One cluster never hides the alerts of another, even with the same node names.
+  - interval: 1m
+    input_series:
+      - { series: 'clusterras_cluster_info{instance="a",cluster_name="east"}', values: "1x10" }
+      - { series: 'clusterras_cluster_info{instance="b",cluster_name="west"}', values: "1x10" }
+      - { series: 'clusterras_master_known{instance="a"}', values: "0x10" }
+      - { series: 'clusterras_master_known{instance="b"}', values: "1x10" }
+      - { series: 'clusterras_master_known{instance="c",cluster="x"}', values: "0x10" }
+      - { series: 'clusterras_master_known{instance="c",cluster="y"}', values: "1x10" }
+      - { series: 'clusterras_master_known{instance="d",job="x"}', values: "0x10" }
+      - { series: 'clusterras_master_known{instance="d",job="y"}', values: "1x10" }
+      - { series: 'clusterras_quorum_spare{instance="a"}', values: "0x10" }
+      - { series: 'clusterras_quorum_spare{instance="b"}', values: "2x10" }
+      - { series: 'clusterras_node_state{instance="b",node="n1",state="silent"}', values: "1x10" }
+      - { series: 'clusterras_link_loss_ratio{instance="a",peer="n1",die="0"}', values: "1x10" }
+      - { series: 'clusterras_panic_reporting_state{instance="a",node="n1",state="failed"}', values: "1x10" }
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: ClusterRasNoMaster
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster_name: east }
+            exp_annotations: { summary: "The cluster has no master, so reports are not acked; run rasctl status" }
+          - exp_labels: { severity: critical, cluster: x }
+            exp_annotations: { summary: "The cluster has no master, so reports are not acked; run rasctl status" }
+          - exp_labels: { severity: critical, job: x }
+            exp_annotations: { summary: "The cluster has no master, so reports are not acked; run rasctl status" }
+      - eval_time: 6m
+        alertname: ClusterRasNoSpareVoter
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster_name: east }
+            exp_annotations: { summary: "The cluster cannot tolerate another voter failure; run rasctl status" }
+      - eval_time: 6m
+        alertname: ClusterRasNodeDied
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster_name: west, node: n1, state: silent }
+            exp_annotations: { summary: "n1 is unresponsive" }
+      - eval_time: 6m
+        alertname: ClusterRasLinkLossy
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster_name: east, instance: a, peer: n1, die: "0" }
+            exp_annotations: { summary: "a is losing heartbeats from n1 on DIE 0" }
+      - eval_time: 6m
+        alertname: ClusterRasPanicReportingNotArmed
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster_name: east, node: n1, state: failed }
+            exp_annotations: { summary: "n1 would not report a panic (failed); rasctl status shows the fix" }
+  # Certificates with 31, 29 and 6 days left, and an expired one whose scrapes fail.
+  - interval: 1m
+    input_series:
+      - { series: 'clusterras_tls_certificate_expiry_timestamp_seconds{instance="a"}', values: "2678400x10" }
+      - { series: 'clusterras_tls_certificate_expiry_timestamp_seconds{instance="b"}', values: "2505600x10" }
+      - { series: 'clusterras_tls_certificate_expiry_timestamp_seconds{instance="c"}', values: "518400x10" }
+      - { series: 'clusterras_tls_certificate_expiry_timestamp_seconds{instance="d"}', values: "60 stale" }
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: ClusterRasCertificateExpiresSoon
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: b }
+            exp_annotations: { summary: "A TLS certificate of b expires within 30 days; renew it" }
+      - eval_time: 6m
+        alertname: ClusterRasCertificateExpiring
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: c }
+            exp_annotations: { summary: "A TLS certificate of c has expired or expires within 7 days; renew it" }
+          - exp_labels: { severity: critical, instance: d }
+            exp_annotations: { summary: "A TLS certificate of d has expired or expires within 7 days; renew it" }

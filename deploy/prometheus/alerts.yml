@@ -1,39 +1,79 @@
-# For rule_files of Prometheus. Every node tells its own view, so most rules ask what any of them, or all of them, see.
+# Add this file to rule_files in prometheus.yml.
+# Every node exports its own view, so the rules combine the views within one cluster. A cluster is identified by the job,
+# the name in its topology (cluster_name) and, if you set one, the target label "cluster".
 groups:
   - name: clusterras
     rules:
+      # These add cluster_name. Series of release 0.1.0, which does not export it, pass unchanged.
+      - record: instance:clusterras_master_known:named
+        expr: >-
+          clusterras_master_known * on (job, cluster, instance) group_left (cluster_name) clusterras_cluster_info
+          or on (job, cluster, instance) clusterras_master_known
+      - record: instance:clusterras_quorum_spare:named
+        expr: >-
+          clusterras_quorum_spare * on (job, cluster, instance) group_left (cluster_name) clusterras_cluster_info
+          or on (job, cluster, instance) clusterras_quorum_spare
+      - record: instance:clusterras_node_state:named
+        expr: >-
+          clusterras_node_state * on (job, cluster, instance) group_left (cluster_name) clusterras_cluster_info
+          or on (job, cluster, instance) clusterras_node_state
+      - record: instance:clusterras_link_loss_ratio:named
+        expr: >-
+          clusterras_link_loss_ratio * on (job, cluster, instance) group_left (cluster_name) clusterras_cluster_info
+          or on (job, cluster, instance) clusterras_link_loss_ratio
+      - record: instance:clusterras_panic_reporting_state:named
+        expr: >-
+          clusterras_panic_reporting_state * on (job, cluster, instance) group_left (cluster_name) clusterras_cluster_info
+          or on (job, cluster, instance) clusterras_panic_reporting_state
+
       - alert: ClusterRasNodeDied
-        expr: max by (node, state) (clusterras_node_state{state=~"told|silent"}) == 1
+        expr: max by (job, cluster, cluster_name, node, state) (instance:clusterras_node_state:named{state=~"told|silent"}) == 1
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.node }} is {{ $labels.state }}: its end was told, or it fell silent"
+          summary: "{{ $labels.node }} {{ if eq $labels.state `silent` }}is unresponsive{{ else }}reported a panic, reboot or power-off{{ end }}"
       - alert: ClusterRasNoMaster
-        expr: max(clusterras_master_known) == 0
+        expr: max by (job, cluster, cluster_name) (instance:clusterras_master_known:named) == 0
         for: 5s
         labels: { severity: critical }
         annotations:
-          summary: "No node knows a master: what happens now is kept, and nobody can ack it"
+          summary: "The cluster has no master, so reports are not acked; run rasctl status"
       - alert: ClusterRasNoSpareVoter
-        expr: max(clusterras_quorum_spare) <= 0
+        expr: max by (job, cluster, cluster_name) (instance:clusterras_quorum_spare:named) <= 0
         for: 30s
         labels: { severity: warning }
         annotations:
-          summary: "The control group can lose no more voter"
+          summary: "The cluster cannot tolerate another voter failure; run rasctl status"
       - alert: ClusterRasDiskStalled
         expr: clusterras_storage_stalled == 1
         labels: { severity: critical }
         annotations:
-          summary: "The disk of {{ $labels.instance }} takes no writes"
+          summary: "{{ $labels.instance }} cannot write its ledger; check its disk"
       - alert: ClusterRasLinkLossy
-        expr: clusterras_link_loss_ratio > 0.2 unless on (peer) label_replace(clusterras_node_state{state=~"told|silent"} == 1, "peer", "$1", "node", "(.*)")
+        expr: >-
+          instance:clusterras_link_loss_ratio:named > 0.2 unless on (job, cluster, cluster_name, peer)
+          label_replace(instance:clusterras_node_state:named{state=~"told|silent"} == 1, "peer", "$1", "node", "(.*)")
         for: 30s
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} loses heartbeats of {{ $labels.peer }} on DIE {{ $labels.die }}"
+          summary: "{{ $labels.instance }} is losing heartbeats from {{ $labels.peer }} on DIE {{ $labels.die }}"
       # Nodes with the module source disabled, and nodes that are down, do not fire this.
       - alert: ClusterRasPanicReportingNotArmed
-        expr: max by (node, state) (clusterras_panic_reporting_state{state!~"armed|degraded|send_only|disabled|unknown"}) == 1 unless on (node) clusterras_node_state{state=~"told|silent"} == 1
+        expr: >-
+          max by (job, cluster, cluster_name, node, state)
+          (instance:clusterras_panic_reporting_state:named{state!~"armed|degraded|send_only|disabled|unknown"}) == 1
+          unless on (job, cluster, cluster_name, node) instance:clusterras_node_state:named{state=~"told|silent"} == 1
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.node }} would not report a panic ({{ $labels.state }}); rasctl status shows the fix"
+      - alert: ClusterRasCertificateExpiresSoon
+        expr: clusterras_tls_certificate_expiry_timestamp_seconds - time() < 30 * 86400 >= 7 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "A TLS certificate of {{ $labels.instance }} expires within 30 days; renew it"
+      # An expired certificate also fails the scrape, so this keeps the last value for a day.
+      - alert: ClusterRasCertificateExpiring
+        expr: last_over_time(clusterras_tls_certificate_expiry_timestamp_seconds[1d]) - time() < 7 * 86400
+        labels: { severity: critical }
+        annotations:
+          summary: "A TLS certificate of {{ $labels.instance }} has expired or expires within 7 days; renew it"

@@ -22,6 +22,12 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
             "Always 1; the version of rasd is its label.",
             (_, version) => [new(1, ("version", version))]
         ),
+        new(
+            "clusterras.cluster_info",
+            "",
+            "Always 1; the label is the name of this node's cluster.",
+            (status, _) => [new(1, ("cluster_name", status.Map.Topology.Cluster))]
+        ),
         One("clusterras.term", "Term of this node.", status => status.Term.Value),
         One("clusterras.is_master", "This node is master.", status => status.Master == status.Node ? 1 : 0),
         One("clusterras.master_known", "This node knows a master.", status => status.Master is null ? 0 : 1),
