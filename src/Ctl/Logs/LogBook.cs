@@ -185,7 +185,7 @@ internal static partial class LogBook
             "disk.went_back",
             "Master and control group",
             "A node lost log entries that it had confirmed, so it no longer counts towards a quorum.",
-            "Check whether its data directory was restored or its disk loses writes. rasctl status shows whether it votes again."
+            "Check whether its data directory was restored or its disk loses writes. The node takes a new disk id and votes again by itself; on release 0.1.0, empty its data directory."
         ),
         new(
             "word.raised",
@@ -366,6 +366,25 @@ internal static partial class LogBook
             "rasd received SIGTERM, SIGINT or SIGHUP and is stopping.",
             "If a log rotation sent SIGHUP, use copytruncate or the journal instead."
         ),
+        new(
+            "otlp.ignored",
+            "Telemetry",
+            "An OTEL_* variable has an invalid value, which is ignored.",
+            "Correct the variable and restart rasd."
+        ),
+        new(
+            "otlp.disabled",
+            "Telemetry",
+            "The export of metrics or traces could not be set up. rasd runs without it.",
+            "Fix the logged cause and restart rasd."
+        ),
+        new(
+            "otlp.failed",
+            "Telemetry",
+            "An export failed. The line is repeated only when the cause changes.",
+            "Check the collector and OTEL_EXPORTER_OTLP_PROTOCOL: usually grpc on port 4317, http/protobuf on 4318."
+        ),
+        new("otlp.resumed", "Telemetry", "The collector accepts exports again.", ""),
         new("rasd.stopped", "rasd itself", "rasd stopped cleanly.", ""),
         new(
             "rasd.failed",

@@ -7,13 +7,9 @@ using OpenTelemetry.Trace;
 namespace ClusterRas.Node.Telemetry;
 
 /// <summary>Publishes the node's metrics for OTLP, and flushes metrics and traces at a stop.</summary>
-internal sealed class TelemetryExport(
-    StatusFeed feed,
-    TracerProvider traces,
-    MeterProvider metrics,
-    TimeProvider clock,
-    ILoggerFactory logs
-) : IHostedService, IDisposable
+internal sealed class TelemetryExport(StatusFeed feed, OtlpProviders providers, TimeProvider clock, ILoggerFactory logs)
+    : IHostedService,
+        IDisposable
 {
     /// <summary>Name of the meter, for whoever listens.</summary>
     public const string MeterName = "ClusterRas";
@@ -37,7 +33,7 @@ internal sealed class TelemetryExport(
             measure.Publish(meter, measure.Name, measure.Unit.Length > 0 ? measure.Unit : null, Look, Daemon.Version);
         }
 
-        if (!ChosenSpanId.IsPossible)
+        if (providers.Traces is not null && !ChosenSpanId.IsPossible)
         {
             logs.CreateLogger("rasd").TracesWithoutRoot(Environment.Version);
         }
@@ -49,8 +45,8 @@ internal sealed class TelemetryExport(
     {
         // A collector that is away must not hold up the end.
         var endsWithin = (int)EndsWithin.TotalMilliseconds;
-        traces.Shutdown(endsWithin);
-        metrics.Shutdown(endsWithin);
+        providers.Traces?.Shutdown(endsWithin);
+        providers.Metrics?.Shutdown(endsWithin);
         return Task.CompletedTask;
     }
 
