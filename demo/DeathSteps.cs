@@ -24,7 +24,7 @@ internal sealed class DeathSteps(Stage stage, IncidentEverywhere incidents)
     /// <summary>The master itself panics.</summary>
     public async Task MasterPanicAsync(Machine master, long term, Machine asked)
     {
-        stage.Timeline.Step(4, $"The master itself, {master.Name}, panics");
+        stage.Timeline.Step(4, $"The master, {master.Name}, panics");
         var words = new LastWords(stage, master, EventWords.Panic);
         await words.ArmAsync(asked);
         var died = Stopwatch.GetTimestamp();
@@ -41,15 +41,15 @@ internal sealed class DeathSteps(Stage stage, IncidentEverywhere incidents)
         );
         stage.Timeline.Say(
             view.Master ?? "",
-            $"is master of term {view.Term}; {asked.Name} says so {Seconds.Since(died)} after the death"
+            $"is master of term {view.Term}; seen by {asked.Name} {Seconds.Since(died)} after the panic"
         );
         await telling;
         stage.Timeline.More(
-            $"from {master.Name}'s death to the last ack: {Seconds.Of(Stopwatch.GetElapsedTime(died, words.LastAckAt))}"
+            $"from {master.Name}'s panic to the last ack: {Seconds.Of(Stopwatch.GetElapsedTime(died, words.LastAckAt))}"
         );
         stage.Expectations.State(
             view.Term > term,
-            $"{view.Master} follows {master.Name}, and terms only grow: {term}, {view.Term}"
+            $"{view.Master} replaced {master.Name} in a higher term: {term} -> {view.Term}"
         );
         await incidents.OpenAsync(master, EventWords.Panic, words.LastAckAt);
         await ReturnAsync(master, asked);
@@ -58,7 +58,7 @@ internal sealed class DeathSteps(Stage stage, IncidentEverywhere incidents)
     /// <summary>A node says that it reboots, and does.</summary>
     public async Task RebootAsync(Machine victim, Machine asked)
     {
-        stage.Timeline.Step(5, $"{victim.Name} reboots in good order");
+        stage.Timeline.Step(5, $"{victim.Name} reboots cleanly");
         var words = new LastWords(stage, victim, EventWords.Reboot);
         await words.ArmAsync(asked);
         await words.TellAsync(WitnessesOf(victim));
@@ -66,11 +66,11 @@ internal sealed class DeathSteps(Stage stage, IncidentEverywhere incidents)
         var took = await victim.StopAsync(StopWithin);
         stage.Expectations.State(
             took is not null,
-            $"rasd of {victim.Name} stops on SIGTERM within {StopWithin.TotalSeconds:0} s"
+            $"rasd on {victim.Name} stops on SIGTERM within {StopWithin.TotalSeconds:0} s"
                 + (took is { } time ? $": {Seconds.Of(time)}" : "")
         );
         await victim.SetRailsAsync(isUp: false);
-        stage.Timeline.Say(victim.Name, "its kernel restarts; both rails are dead meanwhile");
+        stage.Timeline.Say(victim.Name, "reboots; both rails are down");
         await ReturnAsync(victim, asked);
     }
 
@@ -97,6 +97,6 @@ internal sealed class DeathSteps(Stage stage, IncidentEverywhere incidents)
                     : null,
             asked
         );
-        stage.Timeline.Say(asked.Name, $"hears {victim.Name} on both rails again");
+        stage.Timeline.Say(asked.Name, $"reaches {victim.Name} on both rails again");
     }
 }

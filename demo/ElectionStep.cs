@@ -16,16 +16,16 @@ internal sealed class ElectionStep(Stage stage)
         var control = string.Join(' ', map.ControlGroup.Select(id => map[id].Name));
         timeline.Say(
             "demo",
-            $"the map: {map.Nodes.Length} nodes x {map.DieCount} DIEs, e.g. n01 = {map.Nodes[0].Dies[0].Eid}"
+            $"topology: {map.Nodes.Length} nodes x {map.DieCount} DIEs, e.g. n01 = {map.Nodes[0].Dies[0].Eid}"
         );
-        timeline.More($"{map.Nodes[0].Dies[1].Eid}; control group: {control}");
+        timeline.More($"{map.Nodes[0].Dies[1].Eid}; voters: {control}");
         var start = Stopwatch.GetTimestamp();
         foreach (var machine in stage.Machines)
         {
             machine.Boot();
         }
 
-        timeline.Say("demo", $"{stage.Machines.Count} rasd processes are started");
+        timeline.Say("demo", $"started {stage.Machines.Count} rasd processes");
         var first = stage.Machines[0];
         var elected = await stage.UntilAsync(
             "a master",
@@ -34,10 +34,7 @@ internal sealed class ElectionStep(Stage stage)
             first
         );
         var took = Stopwatch.GetElapsedTime(start);
-        timeline.Say(
-            elected.Master ?? "",
-            $"is master of term {elected.Term}, {Seconds.Of(took)} after the start of the processes"
-        );
+        timeline.Say(elected.Master ?? "", $"is master of term {elected.Term}, {Seconds.Of(took)} after startup");
 
         var whole = await stage.UntilAsync(
             "every node up on both rails",
@@ -50,7 +47,7 @@ internal sealed class ElectionStep(Stage stage)
                     : null,
             first
         );
-        timeline.Say(first.Name, $"hears all {whole.Members.Count - 1} others on both rails");
+        timeline.Say(first.Name, $"reaches all {whole.Members.Count - 1} others on both rails");
 
         if (stage.Bed is WiredBed wired)
         {
@@ -59,7 +56,7 @@ internal sealed class ElectionStep(Stage stage)
 
         // Sixteen that start at once on one machine may starve their first master: what counts is whom they settle on.
         var agreed = await stage.UntilAsync(
-            "one master whom every node names",
+            "all nodes agreeing on the master",
             StartWithin,
             async () =>
             {
@@ -75,7 +72,7 @@ internal sealed class ElectionStep(Stage stage)
         );
         stage.Expectations.State(
             agreed.Members.Count == stage.Machines.Count,
-            $"{stage.Machines.Count} of {agreed.Members.Count} nodes, each asked by itself, name {agreed.Master} as "
+            $"{stage.Machines.Count} of {agreed.Members.Count} nodes report {agreed.Master} as "
                 + $"master of term {agreed.Term}"
         );
         return agreed;

@@ -19,7 +19,7 @@ internal sealed record EventWords(
     public static readonly EventWords Panic = new(
         "panic",
         "panic",
-        "PANICS: rasd gets SIGKILL, both rails fall dead, its rasd never says a word",
+        "PANICS (simulated): both rails go down and rasd gets SIGKILL",
         (msgid, start, timeout, cna, eid) => new DeviceRecord.Panic(msgid, start, timeout, cna, eid)
     );
 
@@ -27,7 +27,7 @@ internal sealed record EventWords(
     public static readonly EventWords Reboot = new(
         "reboot",
         "reboot",
-        "announces the reboot of its kernel",
+        "announces a reboot",
         (msgid, start, timeout, cna, eid) => new DeviceRecord.KernelReboot(msgid, start, timeout, cna, eid)
     );
 }

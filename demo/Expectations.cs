@@ -20,9 +20,7 @@ internal sealed class Expectations(Timeline timeline)
     {
         var failed = all.Where(e => !e.Held).ToList();
         timeline.Plain(
-            failed.Count == 0
-                ? $"\nAll {all.Count} promises held."
-                : $"\n{failed.Count} of {all.Count} promises did not hold:"
+            failed.Count == 0 ? $"\nAll {all.Count} checks passed." : $"\n{failed.Count} of {all.Count} checks failed:"
         );
         foreach (var (what, _) in failed)
         {

@@ -29,8 +29,7 @@ internal sealed class IncidentEverywhere(Stage stage)
         var agreeing = answers.Count(a => a.New is [var only] && only.Essence == incident?.Essence);
         stage.Expectations.State(
             agreeing == asked.Count && incident is { State: "open" } && incident.Kind == words.Kind,
-            $"{agreeing} of {asked.Count} nodes, each asked by itself, show one and the same incident: "
-                + $"{incident?.Essence ?? "none"}"
+            $"{agreeing} of {asked.Count} nodes show the same single incident: " + $"{incident?.Essence ?? "none"}"
         );
         stage.Expectations.State(incident?.Releases.Count(r => r.Outcome == "acked") == 2, "the ledger has both acks");
         foreach (var odd in answers.Where(a => a.New is not [var only] || only.Essence != incident?.Essence))
@@ -57,8 +56,7 @@ internal sealed class IncidentEverywhere(Stage stage)
         );
         stage.Timeline.Say(
             victim.Name,
-            $"is back with a new boot and knows what happened to it, {Seconds.Since(bootedAt)} after "
-                + "its rasd was started"
+            $"rejoined and shows its own incident, {Seconds.Since(bootedAt)} after " + "its rasd was started"
         );
         var answers = await AskAsync(stage.Running, isAll: true);
         var same = answers.Count(a => a.New.Any(i => i.Id == own.Id && i.Essence == own.Essence));
@@ -75,7 +73,7 @@ internal sealed class IncidentEverywhere(Stage stage)
         var whole = answers.Count(a => a.New.Count == told.Count && a.New.All(i => i.State == "closed"));
         stage.Expectations.State(
             whole == answers.Count,
-            $"{whole} of {answers.Count} nodes have {told.Count} incidents in their ledger, none doubled, none open"
+            $"{whole} of {answers.Count} nodes have {told.Count} incidents in their ledger, none duplicated or open"
         );
     }
 
@@ -84,12 +82,12 @@ internal sealed class IncidentEverywhere(Stage stage)
         var at = stage.Timeline;
         at.Say(
             "ledger",
-            $"incident #{incident.Id}: {incident.Kind} of {incident.Victim}, answered \"{incident.Verdict}\""
+            $"incident #{incident.Id}: {incident.Kind} of {incident.Victim}, verdict \"{incident.Verdict}\""
         );
         foreach (var report in incident.Reports)
         {
             at.More(
-                $"{report.Witness} said {report.Kind}; {Seconds.OfMs(report.LeftMs)} were left when the master had it"
+                $"{report.Witness} reported the {report.Kind}; it reached the master with {Seconds.OfMs(report.LeftMs)} left"
             );
         }
 

@@ -26,14 +26,14 @@ internal sealed class LastWords(Stage stage, Machine victim, EventWords words)
         var armed = new ArmedTimeout(WindowSeconds, tag);
         var told = string.Join(" and ", witnesses.Select(w => w.Name));
         stage.Timeline.Say(victim.Name, words.Says);
-        stage.Timeline.More($"its kernel tells the kernels of {told}, and waits {WindowSeconds} s at most");
+        stage.Timeline.More($"its kernel notifies {told} and waits up to {WindowSeconds} s for an ack");
         var acks = await Task.WhenAll(witnesses.Select(async w => (Witness: w, Ack: await TellAsync(w, armed))));
         LastAckAt = Stopwatch.GetTimestamp();
         var first = acks.Min(a => a.Ack?.After);
         stage.Expectations.State(
             acks.All(a => a.Ack is { } ack && ack.After <= AckWithin),
-            $"both witnesses have their ack within {AckWithin.TotalSeconds:0.0} s"
-                + (first is { } soonest ? $"; {victim.Name} may go on after {Seconds.Of(soonest)}" : "")
+            $"both witnesses get the ack within {AckWithin.TotalSeconds:0.0} s"
+                + (first is { } soonest ? $"; {victim.Name} can proceed after {Seconds.Of(soonest)}" : "")
         );
         return first;
     }
@@ -58,7 +58,7 @@ internal sealed class LastWords(Stage stage, Machine victim, EventWords words)
             stage.Timeline.Say(
                 stage.Timeline.At(ack.At),
                 witness.Name,
-                $"ack for {victim.Name}'s {words.Noun}, {Seconds.Of(ack.After)} after the word; "
+                $"ack for {victim.Name}'s {words.Noun}, {Seconds.Of(ack.After)} after the report; "
                     + $"{Seconds.Of(left)} of {WindowSeconds} s were left"
             );
         }

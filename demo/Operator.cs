@@ -77,11 +77,11 @@ internal sealed class Operator(Stage stage) : IDisposable
         }
         catch (TimeoutException)
         {
-            LastRefusal = $"rasctl {question}: no end within {AnswerWithin.TotalSeconds:0} s";
+            LastRefusal = $"rasctl {question}: did not exit within {AnswerWithin.TotalSeconds:0} s";
         }
         catch (JsonException e)
         {
-            LastRefusal = $"rasctl {question}: no JSON: {e.Message}";
+            LastRefusal = $"rasctl {question}: invalid JSON: {e.Message}";
         }
         finally
         {

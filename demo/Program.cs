@@ -65,7 +65,7 @@ catch (OperationCanceledException)
 {
     stage.Expectations.State(
         false,
-        $"the story ends within {storyWithin.TotalSeconds:0} s; it waited for {stage.WaitingFor}"
+        $"the demo finishes within {storyWithin.TotalSeconds:0} s; it waited for {stage.WaitingFor}"
     );
 }
 catch (BedFailedException e)

@@ -20,13 +20,16 @@ internal sealed class RailStep(Stage stage)
         timeline.Step(2, $"One rail of {victim.Name} is cut");
         await stage.Bed.SetRailAsync(victim.Number, Die, isUp: false);
         var cut = Stopwatch.GetTimestamp();
-        timeline.Say("switch", $"the cable of {victim.Name} die{Die} is pulled; die0 stays");
+        timeline.Say("switch", $"the cable of {victim.Name} die{Die} is unplugged; die0 stays up");
         await HealthAsync("degraded");
-        timeline.Say(asked.Name, $"sees {victim.Name} degraded: heard on one rail, {Seconds.Since(cut)} after the cut");
+        timeline.Say(
+            asked.Name,
+            $"sees {victim.Name} degraded: reachable on one rail, {Seconds.Since(cut)} after the cut"
+        );
 
         var seen = new HashSet<string>(StringComparer.Ordinal);
         await stage.UntilAsync(
-            $"a look at {victim.Name} for {Watched.TotalSeconds:0} s",
+            $"watching {victim.Name} for {Watched.TotalSeconds:0} s",
             Watched * 3,
             async () =>
             {
@@ -43,19 +46,19 @@ internal sealed class RailStep(Stage stage)
         stage.Expectations.State(
             seen.SetEquals(["degraded"]) && incidents is { Count: 0 },
             $"{Seconds.Since(cut)} later {victim.Name} is {string.Join(", ", seen)}, "
-                + $"and there are {incidents?.Count.ToString() ?? "unknown"} incidents: degraded is not dead"
+                + $"and there are {incidents?.Count.ToString() ?? "unknown"} incidents"
         );
         var own = await stage.Operator.StatusAsync(victim, stage.Stop);
         stage.Expectations.State(
             own?.Master is not null,
-            $"{victim.Name} itself still answers and knows its master, {own?.Master ?? "nobody"}"
+            $"{victim.Name} still responds and has a master: {own?.Master ?? "none"}"
         );
 
         await stage.Bed.SetRailAsync(victim.Number, Die, isUp: true);
         var mended = Stopwatch.GetTimestamp();
-        timeline.Say("switch", $"the cable of {victim.Name} die{Die} is back");
+        timeline.Say("switch", $"the cable of {victim.Name} die{Die} is plugged back in");
         await HealthAsync("up");
-        timeline.Say(asked.Name, $"hears {victim.Name} on both rails, {Seconds.Since(mended)} after that");
+        timeline.Say(asked.Name, $"reaches {victim.Name} on both rails, {Seconds.Since(mended)} after that");
 
         Task<ClusterView> HealthAsync(string wanted) =>
             stage.UntilAsync(

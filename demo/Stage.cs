@@ -52,7 +52,7 @@ internal sealed class Stage : IAsyncDisposable
     /// <summary>Makes bed, map and machines.</summary>
     public async Task<Topology> OpenAsync()
     {
-        WaitingFor = "the bed";
+        WaitingFor = "the network setup";
         (var map, Machines) = await Site.OpenAsync("demo", Options.Nodes, Stop);
         return map;
     }
@@ -76,12 +76,12 @@ internal sealed class Stage : IAsyncDisposable
 
             if (Machines.FirstOrDefault(m => m.HasFailed) is { } failed)
             {
-                throw new BedFailedException($"rasd of {failed.Name} has ended by itself", failed);
+                throw new BedFailedException($"rasd on {failed.Name} exited unexpectedly", failed);
             }
 
             if (Stopwatch.GetElapsedTime(start) > limit)
             {
-                throw new BedFailedException($"{what}: not within {limit.TotalSeconds:0} s", concerned);
+                throw new BedFailedException($"{what}: timed out after {limit.TotalSeconds:0} s", concerned);
             }
 
             await Task.Delay(PollEvery, Stop);

@@ -9,17 +9,18 @@ internal sealed class Story(Stage stage)
     public void Legend()
     {
         var timeline = stage.Timeline;
-        timeline.Plain($"{stage.Options.Nodes} nodes with two ways (DIEs) to each other, each a real rasd process.");
-        timeline.Plain($"Bed: {stage.Bed.Description}.");
+        timeline.Plain($"{stage.Options.Nodes} real rasd processes with simulated kernels, connected by two networks.");
+        timeline.Plain($"Network: {stage.Bed.Description}.");
         timeline.Plain(
             """
 
-            How to read on: seconds since the start, who, and what they do or say.
-              master     the one elected node that takes last words in; its term grows with every election
-              panic      played by SIGKILL and dead rails; the victim's own rasd never speaks
-              witness    a node whose kernel is told that another one dies; its rasd reports it
-              window     how long the dying kernel waits, 35 s; the ack lets it go on early
-              recorded   the answer: the event is on the disks of a majority of the control group
+            Each line shows the time since the start, the node and the event.
+              master     the elected Raft leader, which records events and acks them
+              rail       one of the two networks; a node has one interface (DIE) on each
+              witness    a node that receives a failing kernel's report and forwards it to the master
+              window     how long the failing kernel waits for the ack: 35 s
+              ledger     the replicated log of incidents
+              recorded   the event is on disk on a majority of the voters
             """
         );
     }
@@ -42,12 +43,12 @@ internal sealed class Story(Stage stage)
         view = await ViewAsync(anchor);
         await deaths.RebootAsync(Pick(count / 4, stage[view.Master ?? ""], anchor), anchor);
 
-        stage.Timeline.Step(6, "What is left in the ledgers");
+        stage.Timeline.Step(6, "Final check of the ledgers");
         await incidents.CompleteAsync();
         var oddities = stage.Machines.SelectMany(m => m.Kernel.Oddities.Select(o => $"{m.Name}: {o}")).ToList();
         stage.Expectations.State(
             oddities.Count == 0,
-            "no kernel got an ack too many" + string.Concat(oddities.Select(o => "; " + o))
+            "no kernel received an unexpected ack" + string.Concat(oddities.Select(o => "; " + o))
         );
     }
 
@@ -70,19 +71,19 @@ internal sealed class Story(Stage stage)
         var enter = bed.EnterCommand is { } command ? command + " " : "";
         if (enter.Length > 0)
         {
-            timeline.Plain($"  bed() {{ {enter}\"$@\"; }}");
+            timeline.Plain($"  net() {{ {enter}\"$@\"; }}");
         }
 
         timeline.Plain(
             $"  ctl() {{ {enter}{Quote(stage.Options.Rasctl)} --topology {Quote(stage.TopologyPath)} \"$@\"; }}"
         );
-        timeline.Plain("  ctl status                    # who is master, how everybody looks");
-        timeline.Plain("  ctl --node n03 events list    # what n03 knows about the three deaths");
-        timeline.Plain("  ctl events watch              # stays, and tells what changes");
-        timeline.Plain("  ctl drill panic n02           # a word about n02 that is marked as a drill");
+        timeline.Plain("  ctl status                    # master and node health");
+        timeline.Plain("  ctl --node n03 events list    # the three incidents in n03's ledger");
+        timeline.Plain("  ctl events watch              # follow changes");
+        timeline.Plain("  ctl drill panic n02           # inject a test panic");
         if (bed.CutCommand(1, 0) is { } cut)
         {
-            timeline.Plain($"  bed {cut}    # pull a cable; \"up\" puts it back");
+            timeline.Plain($"  net {cut}    # unplug a cable; \"up\" reconnects it");
         }
 
         timeline.Plain($"  tail -f {Quote(stage.Machines[0].LogPath)}");

@@ -35,7 +35,7 @@ internal sealed class Timeline(TextWriter output, bool hasColours)
 
     /// <summary>What must be so: held or not.</summary>
     public void Verdict(bool held, string what) =>
-        Print(Indent + (held ? Paint("as promised: ", "32") : Paint("NOT AS PROMISED: ", "31")) + what);
+        Print(Indent + (held ? Paint("ok: ", "32") : Paint("FAILED: ", "31")) + what);
 
     /// <summary>One line: <c>+12.345 s  n07      text</c>.</summary>
     public static string Format(TimeSpan at, string who, string what, bool hasColours)

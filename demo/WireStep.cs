@@ -13,7 +13,7 @@ internal sealed class WireStep(Stage stage, WiredBed bed)
         foreach (var machine in stage.Machines)
         {
             var carried = await stage.UntilAsync(
-                $"the best wires in use on {machine.Name}",
+                $"the preferred transports in use on {machine.Name}",
                 CarriedWithin,
                 async () =>
                     await stage.Operator.WiresAsync(machine, stage.Stop) is { } said
@@ -36,7 +36,7 @@ internal sealed class WireStep(Stage stage, WiredBed bed)
 
         stage.Expectations.State(
             true,
-            $"each of {links * stage.Machines.Count} links is carried by the best wire that both its ends have"
+            $"each of {links * stage.Machines.Count} links uses the best transport that both ends support"
         );
     }
 }

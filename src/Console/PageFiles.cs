@@ -10,7 +10,7 @@ public sealed class PageFiles
 {
     /// <summary>What is said in place of the page where it was not built in.</summary>
     public const string Absence =
-        "This rasd was built without the console, since npm was not there: build again with npm, or use rasctl. The state itself is served below /api.";
+        "This rasd was built without the console because npm was missing. Rebuild with npm, or use rasctl or the JSON API under /api.";
 
     private const string Prefix = "page/";
 

@@ -18,8 +18,7 @@ public sealed class LoopbackBed(string reason) : Bed
     private int port = PortMin;
 
     /// <inheritdoc />
-    public override string Description =>
-        $"no namespaces here ({reason}), so an address 127.x.y.z for each node and DIE, and a relay for each rail";
+    public override string Description => $"loopback addresses with a relay per rail (no namespaces: {reason})";
 
     /// <inheritdoc />
     public override string GrpcOf(int number, int die) => new IPEndPoint(Address(MapNet, number, die), port).ToString();

@@ -24,7 +24,7 @@ public sealed class NamespaceBed(string home, int? hostPid) : Bed
 
     /// <inheritdoc />
     public override string Description =>
-        "a network namespace for each node, two switches (one for each DIE); no root, no port of this machine";
+        "one network namespace per node and two bridges; needs no root and no host port";
 
     /// <inheritdoc />
     /// <remarks>Its network alone: its mounts have a /proc of other processes, and .NET starts in no place where it does not find itself.</remarks>

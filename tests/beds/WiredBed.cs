@@ -20,7 +20,7 @@ public sealed class WiredBed(Bed cables, string home, string libraries, string w
     private int nodeCount;
 
     /// <inheritdoc />
-    public override string Description => $"{cables.Description}; and beside it, simulated: {wires}";
+    public override string Description => $"{cables.Description}; simulated transports: {wires}";
 
     /// <inheritdoc />
     public override string? EnterCommand => cables.EnterCommand;

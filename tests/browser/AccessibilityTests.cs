@@ -31,7 +31,7 @@ public sealed class AccessibilityTests(Browser browser) : PageBed(browser)
             {
                 await using var tab = await OpenAsync(Address(nodes[1]) + page, isDark, width);
                 await tab.Page.Locator("main h1").WaitForAsync();
-                await UntilAsync(tab, "() => !document.querySelector('main').textContent.includes('Asking')");
+                await UntilAsync(tab, "() => !document.querySelector('main').textContent.includes('Loading')");
                 await tab.Page.EvaluateAsync(axe);
                 var where = $"{page}, {(isDark ? "dark" : "light")}, {width} wide";
                 wrong.AddRange((await tab.Page.EvaluateAsync<string[]>(Violations)).Select(one => $"{where}: {one}"));
@@ -54,13 +54,13 @@ public sealed class AccessibilityTests(Browser browser) : PageBed(browser)
         var nodes = await StartAsync(3);
         await BurnAsync(nodes);
         await using var tab = await OpenAsync(Address(nodes[1]));
-        await tab.ShowsAsync("The kernel of n3 panicked");
+        await tab.ShowsAsync("n3 panicked, 1 witness");
 
-        await TabToAsync(tab, "To the page");
+        await TabToAsync(tab, "Skip to content");
         await TabToAsync(tab, "Incidents");
         await tab.Page.Keyboard.PressAsync("Enter");
         await tab.Page.GetByRole(AriaRole.Heading, new() { Name = "Incidents", Exact = true }).WaitForAsync();
-        await TabToAsync(tab, "Dark or light");
+        await TabToAsync(tab, "Toggle dark mode");
         await tab.Page.Keyboard.PressAsync("Enter");
         (await tab.Page.EvaluateAsync<string>("document.documentElement.dataset.theme")).ShouldBe("dark");
 

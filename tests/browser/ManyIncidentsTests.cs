@@ -25,7 +25,7 @@ public sealed class ManyIncidentsTests(Browser browser, ITestOutputHelper output
     {
         var nodes = await StartAsync(3, new Tuning([KeyValuePair.Create(ClusterOption.ClosedIncidentsMax, 20_000)]));
         await using var tab = await OpenAsync(Address(nodes[1]) + "#/incidents");
-        await tab.ShowsAsync("Nothing has happened yet.");
+        await tab.ShowsAsync("No incidents.");
 
         // First until the page holds as many as it keeps; from here on what comes takes the place of what is there.
         await RaiseAsync(nodes, tab, 0, Count - Updates);

@@ -14,17 +14,17 @@ public sealed class PageTests(Browser browser) : PageBed(browser)
     {
         var nodes = await StartAsync(3);
         await using var tab = await OpenAsync(Address(nodes[1]));
-        await tab.ShowsAsync("The cluster is whole: all 3 nodes are heard on every rail.");
+        await tab.ShowsAsync("The cluster is healthy: all 3 nodes are up.");
 
         nodes[3].Kill();
         var telling = nodes[1].Kernel.Tell(RealCluster.Panic(3));
         await nodes.AckedAsync(telling);
         var acked = Stopwatch.GetTimestamp();
-        await tab.ShowsAsync("The kernel of n3 panicked, 1 witness, 1 acked");
+        await tab.ShowsAsync("n3 panicked, 1 witness, 1 acked");
         Stopwatch.GetElapsedTime(acked).ShouldBeLessThan(TimeSpan.FromSeconds(2));
 
-        await tab.Page.GetByText("The kernel of n3 panicked").First.ClickAsync();
-        await tab.ShowsAsync("n1 says panic of n3");
+        await tab.Page.GetByText("n3 panicked, 1 witness").First.ClickAsync();
+        await tab.ShowsAsync("n1 reported panic of n3");
         await tab.ShowsAsync("Window of 35.0 s");
         (await tab.Page.Locator(".evidence .missing").AllInnerTextsAsync()).ShouldContain(text =>
             text.Contains("crash dump")
@@ -39,7 +39,7 @@ public sealed class PageTests(Browser browser) : PageBed(browser)
         var own = (await nodes[1].StatusAsync())!.Version;
         var other = own[..^1] + (own[^1] == '9' ? '8' : '9');
         await using var tab = await OpenAsync(Address(nodes[1]));
-        await tab.ShowsAsync("The cluster is whole: all 3 nodes are heard on every rail.");
+        await tab.ShowsAsync("The cluster is healthy: all 3 nodes are up.");
         (await tab.Page.GetByText("Not all nodes run the same rasd").CountAsync()).ShouldBe(0);
 
         (await nodes[3].StopAsync()).ShouldBe(0);
@@ -63,7 +63,7 @@ public sealed class PageTests(Browser browser) : PageBed(browser)
         wrong.Start();
         await nodes.MasterAsync();
         await using var tab = await OpenAsync(Address(wrong) + "#/incidents");
-        await tab.ShowsAsync($"times are by the clock of {master.Name}, that of {wrong.Name} is 5 h ahead");
+        await tab.ShowsAsync($"times use the master's clock, {wrong.Name} is 5 h ahead");
 
         await nodes.AckedAsync(
             master.Kernel.Tell(RealCluster.Panic(nodes.Nodes.First(node => node != wrong && node != master).Number))
@@ -74,7 +74,7 @@ public sealed class PageTests(Browser browser) : PageBed(browser)
         );
         DateTimeOffset.FromUnixTimeMilliseconds(shown).ShouldBe(DateTimeOffset.UtcNow, TimeSpan.FromMinutes(10));
         await tab.Page.EvaluateAsync("() => { location.hash = '#/'; }");
-        await tab.ShowsAsync($"the master, by which times are shown: {wrong.Name} 5 h ahead");
+        await tab.ShowsAsync($"Clocks differ from the master ({master.Name}): {wrong.Name} 5 h ahead");
         tab.Errors.ShouldBeEmpty();
     }
 
@@ -93,7 +93,7 @@ public sealed class PageTests(Browser browser) : PageBed(browser)
         victim.Kill();
         await nodes.AckedAsync(witness.Kernel.Tell(RealCluster.Panic(victim.Number)));
         var acked = Stopwatch.GetTimestamp();
-        await tab.ShowsAsync($"The kernel of {victim.Name} panicked");
+        await tab.ShowsAsync($"{victim.Name} panicked, 1 witness");
         Stopwatch.GetElapsedTime(acked).ShouldBeLessThan(TimeSpan.FromSeconds(5));
 
         (await tab.Page.Locator("#age").InnerTextAsync()).ShouldNotContain($"from {shown.Name};");
@@ -112,15 +112,36 @@ public sealed class PageTests(Browser browser) : PageBed(browser)
         var second = await nodes.MasterAsync();
         await tab.Page.Locator("tbody tr:first-child", new() { HasText = second.Name }).WaitForAsync();
         await tab.Page.EvaluateAsync("() => { location.hash = '#/'; }");
-        await tab.ShowsAsync($"rasd does not run on {first.Name}.");
+        await tab.ShowsAsync($"rasd is not running on {first.Name}.");
 
         var more = nodes.Nodes.Where(node => node != first && node != shown).Take(2).ToList();
         more.ForEach(node => node.Kill());
-        await tab.ShowsAsync("No master is known here: what happens now is kept, and nobody can ack it.");
+        await tab.ShowsAsync($"No master: only 2 of 5 voters available, 3 needed; {shown.Name} cannot reach ");
+        await tab.ShowsAsync("What to do: start rasd on ");
 
         more.ForEach(node => node.Start());
-        await tab.ShowsAsync($"rasd does not run on {first.Name}.");
+        await tab.ShowsAsync($"rasd is not running on {first.Name}.");
         tab.Errors.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task WipedMajority_IsExplainedByThePageAndRasctl_AlthoughAllNodesAreUp()
+    {
+        var nodes = await StartAsync(3);
+        await using var tab = await OpenAsync(Address(nodes[1]));
+
+        nodes[2].Kill();
+        nodes[3].Kill();
+        foreach (var node in nodes.Nodes.Skip(1))
+        {
+            Directory.Delete(node.Data, recursive: true);
+            node.Start();
+        }
+
+        await tab.ShowsAsync("No master: only 1 of 3 voters available, 2 needed; n2, n3 cannot vote with a wiped");
+        var health = await Rasctl.RunAsync(nodes.TopologyPath, "health", "--node", "n1");
+        health.Status.ShouldBe(2);
+        health.Out.ShouldContain("rasctl recover --lost n2,n3");
     }
 
     [Fact]
@@ -128,7 +149,7 @@ public sealed class PageTests(Browser browser) : PageBed(browser)
     {
         var nodes = await StartAsync(3);
         await using var tab = await OpenAsync(Address(nodes[1]));
-        await tab.ShowsAsync("The cluster is whole");
+        await tab.ShowsAsync("The cluster is healthy");
 
         // Nobody who lives a moment longer may tell the page of it, nor that another one has gone.
         foreach (var other in nodes.Nodes.Skip(1))
@@ -143,7 +164,7 @@ public sealed class PageTests(Browser browser) : PageBed(browser)
 
         await tab.Page.Locator("#age.stale").WaitForAsync();
         (await tab.Page.Locator("#age").InnerTextAsync()).ShouldMatch(@"^as of \d\d:\d\d:\d\d, \d+ s ago, from n1;");
-        await tab.ShowsAsync("The cluster is whole");
+        await tab.ShowsAsync("The cluster is healthy");
 
         await nodes.StartAsync();
         await tab.Page.Locator("#age:not(.stale)").WaitForAsync();
@@ -175,10 +196,10 @@ public sealed class PageTests(Browser browser) : PageBed(browser)
         await using var tab = await OpenAsync(Address(nodes[1]) + "#/links");
         await tab.Page.Locator(".matrix button").First.FocusAsync();
         await tab.Page.Keyboard.PressAsync("ArrowRight");
-        (await tab.Page.Locator("#picked").InnerTextAsync()).ShouldStartWith("n1 hears n2 on DIE 0: heard");
+        (await tab.Page.Locator("#picked").InnerTextAsync()).ShouldStartWith("n1 sees n2 on DIE 0: up");
         await tab.Page.Keyboard.PressAsync("ArrowDown");
         await tab.Page.Keyboard.PressAsync("ArrowLeft");
-        (await tab.Page.Locator("#picked").InnerTextAsync()).ShouldStartWith("n2 hears n1 on DIE 0:");
+        (await tab.Page.Locator("#picked").InnerTextAsync()).ShouldStartWith("n2 sees n1 on DIE 0:");
         tab.Errors.ShouldBeEmpty();
     }
 
@@ -197,7 +218,7 @@ public sealed class PageTests(Browser browser) : PageBed(browser)
         (await tab.Page.Locator("details.raw pre").InnerTextAsync()).ShouldContain("onerror");
 
         // The node that serves the page had the word by frames, and says over which rail.
-        var frames = tab.Page.Locator("table", new() { HasText = "Frames that brought" }).Locator("tbody tr");
+        var frames = tab.Page.Locator("table", new() { HasText = "Report copies received" }).Locator("tbody tr");
         (await frames.Locator("td").AllInnerTextsAsync()).ShouldSatisfyAllConditions(
             cells => cells[0].ShouldBe(nodes[2].Name),
             cells => int.Parse(cells[2], CultureInfo.InvariantCulture).ShouldBeGreaterThan(0)

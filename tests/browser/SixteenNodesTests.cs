@@ -16,7 +16,7 @@ public sealed class SixteenNodesTests(Browser browser) : PageBed(browser)
     {
         var nodes = await StartAsync(Nodes);
         await using var tab = await OpenAsync(Address(nodes[1]));
-        await tab.ShowsAsync($"The cluster is whole: all {Nodes} nodes are heard on every rail.");
+        await tab.ShowsAsync($"The cluster is healthy: all {Nodes} nodes are up.");
         (await tab.Page.Locator(".nodes li").CountAsync()).ShouldBe(Nodes);
 
         await GoAsync(tab, "links");
@@ -35,7 +35,7 @@ public sealed class SixteenNodesTests(Browser browser) : PageBed(browser)
             $"() => document.querySelectorAll('.matrix tr:nth-child(14) td.unknown').length >= {Nodes - 1}"
         );
         await GoAsync(tab, "");
-        await tab.ShowsAsync("rasd does not run on n14.");
+        await tab.ShowsAsync("rasd is not running on n14.");
         await ShootAsync(nodes, "degraded");
 
         var master = await nodes.MasterAsync();
@@ -49,9 +49,9 @@ public sealed class SixteenNodesTests(Browser browser) : PageBed(browser)
         nodes[9].Start();
         await nodes.MasterAsync();
         await tab.Page.Locator(".nodes li", new() { HasText = "rejoined" }).WaitForAsync();
-        await tab.ShowsAsync("The kernel of n7 panicked");
-        await tab.ShowsAsync("The kernel of n12 panicked");
-        (await tab.Page.Locator(".nodes li", new() { HasText = "told" }).CountAsync()).ShouldBe(2);
+        await tab.ShowsAsync("n7 panicked, 1 witness");
+        await tab.ShowsAsync("n12 panicked, 1 witness");
+        (await tab.Page.Locator(".nodes li", new() { HasText = "panicked" }).CountAsync()).ShouldBe(2);
         await ShootAsync(nodes, "burning");
         tab.Errors.ShouldBeEmpty();
     }
@@ -61,11 +61,11 @@ public sealed class SixteenNodesTests(Browser browser) : PageBed(browser)
     {
         var nodes = await StartAsync(3);
         await using var tab = await OpenAsync(Address(nodes[1]));
-        await tab.ShowsAsync("The cluster is whole");
+        await tab.ShowsAsync("The cluster is healthy");
         var before = await TopsAsync(tab);
         nodes[3].Kill();
         await nodes.AckedAsync(nodes[1].Kernel.Tell(RealCluster.Panic(3)));
-        await tab.Page.Locator(".nodes .node.bad", new() { HasText = "told" }).WaitForAsync();
+        await tab.Page.Locator(".nodes .node.bad", new() { HasText = "panicked" }).WaitForAsync();
         (await TopsAsync(tab)).ShouldBe(before);
     }
 
@@ -94,7 +94,7 @@ public sealed class SixteenNodesTests(Browser browser) : PageBed(browser)
             {
                 await using var tab = await OpenAsync($"{Address(nodes[1])}#/{page}", theme == "dark", width);
                 await tab.Page.Locator("main h1").WaitForAsync();
-                await UntilAsync(tab, "() => !document.querySelector('main').textContent.includes('Asking')");
+                await UntilAsync(tab, "() => !document.querySelector('main').textContent.includes('Loading')");
                 var title =
                     page.Length == 0 ? "overview"
                     : page.Split('/') is [_, _] ? "incident"

@@ -40,7 +40,7 @@ public sealed class ClockPictureTests
         Ahead().ShouldBe(told);
         Differences()
             .ShouldBe(
-                $"Clocks differ from that of n02, the master, by which times are shown: n01 {Math.Abs(told) / 1000} s {(ms > 0 ? "ahead" : "behind")}"
+                $"Clocks differ from the master (n02): n01 {Math.Abs(told) / 1000} s {(ms > 0 ? "ahead" : "behind")}"
             );
     }
 
@@ -52,7 +52,7 @@ public sealed class ClockPictureTests
         Ahead().ShouldBe(-3_600_000);
         Differences()
             .ShouldBe(
-                "Clocks differ from that of n02, the master, by which times are shown: n01 1 h behind, n03 1 h behind, n04 1 h behind, n05 1 h behind"
+                "Clocks differ from the master (n02): n01 1 h behind, n03 1 h behind, n04 1 h behind, n05 1 h behind"
             );
     }
 

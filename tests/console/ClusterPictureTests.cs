@@ -33,7 +33,7 @@ public sealed class ClusterPictureTests
         ClusterPicture
             .Overview(known.Status(), "0.1.0")
             .OtherVersions.ShouldBe(
-                "Not all nodes run the same rasd: n02 and n05 with 0.2.0; n04 with one that is too old to tell; n01, which serves this page, with 0.1.0"
+                "Not all nodes run the same rasd: n02 and n05 with 0.2.0; n04 with an unknown older version; n01, which serves this page, with 0.1.0"
             );
         foreach (var gone in (int[])[2, 4, 5])
         {
@@ -56,8 +56,23 @@ public sealed class ClusterPictureTests
         (victim.State, victim.Level, victim.OpenIncident).ShouldBe(("told", Level.Bad, id));
         overview.Quorum.Live.ShouldBe(4);
         overview.Quorum.CanLose.ShouldBe(1);
-        overview.Headline.ShouldBe(new Headline(Level.Bad, "The end of n02 was told. The cluster can lose 1 more."));
+        overview.Headline.ShouldBe(new Headline(Level.Bad, "n02 panicked."));
         overview.OpenIncidents.ShouldBe(1);
+    }
+
+    [Theory]
+    [InlineData(EventKind.KernelReboot, "rebooting")]
+    [InlineData(EventKind.PowerOff, "powering off")]
+    public void ReportedNode_IsLabelledByKind(EventKind kind, string label)
+    {
+        var known = new Known();
+        known.Join(2);
+        known.Open(2, kind, Known.Word(3, 2, kind));
+
+        var overview = ClusterPicture.Overview(known.Status(), "1");
+
+        (overview.Members[1].State, overview.Members[1].Label).ShouldBe(("told", label));
+        overview.Headline.Text.ShouldBe($"n02 is {label}.");
     }
 
     [Fact]
@@ -71,7 +86,7 @@ public sealed class ClusterPictureTests
         var overview = ClusterPicture.Overview(known.Status(), "1");
 
         overview.Members.Single(member => member.Name == "n04").State.ShouldBe("silent");
-        overview.Headline.Text.ShouldStartWith("N04 fell silent", Case.Insensitive);
+        overview.Headline.Text.ShouldBe("n04 is unresponsive.");
     }
 
     [Fact]
@@ -95,15 +110,13 @@ public sealed class ClusterPictureTests
         known.Health[6] = NodeHealth.AgentDown;
         known.Health[7] = NodeHealth.Unheard;
         var alone = ClusterPicture.Overview(known.Status(), "1").Headline;
-        alone.ShouldBe(new Headline(Level.Bad, "rasd does not run on n06. n07 cannot be heard from n01."));
+        alone.ShouldBe(new Headline(Level.Bad, "rasd is not running on n06. n01 cannot reach n07."));
 
         known.Join(2);
         known.Open(2, EventKind.Panic, Known.Word(3, 2, EventKind.Panic));
         ClusterPicture
             .Overview(known.Status(), "1")
-            .Headline.Text.ShouldStartWith(
-                "The end of n02 was told. rasd does not run on n06. n07 cannot be heard from n01. The cluster "
-            );
+            .Headline.Text.ShouldStartWith("n02 panicked. rasd is not running on n06. n01 cannot reach n07.");
     }
 
     [Fact]
@@ -143,7 +156,9 @@ public sealed class ClusterPictureTests
 
         overview.Quorum.CanLose.ShouldBe(-1);
         overview.Headline.Level.ShouldBe(Level.Bad);
-        overview.Headline.Text.ShouldContain("1 voters too few");
+        overview.Headline.Text.ShouldContain(
+            "No quorum: only 2 of 5 voters available, 3 needed; n01 cannot reach n02, n03, n04."
+        );
     }
 
     [Fact]
@@ -235,7 +250,7 @@ public sealed class ClusterPictureTests
         var elections = HistoryPicture.Elections(known.Status(), moments, clock.UnixMs);
 
         elections.Terms.Select(term => (term.Term, term.Master)).ShouldBe([(3, "n01"), (2, "n02")]);
-        elections.Terms[0].Why.ShouldBe("n02, master before, ended: panic (incident 2)");
+        elections.Terms[0].Why.ShouldBe("previous master n02 panicked (incident 2)");
     }
 
     [Fact]
@@ -247,7 +262,7 @@ public sealed class ClusterPictureTests
 
         var acts = HistoryPicture.Audit(known.Status()).Acts;
 
-        acts.Select(act => act.What).ShouldBe(["planned the stop of n03", "asked that n02 become master"]);
+        acts.Select(act => act.What).ShouldBe(["requested a drain of n03", "requested a master transfer to n02"]);
         (acts[1].By, acts[1].Why, acts[1].SaidUnixMs).ShouldBe(("ada", "disk swap", 5L));
         (acts[0].By, acts[0].Why, acts[0].SaidUnixMs).ShouldBe(("bob", "a fan", 7L));
     }

@@ -28,10 +28,10 @@ public sealed class IncidentPictureTests
         whole
             .Story[0]
             .Text.ShouldBe(
-                "n03 says panic of n02 (kernel device record, said 120 ms before the master had it, 34.0 s of its window left)"
+                "n03 reported panic of n02 (kernel device record, reached the master after 120 ms, 34.0 s of its window left)"
             );
         whole.Window.ShouldBe(new WindowView(35_001, 33_800, 33_500));
-        whole.Summary.Sentence.ShouldBe("The kernel of n02 panicked, 2 witnesses, 1 acked");
+        whole.Summary.Sentence.ShouldBe("n02 panicked, 2 witnesses, 1 acked");
         whole.Summary.Ending.ShouldBe("rejoined with a new life");
         whole
             .Evidence.Where(slot => !slot.Filled)
@@ -131,9 +131,9 @@ public sealed class IncidentPictureTests
 
         var whole = Whole(id);
 
-        whole.Summary.Sentence.ShouldBe("N02 fell silent and nobody said why");
+        whole.Summary.Sentence.ShouldBe("n02 stopped responding without a report");
         whole.Silence.ShouldBe(
-            "last heard by n04 over DIE 1, 900 ms before it was declared silent; asked for in vain through n03"
+            "last seen by n04 over DIE 1, 900 ms before it was declared unresponsive; no reply to probes through n03"
         );
         whole.Window.ShouldBeNull();
     }

@@ -29,7 +29,7 @@ public sealed class WrongClockTests : IDisposable
                 $"{asked.Name} says whose clock is wrong",
                 async () =>
                     await DifferencesAsync(client, asked)
-                    == $"Clocks differ from that of {master.Name}, the master, by which times are shown: {wrong.Name} {words}"
+                    == $"Clocks differ from the master ({master.Name}): {wrong.Name} {words}"
             );
             (await AheadOfMasterAsync(client, asked)).ShouldBe(asked == wrong ? seconds * 1000 : 0);
         }

@@ -42,7 +42,7 @@ public static class ClockPicture
 
         return others.Count == 0
             ? ""
-            : $"Clocks differ from that of {status.Of(master)}, the master, by which times are shown: {string.Join(", ", others)}";
+            : $"Clocks differ from the master ({status.Of(master)}): {string.Join(", ", others)}";
     }
 
     private static long Told(long ms) =>

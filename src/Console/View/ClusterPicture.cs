@@ -35,7 +35,7 @@ public static class ClusterPicture
             status.Term.Value,
             status.Role.ToString().ToLowerInvariant(),
             status.CommitIndex.Value,
-            Headline(status, members, quorum),
+            HeadlinePicture.Of(status, members, quorum),
             quorum,
             members,
             [
@@ -119,13 +119,15 @@ public static class ClusterPicture
     public static QuorumView Quorum(NodeStatus status)
     {
         var voters = status.Voters.Count;
-        var live = status.Voters.Count(voter => IsLive(status, voter.Node));
+        var live = status.Voters.Count(voter =>
+            IsLive(status, voter.Node) && !status.VotersWithReplacedData.Contains(voter.Node)
+        );
         var majority = (voters / 2) + 1;
         var canLose = voters == 0 ? 0 : live - majority;
         var words =
-            voters == 0 ? "no control group is known"
-            : canLose < 0 ? string.Create(CultureInfo.InvariantCulture, $"{-canLose} voters too few: nobody can ack")
-            : canLose == 0 ? "can lose no more voter"
+            voters == 0 ? "no voters known"
+            : canLose < 0 ? string.Create(CultureInfo.InvariantCulture, $"lost: needs {-canLose} more")
+            : canLose == 0 ? "no spare voter"
             : string.Create(CultureInfo.InvariantCulture, $"can lose {canLose} more");
         return new QuorumView(voters, live, majority, canLose, words);
     }
@@ -176,6 +178,7 @@ public static class ClusterPicture
             ]
         )
         {
+            Label = HeadlinePicture.Label(status, node.Id, state),
             PanicReporting = PanicReportingPicture.Of(status, node.Id),
         };
 
@@ -252,112 +255,6 @@ public static class ClusterPicture
         return false;
     }
 
-    private static Headline Headline(NodeStatus status, List<MemberView> members, QuorumView quorum)
-    {
-        if (status.Out is { } reason)
-        {
-            return new Headline(Level.Bad, $"{status.Of(status.Node)} takes part no more: {reason}");
-        }
-
-        if (status.StorageStalled is { } trouble)
-        {
-            return new Headline(Level.Bad, $"The disk of {status.Of(status.Node)} takes no writes: {trouble}");
-        }
-
-        if (status.Master is null)
-        {
-            return new Headline(Level.Bad, "No master is known here: what happens now is kept, and nobody can ack it.");
-        }
-
-        if (quorum.CanLose < 0)
-        {
-            return new Headline(Level.Bad, $"No majority: {quorum.Words}.");
-        }
-
-        var dead = members.Where(member => member.State is "told" or "silent").ToList();
-        if (dead.Count > 0)
-        {
-            var told = dead.Where(member => member.State == "told").Select(member => member.Name).ToList();
-            var silent = dead.Where(member => member.State == "silent").Select(member => member.Name).ToList();
-            var parts = new List<string>();
-            if (told.Count > 0)
-            {
-                parts.Add($"the end of {List(told)} was told");
-            }
-
-            if (silent.Count > 0)
-            {
-                parts.Add($"{List(silent)} fell silent");
-            }
-
-            var others = Unreachable(status, members) is { } unreachable ? $" {unreachable}" : "";
-            return new Headline(
-                Level.Bad,
-                Sentence(string.Join(", and ", parts)) + $".{others} The cluster {quorum.Words}."
-            );
-        }
-
-        if (Unreachable(status, members) is { } bad)
-        {
-            return new Headline(Level.Bad, bad);
-        }
-
-        var weak = members.Where(member => member.Level == Level.Weak).Select(member => member.Name).ToList();
-        var unknown = members.Count(member => member.Level == Level.Unknown);
-        if (weak.Count > 0 || unknown > 0 || quorum.CanLose == 0)
-        {
-            var parts = new List<string>();
-            if (weak.Count > 0)
-            {
-                parts.Add($"{List(weak)} {(weak.Count == 1 ? "is" : "are")} not heard on every rail, or about to stop");
-            }
-
-            if (unknown > 0)
-            {
-                parts.Add(
-                    string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"{unknown} {(unknown == 1 ? "node was" : "nodes were")} never heard here"
-                    )
-                );
-            }
-
-            if (quorum.CanLose == 0)
-            {
-                parts.Add("the cluster can lose no more voter");
-            }
-
-            return new Headline(Level.Weak, Sentence(string.Join("; ", parts)) + ".");
-        }
-
-        return new Headline(
-            Level.Good,
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"The cluster is whole: all {members.Count} nodes are heard on every rail."
-            )
-        );
-    }
-
-    /// <summary>Who is not known to be dead, and is not there either; null: nobody.</summary>
-    private static string? Unreachable(NodeStatus status, List<MemberView> members)
-    {
-        var silent = members.Where(member => member.State == "unheard").Select(member => member.Name).ToList();
-        var stopped = members.Where(member => member.State == "agent down").Select(member => member.Name).ToList();
-        var parts = new List<string>();
-        if (stopped.Count > 0)
-        {
-            parts.Add($"rasd does not run on {List(stopped)}.");
-        }
-
-        if (silent.Count > 0)
-        {
-            parts.Add($"{List(silent)} cannot be heard from {status.Of(status.Node)}.");
-        }
-
-        return parts.Count > 0 ? string.Join(" ", parts) : null;
-    }
-
     /// <summary>Consoles are served where links are: the serving node's addresses first, then the others in order of the map.</summary>
     private static List<string> Addresses(NodeStatus status)
     {
@@ -395,7 +292,7 @@ public static class ClusterPicture
             .GroupBy(program => program.Version)
             .Select(same =>
                 $"{List([.. same.Select(program => status.Of(program.Node))])} with "
-                + (same.Key.Length > 0 ? same.Key : "one that is too old to tell")
+                + (same.Key.Length > 0 ? same.Key : "an unknown older version")
             )
             .ToList();
         return others.Count == 0
@@ -410,12 +307,12 @@ public static class ClusterPicture
     private static string Difference(NodeStatus status, TopologyNode node)
     {
         var version = MapVersionOf(status, node.Id);
-        return version < 0 ? "not heard yet"
+        return version < 0 ? "no contact yet"
             : version == status.Map.Version ? ""
-            : string.Create(CultureInfo.InvariantCulture, $"runs with map version {version}");
+            : string.Create(CultureInfo.InvariantCulture, $"uses topology version {version}");
     }
 
-    private static string List(List<string> names) =>
+    internal static string List(List<string> names) =>
         names.Count switch
         {
             1 => names[0],
@@ -425,6 +322,4 @@ public static class ClusterPicture
                 $"{string.Join(", ", names.Take(3))} and {names.Count - 3} more"
             ),
         };
-
-    private static string Sentence(string text) => char.ToUpperInvariant(text[0]) + text[1..];
 }

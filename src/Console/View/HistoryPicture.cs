@@ -23,9 +23,9 @@ public static class HistoryPicture
         foreach (var (term, unixMs, master) in terms)
         {
             var why =
-                master is null ? "no master of this term is known here"
-                : before is null ? "the first master that this node knew"
-                : before == master ? "the same master again"
+                master is null ? "no winner seen by this node"
+                : before is null ? "first master since this node started"
+                : before == master ? "re-elected"
                 : Why(status, before.Value, unixMs, nowUnixMs);
             shown.Add(new TermView(term, unixMs, master is { } node ? status.Of(node) : null, why));
             before = master ?? before;
@@ -45,34 +45,34 @@ public static class HistoryPicture
         var (what, warrant, by) = entry.Payload switch
         {
             EntryPayload.HandoverAsked asked => (
-                asked.To is { } to ? $"asked that {status.Of(to)} become master" : "asked for another master",
+                asked.To is { } to ? $"requested a master transfer to {status.Of(to)}" : "requested a master transfer",
                 asked.Warrant,
                 ""
             ),
             EntryPayload.Founded { Warrant: { } founder } founded => (
-                "had the cluster founded without " + string.Join(", ", founded.Missing().Select(status.Of)),
+                "bootstrapped the cluster without " + string.Join(", ", founded.Missing().Select(status.Of)),
                 founder,
                 ""
             ),
             EntryPayload.Recovered recovered => (
-                $"recovered the cluster from {status.Of(recovered.Survivor.Node)} alone",
+                $"recovered the cluster from {status.Of(recovered.Survivor.Node)}",
                 recovered.Warrant,
                 ""
             ),
             EntryPayload.MapChanged changed => (
-                string.Create(CultureInfo.InvariantCulture, $"applied map version {changed.Version}"),
+                string.Create(CultureInfo.InvariantCulture, $"applied topology version {changed.Version}"),
                 changed.Warrant,
                 ""
             ),
             EntryPayload.StopPlanned stop => (
                 stop.IsOff
-                    ? $"took back the stop of {status.Of(stop.Node)}"
-                    : $"planned the stop of {status.Of(stop.Node)}",
+                    ? $"cancelled the drain of {status.Of(stop.Node)}"
+                    : $"requested a drain of {status.Of(stop.Node)}",
                 stop.Warrant,
                 ""
             ),
             EntryPayload.Muted muted => (
-                (muted.IsMaintenance ? "announced work on " : "muted ")
+                (muted.IsMaintenance ? "started maintenance of " : "muted ")
                     + (muted.Node is { } quiet ? status.Of(quiet) : "all nodes"),
                 muted.Warrant,
                 ""
@@ -105,7 +105,7 @@ public static class HistoryPicture
                 && Math.Abs(claimed - unixMs) < NearMs
             )
             {
-                return $"{name}, master before, ended: {Names.Of(incident.Kind)} (incident {incident.Id})";
+                return $"previous master {name} {HeadlinePicture.Verb(incident.Kind)} (incident {incident.Id})";
             }
         }
 
@@ -117,20 +117,20 @@ public static class HistoryPicture
             )
             {
                 return warrant.Why.Length > 0
-                    ? $"{warrant.By} asked for another master: {warrant.Why}"
-                    : $"{warrant.By} asked for another master";
+                    ? $"{warrant.By} requested a master transfer: {warrant.Why}"
+                    : $"{warrant.By} requested a master transfer";
             }
         }
 
-        return $"{name}, master before, was not heard by a majority; nobody said why";
+        return $"previous master {name} stopped or lost contact with a majority";
     }
 
     private static string GroupWhy(NodeStatus status) =>
         status.Book.Group switch
         {
             { Change: { } change } =>
-                $"{status.Of(change.Changed.Node)} {(change.IsAddition ? "came" : "went")}: {Names.Of(change.Cause)}",
+                $"{status.Of(change.Changed.Node)} {(change.IsAddition ? "added" : "removed")}: {Names.Of(change.Cause)}",
             { Newest.Payload: EntryPayload.Recovered } => "an operator recovered the cluster from one survivor",
-            _ => "the first group",
+            _ => "unchanged since bootstrap",
         };
 }

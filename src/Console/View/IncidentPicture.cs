@@ -46,8 +46,8 @@ public static class IncidentPicture
         new(
             Summary(status, incident, nowUnixMs),
             incident.Life.Boot == default
-                ? $"tag {incident.Life.Tag.ToString(CultureInfo.InvariantCulture)}, boot not known"
-                : $"boot {incident.Life.Boot}, tag {incident.Life.Tag.ToString(CultureInfo.InvariantCulture)}",
+                ? $"counter {incident.Life.Tag.ToString(CultureInfo.InvariantCulture)}, ID unknown"
+                : $"ID {incident.Life.Boot}, counter {incident.Life.Tag.ToString(CultureInfo.InvariantCulture)}",
             Silence(status, incident),
             Window(incident),
             Story(status, incident, moments),
@@ -72,6 +72,17 @@ public static class IncidentPicture
             [.. incident.Reports.Select(report => Raw(status, report))]
         );
 
+    private static string Ending(CloseReason reason) =>
+        reason switch
+        {
+            CloseReason.Rebooted => "rejoined after a reboot",
+            CloseReason.Cancelled => "cancelled by the node",
+            CloseReason.Contradicted => "still running long after the window ended",
+            CloseReason.Noted => "informational event, closed automatically",
+            CloseReason.HeardAgain => "responded again without a reboot",
+            _ => Names.Of(reason),
+        };
+
     private static Level LevelOf(Incident incident) =>
         !incident.IsOpen ? Level.Good
         : incident.Kind.IsFatal() ? Level.Bad
@@ -85,15 +96,15 @@ public static class IncidentPicture
         var name = status.Of(incident.Victim);
         var what =
             incident.Reports.Count == 0
-                ? $"{name} fell silent and nobody said why"
+                ? $"{name} stopped responding without a report"
                 : incident.Kind switch
                 {
-                    EventKind.Panic => $"the kernel of {name} panicked",
-                    EventKind.KernelReboot => $"the kernel of {name} goes down in good order",
+                    EventKind.Panic => $"{name} panicked",
+                    EventKind.KernelReboot => $"{name} announced a reboot",
                     EventKind.PowerOff => $"{name} was asked to power off",
-                    EventKind.OutOfMemory => $"{name} ran short of memory",
-                    EventKind.MemoryFault => $"{name} met a memory fault",
-                    EventKind.LinkChange => $"a port of {name} changed",
+                    EventKind.OutOfMemory => $"{name} ran out of memory",
+                    EventKind.MemoryFault => $"{name} had a memory fault",
+                    EventKind.LinkChange => $"{name} had a link change",
                     _ => $"{name}: {Names.Of(incident.Kind)}",
                 };
         if (incident.Reports.Count > 0 && incident.Kind.IsFatal())
@@ -105,25 +116,25 @@ public static class IncidentPicture
             );
         }
 
-        return char.ToUpperInvariant(what[0]) + what[1..];
+        return what;
     }
 
     private static string Silence(NodeStatus status, Incident incident)
     {
         if (incident.Silence is not { } silence)
         {
-            return incident.FellSilent ? "fell silent; by whom it was heard last is not stored" : "";
+            return incident.FellSilent ? "stopped responding; the last contact was not recorded" : "";
         }
 
         var last = silence.Last is { AgoMs: { } ago } sight
             ? string.Create(
                 CultureInfo.InvariantCulture,
-                $"last heard by {status.Of(sight.By)} over DIE {sight.Die.Value}, {ago} ms before it was declared silent"
+                $"last seen by {status.Of(sight.By)} over DIE {sight.Die.Value}, {ago} ms before it was declared unresponsive"
             )
-            : "nobody had heard it since their own start";
+            : "no peer had received a heartbeat from it";
         return silence.Asked.Count == 0
             ? last
-            : $"{last}; asked for in vain through {string.Join(", ", silence.Asked.Select(node => status.Of(node)))}";
+            : $"{last}; no reply to probes through {string.Join(", ", silence.Asked.Select(node => status.Of(node)))}";
     }
 
     private static WindowView? Window(Incident incident)
@@ -154,24 +165,26 @@ public static class IncidentPicture
         foreach (var report in incident.Reports)
         {
             var left = report.LeftMs is { } ms ? $", {Seconds(ms)} of its window left" : "";
-            var age = report.AgeMs > 0 ? $", said {Seconds(report.AgeMs)} before the master had it" : "";
+            var age = report.AgeMs > 0 ? $", reached the master after {Seconds(report.AgeMs)}" : "";
             steps.Add(
                 At(
                     report.Index,
                     "word",
-                    $"{status.Of(report.Words.Id.Witness)} says {Names.Of(report.Words.Kind)} of {status.Of(incident.Victim)} ({Names.Of(report.Words.Id.Door)}{age}{left})"
+                    $"{status.Of(report.Words.Id.Witness)} reported {Names.Of(report.Words.Kind)} of {status.Of(incident.Victim)} ({(report.Words.Id.Door == ReportDoor.Said ? "API" : Names.Of(report.Words.Id.Door))}{age}{left})"
                 )
             );
         }
 
         if (incident.Reports.Count == 0)
         {
-            steps.Add(At(incident.Id.Index, "silence", $"The master declares {status.Of(incident.Victim)} silent"));
+            steps.Add(
+                At(incident.Id.Index, "silence", $"The master declared {status.Of(incident.Victim)} unresponsive")
+            );
         }
 
         if (incident.Silence is { } silence)
         {
-            steps.Add(At(silence.Index, "silence", "Silent on every rail: " + Silence(status, incident)));
+            steps.Add(At(silence.Index, "silence", "No heartbeat on any rail: " + Silence(status, incident)));
         }
 
         steps.AddRange(
@@ -179,7 +192,7 @@ public static class IncidentPicture
                 At(
                     release.Index,
                     release.Outcome == ReleaseOutcome.Acked ? "ack" : "no ack",
-                    $"Answer \"{Names.Of(release.Verdict)}\" at {status.Of(release.Report.Witness)}: {Names.Of(release.Outcome)}"
+                    $"{status.Of(release.Report.Witness)} {(release.Outcome == ReleaseOutcome.Acked ? "sent the ack" : "sent no ack")} (verdict: {Names.Of(release.Verdict)})"
                         + (release.LeftMs is { } ms ? $", {Seconds(ms)} of the window left" : "")
                 )
             )
@@ -187,7 +200,7 @@ public static class IncidentPicture
         if (incident.ClosedAt is { } closedAt && incident.Closed is { } reason)
         {
             var by = incident.ClosedBy.Length > 0 ? $" ({incident.ClosedBy})" : "";
-            steps.Add(At(closedAt, reason == CloseReason.Rebooted ? "rejoin" : "end", $"{Names.Of(reason)}{by}"));
+            steps.Add(At(closedAt, reason == CloseReason.Rebooted ? "rejoin" : "end", $"{Ending(reason)}{by}"));
         }
 
         steps.Sort((left, right) => Nullable.Compare(left.Index, right.Index));
@@ -197,7 +210,7 @@ public static class IncidentPicture
             var before = steps.FindIndex(step => step.What is "ack" or "no ack");
             steps.Insert(
                 before < 0 ? steps.Count : before,
-                new StoryStep(null, null, "handlers", $"The handlers have answered: {Names.Of(incident.Verdict)}")
+                new StoryStep(null, null, "handlers", $"Handlers finished: {Names.Of(incident.Verdict)}")
             );
         }
 
@@ -253,7 +266,7 @@ public static class IncidentPicture
         incident.Kind.IsFatal()
             ?
             [
-                new("last words", incident.Reports.Count > 0, Count(incident.Reports.Count, "word")),
+                new("last words", incident.Reports.Count > 0, Count(incident.Reports.Count, "report")),
                 new(
                     "ack",
                     incident.IsAcked,
@@ -263,7 +276,7 @@ public static class IncidentPicture
                         "witnesses"
                     )
                 ),
-                new("silence on our links", incident.FellSilent, incident.FellSilent ? "declared" : ""),
+                new("silence on our links", incident.FellSilent, incident.FellSilent ? "detected" : ""),
                 // Nothing fills these yet: they are shown empty, so that nobody takes their absence for "all is well".
                 new("console tail", false, ""),
                 new("crash dump", false, ""),
@@ -271,10 +284,10 @@ public static class IncidentPicture
                 new(
                     "rejoin",
                     incident.Closed == CloseReason.Rebooted,
-                    incident.Closed == CloseReason.Rebooted ? "a new life" : ""
+                    incident.Closed == CloseReason.Rebooted ? "new boot ID" : ""
                 ),
             ]
-            : [new("last words", incident.Reports.Count > 0, Count(incident.Reports.Count, "word"))];
+            : [new("last words", incident.Reports.Count > 0, Count(incident.Reports.Count, "report"))];
 
     private static string Count(int count, string one, string? many = null) =>
         count == 0

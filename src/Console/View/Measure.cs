@@ -19,7 +19,7 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
         new(
             "clusterras.build_info",
             "",
-            "Always 1; the version of rasd is its label.",
+            "Always 1, labelled with the rasd version.",
             (_, version) => [new(1, ("version", version))]
         ),
         new(
@@ -28,35 +28,47 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
             "Always 1; the label is the name of this node's cluster.",
             (status, _) => [new(1, ("cluster_name", status.Map.Topology.Cluster))]
         ),
-        One("clusterras.term", "Term of this node.", status => status.Term.Value),
-        One("clusterras.is_master", "This node is master.", status => status.Master == status.Node ? 1 : 0),
-        One("clusterras.master_known", "This node knows a master.", status => status.Master is null ? 0 : 1),
+        One("clusterras.term", "Current Raft term.", status => status.Term.Value),
+        One("clusterras.is_master", "1 if this node is the master.", status => status.Master == status.Node ? 1 : 0),
+        One("clusterras.master_known", "1 if this node has a master.", status => status.Master is null ? 0 : 1),
         new(
             "clusterras.master_heard_age",
             "s",
-            "Since the last beat of the master.",
+            "Time since the master's last heartbeat; absent without a master.",
             (status, _) => status.MasterHeardAgo is { } ago ? [new(ago.TotalSeconds)] : []
         ),
         One(
             "clusterras.commit_index",
-            "Newest committed entry that this node has.",
+            "Index of the last committed ledger entry on this node.",
             status => status.CommitIndex.Value
         ),
-        One("clusterras.voters", "Seats of the control group.", status => Quorum(status).Voters),
-        One("clusterras.voters_live", "Voters heard here, without an open report.", status => Quorum(status).Live),
+        One("clusterras.voters", "Number of voters.", status => Quorum(status).Voters),
+        One(
+            "clusterras.voters_live",
+            "Voters that are reachable and not reported down.",
+            status => Quorum(status).Live
+        ),
         One(
             "clusterras.quorum_spare",
-            "Live voters beyond a majority; negative: missing.",
+            "Voters that can fail without losing quorum; negative if quorum is lost.",
             status => Quorum(status).CanLose
         ),
-        One("clusterras.outbox_words", "Words of this node that no master has answered.", status => status.Outbox),
-        One("clusterras.storage_stalled", "The disk takes no writes.", status => status.StorageStalled is null ? 0 : 1),
+        One(
+            "clusterras.outbox_words",
+            "Reports on this node that are waiting for the master.",
+            status => status.Outbox
+        ),
+        One(
+            "clusterras.storage_stalled",
+            "1 if this node cannot write its ledger.",
+            status => status.StorageStalled is null ? 0 : 1
+        ),
         One("clusterras.incidents_held", "Incidents in the ledger.", status => status.Book.Incidents.Count),
         new("clusterras.incidents_open", "", "Open incidents by kind.", (status, _) => OpenByKind(status)),
         new(
             "clusterras.node_state",
             "",
-            "1 for the state in which a node is, seen from here.",
+            "1 for each node's current state, as this node sees it.",
             (status, version) =>
                 ClusterPicture
                     .Overview(status, version)
@@ -65,19 +77,19 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
         new(
             "clusterras.link_up",
             "",
-            "The link carries frames that are acknowledged in time.",
+            "1 if the peer acknowledges messages on this link in time.",
             (status, _) => status.Links.Select(link => Road(status, link, link.State == LinkState.Up ? 1 : 0))
         ),
         new(
             "clusterras.link_loss",
             "1",
-            "Heartbeats of the peer that did not come lately.",
+            "Fraction of the peer's recent heartbeats that were lost.",
             (status, _) => status.Links.Select(link => Road(status, link, link.LossPermille / 1000.0))
         ),
         new(
             "clusterras.link_round_trip",
             "s",
-            "Smoothed round trip.",
+            "Smoothed round-trip time.",
             (status, _) =>
                 status
                     .Links.Where(link => link.RoundTrip is not null)

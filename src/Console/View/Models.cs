@@ -19,7 +19,11 @@ public enum Level
 }
 
 /// <summary>A sentence for people, and how bad it is.</summary>
-public sealed record Headline(Level Level, string Text);
+public sealed record Headline(Level Level, string Text)
+{
+    /// <summary>What to do about it; empty: no advice.</summary>
+    public string Fix { get; init; } = "";
+}
 
 /// <summary>How the control group stands, as the serving node sees it.</summary>
 /// <param name="Live">Voters that are heard, and on whom there is no open report.</param>
@@ -43,6 +47,9 @@ public sealed record MemberView(
     IReadOnlyList<string> Rails
 )
 {
+    /// <summary>The state for display, such as panicked. Programs should use <see cref="State"/>.</summary>
+    public string Label { get; init; } = "";
+
     /// <summary>Whether its kernel would report a panic.</summary>
     public PanicReportingView? PanicReporting { get; init; }
 }

@@ -105,11 +105,11 @@ internal static class Names
     public static string Of(GroupCause cause) =>
         cause switch
         {
-            GroupCause.Seated => "a caught-up node was given a seat",
-            GroupCause.Died => "its death was told, and it is silent",
-            GroupCause.DiskLost => "the disk of its seat is gone or went back",
-            GroupCause.Stopped => "an operator stops it",
-            GroupCause.Undone => "the change before could not be committed",
+            GroupCause.Seated => "it had caught up",
+            GroupCause.Died => "it was reported down and stopped responding",
+            GroupCause.DiskLost => "its data directory was wiped or restored",
+            GroupCause.Stopped => "it was drained",
+            GroupCause.Undone => "the previous change could not be committed",
             _ => "unknown",
         };
 
@@ -138,7 +138,7 @@ internal static class Names
                 $"port {link.PortId} to CNA {link.Cna.Value} is {(link.Up ? "up" : "down")}"
             ),
             EventDetail.Text text => FreeText.Clip(text.Value),
-            EventDetail.Unknown => "told by a newer version",
+            EventDetail.Unknown => "details need a newer rasd",
             _ => "",
         };
 }

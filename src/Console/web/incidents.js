@@ -1,5 +1,6 @@
 import { h } from "./preact.js";
 import { badge, dateTime, duration, empty, mark, table, time } from "./words.js";
+import { label } from "./labels.js";
 import { allIncidents, byMaster, changed, fetchIncident, fetchOlder, hostOf, state } from "./store.js";
 
 const rowsAtOnce = 200;
@@ -12,7 +13,7 @@ function askOlder() {
   changed();
   fetchOlder()
     .then((some) => {
-      older.trouble = some ? "" : `${hostOf(state.source)} has none any more, or the page holds as many as it can`;
+      older.trouble = some ? "" : `${hostOf(state.source)} has no older incidents, or the page's limit of 20,000 is reached`;
     })
     .catch((error) => {
       older.trouble = error.message;
@@ -43,14 +44,14 @@ function fits(one) {
   if (filter.kind && one.kind !== filter.kind) return false;
   if (filter.open && (filter.open === "open") !== one.open) return false;
   const text = filter.text.trim().toLowerCase();
-  return !text || `${one.id} ${one.victim} ${one.kind} ${one.sentence} ${one.ending} ${one.message ?? ""}`.toLowerCase().includes(text);
+  return !text || `${one.id} ${one.victim} ${label(one.kind)} ${one.sentence} ${label(one.ending)} ${one.message ?? ""}`.toLowerCase().includes(text);
 }
 
-const choice = (label, name, options) =>
+const choice = (title, name, options) =>
   h(
     "label",
     null,
-    label,
+    title,
     h(
       "select",
       { value: filter[name], onchange: set(name) },
@@ -69,8 +70,8 @@ export function Incidents() {
     h(
       "form",
       { class: "filter", role: "search", onsubmit: (event) => event.preventDefault() },
-      h("label", null, "Search", h("input", { type: "search", value: filter.text, oninput: set("text"), placeholder: "node, kind, number, message" })),
-      choice("Kind", "kind", [["", "all"], ...kinds.map((kind) => [kind, kind])]),
+      h("label", null, "Search", h("input", { type: "search", value: filter.text, oninput: set("text"), placeholder: "node, kind, ID, message" })),
+      choice("Kind", "kind", [["", "all"], ...kinds.map((kind) => [kind, label(kind)])]),
       choice("State", "open", [["", "all"], ["open", "open"], ["closed", "closed"]]),
     ),
     h(
@@ -84,7 +85,7 @@ export function Incidents() {
     shown.length
       ? table(
           "Incidents, newest first",
-          ["No.", "Since", "Node", "Kind", "State", "Verdict", "Acked", "Message"],
+          ["ID", "Opened", "Node", "Kind", "State", "Verdict", "Acked", "Message"],
           shown.map((one) =>
             h(
               "tr",
@@ -92,15 +93,15 @@ export function Incidents() {
               h("td", { class: "number" }, h("a", { href: `#/incidents/${one.id}` }, one.id)),
               h("td", { class: "time" }, dateTime(byMaster(one.openedUnixMs))),
               h("td", null, one.victim),
-              h("td", null, one.kind, one.drill ? " (drill)" : ""),
-              h("td", null, one.open ? badge(one.level, "open") : badge("Good", one.ending)),
+              h("td", null, label(one.kind), one.drill ? " (drill)" : ""),
+              h("td", null, one.open ? badge(one.level, "open") : badge("Good", label(one.ending))),
               h("td", null, one.verdict),
               h("td", { class: "number" }, `${one.acked}/${one.reports}`),
               h("td", null, h("code", { class: "excerpt", title: one.message }, one.message)),
             ),
           ),
         )
-      : empty(all.length ? "Nothing fits." : "Nothing has happened yet."),
+      : empty(all.length ? "No matching incidents." : "No incidents."),
     h(
       "p",
       { class: "actions more" },
@@ -134,11 +135,12 @@ function whole(id) {
     fetchIncident(id)
       .then((found) => {
         if (held.id !== id) return;
-        Object.assign(held, { whole: found, revision, trouble: found ? "" : "The ledger holds no incident of this number." });
+        Object.assign(held, { whole: found, revision, trouble: found ? "" : "No incident has this ID. It may have expired." });
       })
       .catch((error) => {
         // Kept as it was: what is shown stays, and the next change asks again.
-        held.trouble = `Not fresh: ${error.message}`;
+        held.trouble = `Cannot load the incident: ${error.message}`;
+        return new Promise((retry) => setTimeout(retry, 1000));
       })
       .finally(() => {
         held.asking = false;
@@ -154,7 +156,7 @@ function windowBar(window) {
   const acked = window.ackLeftMs === null ? null : 100 - part(window.ackLeftMs);
   const text =
     `Window of ${duration(window.wholeMs)}: recorded after ${duration(window.wholeMs - window.leftMs)}` +
-    (acked === null ? ", no ack was taken" : `, first ack taken with ${duration(window.ackLeftMs)} left`);
+    (acked === null ? ", not acked" : `, first ack with ${duration(window.ackLeftMs)} left`);
   return h(
     "figure",
     { class: "window" },
@@ -187,19 +189,19 @@ const relayed = (word) =>
 
 export function Incident({ id }) {
   const { whole: one, trouble } = whole(id);
-  if (!one) return [h("h1", null, `Incident ${id}`), empty(trouble || "Asking…")];
+  if (!one) return [h("h1", null, `Incident ${id}`), empty(trouble || "Loading…")];
   const s = one.summary;
   return [
     h("p", { class: "back" }, h("a", { href: "#/incidents" }, "All incidents")),
-    h("h1", null, `Incident ${s.id}: ${s.victim}, ${s.kind}`),
+    h("h1", null, `Incident ${s.id}: ${s.victim}, ${label(s.kind)}`),
     h(
       "p",
       { class: `headline ${s.level.toLowerCase()}` },
       mark(s.level),
       " ",
       s.sentence,
-      s.drill ? " (a drill)" : "",
-      s.open ? ". Open." : `. ${s.ending[0].toUpperCase()}${s.ending.slice(1)}.`,
+      s.drill ? " (drill)" : "",
+      s.open ? ". Open." : `. Closed: ${label(s.ending)}.`,
     ),
     s.message && h("pre", { class: "message" }, s.message),
     trouble && h("p", { class: "stale", role: "status" }, trouble),
@@ -212,13 +214,13 @@ export function Incident({ id }) {
     h(
       "dl",
       { class: "facts" },
-      h("div", { class: "fact" }, h("dt", null, "Since"), h("dd", null, time(byMaster(s.openedUnixMs))), h("dd", { class: "note" }, dateTime(byMaster(s.openedUnixMs)).slice(0, 10))),
+      h("div", { class: "fact" }, h("dt", null, "Opened"), h("dd", null, time(byMaster(s.openedUnixMs))), h("dd", { class: "note" }, dateTime(byMaster(s.openedUnixMs)).slice(0, 10))),
       h("div", { class: "fact" }, h("dt", null, "Verdict"), h("dd", null, s.verdict), h("dd", { class: "note" }, `term ${s.term}`)),
-      h("div", { class: "fact" }, h("dt", null, "Acked"), h("dd", null, `${s.acked} of ${s.reports}`), h("dd", { class: "note" }, "witnesses let go")),
-      h("div", { class: "fact" }, h("dt", null, "Life"), h("dd", { class: "small" }, one.life), h("dd", { class: "note" }, "the boot that ends")),
+      h("div", { class: "fact" }, h("dt", null, "Acked"), h("dd", null, `${s.acked} of ${s.reports}`), h("dd", { class: "note" }, "reports")),
+      h("div", { class: "fact" }, h("dt", null, "Boot"), h("dd", { class: "small" }, one.life), h("dd", { class: "note" }, `of ${s.victim}`)),
     ),
     one.window && windowBar(one.window),
-    h("h2", null, "What happened"),
+    h("h2", null, "Timeline"),
     h(
       "ol",
       { class: "story" },
@@ -226,8 +228,8 @@ export function Incident({ id }) {
         h(
           "li",
           { key: `${step.index}/${step.what}` },
-          h("span", { class: "when" }, time(byMaster(step.unixMs)) || "time not known"),
-          h("span", { class: "what" }, step.what),
+          h("span", { class: "when" }, time(byMaster(step.unixMs)) || "–"),
+          h("span", { class: "what" }, label(step.what)),
           h("span", null, step.text),
           step.index !== null && h("span", { class: "index" }, `entry ${step.index}`),
         ),
@@ -241,28 +243,28 @@ export function Incident({ id }) {
         h(
           "li",
           { key: slot.name, class: slot.filled ? "filled" : "missing" },
-          h("strong", null, slot.name),
-          h("span", null, slot.filled ? slot.text : "nothing yet"),
+          h("strong", null, label(slot.name)),
+          h("span", null, slot.filled ? slot.text : "none"),
         ),
       ),
     ),
-    h("h2", null, "Answers at the witnesses"),
+    h("h2", null, "Acks"),
     one.answers.length
       ? table(
-          "Answers",
-          ["Witness", "Verdict", "What became of it", "Window left"],
+          "Acks by reporting node",
+          ["Witness", "Verdict", "Outcome", "Window left"],
           one.answers.map((answer) =>
             h(
               "tr",
               { key: answer.index },
               h("td", null, answer.witness),
               h("td", null, answer.verdict),
-              h("td", null, badge(answer.level, answer.outcome)),
+              h("td", null, badge(answer.level, label(answer.outcome))),
               h("td", { class: "number" }, answer.leftMs === null ? "–" : duration(answer.leftMs)),
             ),
           ),
         )
-      : empty("None is committed yet."),
+      : empty("No acks recorded."),
     h("h2", null, "Handlers"),
     one.handlers.length
       ? table(
@@ -273,37 +275,37 @@ export function Incident({ id }) {
               "tr",
               { key: handler.name },
               h("td", null, handler.name),
-              h("td", null, badge(handler.level, handler.outcome)),
+              h("td", null, badge(handler.level, label(handler.outcome))),
               h("td", { class: "number" }, handler.result),
               h("td", null, handler.message),
             ),
           ),
         )
-      : empty("None was declared when it opened."),
-    h("h2", null, "Who was told"),
+      : empty("No handler was registered for this kind of incident."),
+    h("h2", null, "Notifications"),
     one.told.length
       ? table(
-          "Who was told",
-          ["Channel", "Of what", "Outcome", "Attempt", "By", "Detail"],
+          "Notifications",
+          ["Channel", "Event", "Outcome", "Attempt", "By", "Detail"],
           one.told.map((notice) =>
             h(
               "tr",
               { key: `${notice.channel}/${notice.moment}` },
               h("td", null, notice.channel),
-              h("td", null, notice.moment),
-              h("td", null, badge(notice.level, notice.outcome)),
+              h("td", null, label(notice.moment)),
+              h("td", null, badge(notice.level, label(notice.outcome))),
               h("td", { class: "number" }, notice.attempt),
               h("td", null, notice.by),
               h("td", null, notice.detail),
             ),
           ),
         )
-      : empty("Nobody: no channel is declared for it, or it is still to come."),
-    h("h2", null, "Frames"),
+      : empty("None sent: no channel matches, or they are still pending."),
+    h("h2", null, "Report delivery"),
     one.words.length > 0 &&
       table(
-        `Frames that brought the words to ${hostOf(state.source)}`,
-        ["Witness", "Word", "Over DIE 0", "Over DIE 1", "By way of others"],
+        `Report copies received by ${state.overview.node}`,
+        ["Witness", "Kind", "Over DIE 0", "Over DIE 1", "Relayed by"],
         one.words.map((word) =>
           h(
             "tr",
@@ -320,19 +322,19 @@ export function Incident({ id }) {
       ? h(
           "p",
           { class: "note" },
-          `Those that came to ${hostOf(state.source)} since rasd was started there, copies and repeats too. A word that was said there needs none.`,
+          `Copies that ${state.overview.node} received since its rasd started, including resends. Its own reports do not cross the network.`,
         )
-      : empty("No word, no frame."),
-    h("h2", null, "Words as they were stored"),
+      : empty("No reports."),
+    h("h2", null, "Raw reports"),
     one.words.length
       ? one.words.map((word) =>
           h(
             "details",
             { key: word.index, class: "raw" },
-            h("summary", null, `${word.witness}: ${word.kind} (${word.door}), entry ${word.index}`),
+            h("summary", null, `${word.witness}: ${word.kind} (${label(word.door)}), entry ${word.index}`),
             h("pre", null, JSON.stringify(word, null, 2)),
           ),
         )
-      : empty("Nobody said anything: the master declared it silent."),
+      : empty("No reports: the master detected the loss of heartbeats."),
   ];
 }

@@ -5,12 +5,12 @@ import { state } from "./store.js";
 // Shape and letter tell what colour tells.
 const kinds = {
   Self: ["self", "", "itself"],
-  Heard: ["good", "●", "heard"],
-  Late: ["weak", "▲", "late: not heard for more than half of the silence time"],
-  Silent: ["bad", "✖", "not heard for the whole silence time"],
-  Refused: ["bad", "R", "refused by a live host: its agent is down"],
-  Never: ["unknown", "–", "never heard since the observer's start"],
-  Unknown: ["unknown", "?", "unknown: the observer itself is not heard"],
+  Heard: ["good", "●", "up"],
+  Late: ["weak", "▲", "heartbeats late"],
+  Silent: ["bad", "✖", "heartbeats timed out"],
+  Refused: ["bad", "R", "connection refused: rasd is not running"],
+  Never: ["unknown", "–", "no contact yet"],
+  Unknown: ["unknown", "?", "unknown: the row's node is unreachable"],
 };
 
 let picked = "";
@@ -21,7 +21,7 @@ function cell(links, die, by, to, sight) {
   const more = own
     ? ` over ${own.transport}, ${own.roundTripMs ?? "?"} ms round trip, ${own.lossPercent} % loss`
     : "";
-  const text = by === to ? `${by}` : `${by} hears ${to} on DIE ${die}: ${words}${more}`;
+  const text = by === to ? `${by}` : `${by} sees ${to} on DIE ${die}: ${words}${more}`;
   return h(
     "td",
     { key: to, class: `cell ${kind}` },
@@ -66,7 +66,7 @@ export function Links() {
   const links = state.links;
   return [
     h("h1", null, "Links"),
-    h("p", { class: "lead" }, "Who hears whom: a row is what that node itself says of each column."),
+    h("p", { class: "lead" }, "Each row shows the heartbeats that one node receives from the others. Each DIE is a separate network (rail)."),
     h(
       "ul",
       { class: "legend" },
@@ -76,7 +76,7 @@ export function Links() {
           h("li", { key: name }, h("span", { class: `cell ${kind}` }, sign), " ", words),
         ),
     ),
-    h("p", { id: "picked", class: "picked", "aria-live": "polite" }, picked || "Point at a cell, or walk with the arrow keys."),
+    h("p", { id: "picked", class: "picked", "aria-live": "polite" }, picked || "Select a cell for details. The arrow keys move between cells."),
     h(
       "div",
       { class: "matrices" },
@@ -114,10 +114,10 @@ export function Links() {
       ),
     ),
     h("h2", null, `Measured by ${links.node}`),
-    h("p", { class: "lead" }, "Round trip and loss are known at a link's own end only; open the console of another node for its links."),
+    h("p", { class: "lead" }, "For another node's measurements, open its console."),
     table(
       `Links of ${links.node}`,
-      ["Peer", "DIE", "Wire", "State", "Round trip", "Jitter", "Loss"],
+      ["Peer", "DIE", "Transport", "State", "Round trip", "Jitter", "Loss"],
       links.own.map((link) =>
         h(
           "tr",

@@ -1,9 +1,10 @@
 import { h, render } from "./preact.js";
-import { byMaster, changed, connect, hostOf, onChange, state } from "./store.js";
+import { byMaster, changed, connect, onChange, state, watchSession } from "./store.js";
 import { Overview } from "./overview.js";
 import { Links } from "./links.js";
 import { Incident, Incidents } from "./incidents.js";
 import { Audit, Elections, Topology } from "./records.js";
+import { sessionControls } from "./session.js";
 import { time, duration } from "./words.js";
 
 const pages = [
@@ -26,23 +27,23 @@ function place() {
 }
 
 function age() {
-  if (!state.age) return { stale: true, text: state.trouble || "Asking for the state…" };
+  if (!state.age) return { stale: true, text: state.trouble || "Connecting…" };
   const ago = performance.now() - state.heardAt;
   const stale = ago > staleAfter;
   const master =
     state.age.masterHeardMs === null
-      ? "no master known"
-      : `master ${state.age.master} heard ${duration(state.age.masterHeardMs)} before`;
+      ? "no master"
+      : `master ${state.age.master} seen ${duration(state.age.masterHeardMs)} earlier`;
   const skew = Math.abs(state.skewMs) > 5000 ? `; this browser's clock is ${duration(Math.abs(state.skewMs))} off` : "";
   const ahead = state.age.aheadOfMasterMs ?? 0;
   const clock = ahead
-    ? `; times are by the clock of ${state.age.master}, that of ${state.age.node} is ${duration(Math.abs(ahead))} ${ahead > 0 ? "ahead" : "behind"}`
+    ? `; times use the master's clock, ${state.age.node} is ${duration(Math.abs(ahead))} ${ahead > 0 ? "ahead" : "behind"}`
     : "";
   return {
     stale,
     text:
       `as of ${time(byMaster(state.age.unixMs))}, ${Math.floor(ago / 1000)} s ago, from ${state.age.node}; ${master}${clock}${skew}` +
-      (stale && state.trouble ? `; ${state.trouble}, trying ${hostOf(state.source)} and the others` : ""),
+      (stale && state.trouble ? `; ${state.trouble}, reconnecting` : ""),
   };
 }
 
@@ -66,7 +67,7 @@ function Page() {
   document.title = `${open ? `(${open}) ` : ""}${found[1]} · ${name}`;
   const isThere = state[found[3]];
   return [
-    h("a", { class: "skip", href: "#main" , onclick: (event) => { event.preventDefault(); document.getElementById("main").focus(); } }, "To the page"),
+    h("a", { class: "skip", href: "#main" , onclick: (event) => { event.preventDefault(); document.getElementById("main").focus(); } }, "Skip to content"),
     h(
       "header",
       null,
@@ -83,18 +84,19 @@ function Page() {
           ),
         ),
       ),
-      h("button", { type: "button", class: "theme", onclick: toggleTheme, "aria-label": "Dark or light" }, "◐"),
+      state.session && sessionControls(state.session),
+      h("button", { type: "button", class: "theme", onclick: toggleTheme, "aria-label": "Toggle dark mode" }, "◐"),
     ),
     h(
       "section",
-      { "aria-label": "How old this is" },
+      { "aria-label": "Connection status" },
       h("p", { class: stale ? "age stale" : "age", id: "age", role: stale ? "alert" : null }, text),
     ),
     h(
       "main",
       { id: "main", tabindex: -1 },
       !isThere
-        ? h("p", { class: "wait" }, "Waiting for the first picture…")
+        ? h("p", { class: "wait" }, "Loading…")
         : found[0] === "incidents" && id > 0
           ? Incident({ id })
           : found[2](),
@@ -115,4 +117,5 @@ addEventListener("hashchange", () => {
 // The age grows also when nothing comes.
 setInterval(draw, 500);
 draw();
+watchSession();
 connect();

@@ -1,5 +1,6 @@
 import { h } from "./preact.js";
 import { badge, empty, mark, table, duration } from "./words.js";
+import { label } from "./labels.js";
 import { panicReporting } from "./reporting.js";
 import { state } from "./store.js";
 
@@ -9,13 +10,13 @@ function member(one) {
   const roles = [one.master && "master", one.voter && "voter"].filter(Boolean);
   const inside = [
     h("span", { class: "name" }, one.name),
-    h("span", { class: "state" }, mark(one.level), " ", one.state),
+    h("span", { class: "state" }, mark(one.level), " ", one.label ?? label(one.state)),
     h("span", { class: "roles" }, roles.join(" · ") || "\u00a0"),
     h(
       "span",
       { class: "rails" },
       one.rails.map((rail, die) =>
-        h("span", { class: "rail", title: `DIE ${die}: ${rail}` }, mark(railMarks[rail] ?? "Unknown"), ` DIE ${die}`),
+        h("span", { class: "rail", title: `DIE ${die}: ${label(rail)}` }, mark(railMarks[rail] ?? "Unknown"), ` DIE ${die}`),
       ),
     ),
   ];
@@ -38,19 +39,26 @@ export function Overview() {
   const quorum = o.quorum.canLose < 0 ? "Bad" : o.quorum.canLose === 0 ? "Weak" : "Good";
   return [
     h("h1", null, "Overview"),
-    h("p", { class: `headline ${o.headline.level.toLowerCase()}` }, mark(o.headline.level), " ", o.headline.text),
+    h(
+      "p",
+      { class: `headline ${o.headline.level.toLowerCase()}` },
+      mark(o.headline.level),
+      " ",
+      o.headline.text,
+      o.headline.fix && h("span", { class: "fix" }, h("strong", null, "What to do: "), o.headline.fix),
+    ),
     o.otherVersions && h("p", { class: "versions" }, badge("Weak", o.otherVersions)),
     o.clockDifferences && h("p", { class: "versions" }, badge("Weak", o.clockDifferences)),
     h(
       "dl",
       { class: "facts" },
-      fact("Master", o.master ?? "nobody", `term ${o.term}`),
-      fact("Control group", badge(quorum, o.quorum.words), `${o.quorum.live} of ${o.quorum.voters} voters live`),
+      fact("Master", o.master ?? "none", `term ${o.term}`),
+      fact("Quorum", badge(quorum, o.quorum.words), `${o.quorum.live} of ${o.quorum.voters} voters available`),
       fact("Open incidents", o.openIncidents, `${o.incidentsHeld} in the ledger`),
       fact(
         "Ledger",
-        o.storageTrouble ? badge("Bad", "disk takes no writes") : `entry ${o.commitIndex}`,
-        o.outbox ? `${o.outbox} words wait for a master` : "no word waits",
+        o.storageTrouble ? badge("Bad", "cannot write") : `entry ${o.commitIndex}`,
+        o.outbox ? `pending reports: ${o.outbox}` : "no pending reports",
       ),
     ),
     h("h2", null, "Nodes"),
@@ -86,12 +94,12 @@ export function Overview() {
               "tr",
               { key: one.name },
               h("td", null, one.name),
-              h("td", null, one.kinds.join(", ")),
+              h("td", null, one.kinds.map(label).join(", ")),
               h("td", null, duration(one.deadlineMs)),
               h("td", null, one.required ? "yes" : "no"),
             ),
           ),
         )
-      : empty("None is declared: an incident is acked as soon as it is recorded."),
+      : empty("No handlers are registered. Incidents are acked as soon as they are recorded."),
   ];
 }

@@ -1,29 +1,30 @@
 import { h } from "./preact.js";
 import { badge, dateTime, empty, table } from "./words.js";
+import { label } from "./labels.js";
 import { byMaster, state } from "./store.js";
 
 export function Elections() {
   const e = state.elections;
   return [
     h("h1", null, "Elections"),
-    h("p", { class: "lead" }, `Control group: ${e.group} (${e.groupWhy}).`),
+    h("p", { class: "lead" }, `Voters: ${e.group ? `${e.group} (${e.groupWhy})` : "none yet"}.`),
     e.terms.length
       ? table(
           "Terms, newest first",
-          ["Term", "Began", "Master", "What is known of why"],
+          ["Term", "Started", "Master", "Likely cause"],
           e.terms.map((term) =>
             h(
               "tr",
               { key: term.term },
               h("td", { class: "number" }, term.term),
               h("td", { class: "time" }, dateTime(byMaster(term.unixMs))),
-              h("td", null, term.master ?? badge("Weak", "nobody")),
+              h("td", null, term.master ?? badge("Weak", "none")),
               h("td", null, term.why),
             ),
           ),
         )
       : empty("This node has seen no election yet."),
-    h("p", { class: "lead" }, `As ${state.overview.node} saw them since its start at ${dateTime(byMaster(e.sinceUnixMs))}.`),
+    h("p", { class: "lead" }, `Elections seen by ${state.overview.node} since its rasd started at ${dateTime(byMaster(e.sinceUnixMs))}.`),
   ];
 }
 
@@ -36,18 +37,18 @@ export function Topology() {
       "p",
       { class: `headline ${different.length ? "weak" : "good"}` },
       different.length
-        ? `${different.length} of ${t.nodes.length} nodes do not run with this map, or were not heard.`
-        : `No node is known to run with another map than version ${t.version}.`,
+        ? `${different.length} of ${t.nodes.length} nodes use another topology version or have not been reached.`
+        : `All nodes use topology version ${t.version}.`,
     ),
     h(
       "p",
       { class: "lead digest" },
       `Cluster ${t.cluster}, version ${t.version}, digest `,
       h("code", null, t.digest),
-      `. File of ${state.overview.node}: ${t.file}.`,
+      `. Topology file on ${state.overview.node}: ${label(t.file)}.`,
     ),
     table(
-      "Nodes of the map",
+      "Nodes in the topology",
       ["Node", "Rack", "CNA", "DIE", "eid", "Address", "Switch", "Difference"],
       t.nodes.flatMap((node) =>
         node.dies.map((die, at) =>
@@ -55,7 +56,7 @@ export function Topology() {
             "tr",
             { key: `${node.id}/${die.die}`, class: at ? "" : "first" },
             at === 0 && [
-              h("th", { scope: "row", rowspan: node.dies.length }, node.name, node.control ? h("span", { class: "note" }, " control") : ""),
+              h("th", { scope: "row", rowspan: node.dies.length }, node.name, node.control ? h("span", { class: "note" }, " initial voter") : ""),
               h("td", { rowspan: node.dies.length }, node.rack ?? "–"),
               h("td", { class: "number", rowspan: node.dies.length }, node.cna ?? "–"),
             ],
@@ -68,7 +69,7 @@ export function Topology() {
         ),
       ),
     ),
-    t.former.length > 0 && h("p", { class: "lead" }, `Earlier maps also had ${t.former.join(", ")}.`),
+    t.former.length > 0 && h("p", { class: "lead" }, `Removed nodes: ${t.former.join(", ")}.`),
   ];
 }
 
@@ -76,11 +77,11 @@ export function Audit() {
   const acts = state.audit.acts;
   return [
     h("h1", null, "Audit"),
-    h("p", { class: "lead" }, "What operators did, as the ledger has it on every node."),
+    h("p", { class: "lead" }, "Operator actions recorded in the ledger."),
     acts.length
       ? table(
-          "Acts, newest first",
-          ["Entry", "Term", "Said", "Who", "What", "Why"],
+          "Actions, newest first",
+          ["Entry", "Term", "Time", "Operator", "Action", "Reason"],
           acts.map((act) =>
             h(
               "tr",
@@ -94,6 +95,6 @@ export function Audit() {
             ),
           ),
         )
-      : empty("Nobody has done anything yet."),
+      : empty("No operator actions."),
   ];
 }

@@ -5,7 +5,13 @@ const olderKept = 20_000;
 const quietMax = 4000; // The stream tells its age every second: silence for this long is a dead node or a cut.
 const answerWithin = 1500;
 
+const sessionEvery = 60_000;
+
+// The page's own directory, which a reverse proxy may put under any path.
+const home = location.origin + location.pathname.replace(/\/[^/]*$/, "");
+
 export const state = {
+  session: null, // { name, role, ticket } on a secured cluster
   overview: null,
   links: null,
   elections: null,
@@ -17,7 +23,7 @@ export const state = {
   age: null, // { node, unixMs, master, masterHeardMs, aheadOfMasterMs }
   heardAt: 0, // performance.now() of the last word of any node
   connected: false,
-  source: location.origin,
+  source: home,
   trouble: "",
   skewMs: 0, // this browser's clock minus the master's, or the node's where no master is known
 };
@@ -41,7 +47,7 @@ export function changed() {
   else requestAnimationFrame(draw);
 }
 
-let addresses = [location.origin];
+let addresses = [home];
 let at = 0;
 let stream = null;
 let watchdog = 0;
@@ -64,11 +70,63 @@ function guard(limit, why) {
   watchdog = setTimeout(() => next(why), limit);
 }
 
+/**
+ * The session cookie does not go to other nodes, so they get the session's ticket.
+ * @param {string} base
+ * @param {string} path
+ */
+function apiUrl(base, path) {
+  const url = new URL(`${base}/api/${path}`);
+  if (base !== home && state.session?.ticket) url.searchParams.set("ticket", state.session.ticket);
+  return url;
+}
+
+let isSigningIn = false;
+
+/**
+ * @param {string} base
+ * @param {string} path
+ */
+async function get(base, path) {
+  const answer = await fetch(apiUrl(base, path), { cache: "no-store", signal: AbortSignal.timeout(10_000) });
+  if (answer.status === 401 && !isSigningIn) {
+    isSigningIn = true;
+    location.replace(`${base}/login`);
+  }
+  return answer;
+}
+
+async function checkSession() {
+  try {
+    const answer = await get(home, "session");
+    if (answer.ok) state.session = await answer.json();
+    changed();
+  } catch {
+    // The node is unreachable, which the stream reports.
+  }
+}
+
+export function watchSession() {
+  checkSession();
+  setInterval(() => state.session && checkSession(), sessionEvery);
+}
+
+/**
+ * The consoles to fail over to. A page under a path or on another port is behind a proxy, which does the failover.
+ * @param {string[]} advertised
+ */
+function failoverAddresses(advertised) {
+  const peers = advertised.map((address) => address.replace(/^https?:/, location.protocol));
+  const port = location.port || (location.protocol === "https:" ? "443" : "80");
+  return home === location.origin && peers.some((peer) => peer.endsWith(`:${port}`)) ? peers : [];
+}
+
 export function connect() {
   const origin = addresses[at];
-  const opened = new EventSource(origin + "/api/stream");
+  const opened = new EventSource(apiUrl(origin, "stream"));
   stream = opened;
-  guard(answerWithin, `${hostOf(origin)} does not answer`);
+  // With nowhere else to go, give a proxy time to try its other upstreams.
+  guard(addresses.length > 1 ? answerWithin : 10_000, `${hostOf(origin)} is unreachable`);
   const mine = (handler) => (event) => {
     if (stream !== opened) return;
     round = 0;
@@ -76,7 +134,7 @@ export function connect() {
     state.connected = true;
     state.trouble = "";
     state.heardAt = performance.now();
-    guard(quietMax, `${hostOf(origin)} fell silent`);
+    guard(quietMax, `${hostOf(origin)} stopped responding`);
     handler(event.data);
     changed();
   };
@@ -98,8 +156,7 @@ export function connect() {
   );
   part("overview", (overview) => {
     // The list is the serving node's, its own addresses first; this tab stays where it is in it.
-    addresses = overview.addresses;
-    if (!addresses.includes(origin)) addresses = [origin, ...addresses];
+    addresses = [...new Set([home, ...failoverAddresses(overview.addresses), origin])];
     at = addresses.indexOf(origin);
   });
   for (const name of ["links", "elections", "topology", "audit"]) part(name);
@@ -123,7 +180,10 @@ export function connect() {
     state.skewMs = Date.now() - byMaster(age.unixMs);
   });
   opened.onerror = () => {
-    if (stream === opened) next(`${hostOf(origin)} does not answer`);
+    if (stream !== opened) return;
+    // An EventSource hides the HTTP status, which may have been 401.
+    if (origin === home) checkSession();
+    next(`${hostOf(origin)} is unreachable`);
   };
 }
 
@@ -138,9 +198,9 @@ export function hostOf(origin) {
 
 // One incident, from the node that the stream comes from.
 export async function fetchIncident(id) {
-  const answer = await fetch(`${state.source}/api/incidents/${id}`, { cache: "no-store" });
+  const answer = await get(state.source, `incidents/${id}`);
   if (answer.status === 404) return null;
-  if (!answer.ok) throw new Error(`${hostOf(state.source)} answers ${answer.status}`);
+  if (!answer.ok) throw new Error(`${hostOf(state.source)} returned HTTP ${answer.status}`);
   return answer.json();
 }
 
@@ -160,8 +220,8 @@ export function allIncidents() {
 export async function fetchOlder() {
   const before = Math.min(...allIncidents().filter((one) => !one.open).map((one) => one.id));
   if (!Number.isFinite(before)) return false;
-  const answer = await fetch(`${state.source}/api/incidents?before=${before}`, { cache: "no-store" });
-  if (!answer.ok) throw new Error(`${hostOf(state.source)} answers ${answer.status}`);
+  const answer = await get(state.source, `incidents?before=${before}`);
+  if (!answer.ok) throw new Error(`${hostOf(state.source)} returned HTTP ${answer.status}`);
   const found = await answer.json();
   const size = state.older.size;
   for (const one of found) if (state.older.size < olderKept) state.older.set(one.id, one);

@@ -1,0 +1,106 @@
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Console.View;
+
+/// <summary>The overview's banner and node labels.</summary>
+internal static class HeadlinePicture
+{
+    public static Headline Of(NodeStatus status, List<MemberView> members, QuorumView quorum)
+    {
+        if (Blocker(status) is { } blocker)
+        {
+            return blocker;
+        }
+
+        var isBad = members.Exists(member => member.Level == Level.Bad);
+        var sentences = members
+            .Where(member => isBad ? member.Level == Level.Bad : member.Level != Level.Good)
+            .OrderBy(member => member.OpenIncident is null)
+            .GroupBy(member => member.Label, member => member.Name)
+            .Select(group => Sentence(group.Key, [.. group], status.Of(status.Node)))
+            .ToList();
+        if (quorum.CanLose <= 0)
+        {
+            sentences.Add(
+                quorum.CanLose == 0
+                    ? "Quorum is lost if another voter fails."
+                    : "Too few voters will remain for quorum."
+            );
+        }
+
+        return sentences.Count == 0
+            ? new(Level.Good, $"The cluster is healthy: all {members.Count} nodes are up.")
+            : new(isBad ? Level.Bad : Level.Weak, string.Join(' ', sentences));
+    }
+
+    public static string Label(NodeStatus status, NodeId node, string state) =>
+        (status.Book.OpenFatal(node)?.Kind, state) switch
+        {
+            (EventKind.Panic, _) => "panicked",
+            (EventKind.KernelReboot, _) => "rebooting",
+            (EventKind.PowerOff, _) => "powering off",
+            (not null, _) => "unresponsive",
+            (_, "unheard") => "unreachable",
+            (_, "agent down") => "rasd down",
+            (_, "stopping") => status.Voters.Any(voter => voter.Node == node) ? "draining" : "drained",
+            _ => state,
+        };
+
+    /// <summary>What a node with a fatal incident did.</summary>
+    public static string Verb(EventKind kind) =>
+        kind switch
+        {
+            EventKind.Panic => "panicked",
+            EventKind.KernelReboot => "rebooted",
+            EventKind.PowerOff => "powered off",
+            _ => "stopped responding",
+        };
+
+    private static Headline? Blocker(NodeStatus status)
+    {
+        var node = status.Of(status.Node);
+        if (status.Out is { } reason)
+        {
+            return new(Level.Bad, $"{node} is excluded from the cluster: {reason}");
+        }
+
+        if (status.StorageStalled is { } error)
+        {
+            return new(Level.Bad, $"{node} cannot write its ledger: {error}")
+            {
+                Fix = $"free space in the data directory on {node}, or repair its disk",
+            };
+        }
+
+        var voters = status.Voters.Select(voter => new VoterCondition(
+            status.Of(voter.Node),
+            ClusterPicture.IsHeard(status, voter.Node),
+            status.VotersWithReplacedData.Contains(voter.Node)
+        ));
+        return QuorumDiagnosis.Of(node, status.Master is not null, [.. voters], status.FirstStartWaits) is { } diagnosis
+            ? new(
+                Level.Bad,
+                $"No {(status.Master is null ? "master" : "quorum")}: {diagnosis.Cause}. Reports are queued but not acked."
+            )
+            {
+                Fix = diagnosis.Fix,
+            }
+            : null;
+    }
+
+    private static string Sentence(string label, List<string> nodes, string observer)
+    {
+        var names = ClusterPicture.List(nodes);
+        var are = nodes.Count == 1 ? "is" : "are";
+        return label switch
+        {
+            "panicked" => $"{names} panicked.",
+            "rasd down" => $"rasd is not running on {names}.",
+            "unreachable" => $"{observer} cannot reach {names}.",
+            "unknown" => $"{observer} has had no contact with {names}.",
+            "degraded" => $"{names} {are} not reachable on every rail.",
+            _ => $"{names} {are} {label}.",
+        };
+    }
+}
