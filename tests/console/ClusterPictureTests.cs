@@ -61,9 +61,9 @@ public sealed class ClusterPictureTests
     }
 
     [Theory]
-    [InlineData(EventKind.KernelReboot, "rebooting")]
-    [InlineData(EventKind.PowerOff, "powering off")]
-    public void ReportedNode_IsLabelledByKind(EventKind kind, string label)
+    [InlineData(EventKind.KernelReboot, "rebooting", "n02 is rebooting.")]
+    [InlineData(EventKind.Panic, "panicked", "n02 panicked.")]
+    public void ReportedNode_IsLabelledByKind(EventKind kind, string label, string headline)
     {
         var known = new Known();
         known.Join(2);
@@ -72,7 +72,7 @@ public sealed class ClusterPictureTests
         var overview = ClusterPicture.Overview(known.Status(), "1");
 
         (overview.Members[1].State, overview.Members[1].Label).ShouldBe(("told", label));
-        overview.Headline.Text.ShouldBe($"n02 is {label}.");
+        overview.Headline.Text.ShouldBe(headline);
     }
 
     [Fact]
@@ -241,6 +241,7 @@ public sealed class ClusterPictureTests
         var known = new Known();
         known.Join(2);
         known.Open(2, EventKind.Panic, Known.Word(3, 2, EventKind.Panic));
+        known.Times[2] = 995_000;
         var clock = new SetClock(1_000_000);
         var moments = new Moments(clock);
         moments.Note(new Fact.MasterChanged(Known.Node(2), new Term(2)));

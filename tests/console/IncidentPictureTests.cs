@@ -89,11 +89,12 @@ public sealed class IncidentPictureTests
     }
 
     [Fact]
-    public void Moments_AreToldWhereThisProcessSawThem_AndOnlyThere()
+    public void Times_ComeFromTheLedger_OrAreAbsent()
     {
         known.Join(2);
         var id = known.Open(2, EventKind.Panic, Known.Word(3, 2, EventKind.Panic), 34_000);
         known.Log(new EntryPayload.Closed(Id(id), CloseReason.Operator, "ada"));
+        known.Times[id + 1] = 4_000;
         moments.Note(
             new Fact.EntryCommitted(
                 new Entry(
@@ -104,7 +105,8 @@ public sealed class IncidentPictureTests
             )
         );
 
-        Whole(id).Story.Select(step => step.UnixMs).ShouldBe([null, 5_000]);
+        Whole(id).Story.Select(step => step.UnixMs).ShouldBe([null, 4_000]);
+        Whole(id).Summary.OpenedUnixMs.ShouldBeNull();
         Whole(id).Story[1].Text.ShouldBe("closed by an operator (ada)");
     }
 
@@ -113,8 +115,9 @@ public sealed class IncidentPictureTests
     {
         var id = known.Open(2, EventKind.Panic, Known.Word(3, 2, EventKind.Panic), 34_000);
 
-        // Folded 5 s ago, and 120 ms old then.
-        Whole(id).Summary.OpenedUnixMs.ShouldBe(100_000 - 5_120);
+        // The report was 120 ms old when the master stored it.
+        known.Times[id] = 70_000;
+        Whole(id).Summary.OpenedUnixMs.ShouldBe(70_000 - 120);
     }
 
     [Fact]

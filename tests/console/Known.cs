@@ -32,6 +32,9 @@ internal sealed class Known(int nodeCount = 5)
 
     public Dictionary<int, NodeHealth> Health { get; } = [];
 
+    /// <summary>Stored times by log index.</summary>
+    public Dictionary<long, long?> Times { get; } = [];
+
     public List<PeerSights> Sights { get; } = [];
 
     public List<LinkStatus> Links { get; } = [];
@@ -79,7 +82,10 @@ internal sealed class Known(int nodeCount = 5)
     {
         for (; folded < log.Count; folded++)
         {
-            var entry = new Entry(new LogIndex(folded + 1), new Term(3), log[folded]);
+            var entry = new Entry(new LogIndex(folded + 1), new Term(3), log[folded])
+            {
+                UnixMs = Times.GetValueOrDefault(folded + 1),
+            };
             book = book.Apply(entry, Now - TimeSpan.FromSeconds(5));
         }
 

@@ -113,7 +113,10 @@ public static class ClusterPicture
             status.Master is { } master ? status.Of(master) : null,
             status.MasterHeardAgo is { } ago ? (long)ago.TotalMilliseconds : null,
             ClockPicture.AheadOfMasterMs(status, aheadOfMs)
-        );
+        )
+        {
+            LedgerTimes = status.Book.FeatureLevel >= FeatureLevels.EntryTimes,
+        };
 
     /// <summary>How the control group stands.</summary>
     public static QuorumView Quorum(NodeStatus status)

@@ -39,7 +39,6 @@ internal static class HeadlinePicture
         {
             (EventKind.Panic, _) => "panicked",
             (EventKind.KernelReboot, _) => "rebooting",
-            (EventKind.PowerOff, _) => "powering off",
             (not null, _) => "unresponsive",
             (_, "unheard") => "unreachable",
             (_, "agent down") => "rasd down",
@@ -53,7 +52,6 @@ internal static class HeadlinePicture
         {
             EventKind.Panic => "panicked",
             EventKind.KernelReboot => "rebooted",
-            EventKind.PowerOff => "powered off",
             _ => "stopped responding",
         };
 

@@ -26,7 +26,7 @@ public static class HistoryPicture
                 master is null ? "no winner seen by this node"
                 : before is null ? "first master since this node started"
                 : before == master ? "re-elected"
-                : Why(status, before.Value, unixMs, nowUnixMs);
+                : Why(status, before.Value, unixMs);
             shown.Add(new TermView(term, unixMs, master is { } node ? status.Of(node) : null, why));
             before = master ?? before;
         }
@@ -87,22 +87,22 @@ public static class HistoryPicture
             what,
             warrant?.By ?? by,
             warrant?.Why ?? "",
-            warrant is { UnixMs: > 0 } said ? said.UnixMs : null
+            warrant is { UnixMs: > 0 } said ? said.UnixMs : entry.UnixMs
         );
     }
 
     /// <summary>The log does not say why a term began; what it says of the master before is as near as anybody comes.</summary>
-    private static string Why(NodeStatus status, NodeId before, long unixMs, long nowUnixMs)
+    private static string Why(NodeStatus status, NodeId before, long unixMs)
     {
         var name = status.Of(before);
         foreach (var incident in status.Book.Incidents.Values.Reverse())
         {
-            var claimed = nowUnixMs - (long)(status.At - incident.ClaimedAt).TotalMilliseconds;
             if (
                 incident.Victim == before
                 && incident.Kind.IsFatal()
                 && !incident.IsDrill
-                && Math.Abs(claimed - unixMs) < NearMs
+                && incident.OpenedUnixMs is { } opened
+                && Math.Abs(opened - unixMs) < NearMs
             )
             {
                 return $"previous master {name} {HeadlinePicture.Verb(incident.Kind)} (incident {incident.Id})";

@@ -24,7 +24,7 @@ public static class IncidentPicture
             acked,
             incident.Releases.Count,
             incident.OpenedIn.Value,
-            nowUnixMs - (long)(status.At - incident.ClaimedAt).TotalMilliseconds,
+            incident.OpenedUnixMs,
             incident.Closed is { } reason ? Names.Of(reason) : "open",
             Sentence(status, incident, acked),
             incident.Reports.Count
@@ -50,7 +50,7 @@ public static class IncidentPicture
                 : $"ID {incident.Life.Boot}, counter {incident.Life.Tag.ToString(CultureInfo.InvariantCulture)}",
             Silence(status, incident),
             Window(incident),
-            Story(status, incident, moments),
+            Story(status, incident),
             [
                 .. incident.Releases.Select(release => new AnswerView(
                     release.Index.Value,
@@ -159,7 +159,7 @@ public static class IncidentPicture
             };
     }
 
-    private static List<StoryStep> Story(NodeStatus status, Incident incident, Moments moments)
+    private static List<StoryStep> Story(NodeStatus status, Incident incident)
     {
         var steps = new List<StoryStep>();
         foreach (var report in incident.Reports)
@@ -216,7 +216,7 @@ public static class IncidentPicture
 
         return steps;
 
-        StoryStep At(LogIndex index, string what, string text) => new(index.Value, moments.Of(index), what, text);
+        StoryStep At(LogIndex index, string what, string text) => new(index.Value, incident.TimeOf(index), what, text);
     }
 
     private static List<HandlerOutcomeView> HandlersOf(Incident incident)

@@ -150,7 +150,7 @@ public sealed record LinksView(
 );
 
 /// <summary>One incident in a list.</summary>
-/// <param name="OpenedUnixMs">By the serving node's clock; the log itself carries none.</param>
+/// <param name="OpenedUnixMs">Null: not recorded. <see cref="AgeView.LedgerTimes"/> says whose clock it is.</param>
 /// <param name="Revision">Counts what the ledger has added to it: another number, another story.</param>
 public sealed record IncidentSummary(
     long Id,
@@ -166,7 +166,7 @@ public sealed record IncidentSummary(
     int Acked,
     int Answers,
     long Term,
-    long OpenedUnixMs,
+    long? OpenedUnixMs,
     string Ending,
     string Sentence,
     int Revision
@@ -178,7 +178,7 @@ public sealed record IncidentSummary(
 
 /// <summary>One step of an incident's story.</summary>
 /// <param name="Index">Its entry in the ledger; null: it has none of its own.</param>
-/// <param name="UnixMs">When the serving node learned of it; null: it was not running then, or nobody says.</param>
+/// <param name="UnixMs">The time of its entry; null: not recorded.</param>
 public sealed record StoryStep(long? Index, long? UnixMs, string What, string Text);
 
 /// <summary>A place where evidence goes; empty until somebody fills it.</summary>
@@ -287,7 +287,11 @@ public sealed record AuditView(IReadOnlyList<ActView> Acts);
 /// <param name="UnixMs">When the serving node read it, by its clock.</param>
 /// <param name="MasterHeardMs">Since the master's last beat reached that node; null: it knows no master.</param>
 /// <param name="AheadOfMasterMs">Taken from times of the serving node it gives the master's, to the second; null: not known.</param>
-public sealed record AgeView(string Node, long UnixMs, string? Master, long? MasterHeardMs, long? AheadOfMasterMs);
+public sealed record AgeView(string Node, long UnixMs, string? Master, long? MasterHeardMs, long? AheadOfMasterMs)
+{
+    /// <summary>Incident times are stored by the master, so <see cref="AheadOfMasterMs"/> does not apply to them.</summary>
+    public bool LedgerTimes { get; init; }
+}
 
 /// <summary>JSON of the console, made by the compiler.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true)]

@@ -1,7 +1,7 @@
 import { h } from "./preact.js";
 import { badge, dateTime, duration, empty, mark, table, time } from "./words.js";
 import { label } from "./labels.js";
-import { allIncidents, byMaster, changed, fetchIncident, fetchOlder, hostOf, state } from "./store.js";
+import { allIncidents, changed, fetchIncident, fetchOlder, hostOf, incidentTime, state } from "./store.js";
 
 const rowsAtOnce = 200;
 const filter = { text: "", kind: "", open: "" };
@@ -91,7 +91,7 @@ export function Incidents() {
               "tr",
               { key: one.id },
               h("td", { class: "number" }, h("a", { href: `#/incidents/${one.id}` }, one.id)),
-              h("td", { class: "time" }, dateTime(byMaster(one.openedUnixMs))),
+              h("td", { class: "time" }, dateTime(incidentTime(one.openedUnixMs)) || "–"),
               h("td", null, one.victim),
               h("td", null, label(one.kind), one.drill ? " (drill)" : ""),
               h("td", null, one.open ? badge(one.level, "open") : badge("Good", label(one.ending))),
@@ -214,7 +214,7 @@ export function Incident({ id }) {
     h(
       "dl",
       { class: "facts" },
-      h("div", { class: "fact" }, h("dt", null, "Opened"), h("dd", null, time(byMaster(s.openedUnixMs))), h("dd", { class: "note" }, dateTime(byMaster(s.openedUnixMs)).slice(0, 10))),
+      h("div", { class: "fact" }, h("dt", null, "Opened"), h("dd", null, time(incidentTime(s.openedUnixMs)) || "not recorded"), h("dd", { class: "note" }, dateTime(incidentTime(s.openedUnixMs)).slice(0, 10))),
       h("div", { class: "fact" }, h("dt", null, "Verdict"), h("dd", null, s.verdict), h("dd", { class: "note" }, `term ${s.term}`)),
       h("div", { class: "fact" }, h("dt", null, "Acked"), h("dd", null, `${s.acked} of ${s.reports}`), h("dd", { class: "note" }, "reports")),
       h("div", { class: "fact" }, h("dt", null, "Boot"), h("dd", { class: "small" }, one.life), h("dd", { class: "note" }, `of ${s.victim}`)),
@@ -228,7 +228,7 @@ export function Incident({ id }) {
         h(
           "li",
           { key: `${step.index}/${step.what}` },
-          h("span", { class: "when" }, time(byMaster(step.unixMs)) || "–"),
+          h("span", { class: "when" }, time(incidentTime(step.unixMs)) || "–"),
           h("span", { class: "what" }, label(step.what)),
           h("span", null, step.text),
           step.index !== null && h("span", { class: "index" }, `entry ${step.index}`),

@@ -61,7 +61,7 @@ export function Topology() {
               h("td", { class: "number", rowspan: node.dies.length }, node.cna ?? "–"),
             ],
             h("td", { class: "number" }, die.die),
-            h("td", null, h("code", null, die.eid)),
+            h("td", null, h("code", null, die.eid || "–")),
             h("td", null, h("code", null, die.address)),
             h("td", null, die.switch ?? "–"),
             at === 0 && h("td", { rowspan: node.dies.length }, node.difference ? badge("Weak", node.difference) : "none"),

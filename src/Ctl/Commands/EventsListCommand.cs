@@ -72,10 +72,10 @@ internal static class EventsListCommand
                     .ConfigureAwait(false);
                 var wanted = parsed.GetValue(count) ?? CountDefault;
                 var reply = await ListAsync(asked, request, filter, wanted, stop).ConfigureAwait(false);
-                if (filter.Undated > 0)
+                if (filter.Undated + reply.UndatedCount is > 0 and var undated)
                 {
                     surroundings.Note(
-                        $"skipped {filter.Undated} without a recorded time; omit --since and --until to list them."
+                        $"skipped {undated} without a recorded time; omit --since and --until to list them."
                     );
                 }
 
@@ -94,6 +94,7 @@ internal static class EventsListCommand
         CancellationToken stop
     )
     {
+        filter.AddTo(request);
         var all = new ListIncidentsReply();
         // With a filter, only an extra match proves that there are more. Clocks can step back, so no time ends the scan.
         var needed = filter.IsEmpty ? wanted : wanted + 1;
@@ -111,6 +112,7 @@ internal static class EventsListCommand
                 )
                 .ConfigureAwait(false);
             all.Incidents.AddRange(part.Incidents.Where(filter.Accept));
+            all.UndatedCount = Math.Max(all.UndatedCount, part.UndatedCount);
             all.More = part.More && part.Incidents.Count > 0;
             if (part.HasAgeMs)
             {

@@ -2,13 +2,27 @@ using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Commands;
 
-/// <summary>Selects incidents by kind and opening time. It runs in the client, so it works with every rasd release.</summary>
+/// <summary>Selects incidents by kind and opening time. Replies are filtered again, because rasd 0.1.0 ignores these filters.</summary>
 internal sealed class IncidentFilter(string[] kinds, DateTimeOffset? since, DateTimeOffset? until)
 {
     public bool IsEmpty => kinds.Length == 0 && since is null && until is null;
 
     /// <summary>How many incidents were rejected only because they have no time.</summary>
     public int Undated { get; private set; }
+
+    public void AddTo(ListIncidentsRequest request)
+    {
+        request.Kinds.Add(Enum.GetValues<EventKind>().Where(kind => kinds.Contains(Words.Of(kind))));
+        if (since is { } from)
+        {
+            request.SinceUnixMs = (ulong)Math.Max(0, from.ToUnixTimeMilliseconds());
+        }
+
+        if (until is { } to)
+        {
+            request.UntilUnixMs = (ulong)Math.Max(0, to.ToUnixTimeMilliseconds());
+        }
+    }
 
     public bool Accept(Incident incident)
     {
