@@ -255,6 +255,22 @@ public sealed class ClusterPictureTests
     }
 
     [Fact]
+    public void Transfer_ExplainsOnlyTheElectionThatFollowsIt()
+    {
+        var known = new Known();
+        known.Log(new EntryPayload.HandoverAsked(Known.Node(4), new Warrant("ada", "", 1000)));
+        var moments = new Moments(new SetClock(1000));
+        for (var term = 2; term <= 5; term++)
+        {
+            moments.Note(new Fact.MasterChanged(Known.Node(term), new Term(term)));
+        }
+
+        var terms = HistoryPicture.Elections(known.Status(), moments, 1000).Terms;
+
+        terms.Single(term => term.Why == "ada requested a master transfer").Term.ShouldBe(4);
+    }
+
+    [Fact]
     public void Audit_TellsWhoAndWhy_NewestFirst()
     {
         var known = new Known();

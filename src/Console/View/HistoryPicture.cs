@@ -20,15 +20,17 @@ public static class HistoryPicture
         var terms = moments.Terms;
         var shown = new List<TermView>(terms.Count);
         NodeId? before = null;
+        long beforeTerm = 0;
         foreach (var (term, unixMs, master) in terms)
         {
             var why =
                 master is null ? "no winner seen by this node"
                 : before is null ? "first master since this node started"
                 : before == master ? "re-elected"
-                : Why(status, before.Value, unixMs);
+                : Why(status, before.Value, beforeTerm, unixMs);
             shown.Add(new TermView(term, unixMs, master is { } node ? status.Of(node) : null, why));
             before = master ?? before;
+            beforeTerm = master is null ? beforeTerm : term;
         }
 
         shown.Reverse();
@@ -92,7 +94,7 @@ public static class HistoryPicture
     }
 
     /// <summary>The log does not say why a term began; what it says of the master before is as near as anybody comes.</summary>
-    private static string Why(NodeStatus status, NodeId before, long unixMs)
+    private static string Why(NodeStatus status, NodeId before, long beforeTerm, long unixMs)
     {
         var name = status.Of(before);
         foreach (var incident in status.Book.Incidents.Values.Reverse())
@@ -113,6 +115,7 @@ public static class HistoryPicture
         {
             if (
                 act.Payload is EntryPayload.HandoverAsked { Warrant: var warrant }
+                && act.Term.Value == beforeTerm
                 && Math.Abs(warrant.UnixMs - unixMs) < NearMs
             )
             {

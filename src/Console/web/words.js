@@ -6,7 +6,7 @@ const marks = { Good: "●", Weak: "▲", Bad: "✖", Unknown: "○" };
 
 export const mark = (level) => h("span", { class: `mark ${level.toLowerCase()}`, "aria-hidden": "true" }, marks[level]);
 
-export const badge = (level, text) => h("span", { class: `badge ${level.toLowerCase()}` }, mark(level), " ", text);
+export const badge = (level, text) => h("span", { class: `badge ${level.toLowerCase()}` }, mark(level), "\u00a0", text);
 
 export function time(unixMs) {
   if (unixMs === null || unixMs === undefined) return "";
