@@ -92,7 +92,7 @@ public static class ClusterPicture
                     [
                         .. node.Dies.Select(die => new MapDie(
                             die.Die.Value,
-                            die.Eid.ToString(),
+                            die.HasEid ? die.Eid.ToString() : "",
                             die.Grpc.ToString(),
                             die.Switch
                         )),
