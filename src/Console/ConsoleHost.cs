@@ -6,6 +6,7 @@ using ClusterRas.Console.Stream;
 using ClusterRas.Console.View;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -40,6 +41,17 @@ public sealed class ConsoleHost : IAsyncDisposable
         TimeProvider clock,
         ILoggerFactory logs
     )
+        : this(source, moments, hosts, clock, logs, access: null) { }
+
+    /// <summary>A console with access control.</summary>
+    public ConsoleHost(
+        ConsoleSource source,
+        Moments moments,
+        Func<IReadOnlySet<string>> hosts,
+        TimeProvider clock,
+        ILoggerFactory logs,
+        IConsoleAccess? access
+    )
     {
         this.clock = clock;
         this.hosts = hosts;
@@ -60,8 +72,10 @@ public sealed class ConsoleHost : IAsyncDisposable
             kestrel.Limits.MaxRequestBodySize = 0;
             kestrel.Listen(Connections.EndPoint, listen => listen.Protocols = HttpProtocols.Http1);
         });
+        access?.AddServices(builder.Services);
         app = builder.Build();
         app.Use(Guard);
+        access?.Protect(app);
         app.MapGet("/api/stream", StreamAsync);
         app.MapGet(
             "/api/overview",
@@ -117,12 +131,14 @@ public sealed class ConsoleHost : IAsyncDisposable
         var headers = context.Response.Headers;
         headers.XContentTypeOptions = "nosniff";
         headers.CacheControl = "no-store";
-        headers["Referrer-Policy"] = "no-referrer";
-        if (!IsOurs(context.Request.Host.Host))
+        headers["Referrer-Policy"] = "same-origin";
+        if (!IsOurs(context))
         {
             context.Response.StatusCode = StatusCodes.Status421MisdirectedRequest;
             await context
-                .Response.WriteAsync("This console is served under addresses and names of the cluster's map only.\n")
+                .Response.WriteAsync(
+                    "Unknown host name. Use a node's name or address, or allow this name with rasd --console-host NAME.\n"
+                )
                 .ConfigureAwait(false);
             return;
         }
@@ -144,8 +160,16 @@ public sealed class ConsoleHost : IAsyncDisposable
         await next(context).ConfigureAwait(false);
     }
 
-    private bool IsOurs(string host) =>
-        host is "localhost" || IPAddress.TryParse(host.Trim('[', ']'), out _) || hosts().Contains(host);
+    // DNS rebinding needs a public name, which has a dot, and fails under TLS. Prometheus scrapes by whatever name its discovery gives.
+    private bool IsOurs(HttpContext context)
+    {
+        var host = context.Request.Host.Host.TrimEnd('.');
+        return context.Features.Get<ITlsHandshakeFeature>() is not null
+            || context.Request.Path == "/metrics"
+            || !host.Contains('.', StringComparison.Ordinal)
+            || IPAddress.TryParse(host.Trim('[', ']'), out _)
+            || hosts().Contains(host);
+    }
 
     private async Task StreamAsync(HttpContext context)
     {
@@ -154,7 +178,7 @@ public sealed class ConsoleHost : IAsyncDisposable
             Interlocked.Decrement(ref streams);
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
             await context
-                .Response.WriteAsync("Too many pages look at this node; open another one.\n")
+                .Response.WriteAsync("This node has too many open consoles. Close one, or use another node.\n")
                 .ConfigureAwait(false);
             return;
         }
@@ -162,6 +186,8 @@ public sealed class ConsoleHost : IAsyncDisposable
         try
         {
             context.Response.ContentType = "text/event-stream";
+            // nginx would otherwise hold events back until its buffer is full.
+            context.Response.Headers["X-Accel-Buffering"] = "no";
             // A page that goes on from another node cannot set the header that a browser sets by itself.
             var last = context.Request.Headers["Last-Event-ID"].ToString() is { Length: > 0 } header
                 ? header
@@ -188,7 +214,9 @@ public sealed class ConsoleHost : IAsyncDisposable
             if (!long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var id))
             {
                 context.Response.StatusCode = StatusCodes.Status400BadRequest;
-                await context.Response.WriteAsync("before is the number of an incident.\n").ConfigureAwait(false);
+                await context
+                    .Response.WriteAsync("The parameter \"before\" must be an incident id.\n")
+                    .ConfigureAwait(false);
                 return;
             }
 
@@ -212,7 +240,7 @@ public sealed class ConsoleHost : IAsyncDisposable
         if (found is null)
         {
             context.Response.StatusCode = StatusCodes.Status404NotFound;
-            await context.Response.WriteAsync("The ledger holds no incident of this number.\n").ConfigureAwait(false);
+            await context.Response.WriteAsync("No incident has this id.\n").ConfigureAwait(false);
             return;
         }
 
@@ -246,7 +274,7 @@ public sealed class ConsoleHost : IAsyncDisposable
         context.Response.ContentType = file.Type;
         // Scripts of this origin only; the stream may come from any node.
         context.Response.Headers.ContentSecurityPolicy =
-            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src http: https:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src http: https:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
         await context.Response.BodyWriter.WriteAsync(file.Bytes, context.RequestAborted).ConfigureAwait(false);
     }
 

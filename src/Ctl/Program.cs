@@ -19,6 +19,8 @@ var surroundings = new Surroundings(
     TimeProvider.System
 )
 {
+    CredentialsVariable = Environment.GetEnvironmentVariable("CLUSTERRAS_CREDENTIALS"),
+    TokenVariable = Environment.GetEnvironmentVariable("CLUSTERRAS_TOKEN"),
     HeightRows = isTerminal ? Console.WindowHeight : 0,
 };
 return await Rasctl.RunAsync(args, surroundings, stop.Token).ConfigureAwait(false);

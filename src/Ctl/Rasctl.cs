@@ -3,6 +3,7 @@ using System.CommandLine.Help;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Commands;
 using ClusterRas.Ctl.Reference;
+using ClusterRas.Ctl.Setup;
 
 namespace ClusterRas.Ctl;
 
@@ -57,6 +58,7 @@ internal static class Rasctl
             """
         );
         asking.AddTo(root);
+        root.Add(new InitCommand(asking, surroundings).Create());
         root.Add(StatusCommand.Create(asking, surroundings));
         root.Add(HealthCommand.Create(asking, surroundings));
         root.Add(TopCommand.Create(asking, surroundings));
@@ -86,6 +88,9 @@ internal static class Rasctl
             }
         );
         root.Add(new Command("key", "Manage the cluster key.") { KeyCreateCommand.Create(asking, surroundings) });
+        var pki = new PkiCommands(asking, surroundings);
+        root.Add(pki.Pki());
+        root.Add(pki.Token());
         root.Add(AuditCommand.Create(asking, surroundings));
         root.Add(
             new Command("topology", "Create, check and apply topology files.")

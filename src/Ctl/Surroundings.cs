@@ -21,6 +21,12 @@ internal sealed record Surroundings(
     /// <summary>Of the terminal; 0: not known. Used only where a whole screen is drawn.</summary>
     public int HeightRows { get; init; }
 
+    /// <summary>$CLUSTERRAS_CREDENTIALS; null: not set.</summary>
+    public string? CredentialsVariable { get; init; }
+
+    /// <summary>$CLUSTERRAS_TOKEN; null: not set.</summary>
+    public string? TokenVariable { get; init; }
+
     /// <summary>One note beside the answer.</summary>
     public void Note(string text) => Error.WriteLine($"rasctl: {text}");
 }

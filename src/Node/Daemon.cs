@@ -1,5 +1,6 @@
 using System.Reflection;
 using ClusterRas.Master;
+using ClusterRas.Node.Security;
 using ClusterRas.Node.Services;
 using ClusterRas.Node.Sources;
 using ClusterRas.Node.Sources.KernelModule;
@@ -58,6 +59,7 @@ internal static class Daemon
         builder
             .Services.AddProcessLifetime(signal, logs)
             .AddCore(options, state)
+            .AddSecurity(options)
             .AddLinks()
             .AddGrpcApi()
             .AddWebConsole()
@@ -71,6 +73,7 @@ internal static class Daemon
             .AddKmsg(options);
 
         var app = builder.Build();
+        app.UseSecurity(options);
         app.MapGrpcApi();
 
         // Now, so that a recording that cannot be created is not reported as a failure to listen.

@@ -134,7 +134,11 @@ public sealed class NodeFileReader
         return option.Kind switch
         {
             NodeOptionKind.Path when Text(file, option.Name) is { } path => [path],
-            NodeOptionKind.Paths => Once(Texts(file, option.Name), path => path, option.Flag.TrimStart('-')),
+            NodeOptionKind.Paths or NodeOptionKind.Texts => Once(
+                Texts(file, option.Name),
+                path => path,
+                option.Flag.TrimStart('-')
+            ),
             NodeOptionKind.Name when ReadName(file, form) is { } name => [name],
             NodeOptionKind.Switch when Flag(file, form) is { } flag => [new(flag.Value.ToString(), flag.At)],
             NodeOptionKind.Set when file.Get<JsonTree.Array>(form) is { } list => ReadChoices(

@@ -73,9 +73,18 @@ public sealed record NodeOption(
             Choices = ["module", "logind", "kmsg"],
         },
         new(
+            "tls",
+            "--tls DIR",
+            "the directory with ca.crt, node.crt, node.key and ca.crl; enables TLS and access control",
+            "the path of a tls directory from rasctl init",
+            "none",
+            "\"/etc/clusterras/tls\"",
+            "without it, rasd listens only on loopback unless --insecure is set"
+        ),
+        new(
             "cluster_key",
             "--cluster-key FILE",
-            "the key file that authenticates kernel module reports; the same on every node",
+            "the key file that authenticates kernel module reports and, with --tls, heartbeats; the same on every node",
             "the path of a file from rasctl key create",
             $"{ClusterKeyFile.PathDefault}, if it exists",
             "\"/etc/clusterras/cluster.key\"",
@@ -117,6 +126,18 @@ public sealed record NodeOption(
         )
         {
             Kind = NodeOptionKind.Listen,
+        },
+        new(
+            "console_hosts",
+            "--console-host NAME",
+            "a further host name of the web console, such as a proxy's; not needed with TLS",
+            "a list of host names",
+            "the nodes' names and addresses",
+            "[\"ras.example.org\"]",
+            "the console answers requests for other names with status 421"
+        )
+        {
+            Kind = NodeOptionKind.Texts,
         },
         new(
             "handlers",
@@ -201,7 +222,7 @@ public sealed record NodeOption(
         new(
             "insecure",
             "--insecure",
-            "allow non-loopback addresses without TLS",
+            "allow non-loopback addresses without TLS; with --tls, also accept plaintext",
             "true or false",
             "false",
             "false",

@@ -26,4 +26,7 @@ public enum NodeOptionKind
 
     /// <summary>Handler programs.</summary>
     Handlers,
+
+    /// <summary>Distinct strings: a list in the file, a repeated flag on the command line.</summary>
+    Texts,
 }

@@ -156,7 +156,7 @@ public static class Schemas
         var form = option.Kind switch
         {
             NodeOptionKind.Name => TextOf("", Host),
-            NodeOptionKind.Paths => ListOf("", TextOf("", "."), 0, null),
+            NodeOptionKind.Paths or NodeOptionKind.Texts => ListOf("", TextOf("", "."), 0, null),
             NodeOptionKind.Set => ListOf("", WordOf([.. option.Choices, "all"]), 0, null),
             NodeOptionKind.Preference => ListOf("", WordOf([.. option.Choices]), 1, option.Choices.Length),
             NodeOptionKind.Listen => ListOf("", Listen(), 0, Fabric.Limits.DieCountMax),

@@ -74,6 +74,9 @@ public sealed record NodeStatus(
     /// <summary>What the peers run, as far as they were heard directly in this process; by node.</summary>
     public EquatableArray<ProgramOfPeer> Programs { get; init; } = [];
 
+    /// <summary>When this node's certificate expires; filled in by the daemon. Null: no TLS.</summary>
+    public long? CertificateExpiresUnixSeconds { get; init; }
+
     /// <summary>Whether each node would report a panic; filled in by the daemon.</summary>
     public PanicReportingStatus PanicReporting { get; init; } = PanicReportingStatus.None;
 

@@ -31,6 +31,9 @@ internal sealed partial class BeatDoor : IDisposable
     /// <summary>Becomes readable when a datagram has come.</summary>
     public Socket Incoming { get; }
 
+    /// <summary>Null: heartbeats are not authenticated.</summary>
+    public HeartbeatAuthenticator? Authenticator { get; set; }
+
     /// <summary>Opens it: from now on what comes waits to be taken.</summary>
     public static bool TryOpen(
         IPEndPoint at,
@@ -59,16 +62,17 @@ internal sealed partial class BeatDoor : IDisposable
 
     /// <summary>Sends one; never waits, never throws, from any thread.</summary>
     /// <returns>False: it did not leave, for it is too long or this machine has no way there now.</returns>
-    public bool TrySend(SocketAddress to, Beat beat)
+    public bool TrySend(Fabric.NodeId node, SocketAddress to, Beat beat)
     {
-        var length = beat.CalculateSize();
+        var length = beat.CalculateSize() + (Authenticator is null ? 0 : HeartbeatAuthenticator.OverheadBytes);
         if (length > BytesMax)
         {
             return false;
         }
 
         Span<byte> bytes = stackalloc byte[length];
-        beat.WriteTo(bytes);
+        beat.WriteTo(Payload(bytes));
+        Authenticator?.Sign(node, bytes);
         try
         {
             return outgoing.SendTo(bytes, SocketFlags.None, to) == length;
@@ -97,9 +101,9 @@ internal sealed partial class BeatDoor : IDisposable
             {
                 kernels?.Invoke(buffer.AsSpan(0, length), ReplyTo(new IPEndPoint(0, 0).Create(sender)));
             }
-            else
+            else if (Authenticator?.Verify(buffer.AsSpan(0, length)) ?? true)
             {
-                Take(buffer.AsSpan(0, length), beats);
+                Take(Payload(buffer.AsSpan(0, length)), beats);
             }
         }
     }
@@ -110,6 +114,11 @@ internal sealed partial class BeatDoor : IDisposable
         Incoming.Dispose();
         outgoing.Dispose();
     }
+
+    private Span<byte> Payload(Span<byte> datagram) =>
+        Authenticator is null
+            ? datagram
+            : datagram[HeartbeatAuthenticator.HeaderBytes..^PacketAuthenticator.TrailerBytes];
 
     // Socket.ReceiveFrom throws when nothing is waiting, which is how every batch ends.
     private int Receive(byte[] buffer)

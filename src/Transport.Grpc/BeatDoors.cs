@@ -71,10 +71,11 @@ internal sealed class BeatDoors(GrpcTransportOptions options, ILogger log) : IDi
         reading?.Join();
     }
 
-    private BeatDoor? Open(IPEndPoint at)
+    private BeatDoor? Open(IPEndPoint at, int die)
     {
         if (BeatDoor.TryOpen(at, out var door, out var reason))
         {
+            door.Authenticator = options.Keys is { } keys ? new(keys, new Die(die), log) : null;
             return door;
         }
 

@@ -11,7 +11,7 @@ namespace ClusterRas.Transport.Grpc;
 /// Both ends tell each other a key on the stream. A beat leaves as a datagram while the peer says that it gets ours; until then it
 /// takes the stream, and an empty datagram asks. So where datagrams do not pass, all is as without them.
 /// </remarks>
-internal sealed class BeatLane(GrpcTransportOptions options)
+internal sealed class BeatLane(GrpcTransportOptions options, Fabric.NodeId node)
 {
     /// <summary>What was written to a stream so long ago has arrived, or the link is doubted.</summary>
     private static readonly TimeSpan QuietAfter = TimeSpan.FromMilliseconds(50);
@@ -98,7 +98,7 @@ internal sealed class BeatLane(GrpcTransportOptions options)
             beat.Frame = FrameCodec.ToWire(frame, now);
         }
 
-        return through.TrySend(to, beat) && isProven;
+        return through.TrySend(node, to, beat) && isProven;
     }
 
     /// <summary>A datagram with this lane's key has come.</summary>

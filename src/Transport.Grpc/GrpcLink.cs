@@ -55,7 +55,7 @@ internal sealed class GrpcLink(GrpcTransport transport, LinkId id, GrpcLinkAddre
     public ulong NextNumber() => Interlocked.Increment(ref numbers);
 
     /// <summary>Beats as datagrams, where they pass.</summary>
-    public BeatLane Beats { get; } = new(transport.Options);
+    public BeatLane Beats { get; } = new(transport.Options, id.Peer);
 
     public SendOutcome Send(Frame frame) =>
         Volatile.Read(ref session) is not { } open ? SendOutcome.LinkDown
@@ -65,8 +65,10 @@ internal sealed class GrpcLink(GrpcTransport transport, LinkId id, GrpcLinkAddre
     /// <summary>A process of the peer has said what its datagrams are to carry.</summary>
     public void BeginBeats(ulong key)
     {
+        // Also on the accepting side, which needs the last address if DNS is away when it has to dial.
         var at =
-            address is { } known && IPAddress.TryParse(known.Peer.Host, out var host)
+            address is { } known
+            && transport.Resolver.ResolveAsync(known) is { IsCompletedSuccessfully: true, Result: [var host, ..] }
                 ? new IPEndPoint(host, known.Peer.Port)
                 : null;
         Beats.Begin(transport.Beats.Of(Id.Die), at, key);

@@ -49,6 +49,7 @@ public sealed class GrpcTransport : ITransport
         Self = self;
         Options = options ?? new GrpcTransportOptions();
         Log = log ?? NullLogger.Instance;
+        Resolver = Options.Resolver ?? new PeerResolver(Log);
         LinkService = new LinkService(this);
         selfRoad = new SelfRoad(Options.Clock);
         Beats = Options.Sockets?.For(Options, Log) ?? new BeatDoors(Options, Log);
@@ -68,6 +69,8 @@ public sealed class GrpcTransport : ITransport
     internal NodeId Self { get; }
 
     internal GrpcTransportOptions Options { get; }
+
+    internal PeerResolver Resolver { get; }
 
     internal ILogger Log { get; }
 
@@ -152,7 +155,7 @@ public sealed class GrpcTransport : ITransport
             {
                 if (!links.ContainsKey(id))
                 {
-                    link.End("it is not in the map any more");
+                    link.End("the peer was removed from the topology");
                 }
             }
 
@@ -164,7 +167,7 @@ public sealed class GrpcTransport : ITransport
                 }
                 else if (!kept.Contains(id) && guests.TryRemove(id, out _))
                 {
-                    guest.End("it is not in the map");
+                    guest.End("the peer is not in the topology");
                 }
             }
         }
@@ -212,9 +215,10 @@ public sealed class GrpcTransport : ITransport
         link = null;
         refusal = opening switch
         {
-            _ when !IsRunning => $"node {Self} is not running",
-            { HasToNode: false } or { HasFromNode: false } => "the opening does not say from whom to whom",
-            _ when opening.ToNode != (uint)Self.Value => $"this is node {Self}, not #{opening.ToNode}",
+            _ when !IsRunning => "rasd is starting or stopping",
+            { HasToNode: false } or { HasFromNode: false } => "the first message lacks the node ids",
+            _ when opening.ToNode != (uint)Self.Value =>
+                $"this address belongs to node id {Self.Value}, not {opening.ToNode}; check the topology",
             _ => null,
         };
         if (refusal is not null)
@@ -224,7 +228,7 @@ public sealed class GrpcTransport : ITransport
 
         if (opening.FromNode >= Limits.NodeCountMax || opening.Die >= Limits.DieCountMax)
         {
-            refusal = $"there is no node #{opening.FromNode} with a die {opening.Die}";
+            refusal = $"node id {opening.FromNode} or DIE {opening.Die} is out of range";
             return false;
         }
 
@@ -280,12 +284,12 @@ public sealed class GrpcTransport : ITransport
         {
             foreach (var (link, _) in links.Values)
             {
-                link.End("this node is ending");
+                link.End("this node is stopping");
             }
 
             foreach (var guest in guests.Values)
             {
-                guest.End("this node is ending");
+                guest.End("this node is stopping");
             }
         }
     }

@@ -52,6 +52,15 @@ public sealed record GrpcTransportOptions
     /// <summary>Frames that wait for one link; see <see cref="LinkQueue"/>.</summary>
     public int QueueFramesMax { get; init; } = LinkQueue.FramesMaxDefault;
 
+    /// <summary>Authenticates UDP heartbeats. Default: no authentication.</summary>
+    public PacketKeys? Keys { get; init; }
+
     /// <summary>This node's clock. Default <see cref="MonotonicClock"/>.</summary>
     public Func<Instant> Clock { get; init; } = static () => MonotonicClock.Now;
+
+    /// <summary>Authenticates peers' connections. Default: plaintext.</summary>
+    public ILinkSecurity? Security { get; init; }
+
+    /// <summary>Holds peers' last known addresses. Default: one per transport.</summary>
+    public PeerResolver? Resolver { get; init; }
 }

@@ -22,7 +22,7 @@ internal sealed class LinkAttempt(GrpcLink link, GrpcTransport transport)
         using var within = CancellationTokenSource.CreateLinkedTokenSource(stop);
         within.CancelAfter(options.OpenWithin);
         var address = link.Address;
-        var socket = new LinkSocket(address, options.ConnectWithin);
+        var socket = new LinkSocket(address, transport);
         var channel = GrpcChannel.ForAddress(
             $"http://{address.Peer}",
             new GrpcChannelOptions
@@ -113,7 +113,7 @@ internal sealed class LinkAttempt(GrpcLink link, GrpcTransport transport)
             return true;
         }
 
-        Reason = "somebody else has answered";
+        Reason = "another node answered at this address; check the topology";
         return false;
     }
 }

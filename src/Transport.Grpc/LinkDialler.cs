@@ -25,6 +25,7 @@ internal sealed class LinkDialler(GrpcLink link, GrpcTransport transport)
     public async Task RunAsync()
     {
         var stop = link.Ending;
+        _ = transport.Resolver.ResolveAsync(link.Address);
         try
         {
             while (true)

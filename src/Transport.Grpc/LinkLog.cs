@@ -31,7 +31,7 @@ internal static partial class LinkLog
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "link.attempt",
-        Message = "Link {Link}: no connection ({Loss}): {Reason}"
+        Message = "Link {Link}: cannot connect ({Loss}): {Reason}"
     )]
     public static partial void AttemptFailed(this ILogger log, LinkId link, LinkLoss loss, string reason);
 
@@ -45,14 +45,28 @@ internal static partial class LinkLog
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "beats.streamed",
-        Message = "No datagrams at {Door}: {Reason}. Heartbeats take the streams, which costs more processor time and nothing else"
+        Message = "Cannot open UDP port {Door}: {Reason}. Heartbeats use TCP instead, and kernel module reports are not received there"
     )]
     public static partial void NoBeatDoor(this ILogger log, IPEndPoint door, string reason);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "stream.refused",
-        Message = "A stream from {Peer} is refused: {Reason}"
+        Message = "Refused a peer connection from {Peer}: {Reason}"
     )]
     public static partial void StreamRefused(this ILogger log, string peer, string reason);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        EventName = "dns.failed",
+        Message = "Cannot resolve {Host} ({Cause}); {Action}"
+    )]
+    public static partial void NameUnresolved(this ILogger log, string host, string cause, string action);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        EventName = "beats.forged",
+        Message = "Dropped {Count} heartbeats with a wrong signature on DIE {Die}; check that all nodes have the same cluster key"
+    )]
+    public static partial void HeartbeatForged(this ILogger log, int die, long count);
 }

@@ -82,6 +82,11 @@ public sealed class LinkService : Link.LinkBase
             throw Refused(context, StatusCode.FailedPrecondition, "the stream does not begin with its opening");
         }
 
+        if (transport.Options.Security?.Refusal(context, opening.FromNode) is { } denied)
+        {
+            throw Refused(context, StatusCode.PermissionDenied, denied);
+        }
+
         named = opening;
         return transport.TryFind(opening, out var link, out var refusal)
             ? link

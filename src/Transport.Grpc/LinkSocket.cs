@@ -5,7 +5,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Transport.Grpc;
 
 /// <summary>The one TCP connection of one attempt; it leaves from the die's own address.</summary>
-internal sealed class LinkSocket(GrpcLinkAddress address, TimeSpan connectWithin)
+internal sealed class LinkSocket(GrpcLinkAddress address, GrpcTransport transport)
 {
     private int isUsed;
 
@@ -22,7 +22,7 @@ internal sealed class LinkSocket(GrpcLinkAddress address, TimeSpan connectWithin
             ActivityHeadersPropagator = null,
             AllowAutoRedirect = false,
             ConnectCallback = ConnectAsync,
-            ConnectTimeout = connectWithin,
+            ConnectTimeout = transport.Options.OpenWithin,
             EnableMultipleHttp2Connections = false,
             PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
             PooledConnectionLifetime = Timeout.InfiniteTimeSpan,
@@ -38,9 +38,20 @@ internal sealed class LinkSocket(GrpcLinkAddress address, TimeSpan connectWithin
             throw new IOException("one connection for each attempt");
         }
 
+        return await (
+            transport.Options.Security?.ConnectAsync(address.Link.Peer, () => ConnectTcpAsync(stop), stop)
+            ?? ConnectTcpAsync(stop)
+        ).ConfigureAwait(false);
+    }
+
+    private async Task<Stream> ConnectTcpAsync(CancellationToken stop)
+    {
+        var connectWithin = transport.Options.ConnectWithin;
+        using var within = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        within.CancelAfter(connectWithin);
         try
         {
-            return new NetworkStream(await OpenAsync(stop).ConfigureAwait(false), ownsSocket: true);
+            return new NetworkStream(await OpenAnyAsync(within.Token).ConfigureAwait(false), ownsSocket: true);
         }
         catch (SocketException e)
         {
@@ -56,9 +67,8 @@ internal sealed class LinkSocket(GrpcLinkAddress address, TimeSpan connectWithin
         }
     }
 
-    private async Task<Socket> OpenAsync(CancellationToken stop)
+    private async Task<Socket> OpenAsync(IPAddress remote, CancellationToken stop)
     {
-        var remote = await ResolveAsync(stop).ConfigureAwait(false);
         var socket = new Socket(remote.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
@@ -79,16 +89,23 @@ internal sealed class LinkSocket(GrpcLinkAddress address, TimeSpan connectWithin
         }
     }
 
-    private async ValueTask<IPAddress> ResolveAsync(CancellationToken stop)
+    private async Task<Socket> OpenAnyAsync(CancellationToken stop)
     {
-        if (IPAddress.TryParse(address.Peer.Host, out var parsed))
+        SocketException? failure = null;
+        foreach (var remote in await transport.Resolver.ResolveAsync(address).WaitAsync(stop).ConfigureAwait(false))
         {
-            return parsed;
+            try
+            {
+                return await OpenAsync(remote, stop).ConfigureAwait(false);
+            }
+            catch (SocketException e)
+            {
+                // A refusal shows that the machine is up, whatever its other addresses do.
+                failure = failure?.SocketErrorCode == SocketError.ConnectionRefused ? failure : e;
+            }
         }
 
-        var family = address.Local?.AddressFamily ?? AddressFamily.Unspecified;
-        var found = await Dns.GetHostAddressesAsync(address.Peer.Host, family, stop).ConfigureAwait(false);
-        return found.Length > 0 ? found[0] : throw new SocketException((int)SocketError.HostNotFound);
+        throw failure ?? new SocketException((int)SocketError.HostNotFound, $"cannot resolve {address.Peer.Host}");
     }
 
     private static LinkLoss LossOf(SocketError error) =>

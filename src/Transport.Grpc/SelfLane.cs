@@ -10,7 +10,7 @@ namespace ClusterRas.Transport.Grpc;
 internal sealed class SelfLane(NodeId self, GrpcTransport transport)
 {
     private readonly LinkId id = new(self, new Die(0), TransportKind.Grpc);
-    private readonly BeatLane lane = new(transport.Options);
+    private readonly BeatLane lane = new(transport.Options, self);
 
     /// <summary>The doors are open now, or are not.</summary>
     public void Begin()

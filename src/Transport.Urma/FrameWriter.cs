@@ -4,7 +4,7 @@ using ClusterRas.Transport.Urma.Native;
 namespace ClusterRas.Transport.Urma;
 
 /// <summary>Has a frame encoded where it leaves from: into its slot if it fits there, else into native memory beside.</summary>
-internal sealed class FrameWriter(StagingBuffer staging) : IBufferWriter<byte>
+internal sealed class FrameWriter(StagingBuffer staging, int trailerBytes) : IBufferWriter<byte>
 {
     private UrmaPort? port;
     private int slot;
@@ -28,7 +28,7 @@ internal sealed class FrameWriter(StagingBuffer staging) : IBufferWriter<byte>
 
     public Span<byte> GetSpan(int sizeHint = 0)
     {
-        isInSlot = sizeHint <= UrmaPort.SlotBytes - Packet.Size;
+        isInSlot = sizeHint <= UrmaPort.SlotBytes - Packet.Size - trailerBytes;
         if (isInSlot)
         {
             return port!.Sending(slot)[Packet.Size..];

@@ -26,7 +26,7 @@ internal sealed class SendLane : IThreadPoolWorkItem
     {
         this.session = session;
         this.isBulk = isBulk;
-        writer = new FrameWriter(staging);
+        writer = new FrameWriter(staging, Link.TrailerBytes);
     }
 
     /// <summary>Nobody is at work.</summary>
@@ -152,7 +152,7 @@ internal sealed class SendLane : IThreadPoolWorkItem
 
     private bool SendPiece(UrmaPort port, int slot)
     {
-        var length = Math.Min(UrmaPort.SlotBytes - Packet.Size, staging.Length - stagedAt);
+        var length = Math.Min(UrmaPort.SlotBytes - Packet.Size - Link.TrailerBytes, staging.Length - stagedAt);
         staging.Bytes.Slice(stagedAt, length).CopyTo(port.Sending(slot)[Packet.Size..]);
         var flags = stagedAt == 0 ? PieceFlags.First : PieceFlags.None;
         var total = stagedAt == 0 ? (uint)staging.Length : 0;

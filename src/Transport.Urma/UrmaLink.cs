@@ -48,6 +48,11 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
     /// <summary>Why it is not open; null: it is.</summary>
     public string? WhyNot { get; private set; } = "not tried yet";
 
+    /// <summary>Null: packets are not authenticated.</summary>
+    public PacketAuthenticator? Authenticator { get; } = transport.Options.Keys?.For(address.Link);
+
+    public int TrailerBytes => Authenticator is null ? 0 : PacketAuthenticator.TrailerBytes;
+
     public Instant Now => transport.Options.Clock();
 
     public TimeSpan FreshFor => transport.Options.FreshFor;

@@ -38,11 +38,18 @@ internal sealed class UrmaRail(UrmaTransport transport, Die die, Eid local)
         {
             NoteStranger("a message from another jetty than the map's", from, fromJetty);
         }
-        else if (!Packet.TryRead(bytes, out var packet))
+        else if (link.Authenticator?.Verify(bytes) is { } check and not PacketCheck.Accepted)
+        {
+            if (check == PacketCheck.Forged)
+            {
+                NoteStranger("a message not signed with the cluster key", from, fromJetty);
+            }
+        }
+        else if (!Packet.TryRead(bytes[..^link.TrailerBytes], out var packet))
         {
             NoteStranger($"{length} bytes that no version of this program sends,", from, fromJetty);
         }
-        else if (link.Take(port, packet, slot, length))
+        else if (link.Take(port, packet, slot, length - link.TrailerBytes))
         {
             return;
         }

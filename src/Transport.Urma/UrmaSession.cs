@@ -131,7 +131,7 @@ internal sealed class UrmaSession : IDisposable
     public bool Post(int slot, int length)
     {
         Volatile.Write(ref sentAt, Environment.TickCount64);
-        return Port.Post(slot, length, Target, Link, Tag);
+        return Port.Post(slot, Link.Authenticator?.Sign(Port.Sending(slot), length) ?? length, Target, Link, Tag);
     }
 
     /// <summary>Sends a message that is not part of a lane. Lost if there is no slot: all of them are said again.</summary>

@@ -39,6 +39,9 @@ public sealed record UrmaTransportOptions
     /// <summary>Frames that wait for one link; see <see cref="LinkQueue"/>.</summary>
     public int QueueFramesMax { get; init; } = LinkQueue.FramesMaxDefault;
 
+    /// <summary>Authenticates every packet. Default: no authentication.</summary>
+    public PacketKeys? Keys { get; init; }
+
     /// <summary>This node's clock. Default <see cref="MonotonicClock"/>.</summary>
     public Func<Instant> Clock { get; init; } = static () => MonotonicClock.Now;
 }

@@ -208,7 +208,7 @@ internal sealed partial class UvbLink
         var hasSpoken = false;
         for (byte lane = 0; lane < present.Sends.Length && present.EndReason is null; lane++)
         {
-            var part = present.Sends[lane].Next(port.WindowBytes - UvbPacket.OverheadMax);
+            var part = present.Sends[lane].Next(port.WindowBytes - UvbPacket.OverheadMax - (2 * TrailerBytes));
             if (part.Length > 0)
             {
                 part.CopyTo(outgoing.AsSpan(UvbPacket.Size));
@@ -258,13 +258,19 @@ internal sealed partial class UvbLink
     private int Call(UvbPort port, in UvbPacket packet, int length, TimeSpan within, out UvbAnswer answer)
     {
         packet.Write(outgoing);
+        Authenticator?.Sign(outgoing, UvbPacket.Size + length);
         answer = default;
-        Span<byte> room = stackalloc byte[UvbAnswer.Size];
+        Span<byte> room = stackalloc byte[UvbAnswer.Size + TrailerBytes];
         var until = Environment.TickCount64 + (long)within.TotalMilliseconds;
         while (true)
         {
             var back = room;
-            var status = port.Call(Address.Peer, outgoing.AsSpan(0, UvbPacket.Size + length), ref back, within);
+            var status = port.Call(
+                Address.Peer,
+                outgoing.AsSpan(0, UvbPacket.Size + length + TrailerBytes),
+                ref back,
+                within
+            );
             if (status == UvbStatus.Busy && Environment.TickCount64 < until)
             {
                 // All windows are taken, and the library has waited for one already.
@@ -272,7 +278,14 @@ internal sealed partial class UvbLink
                 continue;
             }
 
-            return status == UvbStatus.Done && !UvbAnswer.TryRead(back, out answer) ? UvbStatus.Invalid : status;
+            return
+                status == UvbStatus.Done
+                && (
+                    Authenticator?.Verify(back) is not (null or PacketCheck.Accepted)
+                    || !UvbAnswer.TryRead(back[..^TrailerBytes], out answer)
+                )
+                ? UvbStatus.Invalid
+                : status;
         }
     }
 

@@ -12,6 +12,8 @@ internal sealed class UvbRail(UvbTransport transport, Cna local)
 
     private volatile FrozenDictionary<uint, UvbLink> byPeer = FrozenDictionary<uint, UvbLink>.Empty;
 
+    private int TrailerBytes => transport.Options.Keys is null ? 0 : PacketAuthenticator.TrailerBytes;
+
     protected override void Index(UvbLink[] next) =>
         byPeer = next.DistinctBy(link => link.Address.Peer).ToFrozenDictionary(link => link.Address.Peer.Value);
 
@@ -24,6 +26,13 @@ internal sealed class UvbRail(UvbTransport transport, Cna local)
             || !UvbPort.TryOpen(library, transport.Options.DevicePath, local, out var port, out reason)
         )
         {
+            return null;
+        }
+
+        if (port.WindowBytes < 2 * (UvbPacket.OverheadMax + TrailerBytes))
+        {
+            reason = $"windows of {port.WindowBytes} bytes are too small for signed packets";
+            port.Dispose();
             return null;
         }
 
@@ -53,7 +62,7 @@ internal sealed class UvbRail(UvbTransport transport, Cna local)
     private void Listen(UvbPort port)
     {
         var buffer = new byte[port.WindowBytes];
-        Span<byte> answer = stackalloc byte[UvbAnswer.Size];
+        Span<byte> answer = stackalloc byte[UvbAnswer.Size + TrailerBytes];
         while (true)
         {
             var got = port.Receive(buffer, LookEvery, out var ticket, out var sender, out var length);
@@ -81,6 +90,16 @@ internal sealed class UvbRail(UvbTransport transport, Cna local)
             return UvbStatus.NotAllowed;
         }
 
+        switch (link.Authenticator?.Verify(bytes))
+        {
+            case PacketCheck.Forged:
+                NoteStranger("a call not signed with the cluster key", cna);
+                return UvbStatus.Invalid;
+            case PacketCheck.Stale:
+                return UvbStatus.Again;
+        }
+
+        bytes = bytes[..^TrailerBytes];
         if (!UvbPacket.TryRead(bytes, out var packet))
         {
             NoteStranger($"{bytes.Length} bytes that no version of this program sends", cna);

@@ -19,6 +19,7 @@ public partial class HouseTests
         ["Protocol"] = 1,
         ["Sentry"] = 1,
         ["Options"] = 1,
+        ["Security"] = 1,
         ["Transport"] = 2,
         ["Master"] = 2,
         ["Transport.Grpc"] = 3,

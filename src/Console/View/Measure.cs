@@ -27,6 +27,11 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
             "",
             "Always 1; the label is the name of this node's cluster.",
             (status, _) => [new(1, ("cluster_name", status.Map.Topology.Cluster))]
+),new(
+            "clusterras.tls_certificate_expiry_timestamp",
+            "s",
+            "When this node's certificate or its CA expires, in Unix time. Absent without TLS.",
+            (status, _) => status.CertificateExpiresUnixSeconds is { } expires ? [new(expires)] : []
         ),
         One("clusterras.term", "Current Raft term.", status => status.Term.Value),
         One("clusterras.is_master", "1 if this node is the master.", status => status.Master == status.Node ? 1 : 0),

@@ -23,4 +23,7 @@ internal sealed record AskPlan(
         {
             Doors = [.. Doors.Where(door => door != failed), .. Doors.Where(door => door == failed)],
         };
+
+    /// <summary>Null: plaintext.</summary>
+    public ClientCredentials? Credentials { get; init; }
 }

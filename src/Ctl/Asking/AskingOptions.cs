@@ -9,6 +9,7 @@ namespace ClusterRas.Ctl.Asking;
 internal sealed class AskingOptions
 {
     private const string TopologyPathDefault = "/etc/clusterras/topology.json";
+    private const string NoCredentials = "none";
     private const int TimeoutMsDefault = 5000;
 
     private readonly Option<string?> topology = new("--topology")
@@ -29,6 +30,12 @@ internal sealed class AskingOptions
         HelpName = "HOST:PORT",
         Recursive = true,
     };
+    private readonly Option<string?> credentials = new("--credentials")
+    {
+        Description = "TLS credentials, or none. Default: $CLUSTERRAS_CREDENTIALS, or this node's",
+        HelpName = "DIR",
+        Recursive = true,
+    };
     private readonly Option<bool> json = new("--json")
     {
         Description = "JSON on one line; field names as in proto/clusterras/v1/cluster.proto",
@@ -47,6 +54,7 @@ internal sealed class AskingOptions
         root.Add(topology);
         root.Add(node);
         root.Add(address);
+        root.Add(credentials);
         root.Add(json);
         root.Add(timeoutMs);
     }
@@ -61,8 +69,40 @@ internal sealed class AskingOptions
     public string MapPath(ParseResult parsed, Surroundings surroundings)
     {
         var variable = string.IsNullOrEmpty(surroundings.TopologyVariable) ? null : surroundings.TopologyVariable;
-        return parsed.GetValue(topology) ?? variable ?? TopologyPathDefault;
+        var bundled = NamedCredentials(parsed, surroundings) is { } directory
+            ? Path.Combine(directory, Path.GetFileName(TopologyPathDefault))
+            : null;
+        return NamedMapPath(parsed) ?? variable ?? (File.Exists(bundled) ? bundled : TopologyPathDefault);
     }
+
+    /// <summary>The value of --topology; null: not given.</summary>
+    public string? NamedMapPath(ParseResult parsed) => parsed.GetValue(topology);
+
+    /// <summary>The credentials to connect with; null: plaintext.</summary>
+    /// <exception cref="RefusedException">Their files cannot be used.</exception>
+    public ClientCredentials? Credentials(ParseResult parsed, Surroundings surroundings, string? cluster)
+    {
+        var directory =
+            NamedCredentials(parsed, surroundings) ?? ClientCredentials.DirectoryBeside(MapPath(parsed, surroundings));
+        try
+        {
+            return directory is null or NoCredentials ? null : new ClientCredentials(directory, cluster, surroundings);
+        }
+        catch (Security.CredentialException error)
+        {
+            throw RefusedException.Usage($"{Text.Printable.Of(error.Message)}\n  {ClientCredentials.Advice}");
+        }
+    }
+
+    private string? NamedCredentials(ParseResult parsed, Surroundings surroundings) =>
+        (parsed.GetValue(credentials) ?? surroundings.CredentialsVariable) switch
+        {
+            null or "" => null,
+            var named when named == NoCredentials || Directory.Exists(named) => named,
+            var named => throw RefusedException.Usage(
+                $"cannot open the credentials directory \"{Text.Printable.Of(named)}\"; expected one from rasctl init or rasctl pki issue."
+            ),
+        };
 
     /// <summary>How long to wait for an answer.</summary>
     public TimeSpan Within(ParseResult parsed) =>
@@ -83,6 +123,9 @@ internal sealed class AskingOptions
 
             return HostPort.TryParse(place, out var hostPort)
                 ? new AskPlan([new Door(null, hostPort)], within, IsOneNode: true, Map: null)
+                {
+                    Credentials = Credentials(parsed, surroundings, cluster: null),
+                }
                 : throw RefusedException.Usage(
                     $"--address takes name:port, 1.2.3.4:port or [ipv6]:port, not \"{place}\"."
                 );
@@ -93,12 +136,16 @@ internal sealed class AskingOptions
             path,
             "name it with --topology FILE or $CLUSTERRAS_TOPOLOGY, or ask one node with --address HOST:PORT"
         );
+        var login = Credentials(parsed, surroundings, map.Cluster);
         return new AskPlan(
-            name is null ? InOrder(map, surroundings.HostName) : [.. DoorsOf(Find(map, path, name))],
+            name is null ? InOrder(map, login?.Node ?? surroundings.HostName) : [.. DoorsOf(Find(map, path, name))],
             within,
             IsOneNode: name is not null,
             (path, map.Digest.ToString())
-        );
+        )
+        {
+            Credentials = login,
+        };
     }
 
     /// <summary>The node of the map.</summary>

@@ -8,10 +8,13 @@ namespace ClusterRas.Ctl.Asking;
 /// <param name="Found">Why there is none; empty with an answer.</param>
 internal sealed record Attempt(Door Door, ReachedNode? Reached, string Found)
 {
+    /// <summary>The node answered, but one side did not accept the other's credentials.</summary>
+    public bool IsDenied { get; private init; }
+
     /// <summary>Asks for the status, which every node gives.</summary>
     public static async Task<Attempt> MakeAsync(Door door, AskPlan plan, CancellationToken stop)
     {
-        var channel = ReachedNode.Open(door, plan.Within);
+        var channel = ReachedNode.Open(door, plan);
         try
         {
             var options = new CallOptions(cancellationToken: stop);
@@ -23,7 +26,7 @@ internal sealed record Attempt(Door Door, ReachedNode? Reached, string Found)
         {
             channel.Dispose();
             var found = stop.IsCancellationRequested ? FailureWords.NoAnswer : FailureWords.Of(failure);
-            return new Attempt(door, null, found);
+            return new Attempt(door, null, found) { IsDenied = FailureWords.IsDenial(failure) };
         }
     }
 }

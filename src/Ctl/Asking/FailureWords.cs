@@ -39,6 +39,11 @@ internal static class FailureWords
         failure.Status.DebugException is not null
         || failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded or StatusCode.Cancelled;
 
+    /// <summary>True: a credential is missing, invalid or has too low a role.</summary>
+    public static bool IsDenial(RpcException failure) =>
+        failure.StatusCode is StatusCode.Unauthenticated or StatusCode.PermissionDenied
+        || failure.Status.DebugException?.GetBaseException() is Security.CredentialException;
+
     private static string Of(SocketError code) =>
         code switch
         {

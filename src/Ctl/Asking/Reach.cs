@@ -88,6 +88,11 @@ internal static class Reach
         var lines = plan.Doors.Select(door =>
             $"  {door}: {failed.Find(attempt => attempt.Door == door)?.Found ?? "not asked, for the time was over"}"
         );
+        if (failed.Exists(attempt => attempt.IsDenied))
+        {
+            return RefusedException.No($"cannot log in:\n{string.Join('\n', lines)}\n  {ClientCredentials.Advice}");
+        }
+
         var advice = plan.IsOneNode
             ? "is rasd running there? Another node may know more: leave --node and --address away"
             : "is rasd running on any of them, and is this the right map?";

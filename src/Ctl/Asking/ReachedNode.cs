@@ -35,10 +35,10 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
     public string Title => new Door(Name, Door.Address).ToString();
 
     /// <summary>A channel that connects with its first call, and notices a frozen peer.</summary>
-    public static GrpcChannel Open(Door door, TimeSpan within)
+    public static GrpcChannel Open(Door door, AskPlan plan)
     {
         var handler = Wire.DirectChannel.CreateHandler();
-        handler.ConnectTimeout = within;
+        handler.ConnectTimeout = plan.Within;
         handler.KeepAlivePingDelay = TimeSpan.FromSeconds(1);
         handler.KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests;
         handler.KeepAlivePingTimeout = TimeSpan.FromSeconds(3);
@@ -48,7 +48,7 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
             {
                 MaxReceiveMessageSize = MessageLengthMaxBytes,
                 DisposeHttpClient = true,
-                HttpHandler = handler,
+                HttpHandler = plan.Credentials?.Secure(handler, door.NodeName) ?? handler,
             }
         );
     }
@@ -97,7 +97,7 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
                     CultureInfo.InvariantCulture,
                     $"{Title} did not answer within {waited.TotalMilliseconds} ms.\n  {advice}"
                 )
-                : $"{Title} says: {FailureWords.Of(failure)}\n  {advice}"
+                : $"{Title} says: {FailureWords.Of(failure)}\n  {(FailureWords.IsDenial(failure) ? ClientCredentials.Advice : advice)}"
         );
 
     public void Dispose() => channel.Dispose();

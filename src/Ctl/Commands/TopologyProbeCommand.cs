@@ -23,7 +23,15 @@ internal static class TopologyProbeCommand
             {
                 var path = parsed.GetValue(file) ?? asking.MapPath(parsed, surroundings);
                 var map = MapFiles.Load(path, surroundings);
-                var probe = await Probe.RunAsync(map, path, asking.Within(parsed), stop).ConfigureAwait(false);
+                var probe = await Probe
+                    .RunAsync(
+                        map,
+                        path,
+                        asking.Within(parsed),
+                        asking.Credentials(parsed, surroundings, map.Cluster),
+                        stop
+                    )
+                    .ConfigureAwait(false);
                 if (asking.IsJson(parsed))
                 {
                     await surroundings

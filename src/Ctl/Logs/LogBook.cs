@@ -424,6 +424,7 @@ internal static partial class LogBook
         ),
         .. Device,
         .. HostLogNames.All,
+        .. SecurityLogNames.All,
         .. Told,
         .. Asked,
     ];

@@ -20,9 +20,15 @@ internal sealed record Probe(Topology Map, ImmutableArray<ProbedNode> Nodes, Imm
         && Links.Any(link => link.Finding == LinkFinding.Up) == (Map.Nodes.Length > 1);
 
     /// <summary>Asks. Nodes that do not answer are a finding, not a failure.</summary>
-    public static async Task<Probe> RunAsync(Topology map, string path, TimeSpan within, CancellationToken stop)
+    public static async Task<Probe> RunAsync(
+        Topology map,
+        string path,
+        TimeSpan within,
+        ClientCredentials? credentials,
+        CancellationToken stop
+    )
     {
-        var asked = map.Nodes.Select(node => AskAsync(node, map, path, within, stop)).ToList();
+        var asked = map.Nodes.Select(node => AskAsync(node, map, path, within, credentials, stop)).ToList();
         var nodes = await Task.WhenAll(asked).ConfigureAwait(false);
         stop.ThrowIfCancellationRequested();
         var byId = nodes.ToDictionary(node => node.Node.Id);
@@ -38,13 +44,17 @@ internal sealed record Probe(Topology Map, ImmutableArray<ProbedNode> Nodes, Imm
         Topology map,
         string path,
         TimeSpan within,
+        ClientCredentials? credentials,
         CancellationToken stop
     )
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
         over.CancelAfter(within);
         var doors = node.Dies.Select(die => new Door(node.Name, die.Grpc)).ToImmutableArray();
-        var plan = new AskPlan(doors, within, IsOneNode: true, (path, map.Digest.ToString()));
+        var plan = new AskPlan(doors, within, IsOneNode: true, (path, map.Digest.ToString()))
+        {
+            Credentials = credentials,
+        };
         var attempts = await Task.WhenAll(doors.Select(door => Attempt.MakeAsync(door, plan, over.Token)))
             .ConfigureAwait(false);
         try

@@ -52,7 +52,12 @@ internal sealed class NodeCommandLine
             return new Option<bool>(option.Flag, aliases) { Description = $"{help}." };
         }
 
-        var repeats = option.Kind is NodeOptionKind.Paths or NodeOptionKind.Listen or NodeOptionKind.Handlers;
+        var repeats =
+            option.Kind
+            is NodeOptionKind.Paths
+                or NodeOptionKind.Texts
+                or NodeOptionKind.Listen
+                or NodeOptionKind.Handlers;
         Option flag = repeats ? new Option<string[]>(option.Flag, aliases) : new Option<string?>(option.Flag, aliases);
         var syntax = option.CommandLine[(option.Flag.Length + 1)..];
         (flag.HelpName, var values) = option.Kind switch

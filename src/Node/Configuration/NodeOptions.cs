@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using ClusterRas.Fabric;
 using ClusterRas.Master.Notifications;
 using ClusterRas.Protocol;
+using ClusterRas.Security;
 
 namespace ClusterRas.Node;
 
@@ -49,6 +50,15 @@ internal sealed record NodeOptions
 
     /// <summary>Up to two cluster keys of 32 bytes. The first signs; both verify.</summary>
     public ImmutableArray<ImmutableArray<byte>> ClusterKeys { get; init; } = [];
+
+    /// <summary>The TLS files as they were at the start; null: no TLS.</summary>
+    public NodeCertificate? Tls { get; init; }
+
+    /// <summary>Callers without TLS have full access, on any address.</summary>
+    public bool IsInsecure { get; init; }
+
+    /// <summary>Further host names of the console.</summary>
+    public ImmutableArray<string> ConsoleHosts { get; init; } = [];
 
     /// <summary>Programs that react to events on this node.</summary>
     public ImmutableArray<ExecutableHandlerOptions> Handlers { get; init; } = [];

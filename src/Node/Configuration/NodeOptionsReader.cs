@@ -5,6 +5,7 @@ using System.Text;
 using ClusterRas.Fabric;
 using ClusterRas.Options;
 using ClusterRas.Protocol;
+using ClusterRas.Security;
 
 namespace ClusterRas.Node;
 
@@ -29,13 +30,26 @@ internal sealed class NodeOptionsReader
     {
         var topology = ReadTopology(raw.Text("topology"));
         var node = topology is null ? null : FindNode(topology, raw);
-        var listening = new ListenPlan(raw.List("listen"), raw.IsOn("insecure")) { Topology = topology };
+        var listening = new ListenPlan(raw.List("listen"), raw.IsOn("insecure") || raw.Text("tls") is not null) { Topology = topology };
         var listen = node is null ? [] : listening.For(node, problems);
         var events = ReadSet(raw, "events");
         var sources = (ReadSet(raw, "sources") ?? [])
             .Select(name => Enum.Parse<HostSource>(name, ignoreCase: true))
             .ToImmutableHashSet();
-        var keys = ReadKeys(raw, sources.Contains(HostSource.Module));
+        var keys = ReadKeys(
+            raw,
+            sources.Contains(HostSource.Module) ? $"{raw.NameOf("sources")}: module"
+                : raw.Text("tls") is null ? null
+                : raw.NameOf("tls")
+        );
+        var tls = ReadTls(raw, topology, node);
+        problems.AddRange(
+            raw.List("console_hosts")
+                .Where(host => Uri.CheckHostName(host) == UriHostNameType.Unknown)
+                .Select(host =>
+                    $"{raw.NameOf("console_hosts")} {Spelling.Shown(host)}: expected a host name without scheme or port"
+                )
+        );
         var handlers = raw.File is { Handlers.IsEmpty: false } file
             ? HandlerOptionsReader.Of(file.Handlers, problems)
             : HandlerOptionsReader.Read(raw.List("handlers"), problems);
@@ -88,6 +102,9 @@ internal sealed class NodeOptionsReader
                 Sources = sources,
                 KmsgPath = raw.Text("kmsg_file") ?? NodeOption.Of("kmsg_file").Default,
                 ClusterKeys = keys,
+                Tls = tls,
+                IsInsecure = raw.IsOn("insecure"),
+                ConsoleHosts = raw.List("console_hosts"),
                 Handlers = handlers,
                 Channels = channels,
                 Boot = boot,
@@ -191,15 +208,30 @@ internal sealed class NodeOptionsReader
     private static ImmutableHashSet<EventKind> KindsOf(ImmutableArray<string> names) =>
         [.. EventWords.All.Where(known => names.Contains(known.Word)).Select(known => known.Kind)];
 
-    private ImmutableArray<ImmutableArray<byte>> ReadKeys(RawOptions raw, bool required)
+    private NodeCertificate? ReadTls(RawOptions raw, Topology? topology, TopologyNode? node)
+    {
+        try
+        {
+            return raw.Text("tls") is { } directory && node is not null
+                ? NodeCertificate.Load(directory, topology!.Cluster, node.Name)
+                : null;
+        }
+        catch (CredentialException error)
+        {
+            problems.Add($"{raw.NameOf("tls")}: {Spelling.Plain(error.Message, int.MaxValue)}");
+            return null;
+        }
+    }
+
+    private ImmutableArray<ImmutableArray<byte>> ReadKeys(RawOptions raw, string? neededBy)
     {
         var path = raw.Text("cluster_key");
         if (path is null && !Path.Exists(ClusterKeyFile.PathDefault))
         {
-            if (required)
+            if (neededBy is not null)
             {
                 problems.Add(
-                    $"{raw.NameOf("sources")}: module needs a cluster key; run \"rasctl key create {ClusterKeyFile.PathDefault}\" once and copy the file to every node, or name one with --cluster-key"
+                    $"{neededBy} needs a cluster key; run \"rasctl key create {ClusterKeyFile.PathDefault}\" once and copy the file to every node, or name one with --cluster-key"
                 );
             }
 

@@ -3,7 +3,11 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Node;
 
 /// <summary>What this node knows, for whoever watches: read from the loop when something has changed, at most 20 times a second.</summary>
-internal sealed class StatusFeed(CoreGateway core, Func<PanicReportingStatus> panicReporting)
+internal sealed class StatusFeed(
+    CoreGateway core,
+    Func<PanicReportingStatus> panicReporting,
+    Security.CertificateWatcher? certificates = null
+)
 {
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(50);
 
@@ -15,7 +19,14 @@ internal sealed class StatusFeed(CoreGateway core, Func<PanicReportingStatus> pa
 
     /// <summary>The state now, from between two steps.</summary>
     public Task<NodeStatus> ReadAsync() =>
-        core.AskAsync((machine, now) => machine.Status(now) with { PanicReporting = panicReporting() });
+        core.AskAsync(
+            (machine, now) =>
+                machine.Status(now) with
+                {
+                    PanicReporting = panicReporting(),
+                    CertificateExpiresUnixSeconds = certificates?.Current.Credential.Expires.ToUnixTimeSeconds(),
+                }
+        );
 
     /// <summary>What this node has left, for operators who recover a cluster.</summary>
     public Task<SurvivorState> ReadSurvivorAsync() => core.AskAsync((machine, now) => machine.Survivor(now));

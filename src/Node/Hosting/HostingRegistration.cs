@@ -50,6 +50,7 @@ internal static class HostingRegistration
                     listen =>
                     {
                         listen.SetForLinks();
+                        kestrel.ApplicationServices.GetService<Security.TlsListener>()?.AddTo(listen);
                         listen.HandOver(kestrel.ApplicationServices.GetRequiredService<ConsoleHost>().Connections);
                     }
                 );

@@ -1,15 +1,22 @@
 using System.Collections.Immutable;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Transport;
 using ClusterRas.Transport.Grpc;
 using ClusterRas.Transport.Urma;
 
 namespace ClusterRas.Node;
 
 /// <summary>Creates each core's transports, and holds what outlives them: the UDP sockets and the receivers of kernel messages.</summary>
-internal sealed class NodeLinks(NodeOptions options, CurrentMap map, ILoggerFactory logs) : IDisposable
+internal sealed class NodeLinks(
+    NodeOptions options,
+    CurrentMap map,
+    ILoggerFactory logs,
+    ILinkSecurity? security = null
+) : IDisposable
 {
     private readonly DatagramSockets sockets = new();
+    private readonly PeerResolver resolver = new(logs.CreateLogger("link"));
     private volatile Wires? current;
 
     /// <summary>Receives the datagrams of the kernel module.</summary>
@@ -26,7 +33,15 @@ internal sealed class NodeLinks(NodeOptions options, CurrentMap map, ILoggerFact
 
     public Wires Create(NodeOptions tuned, ImmutableArray<HostPort> listening)
     {
-        var wires = new Wires(tuned, map, listening, sockets, KernelDatagrams, logs.CreateLogger("link"));
+        var shared = new GrpcTransportOptions
+        {
+            Sockets = sockets,
+            KernelDatagrams = KernelDatagrams,
+            Resolver = resolver,
+            Security = security,
+            Keys = security is null ? null : new PacketKeys(options.ClusterKeys, map.Topology.Cluster, options.Node.Id),
+        };
+        var wires = new Wires(tuned, map, listening, shared, logs.CreateLogger("link"));
         wires.Urma?.NodeMessageHeard = UrmaMessages;
         return current = wires;
     }

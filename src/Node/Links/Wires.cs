@@ -15,6 +15,7 @@ internal sealed class Wires
 {
     private readonly NodeId self;
     private readonly ImmutableArray<HostPort> listening;
+    private readonly PacketKeys? keys;
     private readonly UvbTransport? uvb;
 
     /// <param name="listening">Where this node listens for gRPC.</param>
@@ -22,14 +23,14 @@ internal sealed class Wires
         NodeOptions options,
         CurrentMap map,
         ImmutableArray<HostPort> listening,
-        DatagramSockets sockets,
-        KernelDatagramReceiver? kernels,
+        GrpcTransportOptions shared,
         ILogger log
     )
     {
         self = options.Node.Id;
         this.listening = listening;
-        Grpc = NewGrpc(options, map.Topology, sockets, kernels, log);
+        keys = shared.Keys;
+        Grpc = NewGrpc(options, map.Topology, shared, log);
         Urma = options.Wires.Contains(TransportKind.Urma) ? NewUrma(options, map.Topology, log) : null;
         uvb = options.Wires.Contains(TransportKind.Uvb) ? NewUvb(options, map.Topology, log) : null;
         Choice =
@@ -80,7 +81,7 @@ internal sealed class Wires
 
     private UrmaTransport NewUrma(NodeOptions options, Topology map, ILogger log)
     {
-        var named = new UrmaTransportOptions { FreshFor = options.Protocol.ElectionTimeoutMin };
+        var named = new UrmaTransportOptions { FreshFor = options.Protocol.ElectionTimeoutMin, Keys = keys };
         return new UrmaTransport(
             self,
             UrmaLinkAddress.AllOf(map, self),
@@ -98,7 +99,7 @@ internal sealed class Wires
 
     private UvbTransport NewUvb(NodeOptions options, Topology map, ILogger log)
     {
-        var named = new UvbTransportOptions { FreshFor = options.Protocol.ElectionTimeoutMin };
+        var named = new UvbTransportOptions { FreshFor = options.Protocol.ElectionTimeoutMin, Keys = keys };
         return new UvbTransport(
             self,
             UvbLinkAddress.AllOf(map, self),
@@ -117,23 +118,15 @@ internal sealed class Wires
         return rhythm.SuspectAfter / 2 < usual ? rhythm.SuspectAfter / 2 : usual;
     }
 
-    private GrpcTransport NewGrpc(
-        NodeOptions options,
-        Topology map,
-        DatagramSockets sockets,
-        KernelDatagramReceiver? kernels,
-        ILogger log
-    ) =>
+    private GrpcTransport NewGrpc(NodeOptions options, Topology map, GrpcTransportOptions shared, ILogger log) =>
         new(
             self,
             GrpcLinkAddress.AllOf(map, self, listening),
-            new GrpcTransportOptions
+            shared with
             {
                 FreshFor = options.Protocol.ElectionTimeoutMin,
                 StandInAfter = StandInAfter(options.Protocol),
                 BeatDoors = [.. listening.Select(at => new IPEndPoint(IPAddress.Parse(at.Host), at.Port))],
-                Sockets = sockets,
-                KernelDatagrams = kernels,
                 BeatsGather = options.Protocol.BeatsGather,
                 BeatHeardFor = options.Protocol.HeartbeatEvery * 2.5 * Limits.DieCountMax,
             },

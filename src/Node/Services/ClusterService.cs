@@ -310,7 +310,8 @@ internal sealed class ClusterService(
     internal static Warrant Signed(string by, string why) =>
         new(By(by), FreeText.Clip(why), DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
 
-    private static string By(string given) => given.Length is > 0 and <= ByCharsMax ? given : "operator";
+    private static string By(string given) =>
+        Security.Caller.AuditName ?? (given.Length is > 0 and <= ByCharsMax ? given : "operator");
 
     /// <summary>Also a node that only an earlier map had: what happened to it stays.</summary>
     private NodeId AnyNode(string name) => map.Find(name) ?? Node(name).Id;

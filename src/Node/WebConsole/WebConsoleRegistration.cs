@@ -12,6 +12,7 @@ internal static class WebConsoleRegistration
         var moments = new Moments(TimeProvider.System);
         return services
             .AddSingleton(new CoreObserver(moments.Note))
+            .AddSingleton<SiteNames>()
             .AddSingleton(provider =>
             {
                 var feed = provider.GetRequiredService<StatusFeed>();
@@ -25,9 +26,10 @@ internal static class WebConsoleRegistration
                 return new ConsoleHost(
                     source,
                     moments,
-                    provider.GetRequiredService<CurrentMap>().Hosts,
+                    provider.GetRequiredService<SiteNames>().All,
                     TimeProvider.System,
-                    provider.GetRequiredService<ILoggerFactory>()
+                    provider.GetRequiredService<ILoggerFactory>(),
+                    provider.GetService<IConsoleAccess>()
                 );
             });
     }

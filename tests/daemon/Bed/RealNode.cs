@@ -15,7 +15,7 @@ internal sealed class RealNode : IDisposable
 
     private readonly string folder;
     private readonly List<string> log = [];
-    private readonly GrpcChannel channel;
+    private GrpcChannel channel;
     private Rasd? rasd;
     private string killAt = "";
     private bool isDisposed;
@@ -34,9 +34,6 @@ internal sealed class RealNode : IDisposable
             Number % 2 == 0 ? DeviceRecordLayout.B : DeviceRecordLayout.A
         );
         channel = ClusterRas.Wire.DirectChannel.ForAddress($"http://{node.Dies[0].Grpc}");
-        Operator = new Cluster.ClusterClient(channel);
-        Programs = new Events.EventsClient(channel);
-        Health = new Probe.HealthClient(channel);
         NewBoot();
     }
 
@@ -67,11 +64,11 @@ internal sealed class RealNode : IDisposable
     /// <summary>Simulated wires of the next start, where the options name none; null: gRPC alone.</summary>
     public NativeWires? Wires { get; set; }
 
-    public Cluster.ClusterClient Operator { get; }
+    public Cluster.ClusterClient Operator => new(channel);
 
-    public Events.EventsClient Programs { get; }
+    public Events.EventsClient Programs => new(channel);
 
-    public Probe.HealthClient Health { get; }
+    public Probe.HealthClient Health => new(channel);
 
     /// <summary>The process is there, frozen or not.</summary>
     public bool IsRunning => rasd is { HasEnded: false };
@@ -91,6 +88,18 @@ internal sealed class RealNode : IDisposable
     private string BootIdPath => Path.Combine(folder, "boot_id");
 
     private string LogPath => Path.Combine(folder, "rasd.log");
+
+    /// <summary>From now on the test talks to this node over TLS.</summary>
+    public void Connect(HttpMessageHandler tls) =>
+        Interlocked
+            .Exchange(
+                ref channel,
+                GrpcChannel.ForAddress(
+                    $"https://{Node.Dies[0].Grpc}",
+                    new() { HttpHandler = tls, DisposeHttpClient = true }
+                )
+            )
+            .Dispose();
 
     /// <summary>Another boot id for the next start.</summary>
     public void NewBoot() => File.WriteAllText(BootIdPath, $"{Guid.NewGuid()}\n");

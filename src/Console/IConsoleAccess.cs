@@ -1,0 +1,14 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace ClusterRas.Console;
+
+/// <summary>Access control for the console's server; the daemon supplies it.</summary>
+public interface IConsoleAccess
+{
+    /// <summary>Registers the authorization services.</summary>
+    void AddServices(IServiceCollection services);
+
+    /// <summary>Adds the middleware and the login routes.</summary>
+    void Protect(WebApplication app);
+}

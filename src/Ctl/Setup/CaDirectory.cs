@@ -1,0 +1,172 @@
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using ClusterRas.Ctl.Maps;
+using ClusterRas.Fabric;
+using ClusterRas.Security;
+
+namespace ClusterRas.Ctl.Setup;
+
+/// <summary>One credential that the CA has issued.</summary>
+/// <param name="Kind">"certificate" or "token".</param>
+/// <param name="Hosts">The names that were added to a node's certificate with --host.</param>
+internal sealed record Issued(string Kind, Credential Credential, string[] Hosts);
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    UseStringEnumConverter = true,
+    WriteIndented = true,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
+)]
+[JsonSerializable(typeof(List<Issued>))]
+internal sealed partial class IssuedJson : JsonSerializerContext;
+
+/// <summary>The private directory of <c>rasctl init</c>: the CA, what it has issued and revoked, the topology and the cluster key. Locked while open.</summary>
+internal sealed class CaDirectory : IDisposable
+{
+    public const string TopologyName = "topology.json";
+    public const string ClusterKeyName = "cluster.key";
+    public const string KeyName = "ca.key";
+    public const int DaysDefault = 825;
+
+    private const string IssuedName = "issued.json";
+
+    private readonly FileStream held;
+
+    public CaDirectory(string path)
+    {
+        Path = path;
+        if (!File.Exists(In(TopologyName)) || !File.Exists(In(KeyName)))
+        {
+            throw new CredentialException($"\"{path}\" is not the ca directory that rasctl init writes; name that one");
+        }
+
+        Topology = MapFiles.LoadToAsk(In(TopologyName), "restore it with rasctl topology get");
+        held = new FileStream(In(".lock"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+    }
+
+    public string Path { get; }
+
+    public Topology Topology { get; private set; }
+
+    public HashSet<string> Revoked => RevocationList.Read(In(PemFiles.Revocations));
+
+    public X509Certificate2 Issuer => PemFiles.KeyPair(In(PemFiles.Authorities), In(KeyName));
+
+    private CertificateAuthority Authority => new(Issuer, Topology.Cluster);
+
+    /// <summary>A new CA, or the checked contents of an existing one's files.</summary>
+    public static (string Certificate, string Key) NewOrImported(
+        string cluster,
+        string? certificatePath,
+        string? keyPath
+    )
+    {
+        if (certificatePath is null || keyPath is null)
+        {
+            return certificatePath == keyPath
+                ? CertificateAuthority.CreateRoot(cluster)
+                : throw new CredentialException("--ca-cert and --ca-key must be given together");
+        }
+
+        var issuer = PemFiles.KeyPair(certificatePath, keyPath);
+        return issuer
+            .Extensions.OfType<X509BasicConstraintsExtension>()
+            .Any(constraints => constraints.CertificateAuthority)
+            ? (ChainOf(issuer, certificatePath), PemFiles.Text(keyPath))
+            : throw new CredentialException($"{certificatePath} is not a CA certificate (basicConstraints CA:TRUE)");
+    }
+
+    public string Read(string name) => PemFiles.Text(In(name));
+
+    public List<Issued> ReadIssued()
+    {
+        try
+        {
+            return (
+                    File.Exists(In(IssuedName))
+                        ? JsonSerializer.Deserialize(File.ReadAllText(In(IssuedName)), IssuedJson.Default.ListIssued)
+                        : null
+                ) ?? [];
+        }
+        catch (JsonException error)
+        {
+            throw new CredentialException(
+                $"{In(IssuedName)}:{error.LineNumber + 1}: the file is damaged; restore it from a backup"
+            );
+        }
+    }
+
+    public void SetTopology(Topology topology) =>
+        SetupFiles.Write(Path, TopologyName, TopologyFile.WriteShort(Topology = topology));
+
+    /// <summary>Issues a certificate as STEM.crt and STEM.key, with the CA file and revocation list beside them.</summary>
+    /// <param name="extraHosts">Null: those of the holder's previous certificate.</param>
+    public void IssueCertificate(string directory, AccessRole role, string name, int days, string[]? extraHosts = null)
+    {
+        extraHosts ??=
+            ReadIssued().LastOrDefault(old => old.Credential.Name == name && old.Credential.Role == role)?.Hosts ?? [];
+        var authority = Authority;
+        var credential = authority.NewCredential(role, name, TimeSpan.FromDays(days));
+        var addresses = Topology.FindNode(name)?.Dies.Select(die => die.Grpc.Host) ?? [];
+        var (certificate, key) = authority.SignCertificate(
+            credential,
+            [.. addresses, .. extraHosts, "localhost", "127.0.0.1", "::1"]
+        );
+        new TrustStore(Path, Topology.Cluster).Verify(X509Certificate2.CreateFromPem(certificate));
+        Record(new("certificate", credential, extraHosts));
+        CopyTrustTo(directory);
+        var stem = role == AccessRole.Node ? "node" : "client";
+        SetupFiles.Write(directory, $"{stem}.key", key);
+        SetupFiles.Write(directory, $"{stem}.crt", certificate);
+    }
+
+    public string IssueToken(AccessRole role, string name, int days)
+    {
+        var credential = Authority.NewCredential(role, name, TimeSpan.FromDays(days));
+        Record(new("token", credential, []));
+        return Authority.SignToken(credential);
+    }
+
+    public void Revoke(IEnumerable<string> serials) =>
+        SetupFiles.Write(Path, PemFiles.Revocations, Authority.SignRevocations([.. Revoked.Union(serials)]));
+
+    /// <summary>Signs with a new CA from now on, and keeps trusting the earlier ones.</summary>
+    public void AddAuthority((string Certificate, string Key) authority)
+    {
+        SetupFiles.Write(Path, PemFiles.Authorities, authority.Certificate + Read(PemFiles.Authorities));
+        SetupFiles.Write(Path, KeyName, authority.Key);
+        Revoke([]);
+    }
+
+    public void DropEarlierAuthorities() =>
+        SetupFiles.Write(Path, PemFiles.Authorities, ChainOf(Issuer, In(PemFiles.Authorities)));
+
+    public void CopyTrustTo(string directory)
+    {
+        SetupFiles.Write(directory, PemFiles.Authorities, Read(PemFiles.Authorities));
+        SetupFiles.Write(directory, PemFiles.Revocations, Read(PemFiles.Revocations));
+    }
+
+    public void Dispose() => held.Dispose();
+
+    private static string ChainOf(X509Certificate2 issuer, string path)
+    {
+        using var chain = new X509Chain { ChainPolicy = TrustStore.ChainPolicy(PemFiles.Certificates(path)) };
+        return chain.Build(issuer)
+            ? string.Concat(chain.ChainElements.Select(element => element.Certificate.ExportCertificatePem() + "\n"))
+            : throw new CredentialException(
+                $"{path}: {chain.ChainStatus[0].StatusInformation}; expected a current CA certificate with its issuers up to the root"
+            );
+    }
+
+    private void Record(Issued issued) =>
+        SetupFiles.Write(
+            Path,
+            IssuedName,
+            JsonSerializer.Serialize([.. ReadIssued(), issued], IssuedJson.Default.ListIssued) + "\n"
+        );
+
+    private string In(string name) => System.IO.Path.Combine(Path, name);
+}

@@ -1,0 +1,196 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Maps;
+using ClusterRas.Fabric;
+using ClusterRas.Options;
+using ClusterRas.Security;
+
+namespace ClusterRas.Ctl.Setup;
+
+/// <summary><c>rasctl init</c>.</summary>
+internal sealed class InitCommand(AskingOptions asking, Surroundings surroundings)
+{
+    private readonly SetupOptions shared = new();
+    private readonly Argument<string[]> nodes = new("NODE")
+    {
+        Description = "NAME=ADDRESS[:PORT], with a second address after a comma; or a host name",
+    };
+    private readonly Option<string?> hosts = new("--hosts")
+    {
+        HelpName = "FILE",
+        Description = "Read nodes from a host list or CSV file",
+    };
+    private readonly Option<string?> cluster = new("--cluster")
+    {
+        HelpName = "NAME",
+        Description = "The name of the new cluster",
+    };
+    private readonly Option<string?> output = new("--out")
+    {
+        HelpName = "DIR",
+        Description = $"The directory of the bundles. Default: {Bundles.DirectoryDefault}",
+    };
+    private readonly Option<bool> add = new("--add") { Description = "Add the nodes to the cluster in --out" };
+    private readonly Option<string?> clusterKey = new("--cluster-key")
+    {
+        HelpName = "FILE",
+        Description = "Keep this cluster key instead of creating one",
+    };
+
+    public Command Create()
+    {
+        var command = new Command(
+            "init",
+            """
+            Set up a cluster with TLS: write a CA, admin credentials and a bundle for each node.
+
+            Example: rasctl init --cluster lab n1=10.0.0.1 n2=10.0.0.2 n3=10.0.0.3
+            With --topology, start from the nodes of an existing cluster.
+            """
+        )
+        {
+            nodes,
+            hosts,
+            cluster,
+            output,
+            add,
+            clusterKey,
+            shared.CaCertificate,
+            shared.CaKey,
+            shared.Days,
+        };
+        command.SetAction(parsed =>
+            SetupFiles.Run(() =>
+            {
+                var directory = parsed.GetValue(output) ?? Bundles.DirectoryDefault;
+                var message = parsed.GetValue(add) ? AddNodes(parsed, directory) : CreateCluster(parsed, directory);
+                new SetupOutput(asking, surroundings).Done(parsed, "directory", directory, message);
+            })
+        );
+        return command;
+    }
+
+    private string CreateCluster(ParseResult parsed, string directory)
+    {
+        var path = Path.Combine(directory, Bundles.CaName);
+        if (Directory.Exists(path))
+        {
+            throw new CredentialException(
+                $"{directory} already holds a cluster; add nodes with --add, or choose another --out"
+            );
+        }
+
+        var topology = ReadTopology(parsed, existing: null);
+        var authority = shared.AuthorityOf(parsed, topology.Cluster);
+        var key =
+            parsed.GetValue(clusterKey) is not { } keyPath ? ClusterKeyFile.Generate()
+            : ClusterKeyFile.Read(keyPath).Error is { } error ? throw new CredentialException($"--cluster-key: {error}")
+            : PemFiles.Text(keyPath);
+        var names = topology.Nodes.Select(node => node.Name).ToList();
+        SetupFiles.Create(
+            directory,
+            () =>
+            {
+                SetupFiles.Write(path, CaDirectory.TopologyName, TopologyFile.WriteShort(topology));
+                SetupFiles.Write(path, CaDirectory.ClusterKeyName, key);
+                SetupFiles.Write(path, PemFiles.Authorities, authority.Certificate);
+                SetupFiles.Write(path, CaDirectory.KeyName, authority.Key);
+                using var ca = new CaDirectory(path);
+                ca.Revoke([]);
+                var bundles = new Bundles(ca);
+                names.ForEach(name => bundles.WriteNode(name, shared.DaysOf(parsed)));
+                bundles.WriteClient(bundles.Admin, AccessRole.Admin, Bundles.AdminName, shared.DaysOf(parsed));
+            }
+        );
+        return $"""
+            Wrote cluster {topology.Cluster} to {directory}, with bundles for {string.Join(", ", names)}.
+            1. Copy the contents of {Path.Combine(directory, "NODE")} to /etc/clusterras on each node.
+            2. On each node: systemctl enable --now rasd
+            3. Check: rasctl --credentials {Path.Combine(directory, Bundles.AdminName)} status
+            Keep {path} private and backed up: it issues all certificates and tokens.
+            """;
+    }
+
+    private string AddNodes(ParseResult parsed, string directory)
+    {
+        if (
+            new[] { clusterKey, shared.CaCertificate, shared.CaKey }.FirstOrDefault(option =>
+                parsed.GetValue(option) is not null
+            ) is
+            { } unused
+        )
+        {
+            throw RefusedException.Usage($"{unused.Name} is only for a new cluster, not for --add.");
+        }
+
+        using var ca = new CaDirectory(Path.Combine(directory, Bundles.CaName));
+        var before = ca.Topology;
+        var topology = ReadTopology(parsed, before);
+        var bundles = new Bundles(ca);
+        var known =
+            parsed.GetValue(nodes) is { Length: > 0 } && asking.NamedMapPath(parsed) is { } current
+                ? MapFiles.LoadToAsk(current, "")
+                : before;
+        var added = topology
+            .Nodes.Select(node => node.Name)
+            .Where(name => before.FindNode(name) is null || known.FindNode(name) is null)
+            .ToList();
+        ca.SetTopology(topology);
+        try
+        {
+            added.ForEach(name => bundles.WriteNode(name, shared.DaysOf(parsed)));
+        }
+        catch
+        {
+            ca.SetTopology(before);
+            throw;
+        }
+
+        bundles.UpdateTopology();
+        var admin = Path.Combine(directory, Bundles.AdminName);
+        return added.Count == 0
+            ? $"No new nodes. Updated the topology in {directory}."
+            : $"""
+                Wrote bundles for {string.Join(", ", added)} to {directory}.
+                1. Tell the cluster: rasctl --credentials {admin} topology apply {Path.Combine(
+                    admin,
+                    CaDirectory.TopologyName
+                )}
+                2. Copy the contents of {Path.Combine(directory, "NODE")} to /etc/clusterras on each new node.
+                3. On each new node: systemctl enable --now rasd
+                """;
+    }
+
+    private Topology ReadTopology(ParseResult parsed, Topology? existing)
+    {
+        var (given, file, name) = (parsed.GetValue(nodes) ?? [], parsed.GetValue(hosts), parsed.GetValue(cluster));
+        var named = asking.NamedMapPath(parsed) is { } path ? MapFiles.Load(path, surroundings) : null;
+        if (
+            new[] { existing?.Cluster, named?.Cluster, name }.OfType<string>().Distinct().ToArray()
+            is [var one, var other, ..]
+        )
+        {
+            throw RefusedException.Usage(
+                $"the cluster is named {one}, not {Text.Printable.Of(other)}; it cannot be renamed."
+            );
+        }
+
+        if (given.Length == 0 && file is null)
+        {
+            return named
+                ?? throw RefusedException.Usage(
+                    "no nodes given.\n  example: rasctl init --cluster lab n1=10.0.0.1 n2=10.0.0.2 n3=10.0.0.3"
+                );
+        }
+
+        var read = (named ?? existing) is { } start
+            ? HostTopology.Add(start, given, file)
+            : HostTopology.Create(name, given, file);
+        foreach (var warning in read.Warnings)
+        {
+            surroundings.Note(warning.ToString());
+        }
+
+        return read.Topology;
+    }
+}

@@ -1,0 +1,265 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Security;
+
+namespace ClusterRas.Ctl.Setup;
+
+/// <summary><c>rasctl pki</c> and <c>rasctl token</c>. They work on files and need no running cluster.</summary>
+internal sealed class PkiCommands(AskingOptions asking, Surroundings surroundings)
+{
+    private const string CopyTls = "Copy each bundle's tls directory to /etc/clusterras on its node; rasd reloads it.";
+
+    private readonly SetupOutput output = new(asking, surroundings);
+
+    public Command Pki() =>
+        new("pki", "Issue, show, rotate and revoke certificates.") { Issue(), Show(), Rotate(), RotateCa(), Revoke() };
+
+    public Command Token()
+    {
+        var shared = new SetupOptions();
+        var create = new Command("create", "Print a new bearer token. rasctl pki shows and revokes tokens.")
+        {
+            shared.Name,
+            shared.Role,
+            shared.Days,
+        };
+        return new("token", "Tokens for the console, Prometheus and API clients.")
+        {
+            WithCa(
+                create,
+                shared,
+                (parsed, ca) =>
+                {
+                    var token = ca.IssueToken(shared.RoleOf(parsed), shared.NameOf(parsed), shared.DaysOf(parsed));
+                    output.Done(parsed, "token", token, token);
+                }
+            ),
+        };
+    }
+
+    private Command Issue()
+    {
+        var shared = new SetupOptions();
+        var into = new Option<string>("--out")
+        {
+            HelpName = "DIR",
+            Description = "A new directory, to be used with --credentials",
+            Required = true,
+        };
+        var command = new Command("issue", "Issue a client certificate.")
+        {
+            shared.Name,
+            shared.Role,
+            into,
+            shared.Days,
+        };
+        return WithCa(
+            command,
+            shared,
+            (parsed, ca) =>
+            {
+                var directory = parsed.GetRequiredValue(into);
+                SetupFiles.Create(
+                    directory,
+                    () =>
+                        new Bundles(ca).WriteClient(
+                            directory,
+                            shared.RoleOf(parsed),
+                            shared.NameOf(parsed),
+                            shared.DaysOf(parsed)
+                        )
+                );
+                output.Done(parsed, "directory", directory, $"Issued. Try it: rasctl --credentials {directory} status");
+            }
+        );
+    }
+
+    private Command Show()
+    {
+        var shared = new SetupOptions();
+        var file = new Argument<string?>("FILE")
+        {
+            Description = "Show only this certificate, checked against the ca.crt beside it",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var command = new Command("show", "List the issued certificates and tokens with their expiry.")
+        {
+            file,
+            shared.Ca,
+        };
+        command.SetAction(parsed =>
+            SetupFiles.Run(() =>
+            {
+                if (parsed.GetValue(file) is { } path)
+                {
+                    var (certificate, directory) = (PemFiles.Certificates(path)[0], Path.GetDirectoryName(path)!);
+                    var credential = new TrustStore(directory, cluster: null).VerifyIssuer(certificate);
+                    output.List(
+                        parsed,
+                        [new("certificate", credential, [])],
+                        RevocationList.Read(Path.Combine(directory, PemFiles.Revocations))
+                    );
+                    return;
+                }
+
+                using var ca = shared.OpenCa(parsed);
+                output.List(parsed, ca.ReadIssued(), ca.Revoked);
+            })
+        );
+        return command;
+    }
+
+    private Command Rotate()
+    {
+        var shared = new SetupOptions();
+        var nodes = new Argument<string[]>("NODE") { Description = "Default: all nodes, and the admin credentials" };
+        var hosts = new Option<string[]>("--host")
+        {
+            HelpName = "NAME",
+            Description = "A further name or address for the certificate; may be repeated",
+        };
+        var command = new Command("rotate", "Put new keys and certificates into the bundles. The old ones stay valid.")
+        {
+            nodes,
+            hosts,
+            shared.Days,
+        };
+        return WithCa(
+            command,
+            shared,
+            (parsed, ca) =>
+            {
+                var extra = parsed.GetValue(hosts) is { Length: > 0 } given ? given : null;
+                if (extra?.FirstOrDefault(host => Uri.CheckHostName(host) == UriHostNameType.Unknown) is { } wrong)
+                {
+                    throw new CredentialException(
+                        $"--host \"{wrong}\": expected a host name or an IP address, without a port"
+                    );
+                }
+
+                var (bundles, named) = (new Bundles(ca), parsed.GetValue(nodes) ?? []);
+                var all = ca.Topology.Nodes.Select(node => node.Name).ToArray();
+                if (named.Except(all).FirstOrDefault() is { } unknown)
+                {
+                    throw new CredentialException(
+                        $"there is no node \"{unknown}\"; expected some of: {string.Join(", ", all)}"
+                    );
+                }
+
+                foreach (var node in named.Length > 0 ? named : all)
+                {
+                    ca.IssueCertificate(bundles.TlsOf(node), AccessRole.Node, node, shared.DaysOf(parsed), extra);
+                }
+
+                if (named.Length == 0)
+                {
+                    bundles.WriteClient(bundles.Admin, AccessRole.Admin, Bundles.AdminName, shared.DaysOf(parsed));
+                }
+
+                output.Done(parsed, "ca", ca.Path, $"Rotated. {CopyTls}");
+            }
+        );
+    }
+
+    private Command RotateCa()
+    {
+        var shared = new SetupOptions();
+        var finish = new Option<bool>("--finish")
+        {
+            Description = "Stop trusting the earlier CA, with its certificates and tokens",
+        };
+        var command = new Command("rotate-ca", "Replace the CA. Both are trusted until --finish.")
+        {
+            finish,
+            shared.CaCertificate,
+            shared.CaKey,
+        };
+        return WithCa(
+            command,
+            shared,
+            (parsed, ca) =>
+            {
+                var bundles = new Bundles(ca);
+                var message = $"Only the new CA is trusted. {CopyTls}";
+                if (parsed.GetValue(finish))
+                {
+                    var issuer = ca.Issuer.Subject;
+                    var certificates = ca.Topology.Nodes.Select(node =>
+                        Path.Combine(bundles.TlsOf(node.Name), NodeCertificate.CertificateFile)
+                    );
+                    if (certificates.FirstOrDefault(path => PemFiles.Certificates(path)[0].Issuer != issuer) is { } old)
+                    {
+                        throw new CredentialException(
+                            $"{old} is still from the earlier CA; run rasctl pki rotate and copy the result first"
+                        );
+                    }
+
+                    ca.DropEarlierAuthorities();
+                }
+                else
+                {
+                    ca.AddAuthority(shared.AuthorityOf(parsed, ca.Topology.Cluster));
+                    message = $"""
+                        Added a new CA.
+                        1. {CopyTls} Give clients the new ca.crt.
+                        2. Run rasctl pki rotate and copy again. Reissue client certificates and tokens.
+                        3. Run rasctl pki rotate-ca --finish and copy again.
+                        """;
+                }
+
+                bundles.UpdateTrust();
+                output.Done(parsed, "ca", ca.Path, message);
+            }
+        );
+    }
+
+    private Command Revoke()
+    {
+        var shared = new SetupOptions();
+        var which = new Argument<string>("NAME")
+        {
+            Description = "A holder's name, for all its credentials so far; or one serial number",
+        };
+        var command = new Command("revoke", "Revoke certificates and tokens.") { which };
+        return WithCa(
+            command,
+            shared,
+            (parsed, ca) =>
+            {
+                var text = parsed.GetRequiredValue(which);
+                var serial = text.Replace(":", "", StringComparison.Ordinal);
+                var found = ca.ReadIssued()
+                    .FindAll(one =>
+                        one.Credential.Name == text
+                        || one.Credential.Serial.Equals(serial, StringComparison.OrdinalIgnoreCase)
+                    );
+                if (found.DistinctBy(one => one.Credential.Role == AccessRole.Node).Count() != 1)
+                {
+                    throw new CredentialException(
+                        $"\"{text}\" names {(found.Count == 0 ? "no credential" : "both a node and a client")}; give a serial number from rasctl pki show"
+                    );
+                }
+
+                ca.Revoke(found.Select(one => one.Credential.Serial));
+                new Bundles(ca).UpdateTrust();
+                output.List(parsed, found, ca.Revoked);
+                surroundings.Note(
+                    $"this takes effect when you copy {Path.Combine(ca.Path, PemFiles.Revocations)} to /etc/clusterras/tls on every node"
+                );
+            }
+        );
+    }
+
+    private static Command WithCa(Command command, SetupOptions shared, Action<ParseResult, CaDirectory> run)
+    {
+        command.Add(shared.Ca);
+        command.SetAction(parsed =>
+            SetupFiles.Run(() =>
+            {
+                using var ca = shared.OpenCa(parsed);
+                run(parsed, ca);
+            })
+        );
+        return command;
+    }
+}

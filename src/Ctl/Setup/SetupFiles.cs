@@ -1,0 +1,80 @@
+using System.Text;
+using ClusterRas.Security;
+
+namespace ClusterRas.Ctl.Setup;
+
+/// <summary>Writes bundle files and directories so that each appears whole or not at all.</summary>
+internal static class SetupFiles
+{
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
+    /// <summary>Creates or replaces a file. Those named *.key get mode 0600.</summary>
+    public static void Write(string directory, string name, string text)
+    {
+        Directory.CreateDirectory(directory);
+        var draft = Path.Combine(directory, $".{name}-{Guid.NewGuid():N}");
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+        if (Path.GetExtension(name) == ".key" && !OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = OwnerOnly;
+        }
+
+        try
+        {
+            using (var stream = new FileStream(draft, options))
+            {
+                stream.Write(Encoding.UTF8.GetBytes(text));
+                stream.Flush(flushToDisk: true);
+            }
+
+            File.Move(draft, Path.Combine(directory, name), overwrite: true);
+        }
+        finally
+        {
+            File.Delete(draft);
+        }
+    }
+
+    /// <summary>Fills a new or empty directory, and leaves it as it was if that fails.</summary>
+    public static void Create(string directory, Action fill)
+    {
+        var existed = Path.Exists(directory);
+        if (
+            directory.Length == 0
+            || File.Exists(directory)
+            || (existed && Directory.EnumerateFileSystemEntries(directory).Any())
+        )
+        {
+            throw new CredentialException($"\"{directory}\" is not a new or empty directory; choose another --out");
+        }
+
+        Directory.CreateDirectory(directory);
+        try
+        {
+            fill();
+        }
+        catch
+        {
+            Array.ForEach(Directory.GetFiles(directory), File.Delete);
+            Array.ForEach(
+                existed ? Directory.GetDirectories(directory) : [directory],
+                made => Directory.Delete(made, recursive: true)
+            );
+            throw;
+        }
+    }
+
+    /// <summary>Runs a command, and turns trouble with its files into an error message.</summary>
+    public static int Run(Action command)
+    {
+        try
+        {
+            command();
+            return ExitCode.Done;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw RefusedException.Usage(Text.Printable.Of(error.Message));
+        }
+    }
+}

@@ -1,0 +1,57 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Security;
+
+namespace ClusterRas.Ctl.Setup;
+
+/// <summary>The options and arguments that init, pki and token share. One instance per command.</summary>
+internal sealed class SetupOptions
+{
+    private const string CaDefault = $"{Bundles.DirectoryDefault}/{Bundles.CaName}";
+
+    public SetupOptions()
+    {
+        Days.Description = $"Days until it expires. Default: {CaDirectory.DaysDefault}";
+        Role.AcceptOnlyFromAmong("viewer", "reporter", "handler", "operator", "admin");
+    }
+
+    public Option<string?> Ca { get; } =
+        new("--ca") { HelpName = "DIR", Description = $"The ca directory from rasctl init. Default: {CaDefault}" };
+
+    public Option<string?> CaCertificate { get; } =
+        new("--ca-cert")
+        {
+            HelpName = "FILE",
+            Description = "Use this existing CA: its certificate and its issuers, as PEM",
+        };
+
+    public Option<string?> CaKey { get; } =
+        new("--ca-key") { HelpName = "FILE", Description = "The private key of --ca-cert" };
+
+    public Option<int?> Days { get; } = WholeNumber.Option("--days", "N", 1, 3650);
+
+    public Option<string> Role { get; } =
+        new("--role")
+        {
+            HelpName = "ROLE",
+            Description = "viewer, reporter (or handler), operator or admin",
+            Required = true,
+        };
+
+    public Argument<string> Name { get; } =
+        new("NAME") { Description = "The person or program, as the audit will show it" };
+
+    public CaDirectory OpenCa(ParseResult parsed) => new(parsed.GetValue(Ca) ?? CaDefault);
+
+    public int DaysOf(ParseResult parsed) => parsed.GetValue(Days) ?? CaDirectory.DaysDefault;
+
+    public AccessRole RoleOf(ParseResult parsed) => AccessRoles.Parse(parsed.GetValue(Role))!.Value;
+
+    public string NameOf(ParseResult parsed) =>
+        parsed.GetValue(Name) is { } name && Credential.IsName(name)
+            ? name
+            : throw RefusedException.Usage("NAME must have 1 to 64 printable characters.");
+
+    public (string Certificate, string Key) AuthorityOf(ParseResult parsed, string cluster) =>
+        CaDirectory.NewOrImported(cluster, parsed.GetValue(CaCertificate), parsed.GetValue(CaKey));
+}

@@ -1,0 +1,57 @@
+using ClusterRas.Security;
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+
+namespace ClusterRas.Node.Security;
+
+/// <summary>The role that each RPC and route needs. Whatever is not listed is denied to everyone.</summary>
+internal static class AccessRules
+{
+    /// <summary>Applies the rules to every endpoint that does not allow anonymous access.</summary>
+    public static IServiceCollection AddAccessRules(this IServiceCollection services) =>
+        services
+            .AddSingleton<IAuthorizationMiddlewareResultHandler, Refusals>()
+            .AddAuthorization(options =>
+                options.FallbackPolicy = new AuthorizationPolicyBuilder()
+                    .RequireAssertion(check =>
+                        check.Resource is HttpContext http && RoleFor(http) is { } role && Caller.Of(http).Has(role)
+                    )
+                    .Build()
+            );
+
+    public static AccessRole? RoleFor(HttpContext context) =>
+        (context.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText?.Trim('/').Split('/') switch
+        {
+            // These only answer "not found".
+            null => AccessRole.Viewer,
+            [_, var method] when method.StartsWith("{unimplemented", StringComparison.Ordinal) => AccessRole.Viewer,
+            ["clusterras.v1.Link", "Open" or "Bulk"] => AccessRole.Node,
+            ["clusterras.v1.Events", "Report" or "Subscribe" or "Complete"] => AccessRole.Reporter,
+            ["clusterras.v1.SentryDrivers", "GetSettings"] => AccessRole.Viewer,
+            ["clusterras.v1.SentryDrivers", "SetSettings"] => AccessRole.Admin,
+            ["clusterras.v1.Notifications", "Test"] => AccessRole.Operator,
+            ["clusterras.v1.Cluster", var method] => RoleForCluster(method),
+            ["grpc.health.v1.Health", _] or [_, "ServerReflectionInfo"] => AccessRole.Viewer,
+            ["api", ..] or ["metrics"] or ["{file?}"] when HttpMethods.IsGet(context.Request.Method) =>
+                AccessRole.Viewer,
+            _ => null,
+        };
+
+    private static AccessRole? RoleForCluster(string method) =>
+        method switch
+        {
+            "Watch" or "GetStatus" or "ListIncidents" or "GetIncident" or "ListMutes" or "ListActs" or "GetTopology" =>
+                AccessRole.Viewer,
+            "CloseIncident" or "Drill" or "Transfer" or "Drain" or "Mute" or "Unmute" or "VerifyLedger" =>
+                AccessRole.Operator,
+            "DropHandler"
+            or "Init"
+            or "GetSurvivor"
+            or "PlanRecovery"
+            or "Recover"
+            or "ApplyTopology"
+            or "BackupLedger" => AccessRole.Admin,
+            _ => null,
+        };
+}

@@ -1,0 +1,39 @@
+using ClusterRas.Security;
+using Microsoft.AspNetCore.Http;
+
+namespace ClusterRas.Node.Security;
+
+/// <summary>Who sent a request to a node that has TLS configured.</summary>
+/// <param name="Credential">Null: not authenticated.</param>
+/// <param name="Failure">Why not.</param>
+internal sealed record Caller(Credential? Credential, string Failure = "")
+{
+    private static readonly AsyncLocal<string?> AmbientName = new();
+
+    /// <summary>The authenticated name of the running request, for the audit; null: there is none.</summary>
+    public static string? AuditName
+    {
+        get => AmbientName.Value;
+        set => AmbientName.Value = value;
+    }
+
+    /// <summary>It came without TLS, and <c>--insecure</c> allows that.</summary>
+    public bool IsInsecure { get; init; }
+
+    /// <summary>It holds this node's own key, as root on this machine does.</summary>
+    public bool IsLocalRoot { get; init; }
+
+    /// <summary>The token that it presented.</summary>
+    public string? Token { get; init; }
+
+    public string? Name => IsLocalRoot ? $"root@{Credential?.Name}" : Credential?.Name;
+
+    public static Caller Of(HttpContext context) =>
+        context.Features.Get<Caller>() ?? throw new InvalidOperationException("The request was not authenticated.");
+
+    public bool Has(AccessRole role) =>
+        IsInsecure || IsLocalRoot || (role == AccessRole.Node ? Credential?.Role == role : Credential?.Role >= role);
+
+    // The generated one would print the token.
+    public override string ToString() => Name ?? "anonymous";
+}

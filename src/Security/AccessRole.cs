@@ -1,0 +1,39 @@
+namespace ClusterRas.Security;
+
+/// <summary>What a credential permits. From <see cref="Viewer"/> up, each role includes the ones before it.</summary>
+public enum AccessRole
+{
+    /// <summary>Opens peer links as the named node.</summary>
+    Node,
+
+    /// <summary>Reads status, incidents, the console and metrics.</summary>
+    Viewer,
+
+    /// <summary>Reports events and subscribes as a handler.</summary>
+    Reporter,
+
+    /// <summary>Runs drills, closes incidents, mutes, drains and moves the master.</summary>
+    Operator,
+
+    /// <summary>Changes the topology and recovers the cluster.</summary>
+    Admin,
+}
+
+/// <summary>Role names as certificates, tokens and the command line spell them.</summary>
+public static class AccessRoles
+{
+    /// <summary>The lower-case name.</summary>
+    public static string Name(this AccessRole role) => role.ToString().ToLowerInvariant();
+
+    /// <summary>The role of this name, or null.</summary>
+    public static AccessRole? Parse(string? name) =>
+        name switch
+        {
+            "node" => AccessRole.Node,
+            "viewer" => AccessRole.Viewer,
+            "reporter" or "handler" => AccessRole.Reporter,
+            "operator" => AccessRole.Operator,
+            "admin" => AccessRole.Admin,
+            _ => null,
+        };
+}

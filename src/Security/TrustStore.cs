@@ -1,0 +1,133 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.IdentityModel.JsonWebTokens;
+using Microsoft.IdentityModel.Tokens;
+
+namespace ClusterRas.Security;
+
+/// <summary>Verifies certificates and tokens against a directory's CA file and revocation list. Never uses the network or the system's CAs.</summary>
+public sealed class TrustStore
+{
+    /// <summary>The longest token that is parsed.</summary>
+    public const int TokenCharsMax = 2048;
+
+    private readonly string? cluster;
+    private readonly HashSet<string> revoked;
+    private readonly Lazy<TokenValidationParameters> tokens;
+
+    /// <summary>Reads the files.</summary>
+    /// <param name="cluster">The cluster that credentials must name; null: any.</param>
+    public TrustStore(string directory, string? cluster)
+    {
+        this.cluster = cluster;
+        Authorities = PemFiles.Certificates(Path.Combine(directory, PemFiles.Authorities));
+        revoked = RevocationList.Read(Path.Combine(directory, PemFiles.Revocations));
+        tokens = new(() =>
+            new TokenValidationParameters
+            {
+                IssuerSigningKeys = [.. Authorities.Select(PublicKeyOf).OfType<SecurityKey>()],
+                ValidIssuer = CertificateAuthority.TokenIssuer,
+                ValidAudience = cluster,
+                ClockSkew = TimeSpan.Zero,
+            }
+        );
+    }
+
+    /// <summary>The CA certificates.</summary>
+    public X509Certificate2Collection Authorities { get; }
+
+    /// <summary>The chain policy for a handshake or a check.</summary>
+    public X509ChainPolicy ChainPolicy() => ChainPolicy(Authorities);
+
+    /// <summary>A policy that trusts only these CAs.</summary>
+    public static X509ChainPolicy ChainPolicy(X509Certificate2Collection authorities)
+    {
+        var policy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+            DisableCertificateDownloads = true,
+        };
+        policy.CustomTrustStore.AddRange(authorities);
+        return policy;
+    }
+
+    /// <summary>Checks a certificate's chain, cluster, dates and revocation.</summary>
+    /// <exception cref="CredentialException">It is not valid.</exception>
+    public Credential Verify(X509Certificate2 certificate)
+    {
+        var credential = VerifyIssuer(certificate);
+        return certificate.NotBefore.ToUniversalTime() > DateTime.UtcNow
+            ? throw new CredentialException(
+                $"the certificate of {credential.Name} is not valid before {certificate.NotBefore.ToUniversalTime():u}; check the clock"
+            )
+            : RequireCurrent(credential, "certificate");
+    }
+
+    /// <summary>Checks only the chain and the cluster. The result expires with the first certificate of the chain that does.</summary>
+    public Credential VerifyIssuer(X509Certificate2 certificate)
+    {
+        using var chain = new X509Chain { ChainPolicy = ChainPolicy() };
+        chain.ChainPolicy.VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid;
+        // Every holder acts as a client. This keeps out the web server certificates of a shared CA.
+        chain.ChainPolicy.ApplicationPolicy.Add(new Oid(CertificateAuthority.ClientAuthentication));
+        try
+        {
+            if (!chain.Build(certificate))
+            {
+                throw new CredentialException(
+                    chain.ChainStatus.Any(status => status.Status == X509ChainStatusFlags.NotValidForUsage)
+                        ? "the certificate lacks the extended key usage clientAuth"
+                        : $"the certificate does not lead to a root CA in {PemFiles.Authorities}"
+                );
+            }
+
+            var credential = Credential.Of(certificate);
+            return cluster is null || credential.Cluster == cluster
+                ? credential with
+                {
+                    Expires = chain.ChainElements.Min(element => element.Certificate.NotAfter.ToUniversalTime()),
+                }
+                : throw new CredentialException($"the certificate is for cluster {credential.Cluster}, not {cluster}");
+        }
+        catch (CryptographicException)
+        {
+            throw new CredentialException("the certificate is malformed");
+        }
+    }
+
+    /// <summary>Checks a token: a JWT signed by one of the CAs.</summary>
+    /// <exception cref="CredentialException">It is not valid.</exception>
+    public async Task<Credential> VerifyAsync(string token)
+    {
+        var handler = new JsonWebTokenHandler { MaximumTokenSizeInBytes = TokenCharsMax };
+        var result = await handler.ValidateTokenAsync(token, tokens.Value).ConfigureAwait(false);
+        if (
+            result is { IsValid: true, SecurityToken: JsonWebToken jwt }
+            && jwt.TryGetPayloadValue("role", out string? name)
+            && AccessRoles.Parse(name) is { } role and not AccessRole.Node
+            && Credential.IsName(jwt.Subject)
+        )
+        {
+            return RequireCurrent(new(cluster!, role, jwt.Subject, jwt.Id, jwt.ValidTo), "token");
+        }
+
+        throw new CredentialException(
+            result.Exception is SecurityTokenExpiredException expired
+                ? $"the token expired at {expired.Expires:u}"
+                : "the token is incomplete or was not issued for this cluster"
+        );
+    }
+
+    private Credential RequireCurrent(Credential credential, string kind) =>
+        revoked.Contains(credential.Serial)
+            ? throw new CredentialException($"the {kind} of {credential.Name} is revoked")
+        : credential.Expires < DateTimeOffset.UtcNow
+            ? throw new CredentialException($"the {kind} of {credential.Name} expired at {credential.Expires:u}")
+        : credential;
+
+    private static SecurityKey? PublicKeyOf(X509Certificate2 authority) =>
+        authority.GetECDsaPublicKey() is { } ecdsa ? new ECDsaSecurityKey(ecdsa)
+        : authority.GetRSAPublicKey() is { } rsa ? new RsaSecurityKey(rsa)
+        : null;
+}
