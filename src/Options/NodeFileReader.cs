@@ -26,7 +26,7 @@ public sealed class NodeFileReader
     internal static readonly JsonMemberForm HandlerName = new("name", DnsLabel.Form, "\"fence\"");
     internal static readonly JsonMemberForm HandlerEvents = new(
         "events",
-        $"a list of some of {string.Join(", ", NodeOption.EventWords)}",
+        $"a list of some of {string.Join(", ", NotificationFile.EventWords)}",
         "[\"panic\"]"
     );
     internal static readonly JsonMemberForm HandlerDeadline = new(
@@ -368,7 +368,7 @@ public sealed class NodeFileReader
         }
 
         var events = one.Get<JsonTree.Array>(HandlerEvents) is { } list
-            ? ReadChoices(list, $"{one.Owner}: events", NodeOption.EventWords, mayBeAll: false)
+            ? ReadChoices(list, $"{one.Owner}: events", NotificationFile.EventWords, mayBeAll: false)
             : [];
         if (one.Get<JsonTree.Array>(HandlerEvents) is { Items.Count: 0 } none)
         {

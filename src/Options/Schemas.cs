@@ -289,7 +289,7 @@ public static class Schemas
             "a program that is started for each incident",
             ["name", "events", "deadline_ms", "command"],
             ("name", TextOf("a unique name: a lower-case DNS label", Label)),
-            ("events", ListOf("event kinds to handle", WordOf([.. NodeOption.EventWords]), 1, null)),
+            ("events", ListOf("event kinds to handle", WordOf([.. NotificationFile.EventWords]), 1, null)),
             ("deadline_ms", Number("the time after which it is killed", 1, NodeOption.DeadlineMsMax)),
             ("required", Flag("delay the ack until it finishes")),
             ("idempotent", Flag("allow it to run again for the same incident")),

@@ -8,8 +8,6 @@ namespace ClusterRas.Console.Tests;
 
 public sealed class MetricsTests
 {
-    private const string CertificateExpiry = "clusterras_tls_certificate_expiry_timestamp_seconds";
-
     /// <summary>Where build/install-test-tools puts it.</summary>
     private static readonly string Unpacked = Path.GetFullPath(
         Path.Combine(AppContext.BaseDirectory, "..", "..", "..", "promtool", "usr", "bin", "promtool")
@@ -128,7 +126,7 @@ public sealed class MetricsTests
     public async Task Alerts_NameMetricsThatThereAre()
     {
         var rules = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "prometheus", "alerts.yml"));
-        var there = Measure.All.Select(measure => measure.PrometheusName).Append(CertificateExpiry);
+        var there = Measure.All.Select(measure => measure.PrometheusName);
         var named = Regex.Matches(rules, "clusterras_[a-z_]+").Select(match => match.Value).Distinct();
         named.Except(there).ShouldBeEmpty();
     }
@@ -147,7 +145,7 @@ public sealed class MetricsTests
             .SelectMany(query => Regex.Matches(query, "clusterras_[a-z_]+").Select(match => match.Value))
             .ToHashSet();
 
-        var there = Measure.All.Select(measure => measure.PrometheusName).Append(CertificateExpiry).ToList();
+        var there = Measure.All.Select(measure => measure.PrometheusName).ToList();
         named.Except(there).ShouldBeEmpty("asked for, and told by nobody");
         there
             .Except(named)

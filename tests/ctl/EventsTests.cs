@@ -175,7 +175,7 @@ public sealed class EventsTests : IAsyncLifetime
                 "",
                 """
                 rasctl: n01 at ADDR says: no incident 99
-                  rasctl events list shows those that there are
+                  list incidents with: rasctl events list
 
                 """
             )

@@ -73,9 +73,7 @@ public sealed class MuteTests : IAsyncLifetime
         var run = await AskAsync("maintenance", "n03", $"--for={span}");
 
         run.ExitCode.ShouldBe(2);
-        run.Error.ShouldContain(
-            $"--for takes a whole number with s, m, h or d behind it, at most 366d, not \"{span}\"."
-        );
+        run.Error.ShouldContain($"--for takes a whole number followed by s, m, h or d, at most 366d, not \"{span}\".");
         node.Requests.ShouldBeEmpty();
     }
 

@@ -58,10 +58,10 @@ public sealed class ReachTests
                 1,
                 "",
                 """
-                rasctl: nobody answers:
+                rasctl: no node answers:
                   n01 at 127.0.0.1:1: connection refused
                   n02 at 127.0.0.2:1: connection refused
-                  is rasd running on any of them, and is this the right map?
+                  check that rasd is running and that this is the right topology file
 
                 """
             )
@@ -81,9 +81,9 @@ public sealed class ReachTests
                 1,
                 "",
                 """
-                rasctl: nobody answers:
+                rasctl: no node answers:
                   n01 at 127.0.0.1:1: connection refused
-                  is rasd running there? Another node may know more: leave --node and --address away
+                  check that rasd runs there, or omit --node and --address to try other nodes
 
                 """
             )
@@ -99,7 +99,7 @@ public sealed class ReachTests
         var run = await Run.OfAsync("status", "--address", $"{node.Address}", "--timeout", "200");
 
         run.ExitCode.ShouldBe(1);
-        run.Error.ShouldStartWith($"rasctl: nobody answers:\n  {node.Address}: no answer\n");
+        run.Error.ShouldStartWith($"rasctl: no node answers:\n  {node.Address}: no answer\n");
     }
 
     [Fact]
@@ -132,7 +132,7 @@ public sealed class ReachTests
         var run = await Run.OfAsync("events", "list", "--topology", map.Path);
 
         run.ExitCode.ShouldBe(0);
-        run.Error.ShouldBe($"rasctl: n01 at {node.Address} runs with another map than {map.Path}.\n");
+        run.Error.ShouldBe($"rasctl: n01 at {node.Address} uses a topology that differs from {map.Path}.\n");
     }
 
     [Fact]

@@ -167,7 +167,7 @@ public sealed class RecoverTests : IAsyncLifetime
                 1,
                 "",
                 """
-                rasctl: nothing can be recovered so; nothing was done:
+                rasctl: cannot recover; nothing was changed:
                   n02 hears n01 on its links
                   a majority survives
 

@@ -175,7 +175,7 @@ public sealed class WatchTests : IAsyncDisposable
 
         (await running).ShouldBe(1);
         await error.NextAsync();
-        (await error.NextAsync()).ShouldStartWith("rasctl: nobody answers:");
+        (await error.NextAsync()).ShouldStartWith("rasctl: no node answers:");
     }
 
     [Fact]

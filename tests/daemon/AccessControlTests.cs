@@ -37,8 +37,8 @@ public sealed partial class AccessControlTests : IDisposable
         var foreign = new CertificateAuthority(X509Certificate2.CreateFromPem(foreignCa, foreignKey), "real");
         var revoked = ours.NewCredential(AccessRole.Admin, "mallory", TimeSpan.FromDays(1));
         File.WriteAllText(files.In("n1/tls/ca.crl"), ours.SignRevocations([revoked.Serial]));
-        files.Enable(cluster[1]);
-        await cluster.StartAsync(cluster[1]);
+        cluster.Nodes.ToList().ForEach(files.Enable);
+        await cluster.StartAloneAsync(cluster[1]);
         var before = await StateAsync();
 
         Login[] invalid =
@@ -144,7 +144,7 @@ public sealed partial class AccessControlTests : IDisposable
                 Kind = EventKind.Panic,
                 WindowMs = 10_000,
             },
-            "Drain" => new DrainRequest { NodeName = "n3" },
+            "Drain" => new DrainRequest { NodeName = "n3", Off = true },
             _ => new GetStatusRequest(),
         };
         var bytes = Marshallers.Create<byte[]>(value => value, value => value);

@@ -12,6 +12,22 @@ public sealed class ExecutableHandlerTests : IDisposable
     private string Note => Path.Combine(cluster.Folder, "note");
 
     [Fact]
+    public async Task Program_CanHandleSilence()
+    {
+        using var three = new RealCluster(nodeCount: 3);
+        three[1].Options.AddRange(["--handler", $"note:silent:20000=/usr/bin/touch {Note}"]);
+        await three.StartAsync();
+        await three.UntilAsync(
+            "the handler is declared",
+            async () => await three[1].StatusAsync() is { Handlers.Count: 1 }
+        );
+
+        three[3].Freeze();
+
+        await three.UntilAsync("the program has run", () => Task.FromResult(File.Exists(Note)));
+    }
+
+    [Fact]
     public async Task Program_ThatSucceeds_HandlesWithItsLastLine()
     {
         await StartAsync(

@@ -52,7 +52,7 @@ public sealed class RecordingTests
 
         status.ShouldBe(2);
         said.ShouldHaveSingleItem()
-            .ShouldBe($"rasd: --record {cluster.TopologyPath}: there is such a file; expected the name of a new one");
+            .ShouldBe($"rasd: --record {cluster.TopologyPath}: the file already exists; name a new one");
         Directory.Exists(node.Data).ShouldBeFalse();
     }
 

@@ -35,7 +35,7 @@ public sealed class OptionsTests : IDisposable
     [InlineData("\"jetty\": 20, ", "grpc,uvb", "expected grpc, or urma,grpc")]
     [InlineData("\"jetty\": 20, ", "urma,urma,grpc", "expected grpc, or urma,grpc")]
     [InlineData("\"jetty\": 20, ", "tcp,grpc", "expected grpc, or urma,grpc")]
-    [InlineData("\"jetty\": 20, ", "uvb,grpc", "the map says no CNA of n2")]
+    [InlineData("\"jetty\": 20, ", "uvb,grpc", "the topology has no CNA for n2")]
     public void Wires_ThatCannotBe_AreOneProblem(string said, string wires, string problem)
     {
         var map = Written("map.json", Map(said));

@@ -27,7 +27,8 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
             "",
             "Always 1; the label is the name of this node's cluster.",
             (status, _) => [new(1, ("cluster_name", status.Map.Topology.Cluster))]
-),new(
+        ),
+        new(
             "clusterras.tls_certificate_expiry_timestamp",
             "s",
             "When this node's certificate or its CA expires, in Unix time. Absent without TLS.",

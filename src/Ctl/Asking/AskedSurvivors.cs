@@ -6,7 +6,7 @@ namespace ClusterRas.Ctl.Asking;
 /// <summary>Every survivor, with the connection to it; and what they say of themselves, once they were asked.</summary>
 internal sealed class AskedSurvivors(ImmutableArray<ReachedNode> nodes, ImmutableArray<string> lost) : IDisposable
 {
-    private const string Advice = "who is there, and how it stands: rasctl --node NAME status";
+    private const string Advice = "check each node with: rasctl --node NAME status";
 
     /// <summary>What they said, and who is lost.</summary>
     public PlanRecoveryRequest Request { get; } = new();
@@ -37,7 +37,7 @@ internal sealed class AskedSurvivors(ImmutableArray<ReachedNode> nodes, Immutabl
         return plan.Problems.Count == 0
             ? plan
             : throw RefusedException.No(
-                $"nothing can be recovered so; nothing was done:\n  {string.Join("\n  ", plan.Problems.Select(Text.Printable.Of))}"
+                $"cannot recover; nothing was changed:\n  {string.Join("\n  ", plan.Problems.Select(Text.Printable.Of))}"
             );
     }
 

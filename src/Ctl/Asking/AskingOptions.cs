@@ -14,19 +14,19 @@ internal sealed class AskingOptions
 
     private readonly Option<string?> topology = new("--topology")
     {
-        Description = $"The map of the cluster. Default: $CLUSTERRAS_TOPOLOGY, or {TopologyPathDefault}",
+        Description = $"The topology file. Default: $CLUSTERRAS_TOPOLOGY, or {TopologyPathDefault}",
         HelpName = "FILE",
         Recursive = true,
     };
     private readonly Option<string?> node = new("--node")
     {
-        Description = "Ask this node and no other: its answer is what it knows by itself",
+        Description = "Query only this node",
         HelpName = "NAME",
         Recursive = true,
     };
     private readonly Option<string?> address = new("--address")
     {
-        Description = "Ask here, without a topology file",
+        Description = "Connect to this address; needs no topology file",
         HelpName = "HOST:PORT",
         Recursive = true,
     };
@@ -45,7 +45,7 @@ internal sealed class AskingOptions
 
     public AskingOptions()
     {
-        timeoutMs.Description = $"How long to wait for an answer, over all nodes asked. Default: {TimeoutMsDefault}";
+        timeoutMs.Description = $"Total time to wait for a response. Default: {TimeoutMsDefault}";
         timeoutMs.Recursive = true;
     }
 
@@ -118,7 +118,7 @@ internal sealed class AskingOptions
         {
             if (name is not null || parsed.GetValue(topology) is not null)
             {
-                throw RefusedException.Usage("--address stands alone: give either it, or --topology and --node.");
+                throw RefusedException.Usage("--address cannot be combined with --topology or --node.");
             }
 
             return HostPort.TryParse(place, out var hostPort)

@@ -24,7 +24,7 @@ internal static class FailureWords
         return failure.StatusCode switch
         {
             StatusCode.DeadlineExceeded => NoAnswer,
-            StatusCode.Unimplemented => "it does not know this call; its version is another one",
+            StatusCode.Unimplemented => "this version of rasd does not support the request; upgrade it",
             // For a local failure the detail is a chain of exception type names.
             _ when failure.Status.DebugException?.GetBaseException() is { } cause => cause is TimeoutException
                 ? NoAnswer

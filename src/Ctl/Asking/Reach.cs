@@ -67,7 +67,7 @@ internal static class Reach
         foreach (var slower in await Task.WhenAll(running).ConfigureAwait(false))
         {
             slower.Reached?.Dispose();
-            failed.Add(slower);
+            failed.Add(slower.Reached is null ? slower : slower with { Found = "answered later" });
         }
 
         return reached;
@@ -86,7 +86,7 @@ internal static class Reach
     private static RefusedException Nobody(AskPlan plan, List<Attempt> failed)
     {
         var lines = plan.Doors.Select(door =>
-            $"  {door}: {failed.Find(attempt => attempt.Door == door)?.Found ?? "not asked, for the time was over"}"
+            $"  {door}: {failed.Find(attempt => attempt.Door == door)?.Found ?? "not tried before the timeout"}"
         );
         if (failed.Exists(attempt => attempt.IsDenied))
         {
@@ -94,9 +94,9 @@ internal static class Reach
         }
 
         var advice = plan.IsOneNode
-            ? "is rasd running there? Another node may know more: leave --node and --address away"
-            : "is rasd running on any of them, and is this the right map?";
-        return RefusedException.No($"nobody answers:\n{string.Join('\n', lines)}\n  {plan.Advice ?? advice}");
+            ? "check that rasd runs there, or omit --node and --address to try other nodes"
+            : "check that rasd is running and that this is the right topology file";
+        return RefusedException.No($"no node answers:\n{string.Join('\n', lines)}\n  {plan.Advice ?? advice}");
     }
 
     private static void CheckIdentity(ReachedNode reached, AskPlan plan, Surroundings surroundings)
@@ -117,7 +117,7 @@ internal static class Reach
         var digest = reached.Status.TopologyDigest;
         if (plan.Map is { } map && digest.Length > 0 && digest != map.Digest)
         {
-            surroundings.Note($"{reached.Title} runs with another map than {map.Path}.");
+            surroundings.Note($"{reached.Title} uses a topology that differs from {map.Path}.");
         }
     }
 }

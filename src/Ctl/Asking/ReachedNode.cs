@@ -84,7 +84,7 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
         return CallAsync(
             (client, options) => client.GetIncidentAsync(request, options),
             TimeSpan.Zero,
-            "rasctl events list shows those that there are",
+            "list incidents with: rasctl events list",
             stop
         );
     }

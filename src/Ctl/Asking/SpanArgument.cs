@@ -22,7 +22,7 @@ internal static class SpanArgument
                 result.AddError(
                     string.Create(
                         CultureInfo.InvariantCulture,
-                        $"{name} takes a whole number with s, m, h or d behind it, at most {limit}, not \"{text}\"."
+                        $"{name} takes a whole number followed by s, m, h or d, at most {limit}, not \"{text}\"."
                     )
                 );
                 return TimeSpan.Zero;

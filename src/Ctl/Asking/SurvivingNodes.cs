@@ -25,7 +25,7 @@ internal sealed record SurvivingNodes(ImmutableArray<string> Survivors, Immutabl
         {
             if (names.IsEmpty)
             {
-                mistakes.Add($"{option} names nobody; expected names of nodes, with a comma between");
+                mistakes.Add($"{option} is empty; expected comma-separated node names");
             }
 
             mistakes.AddRange(
@@ -57,7 +57,7 @@ internal sealed record SurvivingNodes(ImmutableArray<string> Survivors, Immutabl
             asked.Dispose();
             throw RefusedException.No(
                 $"not every survivor answers:\n{string.Join('\n', silent)}\n"
-                    + "  a node that is gone for ever belongs to --lost; name those that are left with --survivors"
+                    + "  list permanently lost nodes in --lost, and the running ones in --survivors"
             );
         }
 
@@ -71,7 +71,7 @@ internal sealed record SurvivingNodes(ImmutableArray<string> Survivors, Immutabl
         var reached = await Reach.TryAsync(own, failed, stop).ConfigureAwait(false);
         if (reached is not null && reached.Status.NodeName != name)
         {
-            var found = $"{reached.Door} calls itself {reached.Name}: the map and the address do not agree";
+            var found = $"{reached.Door} calls itself {reached.Name}: the topology file and the address do not agree";
             reached.Dispose();
             return (null, found);
         }

@@ -69,9 +69,9 @@ internal static class ChannelOptionsReader
     }
 
     private static EventKind KindOf(string word) =>
-        word == "silent" ? EventKind.Silent
-        : EventWords.TryParse(word, out var kind) ? kind
-        : throw new System.Diagnostics.UnreachableException();
+        EventWords.TryParseIncidentKind(word, out var kind)
+            ? kind
+            : throw new System.Diagnostics.UnreachableException();
 
     private static string Told(ChannelSetting channel, Said<string> at, string problem) =>
         FormattableString.Invariant($"{at.At.Text.Path}:{at.At.Line}: channel {channel.Name.Value}: {problem}");

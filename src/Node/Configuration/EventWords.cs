@@ -22,4 +22,11 @@ internal static class EventWords
         kind = Array.Find(All, known => known.Word == word).Kind;
         return kind != EventKind.None;
     }
+
+    /// <summary>Also accepts "silent", which no source reports.</summary>
+    public static bool TryParseIncidentKind(string word, out EventKind kind)
+    {
+        kind = EventKind.Silent;
+        return word == "silent" || TryParse(word, out kind);
+    }
 }

@@ -72,7 +72,9 @@ internal static class HandlerOptionsReader
             );
 
         static EventKind KindOf(string word) =>
-            EventWords.TryParse(word, out var kind) ? kind : throw new System.Diagnostics.UnreachableException();
+            EventWords.TryParseIncidentKind(word, out var kind)
+                ? kind
+                : throw new System.Diagnostics.UnreachableException();
     }
 
     private static ExecutableHandlerOptions? Read(string text, List<string> problems)
@@ -90,7 +92,7 @@ internal static class HandlerOptionsReader
         var kinds = new List<EventKind>();
         foreach (var word in head[1].Split('+'))
         {
-            if (EventWords.TryParse(word, out var kind))
+            if (EventWords.TryParseIncidentKind(word, out var kind))
             {
                 kinds.Add(kind);
             }

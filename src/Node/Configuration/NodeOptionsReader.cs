@@ -22,7 +22,11 @@ internal sealed class NodeOptionsReader
     public static (NodeOptions? Options, IReadOnlyList<string> Problems) Read(RawOptions raw)
     {
         var reader = new NodeOptionsReader();
-        var options = reader.ReadAll(raw.WithFile(reader.problems));
+        raw = raw.WithFile(reader.problems);
+
+        // A file that cannot be read or parsed would make every option look missing.
+        var options =
+            reader.problems.Count > 0 && raw.File is null or { Values.IsEmpty: true } ? null : reader.ReadAll(raw);
         return reader.problems.Count == 0 ? (options, []) : (null, reader.problems);
     }
 
@@ -30,7 +34,10 @@ internal sealed class NodeOptionsReader
     {
         var topology = ReadTopology(raw.Text("topology"));
         var node = topology is null ? null : FindNode(topology, raw);
-        var listening = new ListenPlan(raw.List("listen"), raw.IsOn("insecure") || raw.Text("tls") is not null) { Topology = topology };
+        var listening = new ListenPlan(raw.List("listen"), raw.IsOn("insecure") || raw.Text("tls") is not null)
+        {
+            Topology = topology,
+        };
         var listen = node is null ? [] : listening.For(node, problems);
         var events = ReadSet(raw, "events");
         var sources = (ReadSet(raw, "sources") ?? [])
@@ -62,14 +69,14 @@ internal sealed class NodeOptionsReader
         if (data is null)
         {
             problems.Add(
-                "--data is missing: expected a folder for this node's ledger, e.g. --data /var/lib/clusterras, or \"data\" in the file"
+                "--data is missing: expected a directory for this node's ledger, e.g. --data /var/lib/clusterras, or \"data\" in the file"
             );
         }
 
         if (data is "" || File.Exists(data))
         {
             problems.Add(
-                $"--data \"{data}\" is {(data is "" ? "empty" : "a file")}; expected a folder for this node's ledger"
+                $"--data \"{data}\" is {(data is "" ? "empty" : "a file")}; expected a directory for this node's ledger"
             );
         }
 
@@ -82,7 +89,7 @@ internal sealed class NodeOptionsReader
 
         if (raw.Text("record") is { } record && Path.Exists(record))
         {
-            problems.Add($"{raw.NameOf("record")} {record}: there is such a file; expected the name of a new one");
+            problems.Add($"{raw.NameOf("record")} {record}: the file already exists; name a new one");
         }
 
         return topology is null || node is null || data is null || problems.Count > 0
@@ -136,7 +143,7 @@ internal sealed class NodeOptionsReader
         if (path is null)
         {
             problems.Add(
-                "--topology is missing: expected the cluster's map, e.g. --topology /etc/clusterras/topology.json, or \"topology\" in the file"
+                "--topology is missing: expected the topology file, e.g. --topology /etc/clusterras/topology.json, or \"topology\" in the file"
             );
             return null;
         }
@@ -144,7 +151,7 @@ internal sealed class NodeOptionsReader
         if (InputFile.Refusal(path, out var bytes) is { } refusal)
         {
             problems.Add(
-                $"the map \"{Spelling.Plain(path, int.MaxValue)}\" cannot be read: {refusal}; expected the cluster's topology file"
+                $"the topology \"{Spelling.Plain(path, int.MaxValue)}\" cannot be read: {refusal}; expected the cluster's topology file"
             );
             return null;
         }
@@ -179,7 +186,7 @@ internal sealed class NodeOptionsReader
         var known = string.Join(", ", topology.Nodes.Take(NodeNameShownMax).Select(known => known.Name));
         problems.Add(
             raw.Text("node") is null
-                ? $"this machine's name \"{name}\" is not in {raw.Text("topology")}; say which node it is with --node: {known}"
+                ? $"this machine's name \"{name}\" is not in {raw.Text("topology")}; choose one with --node: {known}"
                 : $"{raw.NameOf("node")} {name}: not in {raw.Text("topology")}; expected one of: {known}"
         );
         return null;
@@ -255,7 +262,7 @@ internal sealed class NodeOptionsReader
         if (!option.IsValidPreference(words))
         {
             problems.Add(
-                $"{raw.NameOf(option.Name)} {text}: expected grpc, or urma,grpc, uvb,grpc or urma,uvb,grpc: gRPC is there on every machine, so it is the last"
+                $"{raw.NameOf(option.Name)} {text}: expected grpc, or urma,grpc, uvb,grpc or urma,uvb,grpc: grpc is the fallback and must come last"
             );
             return [];
         }
@@ -263,15 +270,13 @@ internal sealed class NodeOptionsReader
         var before = problems.Count;
         if (words.Contains("urma") && topology is { Ub.Jetty: null })
         {
-            problems.Add(
-                $"{raw.NameOf(option.Name)} {text}: the map says no jetty, which all nodes must have alike; say \"jetty\" in it"
-            );
+            problems.Add($"{raw.NameOf(option.Name)} {text}: the topology has no jetty; add \"jetty\" to it");
         }
 
         if (words.Contains("uvb") && node is { Cna: null })
         {
             problems.Add(
-                $"{raw.NameOf(option.Name)} {text}: the map says no CNA of {node.Name}; say \"cna\" of each node in it"
+                $"{raw.NameOf(option.Name)} {text}: the topology has no CNA for {node.Name}; add \"cna\" to each node"
             );
         }
 

@@ -38,7 +38,7 @@ internal sealed record RawOptions(string? FilePath, ImmutableDictionary<string, 
         var path = FilePath ?? NodeFile.PathDefault;
         if (InputFile.Refusal(path, out var bytes) is { } refusal)
         {
-            problems.Add($"--config \"{path}\" cannot be read: {refusal}; expected the file of this node's options");
+            problems.Add($"--config \"{path}\" cannot be read: {refusal}; expected a node configuration file");
             return this;
         }
 

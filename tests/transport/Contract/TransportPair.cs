@@ -120,4 +120,17 @@ public abstract class TransportPair : IAsyncDisposable
         stopA.Dispose();
         GC.SuppressFinalize(this);
     }
+
+    public bool IsSigned { get; init; }
+
+    protected PacketKeys? KeysOf(NodeId node) =>
+        IsSigned
+            ? new PacketKeys(
+                [
+                    [1, 2, 3],
+                ],
+                "pair",
+                node
+            )
+            : null;
 }

@@ -13,10 +13,12 @@ public sealed class BeatLaneTests
 {
     private static readonly Die Die0 = TransportPair.Die0;
 
-    [Fact]
-    public async Task Beats_OnceDatagramsPass_LeaveTheStreams()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Beats_OnceDatagramsPass_LeaveTheStreams(bool isSigned)
     {
-        await using var pair = NewPair();
+        await using var pair = NewPair(isSigned);
         await pair.StartAsync();
         using var toB = new DatagramCable(pair.CablesToB[0].At, pair.DoorOfB);
         using var toA = new DatagramCable(pair.CablesToA[0].At, pair.DoorOfA);
@@ -108,9 +110,10 @@ public sealed class BeatLaneTests
 
     private static BeatLane Lane(GrpcPair pair) => pair.TransportA.BeatsOf(pair.ToB(Die0));
 
-    private static GrpcPair NewPair() =>
+    private static GrpcPair NewPair(bool isSigned = false) =>
         new()
         {
+            IsSigned = isSigned,
             HasBeatDoors = true,
             Options = GrpcPair.Quick with
             {

@@ -95,7 +95,14 @@ public sealed class GrpcPair : TransportPair
 
     protected override ITransport CreateA() =>
         new GrpcNode(
-            new GrpcTransport(NodeA, [.. AddressesOfB, Address(Self, listenA[0], listenA[0])], With(Options, listenA)),
+            new GrpcTransport(
+                NodeA,
+                [.. AddressesOfB, Address(Self, listenA[0], listenA[0])],
+                With(Options, listenA) with
+                {
+                    Keys = KeysOf(NodeA),
+                }
+            ),
             listenA,
             CablesToA
         );
@@ -107,6 +114,7 @@ public sealed class GrpcPair : TransportPair
                 [Address(ToA(Die0), CablesToA[0].At, listenB[0]), Address(ToA(Die1), CablesToA[1].At, listenB[1])],
                 With(Options, listenB) with
                 {
+                    Keys = KeysOf(NodeB),
                     Clock = Options.Clock == ClockAtA ? ClockAtB : Options.Clock,
                 }
             ),

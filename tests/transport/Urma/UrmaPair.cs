@@ -90,7 +90,7 @@ public sealed class UrmaPair : TransportPair
         ];
 
     /// <summary>A transport of A's that this pair does not end.</summary>
-    public UrmaTransport NewA() => new(NodeA, AddressesOfA, Options);
+    public UrmaTransport NewA() => new(NodeA, AddressesOfA, Options with { Keys = KeysOf(NodeA) });
 
     protected override ITransport CreateB() => NewB();
 
@@ -104,6 +104,7 @@ public sealed class UrmaPair : TransportPair
             ],
             Options with
             {
+                Keys = KeysOf(NodeB),
                 Clock = static () => NowAtB,
             }
         );

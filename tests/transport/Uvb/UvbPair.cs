@@ -83,10 +83,11 @@ public sealed class UvbPair : TransportPair
     }
 
     /// <summary>A transport of A's that this pair does not end.</summary>
-    public UvbTransport NewA() => new(NodeA, AddressesOfA, Options);
+    public UvbTransport NewA() => new(NodeA, AddressesOfA, Options with { Keys = KeysOf(NodeA) });
 
     /// <summary>A transport of B's that this pair does not end.</summary>
-    public UvbTransport NewB() => new(NodeB, AddressesOfB, Options with { Clock = static () => NowAtB });
+    public UvbTransport NewB() =>
+        new(NodeB, AddressesOfB, Options with { Keys = KeysOf(NodeB), Clock = static () => NowAtB });
 
     protected override ITransport CreateA() => NewA();
 
