@@ -85,13 +85,15 @@ urma_status_t urma_get_async_event(urma_context_t *ctx, urma_async_event_t *even
         if (context->async_count > 0) {
             *event = context->async_events[context->async_first];
             context->async_first = (context->async_first + 1) % SIM_ASYNC_EVENTS_MAX;
-            context->async_unacked++;
+            /* liburma consumes the events of an adapter reset (ELR_ERR, ELR_DONE), does not know them, and fails. */
+            bool is_known = event->event_type <= URMA_EVENT_EID_CHANGE;
+            context->async_unacked += is_known;
             if (--context->async_count == 0 && read(ctx->async_fd, &count, sizeof count) < 0) {
                 context->async_first = 0;
             }
 
             pthread_mutex_unlock(&sim_world.lock);
-            return URMA_SUCCESS;
+            return is_known ? URMA_SUCCESS : URMA_FAIL;
         }
 
         pthread_mutex_unlock(&sim_world.lock);

@@ -192,6 +192,8 @@ static void a_dead_device_says_so_and_takes_nothing(void)
     urma_async_event_t event;
     urma_cr_t record;
     open_end(&a, EID_A, EID_B);
+    CHECK(urma_sim_command("event simA 11") == 0);
+    CHECK(urma_get_async_event(a.context, &event) == URMA_FAIL);
     CHECK(urma_sim_command("kill simA") == 0);
     CHECK(urma_get_async_event(a.context, &event) == URMA_SUCCESS && event.event_type == URMA_EVENT_DEV_FATAL);
     CHECK(urma_delete_context(a.context) == URMA_EAGAIN);

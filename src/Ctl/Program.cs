@@ -23,6 +23,11 @@ var surroundings = new Surroundings(
     TokenVariable = Environment.GetEnvironmentVariable("CLUSTERRAS_TOKEN"),
     HeightRows = isTerminal ? Console.WindowHeight : 0,
 };
+if (Sentryctl.IsProgramName)
+{
+    return await Sentryctl.RunAsync(args, surroundings, stop.Token).ConfigureAwait(false);
+}
+
 return await Rasctl.RunAsync(args, surroundings, stop.Token).ConfigureAwait(false);
 
 void Stop(PosixSignalContext signal)

@@ -91,6 +91,8 @@ internal static class Rasctl
         var pki = new PkiCommands(asking, surroundings);
         root.Add(pki.Pki());
         root.Add(pki.Token());
+        root.Add(SentryCommands.Set(asking, surroundings));
+        root.Add(SentryCommands.Get(asking, surroundings));
         root.Add(AuditCommand.Create(asking, surroundings));
         root.Add(
             new Command("topology", "Create, check and apply topology files.")

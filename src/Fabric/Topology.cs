@@ -198,6 +198,7 @@ public sealed class Topology : IEquatable<Topology>
 
         // What came later has lines only where it is said, so that a map without it keeps its digest.
         text.Append('\n').Append(Ub.Jetty is { } jetty ? $"jetty {jetty}\n" : "");
+        text.Append(Ub.RasdJetty is { } own ? $"rasd_jetty {own}\n" : "");
         AppendTimeouts(text, Ub.Timeouts);
         foreach (var (option, value) in Tuning.Said)
         {

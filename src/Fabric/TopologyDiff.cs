@@ -73,6 +73,7 @@ public sealed record TopologyDiff(
             ["cluster"] = map.Cluster,
             ["control"] = string.Join(' ', map.ControlGroup.Select(id => map[id].Name)),
             ["jetty"] = map.Ub.Jetty?.ToString(),
+            ["rasd_jetty"] = map.Ub.RasdJetty?.ToString(),
             ["panic_ms"] = Text(map.Ub.Timeouts.PanicMs),
             ["kernel_reboot_ms"] = Text(map.Ub.Timeouts.KernelRebootMs),
             ["gaps"] = map.Ub.Gaps.IsEmpty

@@ -14,6 +14,12 @@ internal sealed class TopologyReader
         "[\"n01\", \"n02\", \"n03\"]",
         Required: false
     );
+    private static readonly JsonMemberForm RasdJetty = new(
+        "rasd_jetty",
+        Invariant($"a whole number, {JettyId.Min} to {JettyId.Max}"),
+        "the jetty that rasd opens on all nodes",
+        Required: false
+    );
     private static readonly JsonMemberForm Jetty = new(
         "jetty",
         Invariant($"a whole number, {JettyId.Min} to {JettyId.Max}"),
@@ -52,6 +58,7 @@ internal sealed class TopologyReader
         Cluster,
         Control,
         Jetty,
+        RasdJetty,
         TimeoutsReader.Form,
         TuningReader.Timing,
         TuningReader.Limits,
@@ -88,6 +95,7 @@ internal sealed class TopologyReader
         CheckVersion(file);
         draft.Cluster = file.GetLabel(Cluster);
         draft.Jetty = file.GetSaid(Jetty, TopologyProblemCode.JettyRange);
+        draft.RasdJetty = file.GetSaid(RasdJetty, TopologyProblemCode.JettyRange);
         TimeoutsReader.Read(file, draft.Timeouts, problems);
         TuningReader.Read(file, draft.Tuning, problems);
         ReadNodes(file, draft);

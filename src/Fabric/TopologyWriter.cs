@@ -22,6 +22,7 @@ internal sealed class TopologyWriter(Func<NodeId, string> nameOf, bool omitPlace
         text.Append(Culture, $"{{\n  \"version\": {Topology.FormatVersion},\n  \"cluster\": {Quote(cluster)},\n");
         text.Append(Culture, $"  \"control\": [{string.Join(", ", control.Select(Quote))}],\n");
         text.Append(ub.Jetty is { } jetty ? $"  \"jetty\": {jetty},\n" : "");
+        text.Append(ub.RasdJetty is { } own ? $"  \"rasd_jetty\": {own},\n" : "");
         text.Append(ub.Timeouts.IsEmpty ? "" : $"  {TimeoutsOf(ub.Timeouts)},\n");
         WriteTuning(tuning);
         WriteGaps(ub);

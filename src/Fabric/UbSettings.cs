@@ -10,4 +10,13 @@ public sealed record UbSettings(JettyId? Jetty, BlockingTimeouts Timeouts, Immut
 {
     /// <summary>Nothing said.</summary>
     public static readonly UbSettings None = new(null, default, []);
+
+    /// <summary>The jetty that rasd opens on all nodes; null: see <see cref="JettyForRasd"/>.</summary>
+    public JettyId? RasdJetty { get; init; }
+
+    /// <summary>The jetty that rasd opens. An id has one owner per device, and <see cref="Jetty"/> is the kernel's.</summary>
+    /// <param name="hasDrivers">The node runs the sysSentry drivers. Without them rasd stands in for the kernel, on the kernel's id.</param>
+    public JettyId? JettyForRasd(bool hasDrivers) =>
+        RasdJetty
+        ?? (hasDrivers && Jetty is { Value: var id } ? new JettyId(id == JettyId.Max ? id - 1 : id + 1) : Jetty);
 }

@@ -71,6 +71,17 @@ public sealed record Explanation(
         Window("panic_ms", "how long a kernel that panics waits for its ack"),
         Window("kernel_reboot_ms", "how long a kernel waits for its ack before it reboots or halts"),
         new(
+            "rasd_jetty",
+            "the topology: rasd_jetty",
+            true,
+            "the jetty that rasd opens on all nodes; read when rasd starts",
+            "",
+            "jetty + 1 on a node with the sysSentry drivers, otherwise jetty",
+            $"a whole number, {JettyId.Min} to {JettyId.Max}, that differs from jetty",
+            [],
+            ["nodes that open different jetties have no URMA link between them"]
+        ),
+        new(
             "jetty",
             "the map: jetty",
             true,

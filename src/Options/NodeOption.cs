@@ -103,6 +103,45 @@ public sealed record NodeOption(
             Kind = NodeOptionKind.Paths,
         },
         new(
+            "sentry",
+            "--sentry",
+            "load and arm the sysSentry drivers, and replace sentry_msg_monitor; implies their device and all events",
+            "true or false",
+            "false",
+            "false",
+            "the drivers report nothing until something arms them"
+        )
+        {
+            Kind = NodeOptionKind.Switch,
+        },
+        new(
+            "sentry_root",
+            "--sentry-root DIR",
+            "the directory under which the sysSentry drivers' files, modprobe and ipmitool are found; for tests",
+            "the path of a directory",
+            "/",
+            "\"/\"",
+            "the drivers are reported as not loaded"
+        ),
+        new(
+            "xalarm",
+            "--xalarm DIR",
+            "serve the xalarm sockets in this directory, in place of xalarmd",
+            "the path of a directory",
+            "none",
+            "\"/run/xalarm\"",
+            "libxalarm clients only look in /run/xalarm"
+        ),
+        new(
+            "xalarm_client",
+            "--xalarm-client DIR",
+            "send events through the xalarmd that serves this directory; excludes xalarm",
+            "the path of a directory",
+            "none",
+            "\"/run/xalarm\"",
+            "subscribers receive nothing while xalarmd is unreachable"
+        ),
+        new(
             "events",
             "--events KINDS",
             "event kinds to report",

@@ -38,6 +38,10 @@ public static class Schemas
                     "jetty",
                     Number("the client_jetty_id of all nodes; omit it if URMA is not used", JettyId.Min, JettyId.Max)
                 ),
+                (
+                    "rasd_jetty",
+                    Number("the jetty that rasd opens on all nodes; must differ from jetty", JettyId.Min, JettyId.Max)
+                ),
                 ("timeouts", Timeouts()),
                 (ClusterOption.Timing, Options(ClusterOption.Timing, "cluster-wide intervals and timeouts")),
                 (ClusterOption.Limits, Options(ClusterOption.Limits, "cluster-wide size limits")),

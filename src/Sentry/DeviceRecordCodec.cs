@@ -64,7 +64,7 @@ public static class DeviceRecordCodec
             ),
             MessageType.MemoryFault => Take(ReadMemoryFault(body, msgid, start, window), layout),
             MessageType.LinkChange => ReadLinkChange(body, layout, msgid, start, window),
-            _ => Refuse(DeviceRecordRefusal.UnknownType, $"type {type} is none that the kernel gives, layout {layout}"),
+            _ => Refuse(DeviceRecordRefusal.UnknownType, $"unknown record type {type}, layout {layout}"),
         };
     }
 
@@ -171,7 +171,7 @@ public static class DeviceRecordCodec
         if (!Eid.TryParse(Encoding.Latin1.GetString(field[..end]), out var eid))
         {
             var found = Convert.ToHexStringLower(field[..end]);
-            return Refuse(DeviceRecordRefusal.EidMalformed, $"the eid's text (hex {found}) is no eid, layout {layout}");
+            return Refuse(DeviceRecordRefusal.EidMalformed, $"malformed eid (hex {found}), layout {layout}");
         }
 
         return Take(make(new Cna(ReadUInt32LittleEndian(body)), eid), layout);

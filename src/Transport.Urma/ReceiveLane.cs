@@ -152,7 +152,7 @@ internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) 
 
             if (ended is not OperationCanceledException || !session.Stop.IsCancellationRequested)
             {
-                Link.End(session, LinkLoss.Closed, "a frame could not be handed up", isTold: true);
+                Link.End(session, LinkLoss.Closed, "a received frame could not be processed", isTold: true);
                 throw;
             }
         }
@@ -206,7 +206,7 @@ internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) 
         var had = whole.Length;
         if (total > (uint)(isBulk ? CodecLimits.BulkBytesMax : CodecLimits.FrameBytesMax) || had + piece.Length > total)
         {
-            Link.End(session, LinkLoss.Closed, "a frame is longer than it said, or than any may be", isTold: true);
+            Link.End(session, LinkLoss.Closed, "a frame exceeds its declared length or the size limit", isTold: true);
             return null;
         }
 

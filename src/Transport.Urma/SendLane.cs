@@ -183,7 +183,7 @@ internal sealed class SendLane : IThreadPoolWorkItem
         }
 
         port.GiveBack(slot);
-        Link.End(session, LinkLoss.Closed, "the device took a message no more", isTold: false);
+        Link.End(session, LinkLoss.Closed, "the device refused to send", isTold: false);
         return false;
     }
 }

@@ -263,7 +263,7 @@ internal sealed partial class UrmaLink
             End(
                 present,
                 LinkLoss.Closed,
-                transport.IsEnding ? "this node is ending" : "the device is gone",
+                transport.IsEnding ? "this node is stopping" : "the device is gone",
                 isTold: true
             );
             if (session == present)

@@ -264,7 +264,7 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
                     break;
                 case PacketKind.Bye when packet.To == present.Tag:
                     present.NoteBye(one.Events, one.Bulk, (packet.Flags & PieceFlags.Link) != 0);
-                    Watch(EndAfterAsync(present, LingerMax, "the peer has ended it", isTold: false));
+                    Watch(EndAfterAsync(present, LingerMax, "the peer closed the session", isTold: false));
                     break;
                 case PacketKind.Data or PacketKind.Taken or PacketKind.Probe when packet.To != present.Tag:
                     present.Say(new Packet(PacketKind.Bye, 0, 0, present.Tag, packet.From, 0, 0, 0, 0));
@@ -291,7 +291,7 @@ internal sealed partial class UrmaLink(UrmaTransport transport, UrmaLinkAddress 
 
         if (present.IsOpen && present.PeerTag != packet.From)
         {
-            End(present, LinkLoss.Closed, "the peer has begun anew", isTold: false);
+            End(present, LinkLoss.Closed, "the peer started a new session", isTold: false);
             return;
         }
 

@@ -17,7 +17,7 @@ internal static partial class UrmaLog
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "urma.port.none",
-        Message = "URMA on {Die} is not used: {Reason}. Other wires carry its links; it is looked for again."
+        Message = "URMA on {Die} is not used: {Reason}. Using the other transports and retrying."
     )]
     public static partial void PortNone(this ILogger log, Die die, string reason);
 

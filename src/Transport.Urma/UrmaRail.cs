@@ -32,11 +32,11 @@ internal sealed class UrmaRail(UrmaTransport transport, Die die, Eid local)
         }
         else if (link is null)
         {
-            NoteStranger("a message of nobody in the map", from, fromJetty);
+            NoteStranger("a message from outside the topology", from, fromJetty);
         }
         else if (fromJetty != transport.Options.Jetty.Value)
         {
-            NoteStranger("a message from another jetty than the map's", from, fromJetty);
+            NoteStranger("a message from an unexpected jetty", from, fromJetty);
         }
         else if (link.Authenticator?.Verify(bytes) is { } check and not PacketCheck.Accepted)
         {
@@ -47,7 +47,7 @@ internal sealed class UrmaRail(UrmaTransport transport, Die die, Eid local)
         }
         else if (!Packet.TryRead(bytes[..^link.TrailerBytes], out var packet))
         {
-            NoteStranger($"{length} bytes that no version of this program sends,", from, fromJetty);
+            NoteStranger($"{length} bytes in an unknown format", from, fromJetty);
         }
         else if (link.Take(port, packet, slot, length - link.TrailerBytes))
         {

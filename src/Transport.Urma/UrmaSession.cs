@@ -218,7 +218,7 @@ internal sealed class UrmaSession : IDisposable
     {
         if (isLeftByPeer && receives[0].Taken == finalSequences[0] && receives[1].Taken == finalSequences[1])
         {
-            Link.End(this, LinkLoss.Closed, "the peer has ended it", isTold: false);
+            Link.End(this, LinkLoss.Closed, "the peer closed the session", isTold: false);
         }
     }
 

@@ -96,7 +96,8 @@ public sealed class UrmaTransport : INativeWire
     public bool IsSimulated { get; internal set; }
 
     /// <inheritdoc />
-    public string? WhyNot(LinkId link) => links.Find(link) is { } found ? found.WhyNot : "the map plans no such link";
+    public string? WhyNot(LinkId link) =>
+        links.Find(link) is { } found ? found.WhyNot : "the topology has no such link";
 
     /// <inheritdoc />
     public ValueTask DisposeAsync() => links.DisposeAsync();

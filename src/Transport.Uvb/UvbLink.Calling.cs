@@ -66,7 +66,7 @@ internal sealed partial class UvbLink
 
                 if (made.PeerTag == heard && !stop.IsCancellationRequested)
                 {
-                    NoteFailed(LinkLoss.Unreachable, "it answers, but does not call");
+                    NoteFailed(LinkLoss.Unreachable, "the peer answers calls, but none of its own arrive");
                 }
 
                 continue;
@@ -114,13 +114,13 @@ internal sealed partial class UvbLink
         switch (status)
         {
             case UvbStatus.Again:
-                WhyNot = "the peer is ending what was before";
+                WhyNot = "the peer is still closing the previous session";
                 break;
             case UvbStatus.NobodyThere:
-                NoteFailed(LinkLoss.Refused, $"nobody has CNA {Address.Peer}");
+                NoteFailed(LinkLoss.Refused, $"no node answers at CNA {Address.Peer}");
                 break;
             case UvbStatus.NotAllowed:
-                NoteFailed(LinkLoss.Refused, $"CNA {Address.Peer} does not know this node's");
+                NoteFailed(LinkLoss.Refused, $"CNA {Address.Peer} does not have this node in its topology");
                 break;
             default:
                 NoteFailed(LinkLoss.Unreachable, ReasonOf(status));
@@ -167,7 +167,7 @@ internal sealed partial class UvbLink
             if (stop.IsCancellationRequested)
             {
                 SayBye(port, present, PacketKind.Bye);
-                return transport.IsEnding ? "this node is ending" : "the device is gone";
+                return transport.IsEnding ? "this node is stopping" : "the device is gone";
             }
 
             // Read once: its goodbye may come at any line of these.
@@ -179,7 +179,7 @@ internal sealed partial class UvbLink
 
             if (isLeftByPeer && (present.IsHandedUp || now >= lastCall))
             {
-                return "the peer has ended it";
+                return "the peer closed the session";
             }
 
             if (present.IsFinishing && (present.IsDrained || now >= lastCall))
@@ -293,8 +293,8 @@ internal sealed partial class UvbLink
         status switch
         {
             UvbStatus.TimedOut => $"CNA {Address.Peer} has not answered a call (errno 110)",
-            UvbStatus.Stale => "the peer knows nothing of this session",
-            UvbStatus.NobodyThere => $"nobody has CNA {Address.Peer} any more",
+            UvbStatus.Stale => "the peer does not know this session",
+            UvbStatus.NobodyThere => $"CNA {Address.Peer} is no longer reachable",
             _ => $"a call to CNA {Address.Peer} failed (errno {-status})",
         };
 

@@ -141,7 +141,7 @@ internal sealed partial class UvbLink(UvbTransport transport, UvbLinkAddress add
         {
             if (!present.IsLeftByPeer)
             {
-                present.RequestEnd("the peer has begun anew");
+                present.RequestEnd("the peer started a new session");
             }
 
             return UvbStatus.Again;
@@ -160,7 +160,7 @@ internal sealed partial class UvbLink(UvbTransport transport, UvbLinkAddress add
             case PacketKind.Data:
                 if (!present.Receives[packet.Lane].TryPlace(packet.Sequence, body, Now))
                 {
-                    present.RequestEnd("the peer sends more than it may");
+                    present.RequestEnd("the peer exceeded its send window");
                     return UvbStatus.NoRoom;
                 }
 

@@ -17,7 +17,7 @@ internal static partial class UvbLog
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "uvb.port.none",
-        Message = "UVB of CNA {Cna} is not used: {Reason}. Other wires carry its links; it is looked for again."
+        Message = "UVB of CNA {Cna} is not used: {Reason}. Using the other transports and retrying."
     )]
     public static partial void PortNone(this ILogger log, Cna cna, string reason);
 

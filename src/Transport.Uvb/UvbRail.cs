@@ -86,7 +86,7 @@ internal sealed class UvbRail(UvbTransport transport, Cna local)
         var cna = new Cna(sender & UvbNative.CnaMask);
         if (!byPeer.TryGetValue(cna.Value, out var link))
         {
-            NoteStranger("a call of nobody in the map", cna);
+            NoteStranger("a call from outside the topology", cna);
             return UvbStatus.NotAllowed;
         }
 
@@ -102,7 +102,7 @@ internal sealed class UvbRail(UvbTransport transport, Cna local)
         bytes = bytes[..^TrailerBytes];
         if (!UvbPacket.TryRead(bytes, out var packet))
         {
-            NoteStranger($"{bytes.Length} bytes that no version of this program sends", cna);
+            NoteStranger($"{bytes.Length} bytes in an unknown format", cna);
             return UvbStatus.Invalid;
         }
 

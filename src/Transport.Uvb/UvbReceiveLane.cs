@@ -136,7 +136,7 @@ internal sealed class UvbReceiveLane(UvbSession session, bool isBulk, int window
 
             if (ended is not OperationCanceledException || !session.Stop.IsCancellationRequested)
             {
-                session.RequestEnd("a frame could not be handed up");
+                session.RequestEnd("a received frame could not be processed");
                 throw;
             }
         }
@@ -177,7 +177,7 @@ internal sealed class UvbReceiveLane(UvbSession session, bool isBulk, int window
         var total = BinaryPrimitives.ReadUInt32LittleEndian(length);
         if (total > (uint)MaxBytes)
         {
-            session.RequestEnd("a frame is longer than any may be");
+            session.RequestEnd("a frame exceeds the size limit");
             readTo = part.Length;
             return false;
         }

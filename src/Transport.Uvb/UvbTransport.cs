@@ -77,8 +77,8 @@ public sealed class UvbTransport : INativeWire
     /// <inheritdoc />
     public string? WhyNot(LinkId link) =>
         links.Find(link) is { } found ? found.WhyNot
-        : link.Die.Value > 0 ? "UVB has no rails: die0 has its link"
-        : "the map plans no such link";
+        : link.Die.Value > 0 ? "UVB has one link per peer, listed under die0"
+        : "the topology has no such link";
 
     /// <inheritdoc />
     public ValueTask DisposeAsync() => links.DisposeAsync();

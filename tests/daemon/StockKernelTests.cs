@@ -72,7 +72,7 @@ public sealed class StockKernelTests : IDisposable
 
         await cluster.UntilAsync(
             "it is heard",
-            () => Task.FromResult(witness.HasSaid("nobody in the map") || witness.HasSaid("word.raised"))
+            () => Task.FromResult(witness.HasSaid("outside the topology") || witness.HasSaid("word.raised"))
         );
         witness.HasSaid("word.raised").ShouldBeFalse();
         (await witness.IncidentsAsync()).ShouldBeEmpty();

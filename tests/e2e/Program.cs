@@ -2,6 +2,7 @@ using ClusterRas.E2e;
 using ClusterRas.E2e.Fixture;
 using ClusterRas.E2e.Install;
 using ClusterRas.E2e.Panic;
+using ClusterRas.E2e.Sentry;
 
 if (args is ["forward"])
 {
@@ -24,13 +25,20 @@ try
     {
         "panic" => options.Panics > 0 ? PanicSuite.Campaign(options) : options.Select(PanicSuite.All),
         "demo" => [],
-        _ => throw new FormatException($"unknown suite \"{options.Suite}\"; expected panic or install"),
+        "sentry" => options.Select([]),
+        _ => throw new FormatException($"unknown suite \"{options.Suite}\"; expected panic, sentry or install"),
     };
 }
 catch (FormatException e)
 {
     await Console.Error.WriteLineAsync($"e2e: {e.Message} (see ./x e2e --help)");
     return 2;
+}
+
+if (options.Suite == "sentry" && (options.List || options.PrintImages))
+{
+    SentrySuite.Describe(options);
+    return 0;
 }
 
 if (options.List)
@@ -51,7 +59,9 @@ if (options.PrintImages)
 }
 
 EnterFixture();
-return options.Suite == "demo" ? await KernelDemo.RunAsync(options) : await Runner.RunAsync(scenarios, options);
+return options.Suite == "sentry" ? await SentrySuite.RunAsync(options)
+    : options.Suite == "demo" ? await KernelDemo.RunAsync(options)
+    : await Runner.RunAsync(scenarios, options);
 
 // The fixture reconfigures the network it runs in, so that must never be the host's.
 static void EnterFixture()

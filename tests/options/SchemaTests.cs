@@ -110,7 +110,7 @@ public class SchemaTests
     public void Ranges_OfTheSchema_AreThoseOfTheReader()
     {
         var numbers = NumbersOf(MapSchema, []).ToList();
-        numbers.Count.ShouldBe(ClusterOption.All.Length + 8);
+        numbers.Count.ShouldBe(ClusterOption.All.Length + 9);
         foreach (var (path, min, max) in numbers)
         {
             var what = string.Join('.', path);

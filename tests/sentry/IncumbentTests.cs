@@ -1,6 +1,6 @@
 namespace ClusterRas.Sentry.Tests;
 
-/// <summary>Our verdicts beside the incumbent's. docs/sysSentry.md tells why each difference is one.</summary>
+/// <summary>Our verdicts beside the incumbent's. differences.md tells why each difference is one.</summary>
 public class IncumbentTests
 {
     private const string LikeIncumbent = "device_record_to_alarm";
@@ -82,7 +82,7 @@ public class IncumbentTests
     [Fact]
     public void Differences_AllOfThem_AreInTheTableOfTheDocs()
     {
-        var rows = File.ReadAllLines(Path.Combine(AppContext.BaseDirectory, "sysSentry.md"))
+        var rows = File.ReadAllLines(Path.Combine(AppContext.BaseDirectory, "differences.md"))
             .Where(line => line.StartsWith("| `", StringComparison.Ordinal))
             .Select(line => line.Split('`')[1]);
         rows.ShouldBe(Differences.Keys, ignoreOrder: true);

@@ -28,6 +28,9 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
     /// <summary>The service that tests channels.</summary>
     public Notifications.NotificationsClient Notifications { get; } = new(channel);
 
+    /// <summary>The service for sysSentry driver settings.</summary>
+    public SentryDrivers.SentryDriversClient Sentry { get; } = new(channel);
+
     /// <summary>By its own word.</summary>
     public string Name => Status.NodeName.Length > 0 ? Printable.Of(Status.NodeName) : Door.Address.ToString();
 

@@ -16,14 +16,17 @@ internal static class ConfigSentryctlCommand
     {
         var lines = new Argument<string[]>("FILE|LINE")
         {
-            Description = "Files with sentryctl lines, or such a line itself, in quotes",
+            Description = "Files of sentryctl lines, or one quoted line",
             Arity = ArgumentArity.OneOrMore,
         };
         var strict = new Option<bool>("--strict-compat")
         {
-            Description = "Let sysSentry's verdict decide the exit code, and not ours",
+            Description = "Base the exit code on sysSentry's rules only",
         };
-        var command = new Command("sentryctl", "What sysSentry makes of each \"sentryctl set\", what we do, and why.")
+        var command = new Command(
+            "sentryctl",
+            "Check \"sentryctl set\" lines against sysSentry's rules and the topology rules."
+        )
         {
             lines,
             strict,

@@ -28,7 +28,7 @@ internal static class JudgedText
 
             if (command.Worst is not { Severity: > TopologySeverity.Note })
             {
-                page.Line("  ours       taken", Tone.Good);
+                page.Line("  ours       accepted", Tone.Good);
             }
 
             if (command.Why.Length > 0)
@@ -39,8 +39,8 @@ internal static class JudgedText
 
         page.Line();
         page.Line(
-            $"{commands.Count} command{(commands.Count == 1 ? "" : "s")}: sysSentry takes {commands.Count(one => one.Theirs.IsTaken)}, "
-                + $"we take {commands.Count(one => one.IsTakenHere)}, {Differing(commands)}"
+            $"{commands.Count} command{(commands.Count == 1 ? "" : "s")}: sysSentry accepts {commands.Count(one => one.Theirs.IsTaken)}, "
+                + $"ClusterRas accepts {commands.Count(one => one.IsTakenHere)}, {Differing(commands)}"
         );
     }
 
@@ -63,7 +63,7 @@ internal static class JudgedText
     {
         if (verdict.IsTaken)
         {
-            return "taken";
+            return "accepted";
         }
 
         var who = verdict.RefusedBy switch
@@ -74,9 +74,9 @@ internal static class JudgedText
         };
         var reasons = verdict.Reasons.IsEmpty
             ? ""
-            : $"; not told: {string.Join(", ", verdict.Reasons.Select(reason => Spelling.Plain(reason.Text, 100)))}";
+            : $"; cause: {string.Join(", ", verdict.Reasons.Select(reason => Spelling.Plain(reason.Text, 100)))}";
         var kept = verdict.Writes.Where(write => write.Errno == 0).Select(write => write.File).ToList();
         return $"refused by {who}, exit code {verdict.ExitCode}: {Spelling.Plain(verdict.Says, 200)}{reasons}"
-            + (kept.Count > 0 ? $"; stays written all the same: {string.Join(", ", kept)}" : "");
+            + (kept.Count > 0 ? $"; still written: {string.Join(", ", kept)}" : "");
     }
 }

@@ -68,6 +68,9 @@ public static class MapBuilder
             jetty is null ? null : new JettyId(jetty.Value),
             draft.Timeouts.Known,
             [.. said.Union(found).Order()]
-        );
+        )
+        {
+            RasdJetty = draft.RasdJetty is { } own ? new JettyId(own.Value) : null,
+        };
     }
 }

@@ -35,6 +35,9 @@ public sealed class MapDraft(Place at)
     /// <summary>Of all nodes.</summary>
     public Said<int>? Jetty { get; set; }
 
+    /// <summary>The jetty of rasd on all nodes.</summary>
+    public Said<int>? RasdJetty { get; set; }
+
     /// <summary>Of all nodes.</summary>
     public DraftTimeouts Timeouts { get; } = new();
 

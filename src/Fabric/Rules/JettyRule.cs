@@ -8,6 +8,7 @@ internal static class JettyRule
 {
     public static void Check(MapDraft draft, ProblemList problems)
     {
+        CheckRasdJetty(draft, problems);
         var told = draft
             .Nodes.Where(node => node.Peers?.Jetty is not null)
             .Select(n => (n.Owner, n.Peers!.Jetty!))
@@ -20,7 +21,7 @@ internal static class JettyRule
                 TopologyProblemCode.JettyRange,
                 Invariant($"{owner}: jetty is {jetty.Value}"),
                 Invariant($"a whole number, {JettyId.Min} to {JettyId.Max}"),
-                "write the id that all nodes have"
+                "use the same id on all nodes"
             );
         }
 
@@ -34,6 +35,23 @@ internal static class JettyRule
                 Invariant($"{owner}: jetty is {jetty.Value}"),
                 Invariant($"{usual?.Key}, as most nodes have"),
                 Invariant($"write {usual?.Key}")
+            );
+        }
+    }
+
+    private static void CheckRasdJetty(MapDraft draft, ProblemList problems)
+    {
+        if (
+            draft.RasdJetty is { } own
+            && (own.Value is < JettyId.Min or > JettyId.Max || draft.Jetty is null || own.Value == draft.Jetty.Value)
+        )
+        {
+            problems.Add(
+                own.At,
+                TopologyProblemCode.JettyRange,
+                Invariant($"file: rasd_jetty is {own.Value}"),
+                Invariant($"a whole number, {JettyId.Min} to {JettyId.Max}, that differs from jetty"),
+                draft.Jetty is null ? "also set jetty, the kernel's id" : "give rasd and the kernel an id each"
             );
         }
     }

@@ -39,6 +39,9 @@ internal sealed record NodeOptions
     /// <summary>Kinds that are raised; all others are counted and dropped. None by default, as in sysSentry.</summary>
     public ImmutableHashSet<EventKind> EventsOn { get; init; } = [];
 
+    /// <summary>Driver arming and xalarm.</summary>
+    public Sources.SentryOptions Sentry { get; init; } = new();
+
     /// <summary>The enabled host sources.</summary>
     public ImmutableHashSet<HostSource> Sources { get; init; } = [];
 

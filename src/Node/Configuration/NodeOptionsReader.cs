@@ -39,6 +39,7 @@ internal sealed class NodeOptionsReader
             Topology = topology,
         };
         var listen = node is null ? [] : listening.For(node, problems);
+        var sentry = Sources.SentryOptions.Read(raw, problems);
         var events = ReadSet(raw, "events");
         var sources = (ReadSet(raw, "sources") ?? [])
             .Select(name => Enum.Parse<HostSource>(name, ignoreCase: true))
@@ -103,8 +104,10 @@ internal sealed class NodeOptionsReader
                 DataFolder = data,
                 Listen = listen,
                 Listening = listening,
-                Devices = raw.List("devices"),
-                EventsOn = KindsOf(events ?? []),
+                Sentry = sentry,
+                Devices =
+                    sentry.ManagesDrivers && raw.List("devices").IsEmpty ? [sentry.DevicePath] : raw.List("devices"),
+                EventsOn = KindsOf(events ?? (sentry.ManagesDrivers ? NodeOption.EventWords : [])),
                 HostEvents = KindsOf(events ?? NodeOption.EventWords),
                 Sources = sources,
                 KmsgPath = raw.Text("kmsg_file") ?? NodeOption.Of("kmsg_file").Default,

@@ -87,7 +87,7 @@ internal sealed class Wires
             UrmaLinkAddress.AllOf(map, self),
             named with
             {
-                Jetty = map.Ub.Jetty ?? named.Jetty,
+                Jetty = Sources.SentryOptions.JettyOf(options, map) ?? named.Jetty,
                 LibraryPath = options.UrmaLibrary ?? named.LibraryPath,
             },
             log

@@ -54,6 +54,7 @@ internal static class ApiRegistration
         routes.MapGrpcService<ClusterService>();
         routes.MapGrpcService<EventsService>();
         routes.MapGrpcService<NotificationsService>();
+        routes.MapGrpcService<Sources.SentryDriversService>();
         routes.MapGrpcService<LinkService>();
         routes.MapGrpcService<HealthService>();
         routes.MapGrpcService<ReflectionServiceImpl>();
@@ -67,6 +68,7 @@ internal static class ApiRegistration
             Wire.V1.Events.Descriptor,
             Wire.V1.Link.Descriptor,
             Wire.V1.Notifications.Descriptor,
+            Wire.V1.SentryDrivers.Descriptor,
             Grpc.Health.V1.Health.Descriptor,
         ];
 }

@@ -44,6 +44,14 @@ internal sealed class MapDoor(NodeOptions options, StatusFeed feed, WishDesk wis
             throw Refused(why);
         }
 
+        if (
+            next.Ub.RasdJetty is not null
+            && (await feed.ReadAsync().ConfigureAwait(false)).Book.FeatureLevel == FeatureLevels.Initial
+        )
+        {
+            throw Refused("version 0.1.0 cannot read rasd_jetty; upgrade every node first (see rasctl status)");
+        }
+
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
         over.CancelAfter(Within);
         string refusal;

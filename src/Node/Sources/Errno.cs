@@ -9,6 +9,7 @@ internal static class Errno
     public const int Interrupted = 4;
     public const int NoSuchDeviceOrAddress = 6;
     public const int TryAgain = 11;
+    public const int AccessDenied = 13;
     public const int BadAddress = 14;
     public const int Exists = 17;
     public const int BrokenPipe = 32;

@@ -39,6 +39,15 @@ internal sealed class ThreadKick(TimeSpan every)
         }
     }
 
+    /// <summary>Kicks once after the usual interval, and from then on at this one.</summary>
+    public void Restart(TimeSpan thenEvery)
+    {
+        lock (gate)
+        {
+            timer?.Set(every, thenEvery);
+        }
+    }
+
     /// <summary>The thread is about to end; its number may be given to another one.</summary>
     public void Leave()
     {

@@ -32,11 +32,20 @@ internal sealed unsafe partial class ThreadTimer : IDisposable
             return null;
         }
 
-        var period = new Time(every.Ticks / TimeSpan.TicksPerSecond, every.Ticks % TimeSpan.TicksPerSecond * 100);
-        var times = stackalloc Time[] { period, period };
-        _ = syscall(Calls.SetTime, number, 0, (nint)times, 0);
+        var timer = new ThreadTimer(number);
+        timer.Set(every, every);
         errno = Errno.None;
-        return new ThreadTimer(number);
+        return timer;
+    }
+
+    /// <summary>Replaces the schedule.</summary>
+    public void Set(TimeSpan first, TimeSpan every)
+    {
+        var times = stackalloc Time[] { TimeOf(every), TimeOf(first) };
+        _ = syscall(Calls.SetTime, number, 0, (nint)times, 0);
+
+        static Time TimeOf(TimeSpan span) =>
+            new(span.Ticks / TimeSpan.TicksPerSecond, span.Ticks % TimeSpan.TicksPerSecond * 100);
     }
 
     /// <inheritdoc />

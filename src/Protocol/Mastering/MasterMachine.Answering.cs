@@ -65,7 +65,12 @@ internal sealed partial class MasterMachine
                         report.Words,
                         ageMs,
                         leftMs,
-                        HandlersFor(report.Words)
+                        new([
+                            .. HandlersFor(report.Words)
+                                .Where(handler =>
+                                    NodeHandler.Serves(handler, map.Topology.FindNode(report.Id.Witness))
+                                ),
+                        ])
                     )
                 );
                 break;

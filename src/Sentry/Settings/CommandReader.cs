@@ -14,7 +14,7 @@ internal static class CommandReader
                 at,
                 "\"set\" names no module",
                 $"one of {string.Join(", ", SettingOption.Modules)}",
-                "name it behind \"set\""
+                "name one after \"set\""
             );
         }
 
@@ -80,7 +80,7 @@ internal static class CommandReader
             problems.Add(
                 name.At,
                 TopologyProblemCode.Command,
-                $"{Shown(name)} is no option",
+                $"{Shown(name)} is not an option",
                 expected,
                 options.Exists(option => option.Name == name.Text.TrimStart('-'))
                     ? $"write --{name.Text.TrimStart('-')}"

@@ -49,7 +49,7 @@ internal static class PolicyReader
             )
             {
                 var found = $"{owner}: {limit.Name} is {Spelling.Shown(limit.Value.GetRawText())}";
-                Refuse(found, "a whole number, 0 to 2147483647", "write its digits only");
+                Refuse(found, "a whole number, 0 to 2147483647", "use digits only");
             }
         }
 

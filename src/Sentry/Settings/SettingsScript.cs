@@ -30,29 +30,36 @@ public static class SettingsScript
         text.Append('\n');
         if (map.Ub.Jetty is { } jetty)
         {
-            // The local eid first, then the others by id; the same order on every DIE.
-            var lists = node.Dies.Select(die =>
-                string.Join(',', PeersOf(map, node, die.Die).Prepend(node).Select(peer => peer.Dies[die.Die.Value].Eid))
-            );
             text.Append(
                 culture,
-                $"sentryctl set {SettingOption.Urma} --{SettingOption.ServerEid}='{string.Join(';', lists)}'"
+                $"sentryctl set {SettingOption.Urma} --{SettingOption.ServerEid}='{ServerEids(map, node)}'"
             );
             text.Append(culture, $" --{SettingOption.JettyId}={jetty}\n");
         }
 
         // A node without a CNA has no UVB: its driver does not even register a handler.
-        var cnas = map.Nodes.Where(peer => peer.Id != node.Id).Select(peer => peer.Cna).OfType<Cna>().ToList();
-        if (node.Cna is not null && cnas.Count > 0)
+        if (node.Cna is not null && ServerCnas(map, node) is { Length: > 0 } cnas)
         {
-            text.Append(
-                culture,
-                $"sentryctl set {SettingOption.Uvb} --{SettingOption.ServerCna}='{string.Join(';', cnas)}'\n"
-            );
+            text.Append(culture, $"sentryctl set {SettingOption.Uvb} --{SettingOption.ServerCna}='{cnas}'\n");
         }
 
+        // Both default to off. Last, so that the kernel has its peers by then.
+        text.Append(culture, $"sentryctl set {SettingOption.Reporter} --panic=on --kernel_reboot=on\n");
         return text.ToString();
     }
+
+    /// <summary>The value of --server_eid: for each DIE the node's own eid, then its peers' by id.</summary>
+    public static string ServerEids(Topology map, TopologyNode node) =>
+        string.Join(
+            ';',
+            node.Dies.Select(die =>
+                string.Join(',', PeersOf(map, node, die.Die).Prepend(node).Select(peer => peer.Dies[die.Die.Value].Eid))
+            )
+        );
+
+    /// <summary>The value of --server_cna; empty if no peer has a CNA.</summary>
+    public static string ServerCnas(Topology map, TopologyNode node) =>
+        string.Join(';', map.Nodes.Where(peer => peer.Id != node.Id).Select(peer => peer.Cna).OfType<Cna>());
 
     private static IEnumerable<TopologyNode> PeersOf(Topology map, TopologyNode node, Die die) =>
         map.Nodes.Where(peer => peer.Id != node.Id && !map.Ub.Gaps.Contains(LinkGap.Between(die, node.Id, peer.Id)));

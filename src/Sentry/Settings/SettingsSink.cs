@@ -75,7 +75,12 @@ internal sealed class SettingsSink(ProblemList problems, OtherSettings others)
 
     private void TakeOther(NodeSettings node, string owner, GivenOption given)
     {
-        others.Count(given.Option.Name, given.Name.At);
+        // The export switches these on again, so nothing is lost.
+        if (given is not { Option.Name: "panic" or "kernel_reboot", Value.Text: "on" })
+        {
+            others.Count(given.Option.Name, given.Name.At);
+        }
+
         switch (given.Option.Kind)
         {
             case SettingKind.Policy:

@@ -89,7 +89,7 @@ internal sealed class ValueReader(ProblemList problems)
                 Refuse(
                     list.At,
                     $"{owner} has an empty list",
-                    "a list behind each semicolon",
+                    "a list after each semicolon",
                     "remove the semicolon, or write the list"
                 );
                 continue;
@@ -142,7 +142,7 @@ internal sealed class ValueReader(ProblemList problems)
                 : part.Text.Contains(',', StringComparison.Ordinal)
                 || part.Text.Contains('\uFF1B', StringComparison.Ordinal)
                     ? "separate CNAs by semicolons (;)"
-                : "write its digits only";
+                : "use digits only";
             Refuse(
                 part.At,
                 $"{owner} has {(part.Text.Length == 0 ? "an empty entry" : Shown(part))}",

@@ -54,9 +54,9 @@ public static class CommandJudge
                     problems.Add(
                         text.At(0),
                         TopologyProblemCode.NoSettings,
-                        "no line of it is a sentryctl set command",
+                        "no sentryctl set command was found",
                         "sentryctl set MODULE --OPTION=VALUE",
-                        "give the lines that the nodes are set with"
+                        "pass the lines that configure the nodes"
                     );
                 }
             }

@@ -54,10 +54,10 @@ public sealed record JudgedCommand(
         Difference switch
         {
             SettingDifference.None => "",
-            SettingDifference.OnlyTheyRefuse when Words.IsEmpty => "it is no set command, and sets nothing",
+            SettingDifference.OnlyTheyRefuse when Words.IsEmpty => "it is not a set command",
             SettingDifference.OnlyTheyRefuse => Theirs.Reasons.IsEmpty
-                ? "its kernel modules are not loaded: that is the machine's business, and not the line's"
-                : "only the machine knows it: its devices, its kernel's parameters, what was set before",
+                ? "the line is valid, but the drivers are not loaded"
+                : "it depends on the machine's devices, kernel parameters or earlier settings",
             _ => Worst!.Why,
         };
 }

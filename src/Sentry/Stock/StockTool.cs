@@ -19,6 +19,7 @@ public sealed class StockTool
     private readonly List<StockWrite> writes = [];
     private readonly List<StockReason> reasons = [];
     private bool hasFailed;
+    private string? hint;
 
     private StockTool(StockMachine machine)
     {
@@ -58,7 +59,7 @@ public sealed class StockTool
 
         return !hasFailed ? new StockVerdict(0, StockRefusal.Nobody, "", [], [.. writes])
             : reasons.Count > 0 ? new StockVerdict(255, StockRefusal.Driver, SomeFailed, [.. reasons], [.. writes])
-            : StockVerdict.ByService(SomeFailed, [.. writes]);
+            : StockVerdict.ByService(SomeFailed, [.. writes]) with { Hint = hint };
     }
 
     private string? ServeReporter(Dictionary<string, string> values)
@@ -128,6 +129,9 @@ public sealed class StockTool
             else
             {
                 hasFailed = true;
+                hint = IsJetty(jetty!)
+                    ? "--server_eid takes 1 or 2 lists, separated by a semicolon, of comma-separated eids of 39 characters"
+                    : "--client_jetty_id takes a number from 3 to 1023";
             }
         }
 
@@ -164,6 +168,7 @@ public sealed class StockTool
         else
         {
             hasFailed = true;
+            hint = "--server_cna takes 1 to 32 decimal numbers, separated by semicolons";
         }
 
         return null;

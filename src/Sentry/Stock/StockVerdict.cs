@@ -41,6 +41,18 @@ public sealed record StockVerdict(
     /// <summary>True: sysSentry says that all is well.</summary>
     public bool IsTaken => RefusedBy == StockRefusal.Nobody;
 
+    /// <summary>What was wrong with a value that the service refuses without saying why; null: nothing to add.</summary>
+    internal string? Hint { get; init; }
+
+    /// <summary>The real reason for a refusal, also where sysSentry only says that some parameters failed.</summary>
+    public string Explain() =>
+        Reasons.IsEmpty
+            ? Hint ?? Says
+            : string.Join(
+                "; ",
+                Writes.Where(write => write.Errno != 0).Zip(Reasons, (write, reason) => $"{write.File}: {reason.Text}")
+            );
+
     internal static StockVerdict ByParser(string says) => new(2, StockRefusal.Parser, says, [], []);
 
     internal static StockVerdict ByService(string says, ImmutableArray<StockWrite> writes = default) =>

@@ -66,7 +66,7 @@ internal sealed class UrmaLibrary
             library = null;
             if (present is not null && present.Path != path)
             {
-                reason = $"{path}: this process uses {present.Path} already";
+                reason = $"{path}: this process has already loaded {present.Path}";
                 return false;
             }
 
@@ -101,7 +101,7 @@ internal sealed class UrmaLibrary
         library = null;
         if (!NativeLibrary.TryLoad(path, out var handle))
         {
-            reason = $"{path} cannot be loaded: not installed, or what it needs is missing";
+            reason = $"{path} cannot be loaded: it or one of its dependencies is not installed";
             return false;
         }
 

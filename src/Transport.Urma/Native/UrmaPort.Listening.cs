@@ -152,14 +152,20 @@ internal sealed unsafe partial class UrmaPort
         waits[1] = new UrmaNative.PollEntry { Descriptor = kick, Wanted = readable };
         while (!isEnding)
         {
-            if (UrmaNative.Poll(waits, 2, -1) < 0 || (waits[0].Returned & readable) == 0)
+            if (UrmaNative.Poll(waits, 2, -1) < 0 || waits[0].Returned == 0)
             {
                 continue;
             }
 
+            // liburma fails on the events of an adapter reset. A descriptor that has hung up would never block again.
             UrmaAsyncEvent got = default;
-            if (UrmaNative.GetAsyncEvent(context.Pointer, &got) != UrmaNative.Success)
+            if (waits[0].Returned != readable || UrmaNative.GetAsyncEvent(context.Pointer, &got) != UrmaNative.Success)
             {
+                if (!isEnding)
+                {
+                    owner.Lost(this, "its events cannot be read; the adapter was probably reset");
+                }
+
                 return;
             }
 

@@ -98,7 +98,7 @@ internal sealed unsafe partial class UrmaPort
         if (made == 0)
         {
             return Failed(
-                $"jetty {jettyId} (taken, perhaps by the kernel's own messages, or out of the device's range)"
+                $"jetty {jettyId} (out of range, or in use by the sysSentry driver; set a free rasd_jetty in the topology)"
             );
         }
 
@@ -129,7 +129,7 @@ internal sealed unsafe partial class UrmaPort
         return null;
     }
 
-    private static string Failed(string what) => $"no {what} (errno {Marshal.GetLastPInvokeError()})";
+    private static string Failed(string what) => $"cannot create {what} (errno {Marshal.GetLastPInvokeError()})";
 
     // A jetty in error gives all its buffers back, which also wakes the thread that waits for them.
     private void BeginError()

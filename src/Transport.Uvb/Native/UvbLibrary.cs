@@ -36,7 +36,7 @@ internal sealed class UvbLibrary
             library = null;
             if (present is not null && present.Path != path)
             {
-                reason = $"{path}: this process uses {present.Path} already";
+                reason = $"{path}: this process has already loaded {present.Path}";
                 return false;
             }
 
@@ -62,7 +62,7 @@ internal sealed class UvbLibrary
     {
         if (!NativeLibrary.TryLoad(path, out handle))
         {
-            reason = $"{path} cannot be loaded: not installed, or what it needs is missing";
+            reason = $"{path} cannot be loaded: it or one of its dependencies is not installed";
             return false;
         }
 

@@ -37,7 +37,7 @@ internal sealed unsafe class UvbPort : IDisposable
         {
             UvbStatus.Done => null,
             UvbStatus.NotThere => $"{library.Path} finds no UVB here: neither a driver nor CRAS_UVB_PATH",
-            UvbStatus.Busy => $"CNA {cna} is another process's",
+            UvbStatus.Busy => $"CNA {cna} is in use by another process",
             _ => $"{library.Path} cannot open CNA {cna} (errno {-status})",
         };
         if (port is { WindowBytes: < UvbPacket.OverheadMax * 2 })

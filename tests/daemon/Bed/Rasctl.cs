@@ -7,7 +7,7 @@ internal sealed record Rasctl(int Status, string Out, string Error)
 {
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(60);
 
-    private static string Program
+    public static string Program
     {
         get
         {

@@ -30,7 +30,7 @@ internal sealed class Cluster : IAsyncDisposable
     public Guest Guest => boots[^1];
     public IReadOnlyCollection<int> Peers => peers.Keys;
 
-    private string TopologyPath => Path.Combine(directory, "topology.json");
+    public string TopologyPath => Path.Combine(directory, "topology.json");
     private string KeyPath => Path.Combine(directory, "cluster.key");
 
     /// <summary>The sum of a metric's series at one node.</summary>
@@ -199,7 +199,7 @@ internal sealed class Cluster : IAsyncDisposable
         await Guest.WriteFileAsync($"{etc}/cluster.key", await File.ReadAllBytesAsync(KeyPath));
         var start =
             $"exec /e2e/rasd --insecure --node {Guest.Name} --topology {etc}/topology.json --data /var/lib/clusterras/data "
-            + $"--cluster-key {etc}/cluster.key --sources {spec.Sources} >/dev/hvc1 2>&1";
+            + $"--cluster-key {etc}/cluster.key --sources {spec.Sources} {spec.RasdOptions} >/dev/hvc1 2>&1";
         await Guest.WriteFileAsync($"{etc}/start", Encoding.UTF8.GetBytes(start));
         if (spec.CrashKernel)
         {

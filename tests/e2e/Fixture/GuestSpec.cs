@@ -16,6 +16,7 @@ internal sealed record GuestSpec(string Kernel = "6.1", string Nic = "virtio-net
     public bool CrashKernel { get; init; }
 
     public string Sources { get; init; } = "module";
+    public string RasdOptions { get; init; } = "";
     public LinkKind Link { get; init; }
 
     /// <summary>What the <c>run</c> script has to prepare.</summary>

@@ -15,7 +15,7 @@ public sealed class FifoAcksTests : IDisposable
         using var acks = new FifoAcks(scratch.Fifo("acks"));
         var result = acks.Write(ack);
         result.Outcome.ShouldBe(ReleaseOutcome.Failed);
-        result.Reason.ShouldContain("the waiter has gone");
+        result.Reason.ShouldContain("no process is reading");
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class FifoAcksTests : IDisposable
             acks.Write(ack).Outcome.ShouldBe(ReleaseOutcome.Acked);
         }
 
-        acks.Write(ack).Reason.ShouldContain("the waiter has gone");
+        acks.Write(ack).Reason.ShouldContain("no process is reading");
         using var next = new PipeReader(path);
         acks.Write(ack).Outcome.ShouldBe(ReleaseOutcome.Acked);
         next.Read().ShouldBe(ack);

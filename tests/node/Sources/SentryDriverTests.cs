@@ -60,7 +60,7 @@ public class SentryDriverTests
         await using var test = new SourceUnderTest(path: "/dev/null");
         test.Next<Input.DeviceReopened>().Device.ShouldBe(new DeviceRef(test.Source.Number, 2));
         test.Next<Input.DeviceReopened>().Device.ShouldBe(new DeviceRef(test.Source.Number, 3));
-        test.WaitForLine("source.gone: /dev/null is gone: it ends where records should come");
+        test.WaitForLine("source.gone: Lost /dev/null: reads return no data");
     }
 
     [Fact]

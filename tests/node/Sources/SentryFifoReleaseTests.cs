@@ -1,5 +1,6 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Sentry;
 using static ClusterRas.Node.Sources.Tests.Records;
 
 namespace ClusterRas.Node.Sources.Tests;
@@ -7,13 +8,31 @@ namespace ClusterRas.Node.Sources.Tests;
 public class SentryFifoReleaseTests
 {
     [Fact]
+    public async Task DisabledKinds_AreAckedAtOnce_OnlyIfTheyBlockThisNode()
+    {
+        await using var test = new SourceUnderTest(kinds: new HashSet<EventKind>());
+        using var writer = test.Writer();
+        using var acks = new PipeReader(test.AcksPath);
+        var oom = new DeviceRecord.OutOfMemory(3, 0, 35000, 1, [0, -1, -1, -1, -1, -1, -1, -1], true, 30000, 0);
+        writer.Write(Panic(1, startNs: 0).Bytes());
+        writer.Write((oom with { Msgid = 2, IsSync = false }).Bytes());
+        foreach (var record in new DeviceRecord[] { oom, new DeviceRecord.PowerOff(4, 0, 35000) })
+        {
+            writer.Write(record.Bytes());
+            acks.Read().ShouldBe(DeviceRecordCodec.WriteAck(record.Bytes(), 0));
+        }
+
+        test.InboxIsEmpty();
+    }
+
+    [Fact]
     public async Task Release_WithoutAReaderOfAnswers_FailsAndNamesTheReason()
     {
         await using var test = new SourceUnderTest();
         using var writer = test.Writer();
         writer.Write(Panic(startNs: 0).Bytes());
         test.Release(test.Next<Input.Raised>()).ShouldBe(ReleaseOutcome.Failed);
-        test.WaitForLine("the waiter has gone");
+        test.WaitForLine("no process is reading");
     }
 
     [Fact]
@@ -25,7 +44,7 @@ public class SentryFifoReleaseTests
         using var acks = new PipeReader(test.AcksPath);
         writer.Write(Panic(19, startNs: 0).Bytes());
         var raised = test.Next<Input.Raised>();
-        writer.Write(PowerOff(19).Bytes());
+        writer.Write(new DeviceRecord.KernelReboot(19, 0, 35000, VictimCna, VictimEid).Bytes());
         Eventually.True(() => test.Tally.Off.Count == 1, "not read");
         test.Release(raised).ShouldBe(ReleaseOutcome.Overtaken);
         acks.IsEmpty.ShouldBeTrue();

@@ -22,7 +22,7 @@ public class SentryFifoTests
         {
             LibC.Identify(path, out _)!.Value.Type.ShouldBe(FileType.Fifo);
             File.GetUnixFileMode(path).ShouldBe(UnixFileMode.UserRead | UnixFileMode.UserWrite);
-            test.Lines.ShouldContain($"source.fifo_made: Made the FIFO {path} (mode 0600)");
+            test.Lines.ShouldContain($"source.fifo_made: Created the FIFO {path} (mode 0600)");
         }
     }
 
@@ -163,7 +163,7 @@ public class SentryFifoTests
             test.Next<Input.Raised>().Report.Id.High.ShouldBe(3ul);
             Eventually.True(() => test.Tally.Refused[DeviceRecordRefusal.WrongLength] == before + 2, "not counted");
             test.WaitForLine(
-                $"{length} bytes instead of 88; begins with {Convert.ToHexStringLower(cut[..Math.Min(16, length)])}"
+                $"{length} bytes instead of 88; starts with {Convert.ToHexStringLower(cut[..Math.Min(16, length)])}"
             );
         }
 

@@ -6,12 +6,12 @@ using ClusterRas.Sentry.Stock;
 
 namespace ClusterRas.Sentry.Tests.Stock;
 
-/// <summary>Where our verdict over sentryctl's commands is another than sysSentry's: all of it is in docs/sysSentry.md.</summary>
+/// <summary>Where our verdict over sentryctl's commands is another than sysSentry's: all of it is in differences.md.</summary>
 public class DifferenceTests
 {
     private const string ShortWindow = "--kernel_reboot_timeout_ms=3000";
     private const string OwnOtherDie = "--server_eid with its own other DIE among the peers";
-    private const string PageName = "sysSentry.md";
+    private const string PageName = "differences.md";
     private const string Start = "<!-- differences -->\n";
     private const string End = "<!-- end of differences -->";
 
@@ -39,7 +39,7 @@ public class DifferenceTests
         var fresh = page[..start] + table + page[end..];
         if (Environment.GetEnvironmentVariable("CLUSTERRAS_REWRITE_GOLDENS") is { Length: > 0 })
         {
-            File.WriteAllText(Path.Combine(AppContext.BaseDirectory, "../../../../docs", PageName), fresh);
+            File.WriteAllText(Path.Combine(AppContext.BaseDirectory, "../../../../tests/sentry", PageName), fresh);
             return;
         }
 

@@ -58,7 +58,7 @@ public sealed class UrmaFaultTests
         await other.StartAsync(sink, CancellationToken.None);
 
         await sink.WaitForAsync(new Noted.Closed(pair.ToB(Die0), LinkLoss.Unreachable));
-        other.WhyNot(pair.ToB(Die0)).ShouldNotBeNull().ShouldContain("this process uses");
+        other.WhyNot(pair.ToB(Die0)).ShouldNotBeNull().ShouldContain("this process has already loaded");
     }
 
     [Fact]
@@ -135,6 +135,7 @@ public sealed class UrmaFaultTests
     [InlineData(4)]
     [InlineData(10)]
     [InlineData(11)]
+    [InlineData(12)]
     public async Task Device_ThatTellsOfAnError_IsOpenedAnewAtOnce(int eventType)
     {
         await using var pair = new UrmaPair { LookAgainAfter = TimeSpan.FromHours(1) };

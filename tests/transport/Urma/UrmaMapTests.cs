@@ -45,7 +45,7 @@ public sealed class UrmaMapTests
         await pair.AtA.WaitForLastAsync(link, open: false);
         await pair.AtB.WaitForLastAsync(pair.ToA(Die0), open: false);
         pair.A.Send(link, Said.Word(1)).ShouldBe(SendOutcome.LinkDown);
-        pair.TransportA.WhyNot(link).ShouldBe("the map plans no such link");
+        pair.TransportA.WhyNot(link).ShouldBe("the topology has no such link");
         pair.A.Send(pair.ToB(TransportPair.Die1), Said.Word(2)).ShouldBe(SendOutcome.Queued);
         await pair.AtB.WaitForFramesAsync(pair.ToA(TransportPair.Die1), 1);
         pair.AtA.SinceOpen(pair.ToB(TransportPair.Die1)).ShouldBeEmpty();

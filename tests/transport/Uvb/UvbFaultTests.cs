@@ -42,7 +42,7 @@ public sealed class UvbFaultTests
         await other.StartAsync(sink, CancellationToken.None);
 
         await sink.WaitForAsync(new Noted.Closed(pair.ToB(Die0), LinkLoss.Unreachable));
-        other.WhyNot(pair.ToB(Die0)).ShouldNotBeNull().ShouldContain("this process uses");
+        other.WhyNot(pair.ToB(Die0)).ShouldNotBeNull().ShouldContain("this process has already loaded");
     }
 
     [Fact]

@@ -25,7 +25,7 @@ public sealed class UvbHelloTests
 
         await pair.AtA.WaitForAsync(new Noted.Closed(pair.ToB(Die0), LinkLoss.Unreachable));
         pair.AtA.All.ShouldNotContain(new Noted.Opened(pair.ToB(Die0)));
-        pair.TransportA.WhyNot(pair.ToB(Die0)).ShouldBe("it answers, but does not call");
+        pair.TransportA.WhyNot(pair.ToB(Die0)).ShouldBe("the peer answers calls, but none of its own arrive");
     }
 
     [Fact]

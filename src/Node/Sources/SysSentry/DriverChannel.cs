@@ -22,8 +22,8 @@ internal sealed class DriverChannel(SafeFileHandle device) : SentryChannel
         errno switch
         {
             Errno.None => new AckResult(ReleaseOutcome.Acked, ""),
-            Errno.NoEntry => new AckResult(ReleaseOutcome.NoSuchMessage, "the kernel knows no such message any more"),
-            Errno.TimerExpired => new AckResult(ReleaseOutcome.Late, "the kernel says that the window is over"),
+            Errno.NoEntry => new AckResult(ReleaseOutcome.NoSuchMessage, "the kernel is no longer waiting for it"),
+            Errno.TimerExpired => new AckResult(ReleaseOutcome.Late, "the kernel's window has ended"),
             _ => new AckResult(ReleaseOutcome.Failed, $"MSG_ACK: {LibC.Describe(errno)}"),
         };
 

@@ -58,7 +58,7 @@ internal sealed class FifoAcks(string path) : IDisposable
         isUnread = errno == Errno.BrokenPipe;
         if (errno == Errno.TryAgain)
         {
-            return Failed($"{path} is full: its reader does not read");
+            return Failed($"{path} is full; its reader is not keeping up");
         }
 
         // A file is opened anew for each answer, as it may be moved away or emptied; a FIFO that failed likewise.
@@ -80,10 +80,10 @@ internal sealed class FifoAcks(string path) : IDisposable
         // To a FIFO 88 bytes are written whole or not at all; a full disk can cut them.
         return count == ack.Length
             ? new AckResult(ReleaseOutcome.Acked, "")
-            : Failed($"{path} took {count} bytes of {ack.Length}");
+            : Failed($"wrote only {count} of {ack.Length} bytes to {path}");
     }
 
-    private AckResult Gone() => Failed($"the waiter has gone: nobody has {path} open for reading");
+    private AckResult Gone() => Failed($"no process is reading {path}");
 
     private static AckResult Failed(string reason) => new(ReleaseOutcome.Failed, reason);
 }

@@ -69,7 +69,7 @@ internal sealed class KernelMessages(
 
         if (message.Eid != from || !kinds.Contains(kind))
         {
-            Refuse(message.Eid != from ? $"it speaks of {message.Eid}" : $"{kind} is off", from);
+            Refuse(message.Eid != from ? $"it names another eid, {message.Eid}" : $"{kind} is off", from);
             return;
         }
 
@@ -135,7 +135,7 @@ internal sealed class KernelMessages(
         var at = held.Values.ToList().FindIndex(one => one.Report.Id == release.Report);
         if (at < 0)
         {
-            reason = "its sender has said something else since";
+            reason = "the sender has since reported another event";
             return ReleaseOutcome.Overtaken;
         }
 
@@ -147,7 +147,7 @@ internal sealed class KernelMessages(
             return ReleaseOutcome.Late;
         }
 
-        reason = "there is no way to its jetty now";
+        reason = "the sender's jetty is unreachable";
         if (known.Message.AckWith((uint)release.Result) is not { } answer || !say(known.Die, key.Eid, answer))
         {
             return ReleaseOutcome.Failed;

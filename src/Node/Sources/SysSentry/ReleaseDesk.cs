@@ -99,8 +99,12 @@ internal sealed class ReleaseDesk(
             }
         }
 
-        Finish(release, new AckResult(ReleaseOutcome.Failed, $"{options.ReleasesMax} answers wait already"));
+        Finish(release, new AckResult(ReleaseOutcome.Failed, $"{options.ReleasesMax} acks are already queued"));
     }
+
+    /// <summary>Acks a record with result 0 at once, without involving the core.</summary>
+    public void LetGo(ReportId report, DeviceRef from) =>
+        Count(report, Write(new Effect.Release(report, from, null, Verdict.None, 0, default)));
 
     private void WriteAlways()
     {
@@ -138,12 +142,12 @@ internal sealed class ReleaseDesk(
         {
             if (channel is null || release.Device != device)
             {
-                return new AckResult(ReleaseOutcome.Overtaken, "the opening that its record came from is closed");
+                return new AckResult(ReleaseOutcome.Overtaken, "the device was closed after the record was read");
             }
 
             if (held.Find(release.Report) is not { } record)
             {
-                return new AckResult(ReleaseOutcome.Overtaken, "its msgid is another record's now");
+                return new AckResult(ReleaseOutcome.Overtaken, "its msgid now belongs to another record");
             }
 
             return clock() > record.Report.WindowEnds
@@ -154,12 +158,17 @@ internal sealed class ReleaseDesk(
 
     private void Finish(Effect.Release release, AckResult result)
     {
+        Count(release.Report, result);
+        options.Released?.Invoke(release, result.Outcome);
+        tell(new Input.Released(release.Report, result.Outcome));
+    }
+
+    private void Count(ReportId report, AckResult result)
+    {
         counters.Released(result.Outcome);
         if (result.Outcome != ReleaseOutcome.Acked)
         {
-            SourceLog.NotReleased(log, release.Report, options.Path, result.Outcome, result.Reason);
+            SourceLog.NotReleased(log, report, options.Path, result.Outcome, result.Reason);
         }
-
-        tell(new Input.Released(release.Report, result.Outcome));
     }
 }

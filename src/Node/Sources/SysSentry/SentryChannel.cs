@@ -87,8 +87,7 @@ internal abstract class SentryChannel : IDisposable
                 }
                 else if (!known.IsServed)
                 {
-                    refusal =
-                        $"its driver speaks version {known}, and only {DriverVersion.Known.Major}.x is understood";
+                    refusal = $"driver version {known} is not supported; rasd needs {DriverVersion.Known.Major}.x";
                     return null;
                 }
                 else if (known != DriverVersion.Known)

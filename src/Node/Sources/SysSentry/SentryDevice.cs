@@ -165,9 +165,18 @@ internal sealed class SentryDevice : IEventSource
     {
         var emptyReads = 0;
         var isSecond = false;
+        var wasKicked = false;
+        kick.Restart(options.KickEvery);
         while (!stop.IsSet)
         {
+            // The driver can lose a wake-up only while a read begins, so one kick after the last record is enough.
+            if (channel.KeepsCopies && !wasKicked)
+            {
+                kick.Restart(options.IdleKickEvery);
+            }
+
             var errno = channel.Read(out var bytes);
+            wasKicked = errno is Errno.Interrupted or Errno.Restart;
             if (isSecond && errno != Errno.NotPermitted)
             {
                 isSecond = false;
@@ -181,7 +190,7 @@ internal sealed class SentryDevice : IEventSource
                     Take(bytes, device);
                     break;
                 case Errno.None when emptyReads >= EmptyReadsMax:
-                    return "it ends where records should come";
+                    return "reads return no data";
                 case Errno.None or Errno.TryAgain:
                     // EAGAIN: the driver could not hand the record over and has put it back.
                     stop.Wait(ShortWait);
@@ -190,7 +199,7 @@ internal sealed class SentryDevice : IEventSource
                     desk.Tidy();
                     if (channel.IsReplaced())
                     {
-                        return "its name now leads elsewhere";
+                        return "the path was removed or replaced";
                     }
 
                     break;
@@ -244,12 +253,21 @@ internal sealed class SentryDevice : IEventSource
             SourceLog.SharedMsgid(log, report.Id, Name);
         }
 
+        options.RecordRead?.Invoke(record);
         if (options.Kinds.Contains(kind))
         {
             counters.Raised();
             Tell(new Input.Raised(report, device));
+            return;
         }
-        else if (counters.Off(kind) == 1)
+
+        // Unanswered, a power-off is vetoed and a reclaim stalls. A remote panic is different: its ack promises a commit.
+        if (report.Words.Waiter == Waiter.StockLocal)
+        {
+            desk.LetGo(report.Id, device);
+        }
+
+        if (counters.Off(kind) == 1)
         {
             SourceLog.KindOff(log, kind, Name);
         }

@@ -1,4 +1,5 @@
 using ClusterRas.Protocol;
+using ClusterRas.Sentry;
 
 namespace ClusterRas.Node.Sources;
 
@@ -14,8 +15,17 @@ internal sealed record SentryDeviceOptions
     /// <summary>The kinds that are on. Default: none, as in sysSentry.</summary>
     public IReadOnlySet<EventKind> Kinds { get; init; } = new HashSet<EventKind>();
 
-    /// <summary>How often the blocking read is interrupted. Default 250 ms.</summary>
+    /// <summary>How often a FIFO's read is interrupted, and how soon after a record the driver's is. Default 250 ms.</summary>
     public TimeSpan KickEvery { get; init; } = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>How often an idle driver's read is interrupted. Each time it prints a kernel error. Default 1 h.</summary>
+    public TimeSpan IdleKickEvery { get; init; } = TimeSpan.FromHours(1);
+
+    /// <summary>Called with every record, whether or not its kind is on; must not block.</summary>
+    public Action<DeviceRecord>? RecordRead { get; init; }
+
+    /// <summary>Called with the outcome of each ack that the cluster decided; must not block.</summary>
+    public Action<Effect.Release, ReleaseOutcome>? Released { get; init; }
 
     /// <summary>Between two attempts at a device that is missing, refused, gone or taken. Default 3 s.</summary>
     public TimeSpan RetryEvery { get; init; } = TimeSpan.FromSeconds(3);

@@ -1,5 +1,6 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Sentry;
 using ClusterRas.Transport;
 
 namespace ClusterRas.Node.Sources;
@@ -9,6 +10,7 @@ internal static class SysSentryRegistration
     /// <summary>The configured sysSentry devices, and the messages that sysSentry kernels send over URMA.</summary>
     public static IServiceCollection AddSysSentry(this IServiceCollection services, NodeOptions options)
     {
+        services.AddDriverArming(options).AddXalarm(options).AddMonitorDuties(options);
         foreach (var path in options.Devices)
         {
             services.AddEventSource(
@@ -19,6 +21,8 @@ internal static class SysSentryRegistration
                             Path = path,
                             Number = number,
                             Kinds = options.EventsOn,
+                            RecordRead = NewRecordObserver(provider, options),
+                            Released = provider.GetService<BmcReporter>() is { } bmc ? bmc.Note : null,
                         },
                         provider.GetRequiredService<Witness>(),
                         () => MonotonicClock.Now,
@@ -28,6 +32,50 @@ internal static class SysSentryRegistration
         }
 
         return options.Wires.Contains(TransportKind.Urma) ? services.AddEventSource(NewUrmaSource) : services;
+    }
+
+    private static void AddMonitorDuties(this IServiceCollection services, NodeOptions options)
+    {
+        if (options.Sentry.ManagesDrivers)
+        {
+            services
+                .AddSingleton(provider => new BmcReporter(options.Sentry, provider.Logger("source")))
+                .AddWorker((provider, stop) => provider.GetRequiredService<BmcReporter>().RunAsync(stop));
+        }
+
+        if (options.Sentry.ManagesDrivers || options.Sentry.XalarmDirectory is not null)
+        {
+            services
+                .AddSingleton(provider =>
+                {
+                    var hub = options.EventsOn.Contains(EventKind.MemoryFault) ? provider.GetService<AlarmHub>() : null;
+                    return new MemoryFaults(options.Sentry, alarm => hub?.Publish(alarm), provider.Logger("source"));
+                })
+                .AddWorker(
+                    (provider, stop) =>
+                        OwnThread.RunAsync(() => provider.GetRequiredService<MemoryFaults>().Run(stop), stop)
+                );
+        }
+    }
+
+    /// <summary>Events that take no ack reach subscribers as they are read, with or without a quorum.</summary>
+    private static Action<DeviceRecord> NewRecordObserver(IServiceProvider provider, NodeOptions options)
+    {
+        var (hub, faults) = (provider.GetService<AlarmHub>(), provider.GetService<MemoryFaults>());
+        return record =>
+        {
+            if (record is DeviceRecord.MemoryFault fault)
+            {
+                faults?.Add(fault);
+            }
+            else if (
+                record is DeviceRecord.LinkChange or DeviceRecord.OutOfMemory { IsSync: false }
+                && options.EventsOn.Contains(Witness.KindOf(record))
+            )
+            {
+                hub?.Publish(AlarmText.OfEvent(record)!);
+            }
+        };
     }
 
     private static KernelMessages NewUrmaSource(IServiceProvider provider, int number)

@@ -1,0 +1,194 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Json;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Sentry.Settings;
+using ClusterRas.Sentry.Stock;
+using ClusterRas.Wire.V1;
+
+namespace ClusterRas.Ctl.Commands;
+
+/// <summary><c>rasctl set</c> and <c>rasctl get</c>: one node's sysSentry driver settings.</summary>
+internal static class SentryCommands
+{
+    // Loading a driver and building its links can be slow.
+    private static readonly TimeSpan Longer = TimeSpan.FromSeconds(60);
+
+    public static Command Set(AskingOptions asking, Surroundings surroundings)
+    {
+        var words = new Argument<string[]>("SETTINGS")
+        {
+            Description =
+                "As for sentryctl set: a module and its options, such as sentry_reporter --oom=on. rasctl get lists them",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
+        var reset = new Option<bool>("--reset") { Description = "Discard the saved settings and follow the topology" };
+        var reload = new Option<bool>("--reload") { Description = "Load and arm the drivers again now" };
+        var command = new Command("set", "Change and save sysSentry driver settings on this node, or on --node.")
+        {
+            words,
+            reset,
+            reload,
+        };
+        command.SetAction(
+            async (parsed, stop) =>
+            {
+                var arguments = parsed.GetValue(words) ?? [];
+                bool[] actions = [arguments.Length > 0, parsed.GetValue(reset), parsed.GetValue(reload)];
+                if (actions.Count(given => given) != 1)
+                {
+                    throw RefusedException.Usage("give exactly one of MODULE --OPTION=VALUE..., --reset and --reload.");
+                }
+
+                if (
+                    StockTool.Run(["set", .. arguments], new StockMachine()) is
+                    { RefusedBy: StockRefusal.Parser } verdict
+                )
+                {
+                    throw RefusedException.Usage(Printable.Of(verdict.Says));
+                }
+
+                var request = new SetSentrySettingsRequest
+                {
+                    Arguments = { arguments },
+                    Reset = parsed.GetValue(reset),
+                };
+                using var node = await ReachAsync(asking.Plan(parsed, surroundings), surroundings, stop)
+                    .ConfigureAwait(false);
+                var reply = await node.CallAsync(
+                        (_, options) => node.Sentry.SetSettingsAsync(request, options),
+                        Longer,
+                        "rasctl get shows the current settings",
+                        stop
+                    )
+                    .ConfigureAwait(false);
+                if (asking.IsJson(parsed))
+                {
+                    WriteJson(surroundings, node.Name, reply, reply.Settings);
+                }
+
+                foreach (var problem in reply.Problems)
+                {
+                    surroundings.Note($"warning: {Printable.Of(problem)}");
+                }
+
+                return parsed.GetValue(reload) && reply.State == "not_loaded" ? ExitCode.Refused : ExitCode.Done;
+            }
+        );
+        return command;
+    }
+
+    public static Command Get(AskingOptions asking, Surroundings surroundings)
+    {
+        var module = new Argument<string?>("MODULE")
+        {
+            Description = "Show only this module",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        module.AcceptOnlyFromAmong([.. DriverFile.All.Select(file => file.Module).Distinct()]);
+        var command = new Command("get", "Show the sysSentry drivers' state and settings on this node, or on --node.")
+        {
+            module,
+        };
+        command.SetAction(
+            async (parsed, stop) =>
+            {
+                using var node = await ReachAsync(asking.Plan(parsed, surroundings), surroundings, stop)
+                    .ConfigureAwait(false);
+                var reply = await node.CallAsync(
+                        (_, options) => node.Sentry.GetSettingsAsync(new GetSentrySettingsRequest(), options),
+                        Longer,
+                        "see docs/sysSentry.md",
+                        stop
+                    )
+                    .ConfigureAwait(false);
+                var settings = reply
+                    .Settings.Where(one => one.Module == (parsed.GetValue(module) ?? one.Module))
+                    .OrderBy(one => one.Module, StringComparer.Ordinal);
+                if (asking.IsJson(parsed))
+                {
+                    WriteJson(surroundings, node.Name, reply, settings);
+                }
+                else
+                {
+                    WriteText(Page.On(surroundings), node.Name, reply, settings);
+                }
+
+                return ExitCode.Done;
+            }
+        );
+        return command;
+    }
+
+    // Settings belong to one machine, so this never fails over.
+    private static async Task<ReachedNode> ReachAsync(AskPlan plan, Surroundings surroundings, CancellationToken stop)
+    {
+        try
+        {
+            plan = plan.IsOneNode
+                ? plan
+                : await LocalNode.SelectAsync(plan, surroundings.HostName, stop).ConfigureAwait(false);
+        }
+        catch (RefusedException)
+        {
+            throw RefusedException.Usage(
+                "cannot tell which node of the topology this machine is; choose one with --node."
+            );
+        }
+
+        return await Reach.AnyAsync(plan, surroundings, stop).ConfigureAwait(false);
+    }
+
+    private static void WriteText(Page page, string node, SentrySettings reply, IEnumerable<SentrySetting> settings)
+    {
+        page.Line(
+            $"sysSentry drivers on {node}: {Printable.Of(reply.State)}",
+            reply.Problems.Count == 0 ? Tone.Good : Tone.Bad
+        );
+        foreach (var problem in reply.Problems)
+        {
+            page.Line($"  {Printable.Of(problem)}", Tone.Uneasy);
+        }
+
+        var sheet = new Sheet("MODULE", "OPTION", "SOURCE", "VALUE");
+        foreach (var one in settings)
+        {
+            sheet.Add(
+                Printable.Of(one.Module),
+                Printable.Of(one.Option),
+                Printable.Of(one.Source),
+                Printable.Of(one.Value)
+            );
+        }
+
+        page.Line();
+        page.Table(sheet);
+    }
+
+    private static void WriteJson(
+        Surroundings surroundings,
+        string node,
+        SentrySettings reply,
+        IEnumerable<SentrySetting> settings
+    ) =>
+        surroundings.Out.WriteLine(
+            JsonLine.Of(json =>
+            {
+                json.Word("node", node);
+                json.Word("state", reply.State);
+                json.WordList("problems", reply.Problems);
+                json.WriteStartArray("settings");
+                foreach (var one in settings)
+                {
+                    json.WriteStartObject();
+                    json.Word("module", one.Module);
+                    json.Word("option", one.Option);
+                    json.Word("value", one.Value);
+                    json.Word("source", one.Source);
+                    json.WriteEndObject();
+                }
+
+                json.WriteEndArray();
+            })
+        );
+}

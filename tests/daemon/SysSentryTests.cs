@@ -1,0 +1,125 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+using ClusterRas.Sentry;
+using ClusterRas.Sentry.Settings;
+
+namespace ClusterRas.Daemon.Tests;
+
+/// <summary>xalarm subscribers and sentryctl against real daemons. All sockets and driver files are in the test's directory.</summary>
+public sealed class SysSentryTests : IDisposable
+{
+    private readonly RealCluster cluster = new(nodeCount: 3);
+
+    [Fact]
+    public async Task Subscribers_HoldEveryWitness_AndDecideOnlyTheirOwnPowerOff()
+    {
+        foreach (var node in cluster.Nodes)
+        {
+            node.Options.AddRange(["--xalarm", SocketsOf(node)]);
+        }
+
+        var master = await cluster.StartAsync();
+        var others = cluster.Nodes.Where(node => node != master).ToList();
+        var (witness, victim) = (others[0], others[1]);
+        using var atMaster = await SubscribeAsync(master);
+        using var atWitness = await SubscribeAsync(witness);
+
+        var powerOff = witness.Kernel.Tell((msgid, start) => new DeviceRecord.PowerOff(msgid, start, 35_000));
+        Ack(witness, await NextAsync(atWitness, AlarmId.PowerOff), 3);
+        await cluster.AckedAsync(powerOff);
+        atMaster.Available.ShouldBe(0);
+        var incident = (await cluster.SameOnAllAsync("the veto", list => list is [{ Result: 3, AckedCount: 1 }]))[0];
+        incident.ToString().ShouldContain($"xalarm-on-{witness.Name}");
+        incident.ToString().ShouldNotContain($"xalarm-on-{master.Name}");
+
+        // The handler runs at the master, whose subscriber stays silent.
+        Telling[] panic =
+        [
+            master.Kernel.Tell(RealCluster.Panic(victim.Number)),
+            witness.Kernel.Tell(RealCluster.Panic(victim.Number)),
+        ];
+        (await NextAsync(atMaster, AlarmId.Panic)).Text.ShouldEndWith($"eid:{ClusterMap.EidOf(victim.Number, 0)}}}");
+        var alarm = await NextAsync(atWitness, AlarmId.Panic);
+        (await NextAsync(atWitness, AlarmId.Panic)).ShouldBe(alarm);
+        panic.ShouldAllBe(record => !record.IsAcked);
+        Ack(witness, alarm, 0);
+        await cluster.AckedAsync(panic);
+        await cluster.SameOnAllAsync(
+            "both handled",
+            list => list is [{ Verdict: Verdict.Handled }, { Verdict: Verdict.Handled }]
+        );
+    }
+
+    [Fact]
+    public async Task Sentryctl_SetsAndReloads_WithItsOwnExitCodes()
+    {
+        var root = Path.Combine(cluster.Folder, "root");
+        foreach (var file in DriverFile.All)
+        {
+            Directory.CreateDirectory($"{root}/proc/{file.Module}");
+            File.WriteAllText($"{root}/proc/{file.Path}", file.Default);
+        }
+
+        cluster[1].Options.AddRange(["--sentry", "--sentry-root", root]);
+        cluster[1].Start();
+        await cluster.SaidAsync(cluster[1], "sentry.state");
+        var sentryctl = File.CreateSymbolicLink($"{root}/sentryctl", Rasctl.Program).FullName;
+
+        (await RunAsync("set", "sentry_reporter", "--power", "off", "--oom_policy={\"RR_KSWAPD\": 5}")).ShouldBe(
+            (0, "")
+        );
+        File.ReadAllText($"{root}/proc/sentry_reporter/oom_rate_limit").ShouldBe("RR_KSWAPD:5\n");
+        (await RunAsync("reload", "sentry_msg_monitor")).ShouldBe((0, ""));
+        (await RunAsync("get", "sentry_reporter")).Out.ShouldMatch("power_off +set +off");
+        (await RunAsync("set", "sentry_reporter", "--oom=yes")).Status.ShouldBe(2);
+        var refused = await RunAsync("set", "sentry_remote_reporter", "--cna=16777216");
+        refused.Status.ShouldBe(255);
+        refused.Out.ShouldMatch("^failed\n.*above 16777215");
+        (await cluster[1].StopAsync()).ShouldBe(0);
+
+        async Task<(int Status, string Out)> RunAsync(params string[] words)
+        {
+            using var process = Process.Start(
+                new ProcessStartInfo(sentryctl, [.. words, "--topology", cluster.TopologyPath, "--node", "n1"])
+                {
+                    RedirectStandardOutput = true,
+                    RedirectStandardError = true,
+                }
+            )!;
+            var output = await process.StandardOutput.ReadToEndAsync();
+            await process.WaitForExitAsync();
+            return (process.ExitCode, output);
+        }
+    }
+
+    public void Dispose() => cluster.Dispose();
+
+    private static async Task<AlarmText> NextAsync(Socket socket, AlarmId id)
+    {
+        var frame = new byte[AlarmFrame.Length];
+        (await socket.ReceiveAsync(frame).WaitAsync(RealCluster.Patience)).ShouldBe(frame.Length);
+        return AlarmFrame.Read(frame) is { } alarm && alarm.Id == id ? alarm : await NextAsync(socket, id);
+    }
+
+    private string SocketsOf(RealNode node) => Path.Combine(cluster.Folder, $"xalarm-{node.Name}");
+
+    private async Task<Socket> SubscribeAsync(RealNode node)
+    {
+        await cluster.SaidAsync(node, "xalarm.ready");
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        await socket.ConnectAsync(new UnixDomainSocketEndPoint($"{SocketsOf(node)}/alarm"));
+        socket.Send("""{ "action": "register_events", "event_ids": [ 1003, 1007 ] }"""u8);
+        await cluster.SaidAsync(node, "count as handler xalarm-panic");
+        await cluster.SaidAsync(node, $"count as handler xalarm-on-{node.Name}");
+        return socket;
+    }
+
+    private void Ack(RealNode node, AlarmText alarm, int result)
+    {
+        using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
+        socket.SendTo(
+            AlarmFrame.Write(new(alarm.Id + 1, $"{alarm.Text}_{result}"), DateTimeOffset.UtcNow),
+            new UnixDomainSocketEndPoint($"{SocketsOf(node)}/report")
+        );
+    }
+}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Simulated local events. Writing a switch's name to "simulate" raises its event if the switch is on. */
+#include "simulated.h"
+
+static int simulate(struct setting *setting, char *text);
+
+/* In the order of their switches. */
+static const struct record events[] = {
+	{ .type = POWER_OFF, .timeout_ms = 35000 },
+	{ .type = OOM, .timeout_ms = 35000, .body = { 2, 0, 1, -1, -1, -1, -1, -1, -1, 1, 30000, 1 } },
+	{ .type = MEMORY, .timeout_ms = U64_MAX, .body = { 0x501008, 0, 0, 0, 1 } },
+	{ .type = LINK, .timeout_ms = U64_MAX, .body = { 3, 7, 0 } },
+};
+
+static struct setting settings[] = {
+	{ "power_off", store_switch, "off" },
+	{ "oom", store_switch, "off" },
+	{ "ub_mem_fault", store_switch, "off" },
+	{ "link_event", store_switch, "off" },
+	{ "ub_mem_fault_with_kill", store_switch, "on" },
+	{ "oom_rate_limit", store_text },
+	{ "simulate", simulate },
+};
+static struct setting *const with_kill = &settings[4];
+
+static int simulate(struct setting *setting, char *text)
+{
+	int i;
+
+	for (i = 0; i < ARRAY_SIZE(events); i++) {
+		struct record record = events[i];
+
+		if (record.type == MEMORY)
+			record.body[3] = is_on(with_kill);
+		if (!strcmp(text, settings[i].name) && is_on(&settings[i]))
+			return simulated_raise(&record, record.timeout_ms != U64_MAX);
+	}
+	return -ENODEV;
+}
+
+static int __init load(void)
+{
+	simulated_publish("sentry_reporter", settings, ARRAY_SIZE(settings));
+	return 0;
+}
+
+static void __exit unload(void)
+{
+	remove_proc_subtree("sentry_reporter", NULL);
+}
+
+module_init(load);
+module_exit(unload);

@@ -1,0 +1,189 @@
+using System.Net.Sockets;
+using System.Text;
+using ClusterRas.Protocol;
+using ClusterRas.Sentry;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace ClusterRas.Node.Sources.Tests;
+
+/// <summary>The xalarm server and client on real sockets in a scratch directory.</summary>
+public sealed class XalarmTests : IAsyncDisposable
+{
+    private const string Registration = """{ "action": "register_events", "event_ids": [ 1003 ] }""";
+    private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(20);
+
+    private readonly Scratch scratch = new();
+    private readonly CancellationTokenSource stop = new(Eventually.Patience * 3);
+    private readonly AlarmHub hub = NewHub();
+    private readonly List<Task> running = [];
+
+    public XalarmTests()
+    {
+        Serve(hub);
+        Eventually.True(() => File.Exists(scratch.Path("alarm")), "no socket");
+    }
+
+    [Fact]
+    public async Task Ack_CountsOnlyFromARecipient_ForItsKindAndMsgid()
+    {
+        using var subscriber = Subscribe();
+        var asked = hub.AskAsync(Records.PowerOff(17), stop.Token);
+        Receive(subscriber).ShouldBe(new AlarmText(AlarmId.PowerOff, "17"));
+        hub.Receive(new AlarmText(AlarmId.PowerOffAck, "17_1"), new PeerIdentity(Environment.ProcessId + 1));
+        Report(AlarmId.OutOfMemoryAck, "17_2");
+        Report(AlarmId.PowerOffAck, "18_3");
+        Report(AlarmId.PowerOffAck, "17_4 ");
+        Report(AlarmId.PowerOffAck, "17_5");
+        (await asked).ShouldBe(new AlarmOutcome(HandlerOutcome.Done, 5, $"acked by process {Environment.ProcessId}"));
+    }
+
+    [Fact]
+    public async Task UnregisteredClient_IsWaitedForOnce_UntilItAcks()
+    {
+        using var client = Connect();
+        (await hub.AskAsync(Records.PowerOff(1), stop.Token)).Outcome.ShouldBe(HandlerOutcome.Absent);
+        Receive(client).Text.ShouldBe("1");
+        hub.AskAsync(Records.PowerOff(2), stop.Token).IsCompleted.ShouldBeTrue();
+        Report(AlarmId.PowerOffAck, "1_0");
+        Eventually.True(() => hub.Peers[0].Acks(AlarmId.PowerOff) == true, "its late ack was not noticed");
+    }
+
+    [Fact]
+    public async Task Subscriber_ThatLeavesWithoutAnAck_FailsTheEvent()
+    {
+        using var subscriber = Subscribe();
+        var asked = hub.AskAsync(Records.PowerOff(), stop.Token);
+        subscriber.Close();
+        (await asked).Outcome.ShouldBe(HandlerOutcome.Failed);
+    }
+
+    [Fact]
+    public void OtherAlarms_Pass_DespiteBadFramesAndAClientThatNeverReads()
+    {
+        using var stuck = Connect();
+        using var reader = Connect();
+        stuck.Send(new byte[5000]);
+        reader.Send("[1] {\"action\":5}"u8);
+        Send([]);
+        Send(new byte[AlarmFrame.Length / 2]);
+        Report(AlarmId.SentryDown, "");
+        for (var count = 0; count < AlarmPeer.QueueFramesMax + 100; count++)
+        {
+            Report(AlarmId.BmcRas, $"{count}");
+            Receive(reader).ShouldBe(new AlarmText(AlarmId.BmcRas, $"{count}"));
+        }
+    }
+
+    [Fact]
+    public void Client_BeyondTheLimit_IsDisconnected()
+    {
+        var clients = Enumerable
+            .Range(0, AlarmServer.ClientsMax)
+            .Select(_ => Open(SocketType.Stream, "alarm"))
+            .ToList();
+        using var extra = Open(SocketType.Stream, "alarm");
+        extra.Receive(new byte[1]).ShouldBe(0);
+        hub.Peers.Count.ShouldBe(AlarmServer.ClientsMax);
+        clients.ForEach(client => client.Dispose());
+        Eventually.True(() => hub.Peers.IsEmpty, "closed clients keep their places");
+    }
+
+    [Fact]
+    public async Task ClientMode_GetsAcksThroughAnotherServer()
+    {
+        using var subscriber = Subscribe();
+        var ours = NewHub();
+        running.Add(new AlarmClient(scratch.Path(""), ours, NullLogger.Instance).RunAsync(stop.Token));
+        Eventually.True(() => hub.Peers.Count == 2 && !ours.Peers.IsEmpty, "not connected");
+        var asked = ours.AskAsync(Records.PowerOff(17), stop.Token);
+        Receive(subscriber).Text.ShouldBe("17");
+        Report(AlarmId.PowerOffAck, "17_8");
+        (await asked).Result.ShouldBe(8UL);
+    }
+
+    [Theory]
+    [InlineData("alarm", SocketType.Stream, "report")]
+    [InlineData("report", SocketType.Dgram, "alarm")]
+    public void LiveSocket_IsLeftAlone_AndAStaleOneReplaced(string name, SocketType type, string other)
+    {
+        var directory = Directory.CreateDirectory(scratch.Path("x")).FullName;
+        using var live = new Socket(AddressFamily.Unix, type, ProtocolType.Unspecified);
+        live.Bind(new UnixDomainSocketEndPoint($"{directory}/bound"));
+        if (type == SocketType.Stream)
+        {
+            live.Listen();
+        }
+
+        File.Move($"{directory}/bound", $"{directory}/{name}");
+        var before = LibC.Identify($"{directory}/{name}", out _);
+
+        // The first attempt is made before this returns.
+        Serve(NewHub(), "x");
+        LibC.Identify($"{directory}/{name}", out _).ShouldBe(before);
+        File.Exists($"{directory}/{other}").ShouldBeFalse();
+        live.Close();
+        Eventually.True(() => LibC.Identify($"{directory}/{name}", out _) != before, "the stale socket stays");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await stop.CancelAsync();
+        await Should.ThrowAsync<OperationCanceledException>(Task.WhenAll(running));
+        stop.Dispose();
+        scratch.Dispose();
+    }
+
+    private static AlarmHub NewHub() => new(TimeProvider.System, NullLogger.Instance);
+
+    private static AlarmText Receive(Socket socket)
+    {
+        var frame = new byte[AlarmFrame.Length];
+        return AlarmFrame.Read(frame.AsSpan(0, socket.Receive(frame))).ShouldNotBeNull();
+    }
+
+    private void Serve(AlarmHub with, string directory = "") =>
+        running.Add(
+            new AlarmServer(scratch.Path(directory), with, NullLogger.Instance) { RetryEvery = Soon }.RunAsync(
+                stop.Token
+            )
+        );
+
+    private Socket Open(SocketType type, string name)
+    {
+        var socket = new Socket(AddressFamily.Unix, type, ProtocolType.Unspecified)
+        {
+            ReceiveTimeout = (int)Eventually.Patience.TotalMilliseconds,
+        };
+        socket.Connect(new UnixDomainSocketEndPoint(scratch.Path(name)));
+        return socket;
+    }
+
+    private Socket Connect()
+    {
+        var before = hub.Peers.Count;
+        var socket = Open(SocketType.Stream, "alarm");
+        Eventually.True(() => hub.Peers.Count > before, "not accepted");
+        return socket;
+    }
+
+    private Socket Subscribe()
+    {
+        var socket = Connect();
+        foreach (var piece in Encoding.ASCII.GetBytes(Registration).Chunk(7))
+        {
+            socket.Send(piece);
+        }
+
+        Eventually.True(() => hub.Peers[^1].Acks(AlarmId.PowerOff) == true, "not registered");
+        return socket;
+    }
+
+    private void Report(AlarmId id, string text) =>
+        Send(AlarmFrame.Write(new AlarmText(id, text), DateTimeOffset.UtcNow));
+
+    private void Send(byte[] datagram)
+    {
+        using var socket = Open(SocketType.Dgram, "report");
+        socket.Send(datagram);
+    }
+}
