@@ -30,7 +30,7 @@ public sealed class OptionsTests : IDisposable
         EventWords.All.Select(known => known.Word).ShouldBe(NodeOption.EventWords);
 
     [Theory]
-    [InlineData("", "urma,grpc", "the map says no jetty")]
+    [InlineData("", "urma,grpc", "the topology has no jetty")]
     [InlineData("\"jetty\": 20, ", "urma", "expected grpc, or urma,grpc")]
     [InlineData("\"jetty\": 20, ", "grpc,uvb", "expected grpc, or urma,grpc")]
     [InlineData("\"jetty\": 20, ", "urma,urma,grpc", "expected grpc, or urma,grpc")]

@@ -34,7 +34,7 @@ public sealed class PacketAuthenticatorTests
     [Fact]
     public void ReorderedPackets_AreEachAcceptedOnce()
     {
-        Greet();
+        a.Verify(Sign(b));
         var (random, all) = (new Random(1), new List<byte[]>());
         for (var round = 0; round < 5; round++)
         {

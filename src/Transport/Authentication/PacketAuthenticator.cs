@@ -41,6 +41,7 @@ public sealed class PacketAuthenticator
     private ulong peerEpoch;
     private ulong peerChallenge;
     private ulong highest;
+    private (ulong Counter, ulong Challenge) epochStart;
 
     internal PacketAuthenticator(byte[] sendKey, byte[][] receiveKeys) =>
         (this.sendKey, this.receiveKeys) = (sendKey, receiveKeys);
@@ -75,9 +76,11 @@ public sealed class PacketAuthenticator
         var trailer = packet[^TrailerBytes..];
         var from = BinaryPrimitives.ReadUInt64LittleEndian(trailer);
         var counter = BinaryPrimitives.ReadUInt64LittleEndian(trailer[8..]);
+        var echo = BinaryPrimitives.ReadUInt64LittleEndian(trailer[24..]);
         lock (gate)
         {
-            if (from == peerEpoch && !TryCount(counter))
+            // A packet that was overtaken by the epoch's first must carry the same proof of freshness.
+            if (from == peerEpoch && ((counter < epochStart.Counter && echo != epochStart.Challenge) || !TryCount(counter)))
             {
                 return PacketCheck.Stale;
             }
@@ -85,13 +88,14 @@ public sealed class PacketAuthenticator
             peerChallenge = BinaryPrimitives.ReadUInt64LittleEndian(trailer[16..]);
             if (from != peerEpoch)
             {
-                if (BinaryPrimitives.ReadUInt64LittleEndian(trailer[24..]) != challenge)
+                if (echo != challenge)
                 {
                     return PacketCheck.Stale;
                 }
 
-                (peerEpoch, highest, challenge) = (from, counter, Nonce());
-                seen.SetAll(true);
+                (peerEpoch, epochStart, highest, challenge) = (from, (counter, echo), counter, Nonce());
+seen.SetAll(false);
+seen[(int)(counter % Window)] = true;
             }
 
             return PacketCheck.Accepted;
