@@ -227,6 +227,8 @@ compile_ahead() {
     unlock
 }
 
+compile_programs() { compile_ahead && compile_ahead Ctl rasctl; }
+
 # Builds only what the guest tests run: their driver, rasctl and the NativeAOT rasd.
 build_e2e() {
     find_sqlite
@@ -327,13 +329,13 @@ beside() {
     [ -n "$counted" ] || fault "$work: ended before it had counted"
 }
 
-# The part of the tests that runs (quick, rest, all or long), and the projects that have tests in it.
+# The part of the tests that runs (quick, rest, all, long or upgrade), and the projects that have tests in it.
 scope=all selected=()
 quick_daemon_tests=('*.PanicTests')
 
 in_scope() {
     case $scope:$1 in
-        all:* | *.Daemon.Tests | rest:*.Master.Tests | long:*.Browser.Tests) ;;
+        all:* | *.Daemon.Tests | rest:*.Master.Tests | long:*.Browser.Tests | long:*.Simulation.Tests) ;;
         *.Simulation.Tests | *.Transport.Tests | *.Browser.Tests) [ "$scope" = rest ] ;;
         *) [ "$scope" = quick ] ;;
     esac
@@ -346,7 +348,9 @@ filter_of() {
         rest:*.Daemon.Tests) printf '%s\n' --filter-not-class "${quick_daemon_tests[@]}" ;;
         quick:*.Master.Tests) printf '%s\n' --filter-not-namespace '*.Crash' ;;
         rest:*.Master.Tests) printf '%s\n' --filter-namespace '*.Crash' ;;
+        upgrade:*) printf '%s\n' --explicit only --filter-class '*UpgradeTests' ;;
         long:*.Daemon.Tests) printf '%s\n' --filter-class '*.KilledMasterTests' '*.MixedWiresTests' '*.BacklogTests' ;;
+        long:*.Simulation.Tests) printf '%s\n' --filter-class '*.SeedTests' ;;
         long:*.Browser.Tests) printf '%s\n' --explicit only ;;
     esac
 }
@@ -368,8 +372,9 @@ run_tests() {
         return
     fi
     if [[ ${of_daemons[*]} == *ClusterRas.Daemon.Tests* ]]; then
-        beside compile_ahead "${others[@]}"
+        beside compile_programs "${others[@]}"
         [ ! -x artifacts/rasd/rasd ] || export CLUSTERRAS_RASD=${CLUSTERRAS_RASD:-$root/artifacts/rasd/rasd}
+        [ ! -x artifacts/rasctl/rasctl ] || export CLUSTERRAS_RASCTL=${CLUSTERRAS_RASCTL:-$root/artifacts/rasctl/rasctl}
     else
         test_projects "$project_seconds" "${others[@]}"
     fi
@@ -481,6 +486,12 @@ case $verb in
     format) find_dotnet; formatted format ;;
     e2e)
         [ $# -gt 0 ] || exec tests/e2e/run
+        if [ "$1" = upgrade ]; then
+            scope=upgrade
+            build_and_test Daemon
+            finish
+            exit
+        fi
         [ "$1" != install ] || { find_dotnet; compile_ahead Ctl rasctl; }
         build_e2e && exec tests/e2e/run "$@" ;;
     demo)
@@ -497,7 +508,7 @@ case $verb in
         build && compile_ahead && exec tests/chaos/run "$@" ;;
     containers)
         find_sqlite
-        build && compile_ahead && compile_ahead Ctl rasctl && exec tests/integration/run "$@" ;;
+        build && compile_programs && exec tests/integration/run "$@" ;;
     replay)
         files=()
         for file; do [[ $file == /* ]] || file=$here/$file; files+=("$file"); done

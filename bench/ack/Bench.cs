@@ -23,7 +23,11 @@ internal static class Bench
         var isDone = false;
         try
         {
-            using var fleet = new Fleet(options.Nodes, home);
+            using var fleet = new Fleet(
+                options.Nodes,
+                home,
+                options.UsesTls ? new BenchTls(Fleet.ClusterName).Secure : null
+            );
             Sheet sheet;
             using (var janitor = new Janitor())
             {

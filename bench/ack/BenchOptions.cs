@@ -15,5 +15,6 @@ internal sealed record BenchOptions(
     string? Markdown,
     string Rasd,
     bool Keeps,
+    bool UsesTls,
     string Command
 );

@@ -4,12 +4,15 @@ using System.Net;
 using System.Net.Sockets;
 using ClusterRas.Fabric;
 using ClusterRas.Wire.V1;
+using Grpc.Net.Client;
 
 namespace ClusterRas.AckBench;
 
 /// <summary>All nodes: 127.79.DIE.NODE, two DIEs each, one port that was free on all of them.</summary>
 internal sealed class Fleet : IDisposable
 {
+    public const string ClusterName = "bench";
+
     private const int DieCount = 2;
 
     /// <summary>Below the ports that the kernel gives to dialling sockets.</summary>
@@ -20,14 +23,14 @@ internal sealed class Fleet : IDisposable
 
     private readonly string topologyPath;
 
-    public Fleet(int count, string home)
+    public Fleet(int count, string home, Func<TopologyNode, string, List<string>, GrpcChannel>? secure = null)
     {
         Port = FreePort(count);
-        var map = Topology.Create("bench", [.. Enumerable.Range(1, count).Select(NodeOf)]);
+        var map = Topology.Create(ClusterName, [.. Enumerable.Range(1, count).Select(NodeOf)]);
         topologyPath = Path.Combine(home, "topology.json");
         File.WriteAllText(topologyPath, TopologyFile.Write(map));
         ControlCount = map.ControlGroup.Length;
-        Machines = [.. map.Nodes.Select(node => new Machine(node, home))];
+        Machines = [.. map.Nodes.Select(node => new Machine(node, home, secure))];
     }
 
     /// <summary>Of all that listens here; the addresses 127.79.9.1 and .2 are for others that need one.</summary>

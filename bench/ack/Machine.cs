@@ -17,13 +17,13 @@ internal sealed class Machine : IDisposable
     private readonly Cluster.ClusterClient cluster;
     private Process? process;
 
-    public Machine(TopologyNode node, string home)
+    public Machine(TopologyNode node, string home, Func<TopologyNode, string, List<string>, GrpcChannel>? secure)
     {
         Node = node;
         folder = Path.Combine(home, node.Name);
         Directory.CreateDirectory(folder);
         Device = new DeviceDoor(Path.Combine(folder, "sentry"));
-        channel = Wire.DirectChannel.ForAddress($"http://{node.Dies[0].Grpc}");
+        channel = secure?.Invoke(node, folder, Options) ?? Wire.DirectChannel.ForAddress($"http://{node.Dies[0].Grpc}");
         cluster = new Cluster.ClusterClient(channel);
         Calls = new CallDoor(channel);
     }

@@ -30,6 +30,7 @@ var data = new Option<string>("--data")
 };
 var markdown = new Option<string?>("--markdown") { Description = "Writes the result there, too." };
 var keep = new Option<bool>("--keep") { Description = "Leaves the nodes' ledgers and logs." };
+var tls = new Option<bool>("--tls") { Description = "Use TLS between the nodes and for the client." };
 var rasd = new Option<string>("--rasd")
 {
     Description = "The program to measure.",
@@ -44,6 +45,7 @@ var command = new RootCommand("From a raise to its release: 16 real nodes on loo
     data,
     markdown,
     keep,
+    tls,
     rasd,
 };
 command.SetAction(parsed =>
@@ -55,6 +57,7 @@ command.SetAction(parsed =>
             parsed.GetValue(markdown),
             Path.GetFullPath(parsed.GetValue(rasd)!),
             parsed.GetValue(keep),
+            parsed.GetValue(tls),
             string.Join(' ', ["./x bench ack", .. args])
         )
     )

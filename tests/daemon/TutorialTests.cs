@@ -76,7 +76,7 @@ public sealed partial class TutorialTests : IDisposable
         };
         File.CreateSymbolicLink(Path.Combine(temporary.FullName, "rasd"), Path.GetFullPath(Rasd.Program));
         start.Environment["PATH"] =
-            $"{temporary.FullName}:{Root}/artifacts/bin/ClusterRas.Ctl/release:{start.Environment["PATH"]}";
+            $"{temporary.FullName}:{Path.GetDirectoryName(Rasctl.Program)}:{start.Environment["PATH"]}";
         start.Environment["TMPDIR"] = temporary.FullName;
         start.Environment["DOTNET_TieredCompilation"] = "1";
 

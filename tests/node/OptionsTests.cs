@@ -155,9 +155,12 @@ public sealed class OptionsTests : IDisposable
         var file = Written("rasd.json", """{ "version": 1, "topology": "a\u0000b", "data": "x\u0000" }""");
 
         NodeOptionsReader
-            .Read(Raw(("--topology", ""), ("--config", "")))
+            .Read(Raw(("--config", "")))
+            .Problems.ShouldBe(["--config \"\" cannot be read: its name is empty; expected a node configuration file"]);
+        NodeOptionsReader
+            .Read(Raw(("--topology", "")))
             .Problems.ShouldContain(
-                "the map \"\" cannot be read: its name is empty; expected the cluster's topology file"
+                "the topology \"\" cannot be read: its name is empty; expected the cluster's topology file"
             );
         NodeOptionsReader
             .Read(Raw(("--topology", folder), ("--boot-id-file", "/dev/zero"), ("--data", folder)))

@@ -19,8 +19,10 @@ public sealed class SeedTests(ITestOutputHelper output)
     [Theory]
     [InlineData(300, null)]
     [InlineData(1700, 3)]
-    public void Seeds_TwoThousand_KeepAllPromises(int lifeCount, int? nodeCount)
+    public void Seeds_OfTheFixedSweep_KeepAllPromises(int lifeCount, int? nodeCount)
     {
+        // ./x test --long runs all of them.
+        lifeCount /= Environment.GetEnvironmentVariable("CLUSTERRAS_SLOW") == "1" ? 1 : 5;
         const ulong first = 1;
         output.WriteLine($"{lifeCount} lives from seed {first}");
         var sweep = Sweep.Play(SweepOrder.Of(first, lifeCount, nodeCount) with { BrokenMax = 5 }, static _ => { });

@@ -80,7 +80,10 @@ public sealed class PacketAuthenticator
         lock (gate)
         {
             // A packet that was overtaken by the epoch's first must carry the same proof of freshness.
-            if (from == peerEpoch && ((counter < epochStart.Counter && echo != epochStart.Challenge) || !TryCount(counter)))
+            if (
+                from == peerEpoch
+                && ((counter < epochStart.Counter && echo != epochStart.Challenge) || !TryCount(counter))
+            )
             {
                 return PacketCheck.Stale;
             }
@@ -94,8 +97,8 @@ public sealed class PacketAuthenticator
                 }
 
                 (peerEpoch, epochStart, highest, challenge) = (from, (counter, echo), counter, Nonce());
-seen.SetAll(false);
-seen[(int)(counter % Window)] = true;
+                seen.SetAll(false);
+                seen[(int)(counter % Window)] = true;
             }
 
             return PacketCheck.Accepted;

@@ -11,6 +11,11 @@ internal sealed record Rasctl(int Status, string Out, string Error)
     {
         get
         {
+            if (Environment.GetEnvironmentVariable("CLUSTERRAS_RASCTL") is { Length: > 0 } named)
+            {
+                return named;
+            }
+
             var here = AppContext.BaseDirectory.TrimEnd('/');
             return Path.GetFullPath(Path.Combine(here, "..", "..", "ClusterRas.Ctl", Path.GetFileName(here), "rasctl"));
         }
