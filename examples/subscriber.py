@@ -1,8 +1,11 @@
 #!/usr/bin/env python3
-"""A ClusterRas handler that subscribes over gRPC; see docs/api.md. Usage: subscriber.py HOST:PORT"""
+"""A ClusterRas handler that subscribes over gRPC; see docs/api.md. Usage: subscriber.py HOST:PORT [CREDENTIALS_DIR]"""
+
+from __future__ import annotations
 
 import sys
 import time
+from pathlib import Path
 
 import grpc
 from clusterras.v1 import events_pb2, events_pb2_grpc, log_pb2
@@ -37,9 +40,17 @@ def serve(events: events_pb2_grpc.EventsStub) -> None:
                 raise
 
 
-def main(address: str) -> None:
+def connect(address: str, credentials: str | None) -> grpc.Channel:
+    options = [("grpc.enable_http_proxy", 0)]
+    if credentials is None:
+        return grpc.insecure_channel(address, options)
+    files = [Path(credentials, name).read_bytes() for name in ("ca.crt", "client.key", "client.crt")]
+    return grpc.secure_channel(address, grpc.ssl_channel_credentials(*files), options)
+
+
+def main(address: str, credentials: str | None = None) -> None:
     while True:
-        with grpc.insecure_channel(address, options=[("grpc.enable_http_proxy", 0)]) as channel:
+        with connect(address, credentials) as channel:
             try:
                 serve(events_pb2_grpc.EventsStub(channel))
             except grpc.RpcError as error:
@@ -48,6 +59,6 @@ def main(address: str) -> None:
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 2:
+    if len(sys.argv) not in (2, 3):
         sys.exit(__doc__)
-    main(sys.argv[1])
+    main(*sys.argv[1:])
