@@ -47,11 +47,19 @@ public sealed class RollingUpgradeTests : IDisposable
         (await last.StopAsync()).ShouldBe(0);
         last.Around = previous;
         last.Start();
+        (await last.EndAsync()).ShouldBe(1);
+        await cluster.SaidAsync(last, "cannot be read by this version");
+
+        // With an empty data directory the old release starts, and its peers refuse it.
+        var data = last.Data;
+        last.Data = Path.Combine(cluster.Folder, "empty");
+        last.Start();
         const string reason = "the cluster is at feature level 3, but n3 supports only level 1: upgrade rasd";
         await cluster.SaidAsync(last, reason);
         await StatusShowsAsync(reason, "--links");
         (await last.StatusAsync())!.Master.HasNode.ShouldBeFalse();
 
+        last.Data = data;
         await UpgradeAsync(last);
         await ReportEverywhereAsync();
         (await last.StatusAsync())!.FeatureLevel.Level.ShouldBe(3u);
