@@ -7,27 +7,25 @@ usage() {
     cat <<'USAGE'
 usage: ./x build            build everything, Release, warnings are errors
        ./x test             unit tests and a short pass with real daemons
-       ./x test --all       those and the rest: simulator, power cuts, transports, browser, NativeAOT daemons; --rest: only the rest
+       ./x test --all       also simulator, power cuts, transports, browser and NativeAOT daemons; --rest: only these
        ./x test --long      long runs: 100 failovers, full outboxes, a console with 10,000 incidents
        ./x test PART...     all tests of the projects whose name contains a PART
        ./x package [...]    build deb, rpm and tar packages in artifacts/packages (docs/install.md; --help)
        ./x install [...]    install from this checkout; --prefix DIR (default: /usr/local)
        ./x demo [options]   sixteen real nodes on this machine; --kernel: a real Linux guest panics and is acked
        ./x e2e SUITE [...]  end-to-end tests with QEMU guests (tests/e2e/README.md; --help)
-       ./x chaos [options]  sixteen real nodes whose links are cut while nodes panic (docs/chaos.md; --help)
-       ./x containers       nodes in containers on a Docker engine of its own (docs/containers.md; --help)
-       ./x sim [seed|...]   whole clusters by seed: a sweep (--for 8h), one life with its transcript, or where
-                            the faults have been (--coverage); --with FAULT: only lives that have it;
-                            --succession: only short ones in which the master dies
-       ./x replay FILE...   what 'rasd --record FILE' has written, through the same core: does it decide the same again?
+       ./x chaos [options]  cut links while nodes panic, on 16 real daemons (docs/chaos.md; --help)
+       ./x containers       container tests on a private Docker engine (docs/containers.md; --help)
+       ./x sim [seed|...]   simulate clusters with random faults, or replay one seed (docs/simulator.md)
+       ./x replay FILE...   replay a recording from 'rasd --record' and compare the decisions
        ./x bench [name ...] run the benchmark in bench/NAME with its options; no name: list them
-       ./x mutants [options] slips of the hand in src/Protocol, drawn by seed: which ones no test and no oracle notices
-       ./x reach [options]  which lines of src/Protocol the default sweep, or one with these options, never runs
        ./x fuzz [TARGET...] fuzz the parsers, five minutes per target (tests/fuzz/README.md; --help)
-       ./x native           build the native parts and run their own tests: under sanitizers, and for aarch64
+       ./x mutants [...]    mutation testing of src/Protocol (tools/mutants/README.md)
+       ./x reach [options]  list the lines of src/Protocol that the simulation never runs
+       ./x native           test the C libraries, under sanitizers and on aarch64
        ./x lint             formatting, machine-specific paths, ShellCheck, ESLint and tsc
        ./x check            lint, then test --all
-       ./x format           write C# as it is written here
+       ./x format           format the C# sources
 USAGE
 }
 
@@ -150,13 +148,13 @@ fetch_page_packages() {
     rm -rf "$folder"
     mkdir -p "$folder"
     if ! type -P npm >/dev/null; then
-        why="npm is not there"
+        why="npm is not installed"
     else
         cp "$web/package.json" "$web/package-lock.json" "$folder/"
         run 120 npm ci --prefix "$folder" --ignore-scripts --no-audit --no-fund --loglevel=error >artifacts/console-packages.log 2>&1 ||
             { rm -rf "$folder"; why="npm ci failed (artifacts/console-packages.log)"; }
     fi
-    [ -z "$why" ] || say "rasd is built without the console's page: $why"
+    [ -z "$why" ] || say "rasd is built without the web console: $why"
 }
 
 # The compiler is over before .NET has gained anything by watching what it does most, which makes a build half as long again.
@@ -220,10 +218,10 @@ compile_ahead() {
             export "$variable=$root/artifacts/$program/$program"
             break
         fi
-        say "$program is not made with ${how%%=*} and starts slower (artifacts/ahead-$program.log says why)"
+        say "$program could not be built with ${how%%=*}; using a slower build (see artifacts/ahead-$program.log)"
     done
     # A machine may lack the tools; but code that cannot be compiled ahead is our fault.
-    ! grep 'error IL[0-9]' "artifacts/ahead-$program.log" || fault "$program cannot be made as one native file"
+    ! grep 'error IL[0-9]' "artifacts/ahead-$program.log" || fault "$program is not NativeAOT-compatible"
     unlock
 }
 
@@ -434,12 +432,12 @@ lint() {
     local found
     find_dotnet
     mkdir -p "$root/artifacts"
-    if formatted check; then add 1 0 0; else fault "format: ./x format writes it right"; fi
+    if formatted check; then add 1 0 0; else fault "format: run ./x format"; fi
     if found=$(words 2>&1); then
         add 1 0 0
     else
         printf '%s\n' "$found"
-        fault "words: names one machine: ${found%%$'\n'*}"
+        fault "machine-specific path or host: ${found%%$'\n'*}"
     fi
     if run 600 build/lint/run; then add 1 0 0; else fault "linters: build/lint/run shows the findings"; fi
 }

@@ -15,21 +15,17 @@ if (args is ["echo", var at, .. var next])
 var root = FindRoot();
 var events = new Option<int>("--events")
 {
-    Description = "Events of the longest load.",
+    Description = "Number of events in the longest run.",
     DefaultValueFactory = _ => 1000,
 };
-var nodes = new Option<int>("--nodes")
-{
-    Description = "Nodes of the cluster, 3 to 16.",
-    DefaultValueFactory = _ => 16,
-};
+var nodes = new Option<int>("--nodes") { Description = "Cluster size, 3 to 16.", DefaultValueFactory = _ => 16 };
 var data = new Option<string>("--data")
 {
-    Description = "Folder for the ledgers; on a file system whose fsync is real.",
+    Description = "Directory for the ledgers; not on tmpfs.",
     DefaultValueFactory = _ => Path.Combine(root, "artifacts", "bench"),
 };
-var markdown = new Option<string?>("--markdown") { Description = "Writes the result there, too." };
-var keep = new Option<bool>("--keep") { Description = "Leaves the nodes' ledgers and logs." };
+var markdown = new Option<string?>("--markdown") { Description = "Also write the result to this file." };
+var keep = new Option<bool>("--keep") { Description = "Keep the nodes' ledgers and logs." };
 var tls = new Option<bool>("--tls") { Description = "Use TLS between the nodes and for the client." };
 var rasd = new Option<string>("--rasd")
 {
@@ -38,7 +34,7 @@ var rasd = new Option<string>("--rasd")
         Environment.GetEnvironmentVariable("CLUSTERRAS_RASD")
         ?? Path.Combine(root, "artifacts", "bin", "ClusterRas.Node", "release", "rasd"),
 };
-var command = new RootCommand("From a raise to its release: 16 real nodes on loopback, each ledger with fsync.")
+var command = new RootCommand("Measure the time from report to ack, with real daemons and fsync.")
 {
     events,
     nodes,

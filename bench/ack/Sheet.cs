@@ -26,17 +26,14 @@ internal sealed class Sheet(
     public string Write(IReadOnlyList<string> surroundings)
     {
         text.Clear();
-        Line("# Raise to release");
+        Line("# Report to ack");
         Line();
         var size = $"{fleet.ControlCount} control nodes of {fleet.Machines.Count}";
         Line($"{size} rasd processes on loopback over gRPC, each ledger with fsync.");
         Line(
-            "An event is a power-off in the device, or a memory fault said to Events.Report: the witness says both of"
+            "Each event is a power-off from the device or a memory fault sent to Events.Report, and opens an incident."
         );
-        Line(
-            "itself, so each is an incident of its own and is committed, and its sender waits. (A master that says its own"
-        );
-        Line("power-off steps aside.) In a row: the next one as soon as the one before is answered.");
+        Line("In a row: each event is sent when the previous one is answered.");
         Line();
         foreach (var line in surroundings)
         {
@@ -80,14 +77,14 @@ internal sealed class Sheet(
     private void WriteLoads()
     {
         Line();
-        Line("## Raise to release, in ms");
+        Line("## Report to ack, in ms");
         Line();
         Line("Aims: p50 at most 3 times floor 1 or 1.5 times floor 2, both at rest; p99 under 50 ms.");
         Line("CPU: processor time of all nodes together for one event, idle work meanwhile included.");
         Line();
         Table(
             [
-                "door",
+                "source",
                 "witness",
                 "load",
                 "events",
@@ -105,7 +102,7 @@ internal sealed class Sheet(
         foreach (var cut in outcomes.Where(outcome => !outcome.IsWhole))
         {
             Line();
-            Line($"{cut.Load.Name} by {cut.Door} at {cut.Witness}: cut short, its time was over.");
+            Line($"{cut.Load.Name} by {cut.Door} at {cut.Witness}: stopped at the time limit.");
         }
     }
 
@@ -135,9 +132,9 @@ internal sealed class Sheet(
         Line();
         Line("## Each hop, p50 / p99 in ms");
         Line();
-        Line("Up to each point from the one before, by the stamps of the nodes' own logs.");
+        Line("Time since the previous step, from the nodes' logs.");
         Line();
-        Table(["door", "witness", "load", "events", .. AckBench.Hops.Names], [.. outcomes.Select(HopRow)]);
+        Table(["source", "witness", "load", "events", .. AckBench.Hops.Names], [.. outcomes.Select(HopRow)]);
     }
 
     private string[] HopRow(Outcome outcome)

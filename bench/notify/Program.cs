@@ -69,7 +69,7 @@ try
         if (Stopwatch.GetElapsedTime(start) > within)
         {
             throw new BenchFailedException(
-                $"{receiver.Count} of {count + WarmUps} notices came within {within.TotalSeconds} s"
+                $"{receiver.Count} of {count + WarmUps} notifications arrived within {within.TotalSeconds} s"
             );
         }
 
@@ -81,7 +81,7 @@ try
         .Order()
         .Skip(WarmUps)
         .Select(one =>
-            (receiver.Of(one.Incident) ?? throw new BenchFailedException($"incident {one.Incident} was not told"))
+            (receiver.Of(one.Incident) ?? throw new BenchFailedException($"incident {one.Incident} was not notified"))
             - one.At
         );
     var told = Quantiles.Of(notices);
@@ -94,7 +94,7 @@ try
     Console.WriteLine($"{NodeCount} nodes, one incident at a time, {told.Count} incidents");
     Console.WriteLine();
     Tell("committed at the master -> at the receiver", told);
-    Tell("said at a witness -> acked (one commit)", acked);
+    Tell("reported at a witness -> acked (one commit)", acked);
     Tell("a bare POST -> at the receiver", bare);
     Console.WriteLine();
     Console.WriteLine(

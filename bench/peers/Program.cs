@@ -9,15 +9,10 @@ string[] known = ["rasd", "serf", "corosync", "etcd"];
 string[] profiles = [.. TimingProfile.All.Except([TimingProfile.Default]).Select(profile => profile.Name)];
 string[] kinds = ["defaults", "tuned", "both", .. profiles];
 
-var trials = Whole("--trials", 30, "Trials of each kill; corosync at its defaults has 10 at most.", 1);
-var idle = Whole("--idle", 60, "Seconds for the cost of doing nothing; 0: not measured.", 0);
-var load = Whole("--load", 120, "Seconds of full processors in which false alarms are counted; 0: not measured.", 0);
-var seed = Whole(
-    "--seed",
-    Random.Shared.Next(1, 1_000_000),
-    "Draws victims and moments. Default: another each time.",
-    0
-);
+var trials = Whole("--trials", 30, "Trials per fault; at most 10 for corosync at its defaults.", 1);
+var idle = Whole("--idle", 60, "Seconds to measure idle cost; 0 skips it.", 0);
+var load = Whole("--load", 120, "Seconds to count false alarms under full CPU load; 0 skips it.", 0);
+var seed = Whole("--seed", Random.Shared.Next(1, 1_000_000), "Seed for victims and fault times. Default: random.", 0);
 var only = new Option<string[]>("--only")
 {
     Description = $"One of {string.Join(' ', known)}. May be repeated. Default: all.",
@@ -35,7 +30,7 @@ var without = new Option<string[]>("--without") { Hidden = true };
 var home = new Option<string>("--home") { Hidden = true, Required = true };
 var rasd = new Option<string>("--rasd") { Hidden = true, Required = true };
 
-var root = new RootCommand("Puts rasd and its peers through the same kills in the same namespaces.")
+var root = new RootCommand("Compare rasd with Serf, corosync and etcd under the same faults.")
 {
     trials,
     idle,

@@ -76,7 +76,7 @@ Say(
 );
 if (!isQuick && args is [var target])
 {
-    File.WriteAllText(target, $"# Checking maps\n\n`./x bench topology`\n\n{page}");
+    File.WriteAllText(target, $"# Topology validation\n\n`./x bench topology`\n\n{page}");
 }
 
 return 0;
@@ -135,7 +135,7 @@ static void Must(bool isTrue)
 {
     if (!isTrue)
     {
-        throw new InvalidOperationException("a valid map was told wrong: what is measured is not what it seems");
+        throw new InvalidOperationException("a valid topology was rejected");
     }
 }
 

@@ -43,7 +43,7 @@ why_no_namespaces() {
     said=$("${namespaces[@]}" sh -c 'ip link add rail type bridge && : >"$1" && unshare --net="$1" true &&
         ip link add port type veth peer name die0 netns "$1"' sh "$home/probe" 2>&1) && return
     said=$(tail -n 1 <<<"$said")
-    echo "${said:-this kernel gives an ordinary user none}"
+    echo "${said:-this kernel does not allow unprivileged user namespaces}"
 }
 
 stage=
@@ -76,9 +76,9 @@ done'
 
 # Makes the folder for what the nodes write, and sees to it that it goes.
 open_home() {
-    home=$(cd -- "${TMPDIR:-/tmp}" && pwd) || refuse "no folder for what the nodes write; TMPDIR may name another"
+    home=$(cd -- "${TMPDIR:-/tmp}" && pwd) || refuse "cannot create a temporary directory; set TMPDIR to a writable one"
     home+=/clusterras-$me.$$.$RANDOM
-    mkdir -m 700 -- "$home" || refuse "no folder for what the nodes write; TMPDIR may name another"
+    mkdir -m 700 -- "$home" || refuse "cannot create a temporary directory; set TMPDIR to a writable one"
     trap cleanup EXIT
     trap 'exit 129' HUP
     trap 'exit 130' INT

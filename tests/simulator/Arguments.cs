@@ -12,11 +12,12 @@ namespace ClusterRas.Simulator;
 internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeCount, bool StopsAtFirst)
 {
     public const string Usage =
-        "usage: ClusterRas.Simulator [seed] [--count N] [--for 30s|5m|8h [--at-least N]] [--nodes 2..32] [--dies 1|2] [--from S] "
+        "usage: ./x sim [seed] [--count N] [--for 30s|5m|8h [--at-least N]] [--nodes 2..32] [--dies 1|2] [--from S] "
         + "[--with FAULT]... [--first] [--cores N] [--coverage] [--report] [--succession] [--own-timing]\n"
-        + "       ClusterRas.Simulator SEED --minimise [--nodes 2..32] [--dies 1|2] [--succession] [--own-timing]\n"
-        + "       ClusterRas.Simulator --detection [--count N] [--nodes 3|5|16] [--from S]\n"
-        + "       ClusterRas.Simulator --scenario FILE";
+        + "       ./x sim SEED --minimise [--nodes 2..32] [--dies 1|2] [--succession] [--own-timing]\n"
+        + "       ./x sim --detection [--count N] [--nodes 3|5|16] [--from S]\n"
+        + "       ./x sim --scenario NAME|FILE\n"
+        + "docs/simulator.md describes the options.";
 
     private const int CountDefault = 3000;
     private const int DeathsDefault = 1000;
