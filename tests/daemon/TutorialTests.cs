@@ -75,8 +75,8 @@ public sealed partial class TutorialTests : IDisposable
             RedirectStandardOutput = true,
         };
         File.CreateSymbolicLink(Path.Combine(temporary.FullName, "rasd"), Path.GetFullPath(Rasd.Program));
-        start.Environment["PATH"] =
-            $"{temporary.FullName}:{Path.GetDirectoryName(Rasctl.Program)}:{start.Environment["PATH"]}";
+        File.CreateSymbolicLink(Path.Combine(temporary.FullName, "rasctl"), Path.GetFullPath(Rasctl.Program));
+        start.Environment["PATH"] = $"{temporary.FullName}:{start.Environment["PATH"]}";
         start.Environment["TMPDIR"] = temporary.FullName;
         start.Environment["DOTNET_TieredCompilation"] = "1";
 
