@@ -64,7 +64,7 @@ static async Task<int> RestoreAsync(NodeOptions options, string copy)
         var state = LedgerRestore.Run(copy, new LedgerOptions { Folder = options.DataFolder }, LedgerWire.Codec);
         await Console
             .Out.WriteLineAsync(
-                $"{options.Node.Name} has the ledger of cluster {state.HardState.Cluster}, with disk id {state.Disk}: start rasd"
+                $"Restored the ledger of cluster {state.HardState.Cluster} on {options.Node.Name}, with disk id {state.Disk}: start rasd"
             )
             .ConfigureAwait(false);
         return 0;

@@ -64,7 +64,7 @@ public sealed class RecoverTests : IAsyncLifetime
                 0,
                 """
                 plan     recovery 1: n03 becomes the only voter, with entries up to 14 of term 4
-                lost     n01: their current data directories can never rejoin
+                lost     n01: the data directories they voted with can never rejoin
                 at risk  entries after 14 of term 4 are discarded, even if they were acked
 
                 SURVIVOR  ENTRIES UP TO  COMMITTED UP TO  VOTER  HEARS

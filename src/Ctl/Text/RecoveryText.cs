@@ -27,7 +27,7 @@ internal static class RecoveryText
         page.Line(
             $"plan     recovery {plan.Epoch}: {Printable.Of(plan.ChosenNodeName)} becomes the only voter, with entries up to {Last(chosen)}"
         );
-        page.Line($"lost     {lost}: their current data directories can never rejoin");
+        page.Line($"lost     {lost}: the data directories they voted with can never rejoin");
         page.Line($"at risk  entries after {Last(chosen)} are discarded, even if they were acked", Tone.Bad);
         page.Line();
         page.Table(Table(asked));
