@@ -14,6 +14,12 @@ internal static partial class Seeds
     [
         "[fd00::1]:7400",
         "n1.example:7400",
+        "19_{cna:1,eid:0000:0000:0000:0000:0000:0000:0000:0a01}_0",
+        "name,address,rack\r\nn1,10.0.0.1,\"r 1\"\r\nn2,10.0.0.2:7401,r2\r\n",
+        "sep=;\nhost;eid0;cna\nn1;fd00::1;0x1\n",
+        "n1=10.0.0.1,[fd00::1]:7400\nn2 n2.example\nn[03-05]\n",
+        "a=(1 2)\nf() { sentryctl set sentry_remote_reporter --cna=${1:-$((2+3))}; }\nfor i in \"${a[@]}\" {1..3}; do f $i; done\n",
+        "case $(hostname) in n1|n*) x=`echo 1`;; esac\nif [ \"$x\" = 1 ]; then ssh n1 'sentryctl set sentry_reporter --oom=on' && cat <<E\n$x\nE\nfi\n",
         "fd00:0000:0000:0000:0000:0000:0000:0001",
         "fence:panic,reboot:5000:required:idempotent=/bin/true now",
         "3,71,5000000,-;Out of memory: Killed process 42 (tail) total-vm:100kB",

@@ -18,8 +18,6 @@ namespace ClusterRas.Fuzz;
 /// <summary>No parser may throw or hang, and what one accepts must survive being written and read again.</summary>
 internal static class Targets
 {
-    private const int NodeCountMax = 32;
-
     private delegate bool Decoder<T>(ReadOnlySpan<byte> bytes, out T? value, out string? reason);
 
     public static Action<byte[]> Named(string name) =>
@@ -81,6 +79,7 @@ internal static class Targets
         _ = UvbNames.TryRead(bytes, out _);
         _ = UvbAnswer.TryRead(bytes, out _);
         _ = NodeMessageCodec.TryRead(bytes, out _);
+        _ = AlarmFrame.Read(bytes);
         _ = DeviceRecordCodec.Read(bytes);
         Require(RecordSplit.Split(bytes, Samples.Now).All(piece => piece.Offset + piece.Length <= bytes.Length));
     }
@@ -95,6 +94,7 @@ internal static class Targets
     private static void Text(byte[] bytes)
     {
         var text = Encoding.UTF8.GetString(bytes);
+        _ = AlarmAck.Parse(new AlarmText((AlarmId)(1003 + bytes.Length % 8), text));
         _ = Eid.TryParse(text, out _);
         _ = HandlerOptionsReader.Read([text], []);
         if (HostPort.TryParse(text, out var address))
@@ -107,9 +107,9 @@ internal static class Targets
             _ = KernelLogRule.Find(record.Text);
         }
 
-        _ = MapFiles.Read([new ReadFile("input", bytes, null)], NodeCountMax);
+        _ = MapFiles.Read([new ReadFile("input", bytes, null)], nodeCountMax: null);
         CheckTopology(
-            Inventory.Read(new SourceText("input", bytes), new InventoryOptions(null, [], null), NodeCountMax)
+            Inventory.Read(SourceText.Decode("input", bytes), new InventoryOptions(null, [], null), nodeCountMax: null)
         );
     }
 
