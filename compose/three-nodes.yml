@@ -1,5 +1,5 @@
-# Three nodes in containers, two IPv6 networks: one a DIE. Image first: compose/make-image. How to use it: docs/containers.md.
-# What is cut and killed is cut and killed from outside: docker network disconnect, pause, kill. Nothing here leaves this machine (internal networks).
+# Three nodes on two internal IPv6 networks, without TLS, for trying out faults.
+# Build the image with compose/make-image; see docs/containers.md.
 version: "2.4"
 
 x-node: &node
@@ -31,7 +31,7 @@ networks:
     enable_ipv6: true
     ipam:
       config:
-        - subnet: 10.74.0.0/24 # an engine of this age wants one; nothing uses it
+        - subnet: 10.74.0.0/24 # unused, but Docker 20.10 requires an IPv4 subnet
         - subnet: "fd00:a:0::/64"
           gateway: "fd00:a:0::fffe"
   die1:
@@ -39,7 +39,7 @@ networks:
     enable_ipv6: true
     ipam:
       config:
-        - subnet: 10.74.1.0/24 # an engine of this age wants one; nothing uses it
+        - subnet: 10.74.1.0/24 # unused, but Docker 20.10 requires an IPv4 subnet
         - subnet: "fd00:a:1::/64"
           gateway: "fd00:a:1::fffe"
 

@@ -79,7 +79,7 @@ public abstract class ComposeTests(string word, int nodeCount)
         }
     }
 
-    private static async Task UntilAsync(string what, Func<Task<bool>> probe)
+    internal static async Task UntilAsync(string what, Func<Task<bool>> probe)
     {
         var start = Stopwatch.GetTimestamp();
         while (!await probe())
