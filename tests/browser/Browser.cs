@@ -48,6 +48,8 @@ public sealed class Browser : IAsyncLifetime
         var context = await browser!.NewContextAsync(
             new BrowserNewContextOptions
             {
+                // Each secured test cluster has its own throwaway CA.
+                IgnoreHTTPSErrors = true,
                 ColorScheme = isDark ? ColorScheme.Dark : ColorScheme.Light,
                 ViewportSize = new ViewportSize { Width = width, Height = height },
             }

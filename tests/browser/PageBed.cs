@@ -25,11 +25,16 @@ public abstract class PageBed(Browser browser) : IClassFixture<Browser>, IDispos
     private protected Task<Tab> OpenAsync(string url, bool isDark = false, int width = 1280, int height = 900) =>
         browser.OpenAsync(url, isDark, width, height);
 
+    private protected RealCluster Create(int nodeCount, Tuning? tuning = null)
+    {
+        Assert.SkipWhen(browser.Absence is not null, browser.Absence ?? "");
+        return cluster = new RealCluster(nodeCount, dieCount: 2, tuning: tuning);
+    }
+
     /// <summary>Where every node hears every node.</summary>
     private protected async Task<RealCluster> StartAsync(int nodeCount, Tuning? tuning = null)
     {
-        Assert.SkipWhen(browser.Absence is not null, browser.Absence ?? "");
-        cluster = new RealCluster(nodeCount, dieCount: 2, tuning: tuning);
+        cluster = Create(nodeCount, tuning);
         await cluster.StartAsync();
         await cluster.UntilAsync(
             "every node hears every node",

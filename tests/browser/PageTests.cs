@@ -142,6 +142,13 @@ public sealed class PageTests(Browser browser) : PageBed(browser)
         var health = await Rasctl.RunAsync(nodes.TopologyPath, "health", "--node", "n1");
         health.Status.ShouldBe(2);
         health.Out.ShouldContain("rasctl recover --lost n2,n3");
+
+        nodes[2].Kill();
+        nodes[3].Kill();
+        await nodes.UntilAsync(
+            "the advised command finds a plan",
+            async () => (await Rasctl.RunAsync(nodes.TopologyPath, "recover", "--lost", "n2,n3")).Status == 0
+        );
     }
 
     [Fact]
