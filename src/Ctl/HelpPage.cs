@@ -197,6 +197,7 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                 [
                     ("rasctl drill panic n05 --window-ms 35000", "simulate a panic of n05"),
                     ("rasctl drill reboot n05 --node n02 --text test", "inject at n02, with a message"),
+                    ("rasctl drill poweroff n05 --window-ms 10000", "see whether a handler vetoes it"),
                 ],
                 "HANDLERS ARE STARTED as for a real event, with CLUSTERRAS_DRILL=1. The node keeps its state and vote."
             ),

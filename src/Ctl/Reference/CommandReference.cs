@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Completions;
 using System.CommandLine.Help;
 
 namespace ClusterRas.Ctl.Reference;
@@ -22,7 +23,7 @@ internal sealed class CommandReference(Command command)
 
     public IEnumerable<(string Syntax, string Description)> Parameters =>
         command
-            .Arguments.Select(argument => (argument.Name, argument.Description ?? ""))
+            .Arguments.Select(argument => (argument.Name, Describe(argument)))
             .Concat(
                 command
                     .Options.Where(option => option is not (HelpOption or { Hidden: true }))
@@ -40,6 +41,13 @@ internal sealed class CommandReference(Command command)
         parent
             .Subcommands.Where(child => !child.Hidden)
             .SelectMany(child => child.Action is null ? Below(child) : Below(child).Prepend(new(child)));
+
+    private static string Describe(Argument argument)
+    {
+        var text = argument.Description ?? "";
+        var choices = argument.GetCompletions(CompletionContext.Empty).Select(item => item.Label).ToList();
+        return choices.TrueForAll(text.Contains) ? text : $"{text}: {string.Join(", ", choices)}";
+    }
 
     private static string Syntax(Argument argument)
     {
