@@ -106,7 +106,7 @@ public sealed class IncidentPictureTests
         );
 
         Whole(id).Story.Select(step => step.UnixMs).ShouldBe([null, 4_000]);
-        Whole(id).Summary.OpenedUnixMs.ShouldBeNull();
+        Whole(id).Summary.OpenedUnixMs.ShouldBe(0);
         Whole(id).Story[1].Text.ShouldBe("closed by an operator (ada)");
     }
 

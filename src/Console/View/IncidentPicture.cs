@@ -24,7 +24,7 @@ public static class IncidentPicture
             acked,
             incident.Releases.Count,
             incident.OpenedIn.Value,
-            incident.OpenedUnixMs,
+            incident.OpenedUnixMs ?? 0,
             incident.Closed is { } reason ? Names.Of(reason) : "open",
             Sentence(status, incident, acked),
             incident.Reports.Count

@@ -150,7 +150,7 @@ public sealed record LinksView(
 );
 
 /// <summary>One incident in a list.</summary>
-/// <param name="OpenedUnixMs">Null: not recorded. <see cref="AgeView.LedgerTimes"/> says whose clock it is.</param>
+/// <param name="OpenedUnixMs">0: not recorded. <see cref="AgeView.LedgerTimes"/> says whose clock it is.</param>
 /// <param name="Revision">Counts what the ledger has added to it: another number, another story.</param>
 public sealed record IncidentSummary(
     long Id,
@@ -166,7 +166,7 @@ public sealed record IncidentSummary(
     int Acked,
     int Answers,
     long Term,
-    long? OpenedUnixMs,
+    long OpenedUnixMs,
     string Ending,
     string Sentence,
     int Revision

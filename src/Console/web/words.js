@@ -9,7 +9,7 @@ export const mark = (level) => h("span", { class: `mark ${level.toLowerCase()}`,
 export const badge = (level, text) => h("span", { class: `badge ${level.toLowerCase()}` }, mark(level), "\u00a0", text);
 
 export function time(unixMs) {
-  if (unixMs === null || unixMs === undefined) return "";
+  if (!unixMs) return "";
   return new Date(unixMs).toLocaleTimeString("en-GB");
 }
 

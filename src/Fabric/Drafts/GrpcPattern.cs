@@ -8,12 +8,16 @@ public static class GrpcPattern
     private const string Form = "host:port with {name}, {id} and {die}, e.g. {name}-d{die}.example:7400";
 
     /// <summary>The place of one DIE; null, with a problem: the pattern makes none.</summary>
+    public static Said<HostPort>? Fill(Said<string> pattern, DraftNode node, int die, ProblemList problems) =>
+        Fill(pattern, node, die, problems, defaultPort: null);
+
+    /// <summary>The same, with a port for patterns that have none.</summary>
     public static Said<HostPort>? Fill(
         Said<string> pattern,
         DraftNode node,
         int die,
         ProblemList problems,
-        int? defaultPort = null
+        int? defaultPort
     )
     {
         var culture = CultureInfo.InvariantCulture;

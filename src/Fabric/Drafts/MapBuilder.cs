@@ -6,6 +6,10 @@ namespace ClusterRas.Fabric.Drafts;
 /// <summary>Makes the map of a draft in which no rule found an error.</summary>
 public static class MapBuilder
 {
+    /// <summary>Validates the draft and builds the topology, with an explicit node limit.</summary>
+    public static TopologyReading Build(MapDraft draft, ProblemList problems, int nodeCountMax) =>
+        Build(draft, problems, (int?)nodeCountMax);
+
     /// <summary>Judges the draft and builds the map.</summary>
     /// <param name="draft">What was read.</param>
     /// <param name="problems">Of its form so far; those of the rules are added.</param>

@@ -41,6 +41,15 @@ internal sealed class NodeLinks(
             Security = security,
             Keys = security is null ? null : new PacketKeys(options.ClusterKeys, map.Topology.Cluster, options.Node.Id),
         };
+        if (security is not null)
+        {
+            // Each attempt repeats the handshake, so an overloaded node would never finish one in the usual time.
+            shared = shared with
+            {
+                OpenWithin = TimeSpan.FromSeconds(10),
+            };
+        }
+
         var wires = new Wires(tuned, map, listening, shared, logs.CreateLogger("link"));
         wires.Urma?.NodeMessageHeard = UrmaMessages;
         return current = wires;
