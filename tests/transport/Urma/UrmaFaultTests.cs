@@ -100,7 +100,7 @@ public sealed class UrmaFaultTests
         {
             await second.StartAsync(sink, CancellationToken.None);
             await sink.WaitForAsync(new Noted.Closed(link, LinkLoss.Unreachable));
-            second.WhyNot(link).ShouldNotBeNull().ShouldContain("taken");
+            second.WhyNot(link).ShouldNotBeNull().ShouldContain("set a free rasd_jetty");
 
             await pair.A.DisposeAsync();
             await pair.StartBAsync();

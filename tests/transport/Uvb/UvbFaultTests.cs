@@ -75,7 +75,7 @@ public sealed class UvbFaultTests
 
         await pair.StartAAsync();
         await pair.AtA.WaitForAsync(new Noted.Closed(pair.ToB(Die0), LinkLoss.Unreachable));
-        pair.TransportA.WhyNot(pair.ToB(Die0)).ShouldBe($"CNA {UvbPair.CnasOfA[0]} is another process's");
+        pair.TransportA.WhyNot(pair.ToB(Die0)).ShouldBe($"CNA {UvbPair.CnasOfA[0]} is in use by another process");
 
         await first.DisposeAsync();
         await pair.StartBAsync();
