@@ -194,7 +194,9 @@ internal sealed class SentrySteps(Cluster cluster)
     private async Task<long> NumberAsync(string script) =>
         long.Parse(await Guest.RunAsync(script), CultureInfo.InvariantCulture);
 
-    private Task<string> RasctlAsync(params string[] args) => cluster.Rasctl.RunAsync(["--node", Guest.Name, .. args]);
+    // An emulated guest can stall for longer than rasctl's default timeout.
+    private Task<string> RasctlAsync(params string[] args) =>
+        cluster.Rasctl.RunAsync(["--node", Guest.Name, "--timeout", "120000", .. args]);
 
     private Task AlarmAsync(string line) => HasLineAsync("/tmp/alarms", line);
 
