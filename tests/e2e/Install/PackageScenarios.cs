@@ -93,7 +93,7 @@ internal static class PackageScenarios
         );
         await cluster.ShellAsync("cp -r /mnt/n3/* /etc/clusterras/; systemctl enable --now rasd");
         await cluster.WaitHealthyAsync();
-        var drill = await cluster.ShellAsync("rasctl drill panic n3 --text first");
+        var drill = await cluster.ShellAsync("rasctl drill panic n3 --text first --timeout 60000");
         await cluster.ExpectIncidentAsync("panic", "first");
         await WaitInhibitorAsync(cluster);
         var delay = await cluster.ShellAsync(
@@ -132,7 +132,7 @@ internal static class PackageScenarios
         );
         await cluster.WaitHealthyAsync();
         await cluster.MakeMasterAsync(Guest.Name);
-        await cluster.ShellAsync("rasctl drill poweroff n1");
+        await cluster.ShellAsync("rasctl drill poweroff n1 --timeout 60000");
         await Check.EventuallyAsync(async () =>
             Check.Equal(
                 "modprobe proc run setuid end",

@@ -17,7 +17,7 @@ internal sealed class TlsCluster(Options options) : IAsyncDisposable
     public Func<string, string[]> Program { get; set; } = name => [name == "rasd" ? Paths.Rasd : Paths.Rasctl];
     public List<LineLog> Logs { get; } = [];
     public Guest Guest => boots[^1];
-    public Rasctl Rasctl => new([.. Program("rasctl"), "--credentials", Bundle("admin")]);
+    public Rasctl Rasctl => new([.. Program("rasctl"), "--timeout=60000", "--credentials", Bundle("admin")]);
 
     public string Bundle(string name) => Path.Combine(directory, "lab", name);
 
