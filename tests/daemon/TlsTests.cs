@@ -26,6 +26,11 @@ public sealed class TlsTests : IDisposable
         anonymous.Error.ShouldContain("this node requires TLS");
         anonymous.Error.ShouldContain("--credentials");
 
+        cluster[2].Kill();
+        (await Rasctl.RunAsync(files.In("n2/topology.json"), "status")).Error.ShouldMatch(
+            @"no node answers:\n  n2 at .*: connection refused\n  check systemctl status rasd"
+        );
+
         // Like a browser or Prometheus, this client offers both HTTP versions.
         using var http = new HttpClient(files.Handler(null)) { DefaultRequestVersion = HttpVersion.Version20 };
         http.DefaultRequestHeaders.Authorization = new("Bearer", await files.TokenAsync("prometheus", "viewer"));

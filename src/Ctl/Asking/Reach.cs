@@ -13,6 +13,16 @@ internal static class Reach
     /// <exception cref="RefusedException">Nobody answers.</exception>
     public static async Task<ReachedNode> AnyAsync(AskPlan plan, Surroundings surroundings, CancellationToken stop)
     {
+        if (plan.Credentials?.Node is { } own && plan.Doors.Any(door => door.NodeName == own))
+        {
+            // No other node accepts this certificate.
+            plan = plan with
+            {
+                Doors = plan.Doors.RemoveAll(door => door.NodeName != own),
+                Advice = plan.Advice ?? "check systemctl status rasd, or ask other nodes with --credentials",
+            };
+        }
+
         var failed = new List<Attempt>();
         if (await TryAsync(plan, failed, stop).ConfigureAwait(false) is not { } reached)
         {
