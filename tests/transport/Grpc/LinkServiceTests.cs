@@ -26,13 +26,13 @@ public sealed class LinkServiceTests
     [Fact]
     public async Task Opening_ForAnotherNode_IsRefused() =>
         (await RefusalAsync(new LinkFrame { Opening = new LinkOpening(FromB) { ToNode = 5 } })).ShouldBe(
-            new Status(StatusCode.FailedPrecondition, "this is node #0, not #5")
+            new Status(StatusCode.FailedPrecondition, "this address belongs to node id 0, not 5; check the topology")
         );
 
     [Fact]
     public async Task Opening_FromANodeThatCannotBe_IsRefused() =>
         (await RefusalAsync(new LinkFrame { Opening = new LinkOpening(FromB) { FromNode = 77 } })).ShouldBe(
-            new Status(StatusCode.FailedPrecondition, "there is no node #77 with a die 0")
+            new Status(StatusCode.FailedPrecondition, "node id 77 or DIE 0 is out of range")
         );
 
     [Fact]
