@@ -116,7 +116,7 @@ public class TopologyFileTests
                     + "expected a DNS label: 1 to 63 of a-z, 0-9 and \"-\", no \"-\" at either end; write \"demo\"",
                 "t.json:3:14: control has 4 members; expected 1, 3 or 5 node names; " + "name 1, 3 or 5 nodes",
                 "t.json:3:28: control names node \"n01\" twice; expected 1, 3 or 5 node names; " + "name another node",
-                "t.json:4:3: file: unknown member \"nodez\"; expected only version, cluster, control, jetty, timeouts, timing, limits, gaps, nodes; "
+                "t.json:4:3: file: unknown member \"nodez\"; expected only version, cluster, control, jetty, rasd_jetty, timeouts, timing, limits, gaps, nodes; "
                     + "did you mean \"nodes\"?",
                 "t.json:6:38: node \"n01\": cna 16777215 (0xffffff) is the broadcast address; "
                     + "expected a whole number, 0 to 16777214 (omit it without UVB); "
