@@ -68,7 +68,10 @@ internal sealed class LinkAttempt(GrpcLink link, GrpcTransport transport)
                     : within.IsCancellationRequested ? LinkLoss.Unreachable
                     : LinkLoss.Closed
                 );
-            Reason = socket.Loss is null ? LinkFailure.TextOf(e) : socket.Reason;
+            Reason =
+                socket.Loss is not null ? socket.Reason
+                : Loss == LinkLoss.Unreachable ? $"rasd did not answer within {options.OpenWithin.TotalSeconds:0.#} s"
+                : LinkFailure.TextOf(e);
             return null;
         }
         finally
