@@ -205,7 +205,10 @@ internal static class PackageScenarios
         await RemoveAsync(cluster, command);
         Check.Equal(
             "",
-            await cluster.ShellAsync("dkms status; find /lib/modules/ /dev -name 'clusterras*'"),
+            // The agent ignores SIGPIPE, as services do, which makes dkms print write errors.
+            await cluster.ShellAsync(
+                "env --default-signal=PIPE dkms status; find /lib/modules/ /dev -name 'clusterras*'"
+            ),
             "left of the module"
         );
     }
