@@ -26,6 +26,9 @@ public enum ReportDoor
 
     /// <summary>A line in the witness's own kernel log.</summary>
     KernelLog = 6,
+
+    /// <summary>A signed datagram from the victim's crash kernel.</summary>
+    CrashKernel = 7,
 }
 
 /// <summary>Who waits for the answer; decides how early it must leave (protocol.md 3).</summary>

@@ -22,6 +22,7 @@ public partial class HouseTests
         ["Security"] = 1,
         ["Transport"] = 2,
         ["Master"] = 2,
+        ["Evidence"] = 2,
         ["Transport.Grpc"] = 3,
         ["Transport.Urma"] = 3,
         ["Transport.Uvb"] = 3,

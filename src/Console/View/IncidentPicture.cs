@@ -294,7 +294,7 @@ public static class IncidentPicture
             ? ""
             : string.Create(CultureInfo.InvariantCulture, $"{count} {(count == 1 ? one : many ?? one + "s")}");
 
-    private static RawWord Raw(NodeStatus status, Evidence report)
+    private static RawWord Raw(NodeStatus status, Protocol.Evidence report)
     {
         var words = report.Words;
         return new RawWord(

@@ -281,7 +281,7 @@ internal sealed class StatusView(CurrentMap map, string version, Func<LinkId, st
         return view;
     }
 
-    private V1.ReportView Report(Evidence evidence)
+    private V1.ReportView Report(Protocol.Evidence evidence)
     {
         var words = evidence.Words;
         var view = new V1.ReportView

@@ -49,6 +49,9 @@ public sealed partial record Incident
             ? EventDetail.TextOf(source.Words)
             : "";
 
+    /// <summary>Evidence from collectors, in log order.</summary>
+    public EquatableArray<AttachmentRecord> Attachments { get; init; }
+
     /// <summary>It has as many words as are stored.</summary>
     public bool IsFull => Reports.Count >= EvidenceMax;
 

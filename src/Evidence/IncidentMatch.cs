@@ -1,0 +1,25 @@
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Evidence;
+
+/// <summary>Finds the incident that a piece of evidence belongs to. Evidence never opens an incident.</summary>
+public static class IncidentMatch
+{
+    /// <summary>A node's panic, reboot and silent incidents, newest first and without drills.</summary>
+    public static IEnumerable<Incident> Failures(IncidentBook book, NodeId node) =>
+        book
+            .Incidents.Values.Where(incident => incident.Victim == node && incident.Kind.IsFatal() && !incident.IsDrill)
+            .OrderByDescending(static incident => incident.Id.Index);
+
+    /// <summary>The failure that the node has not come back from; null: none.</summary>
+    public static Incident? Open(IncidentBook book, NodeId node) =>
+        Failures(book, node).FirstOrDefault(static incident => incident.IsOpen);
+
+    /// <summary>The failure that ended a boot, open or closed; null: none.</summary>
+    public static Incident? OfBoot(IncidentBook book, NodeId node, BootId boot) =>
+        Failures(book, node)
+            .FirstOrDefault(incident =>
+                incident.Life.Boot == boot && incident.Closed is null or CloseReason.Rebooted or CloseReason.Operator
+            );
+}

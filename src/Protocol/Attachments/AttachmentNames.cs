@@ -1,0 +1,88 @@
+namespace ClusterRas.Protocol;
+
+/// <summary>What an attachment is. Readers accept values that they do not know.</summary>
+public static class AttachmentTypes
+{
+    /// <summary>The oops or panic report, cut from a log.</summary>
+    public const string StackTrace = "stack-trace";
+
+    /// <summary>The end of the kernel log.</summary>
+    public const string KernelLog = "kernel-log";
+
+    /// <summary>The last lines of a serial console.</summary>
+    public const string Console = "console";
+
+    /// <summary>The node runs its crash kernel.</summary>
+    public const string CrashKernel = "crash-kernel";
+
+    /// <summary>A vmcore; only its location, size and state are recorded.</summary>
+    public const string Dump = "dump";
+
+    /// <summary>A SysRq key and its output.</summary>
+    public const string SysRq = "sysrq";
+
+    /// <summary>A watchdog expired.</summary>
+    public const string Watchdog = "watchdog";
+
+    /// <summary>A panic or reset that the hypervisor saw.</summary>
+    public const string Hypervisor = "hypervisor";
+
+    /// <summary>The node booted again.</summary>
+    public const string Boot = "boot";
+
+    /// <summary>A step that a policy took.</summary>
+    public const string Action = "action";
+}
+
+/// <summary>Where an attachment comes from. Readers accept values that they do not know.</summary>
+public static class AttachmentSources
+{
+    /// <summary>A dump directory.</summary>
+    public const string Kdump = "kdump";
+
+    /// <summary>Persistent storage, read after the reboot.</summary>
+    public const string Pstore = "pstore";
+
+    /// <summary>Kernel messages over UDP.</summary>
+    public const string Netconsole = "netconsole";
+
+    /// <summary>A console server or its logs.</summary>
+    public const string Conman = "conman";
+
+    /// <summary>A BMC.</summary>
+    public const string Ipmi = "ipmi";
+
+    /// <summary>Packets of fence_kdump_send.</summary>
+    public const string FenceKdump = "fence_kdump";
+
+    /// <summary>A QEMU monitor.</summary>
+    public const string Qmp = "qmp";
+
+    /// <summary>The failed node itself, after the reboot.</summary>
+    public const string Host = "host";
+
+    /// <summary>The policy for silent nodes.</summary>
+    public const string Policy = "policy";
+
+    /// <summary>A file that an operator attached.</summary>
+    public const string Operator = "operator";
+}
+
+/// <summary>The progress of a dump or an action.</summary>
+public static class AttachmentStates
+{
+    /// <summary>In progress.</summary>
+    public const string Incomplete = "incomplete";
+
+    /// <summary>No progress for too long; it may still resume.</summary>
+    public const string Stalled = "stalled";
+
+    /// <summary>Ended without a result.</summary>
+    public const string Failed = "failed";
+
+    /// <summary>Finished. It does not become incomplete or stalled again.</summary>
+    public const string Complete = "complete";
+
+    /// <summary>The file has been removed.</summary>
+    public const string Deleted = "deleted";
+}

@@ -1,0 +1,59 @@
+namespace ClusterRas.Protocol;
+
+/// <summary>What the reports and attachments of an incident say together. Empty strings mean unknown.</summary>
+/// <param name="CauseSource">The source of the attachment that gave the cause, or "report".</param>
+/// <param name="IsUnauthenticated">The cause comes from a source that can be spoofed.</param>
+/// <param name="IsDumping">The node is in its crash kernel, and its dump is not known to have ended.</param>
+public sealed record Diagnosis(
+    string Cause,
+    string CauseSource,
+    bool IsUnauthenticated,
+    string Signature,
+    string Note,
+    bool IsDumping
+)
+{
+    private const int ReportRank = 3;
+
+    /// <summary>Takes each value from the most reliable evidence that has it.</summary>
+    public static Diagnosis Of(Incident incident)
+    {
+        var ranked = incident.Attachments.Select(static record => record.Attachment).OrderBy(Rank).ToList();
+        var best = ranked.Find(static attachment => attachment.Cause.Length > 0);
+        var message = incident.Message;
+        if (best is not null && Rank(best) > ReportRank && incident.Kind == EventKind.Panic && message.Length > 0)
+        {
+            best = null;
+        }
+
+        return new Diagnosis(
+            best?.Cause ?? message,
+            best?.Source ?? (message.Length > 0 ? "report" : ""),
+            best?.IsUnauthenticated ?? false,
+            ranked.Find(static attachment => attachment.Signature.Length > 0)?.Signature ?? "",
+            ranked.Find(static attachment => attachment.Note.Length > 0)?.Note ?? "",
+            incident.IsOpen && Dumps(incident, ranked)
+        );
+    }
+
+    private static bool Dumps(Incident incident, List<Attachment> attachments) =>
+        attachments.FindLast(static attachment => attachment.Type == AttachmentTypes.Dump) is { } dump
+            ? dump.State == AttachmentStates.Incomplete
+            : attachments.Exists(static attachment => attachment.Type == AttachmentTypes.CrashKernel)
+                || incident.Reports.Exists(static report => report.Words.Id.Door == ReportDoor.CrashKernel);
+
+    /// <summary>Kernel text says why; a hypervisor or watchdog only says that the node was down.</summary>
+    private static int Rank(Attachment attachment) =>
+        attachment.Source switch
+        {
+            AttachmentSources.Kdump => 0,
+            AttachmentSources.Pstore => 1,
+            AttachmentSources.Operator => 2,
+            _ => attachment.Type switch
+            {
+                AttachmentTypes.Hypervisor => ReportRank + 2,
+                AttachmentTypes.Watchdog => ReportRank + 3,
+                _ => ReportRank + 1,
+            },
+        };
+}
