@@ -1,6 +1,7 @@
 using ClusterRas.E2e;
 using ClusterRas.E2e.Fixture;
 using ClusterRas.E2e.Install;
+using ClusterRas.E2e.Kdump;
 using ClusterRas.E2e.Panic;
 using ClusterRas.E2e.Sentry;
 
@@ -24,9 +25,10 @@ try
     scenarios = options.Suite switch
     {
         "panic" => options.Panics > 0 ? PanicSuite.Campaign(options) : options.Select(PanicSuite.All),
+        "kdump" => options.Select(KdumpSuite.All),
         "demo" => [],
         "sentry" => options.Select([]),
-        _ => throw new FormatException($"unknown suite \"{options.Suite}\"; expected panic, sentry or install"),
+        _ => throw new FormatException($"unknown suite \"{options.Suite}\"; expected panic, kdump, sentry or install"),
     };
 }
 catch (FormatException e)

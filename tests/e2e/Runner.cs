@@ -16,7 +16,7 @@ internal static class Runner
         {
             var clock = Stopwatch.StartNew();
             var next = scenarios.ElementAtOrDefault(index + 1);
-            var nextGuest = next?.Cluster == scenario.Cluster ? next.Guest : null;
+            var nextGuest = !scenario.EndsCluster && next?.Cluster == scenario.Cluster ? next.Guest : null;
             var isFresh = cluster is null;
             cluster ??= new Cluster(scenario.Cluster, options);
             try
@@ -27,7 +27,11 @@ internal static class Runner
                 }
 
                 var outcome = await scenario.RunAsync(cluster);
-                await cluster.RejoinAsync(nextGuest ?? new GuestSpec(scenario.Guest.Kernel), outcome.Incident);
+                if (!scenario.EndsCluster)
+                {
+                    await cluster.RejoinAsync(nextGuest ?? new GuestSpec(scenario.Guest.Kernel), outcome.Incident);
+                }
+
                 passed.Add((scenario.Guest, outcome));
                 var ack = outcome.AckTime is { } time ? $", acked after {time.TotalMilliseconds:0.0} ms" : "";
                 Console.WriteLine(

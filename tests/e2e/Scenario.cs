@@ -8,6 +8,9 @@ internal sealed record Scenario(string Name, string Summary, Func<Cluster, Task<
     public GuestSpec Guest { get; init; } = new();
     public ClusterSpec Cluster { get; init; } = new();
     public bool Quick { get; init; }
+
+    /// <summary>The scenario does its own rebooting, if any. The runner discards the cluster after it.</summary>
+    public bool EndsCluster { get; init; }
 }
 
 /// <summary>The incident that ended the boot, and the ack time that the guest kernel printed, if any.</summary>

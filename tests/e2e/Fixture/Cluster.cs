@@ -11,6 +11,7 @@ internal sealed class Cluster : IAsyncDisposable
     private readonly Options options;
     private readonly Dictionary<int, Child> peers = [];
     private readonly Dictionary<int, LineLog> logs = [];
+    private readonly Dictionary<LineLog, Child> servers = [];
     private readonly List<Guest> boots = [];
     private readonly List<long> expectedIncidents = [];
 
@@ -29,6 +30,9 @@ internal sealed class Cluster : IAsyncDisposable
     public Rasctl Rasctl { get; }
     public Guest Guest => boots[^1];
     public IReadOnlyCollection<int> Peers => peers.Keys;
+
+    /// <summary>The cluster's scratch directory, which is also QEMU's working directory.</summary>
+    public string Home => directory;
 
     public string TopologyPath => Path.Combine(directory, "topology.json");
     private string KeyPath => Path.Combine(directory, "cluster.key");
@@ -50,6 +54,7 @@ internal sealed class Cluster : IAsyncDisposable
         await Child.RunAsync(Paths.Rasctl, "key", "create", KeyPath);
         await Child.RunAsync("mke2fs", "-q", "-t", "ext4", Path.Combine(directory, "data.img"), "512M");
         WriteTopology(nodeCount: 3);
+        await (Spec.SetupAsync?.Invoke(this) ?? Task.CompletedTask);
         for (var node = 1; node < Guest.Node; node++)
         {
             await Network.AddPeerAsync(node);
@@ -83,10 +88,21 @@ internal sealed class Cluster : IAsyncDisposable
                 $"--data={directory}/n{node}",
                 $"--boot-id-file={BootIdFile(node)}",
                 .. Spec.Handler ? Handler.Install(Spec.WindowMs - 2000) : [],
+                .. Spec.PeerOptions?.Invoke(this, node) ?? [],
             ],
             logs[node]
         );
     }
+
+    /// <summary>Starts a server on the switch. It ends with the cluster.</summary>
+    public LineLog StartServer(string name, params string[] command)
+    {
+        var log = new LineLog(name, options.Verbose);
+        servers.Add(log, new Child(command, log));
+        return log;
+    }
+
+    public LineLog PeerLog(int node) => logs[node];
 
     public async Task KillPeerAsync(int node)
     {
@@ -113,13 +129,19 @@ internal sealed class Cluster : IAsyncDisposable
         return added[0];
     }
 
-    /// <summary>Boots the guest again from its data disk. The incident must close, with none lost or added.</summary>
-    public async Task RejoinAsync(GuestSpec guest, Incident incident)
+    /// <summary>Waits until the guest stops, then boots it again from its data disk.</summary>
+    public async Task RebootAsync(GuestSpec guest)
     {
         await Guest.WaitStoppedAsync();
         await Guest.DisposeAsync();
         await Network.HealAsync();
         await BootGuestAsync(guest);
+    }
+
+    /// <summary>Boots the guest again from its data disk. The incident must close, with none lost or added.</summary>
+    public async Task RejoinAsync(GuestSpec guest, Incident incident)
+    {
+        await RebootAsync(guest);
         await Check.EventuallyAsync(async () =>
         {
             // Asking the guest also shows that it has caught up.
@@ -157,7 +179,14 @@ internal sealed class Cluster : IAsyncDisposable
         });
 
     public void DumpLogs(string name) =>
-        LineLog.Dump(name, boots.TakeLast(2).SelectMany(boot => new[] { boot.Console, boot.Log }).Concat(logs.Values));
+        LineLog.Dump(
+            name,
+            boots
+                .TakeLast(2)
+                .SelectMany(boot => new[] { boot.Console, boot.Log })
+                .Concat(logs.Values)
+                .Concat(servers.Keys)
+        );
 
     public Task StayAsync()
     {
@@ -168,7 +197,7 @@ internal sealed class Cluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var process in boots.Concat<IAsyncDisposable>(peers.Values))
+        foreach (var process in boots.Concat<IAsyncDisposable>(peers.Values).Concat(servers.Values))
         {
             await process.DisposeAsync();
         }
@@ -211,6 +240,7 @@ internal sealed class Cluster : IAsyncDisposable
             await Guest.RunAsync("modprobe clusterras");
         }
 
+        await (spec.SetupAsync?.Invoke(this) ?? Task.CompletedTask);
         await Guest.RunAsync(spec.Systemd ? "systemctl start rasd" : $"sh {etc}/start & echo $! >/run/rasd.pid");
         await Guest.WaitAsync(Guest.Log, @"master\.changed");
         await WaitHealthyAsync();

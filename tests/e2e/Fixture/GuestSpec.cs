@@ -19,8 +19,36 @@ internal sealed record GuestSpec(string Kernel = "6.1", string Nic = "virtio-net
     public string RasdOptions { get; init; } = "";
     public LinkKind Link { get; init; }
 
+    /// <summary>More QEMU arguments, separated by spaces. Paths are relative to the cluster's directory.</summary>
+    public string QemuOptions { get; init; } = "";
+
+    /// <summary>Appended to the kernel command line.</summary>
+    public string KernelOptions { get; init; } = "";
+
+    /// <summary>The value of crashkernel=, or null to leave it out.</summary>
+    public string? CrashMemory { get; init; } = "128M";
+
+    /// <summary>More kernel modules that modprobe finds in the guest.</summary>
+    public string[] Drivers { get; init; } = [];
+
+    /// <summary>Debian packages to install on the host first.</summary>
+    public string[] HostPackages { get; init; } = [];
+
+    /// <summary>Host files (absolute, or relative to the repository) for the guest's /e2e, which is on its PATH.</summary>
+    public string[] Files { get; init; } = [];
+
+    /// <summary>Runs in each boot when the guest's network is up, before its rasd starts.</summary>
+    public Func<Cluster, Task>? SetupAsync { get; init; }
+
     /// <summary>What the <c>run</c> script has to prepare.</summary>
-    public string[] Images => Systemd ? [Kernel, "debian"] : [Kernel];
+    public string[] Images =>
+        [
+            Kernel,
+            .. Systemd ? ["debian"] : Array.Empty<string>(),
+            .. Drivers.Select(name => $"driver:{name}"),
+            .. HostPackages.Select(name => $"package:{name}"),
+            .. Files.Select(path => $"file:{path}"),
+        ];
 
     public override string ToString() => $"Linux {Kernel}, {Nic}, {Cpus} vCPU";
 }

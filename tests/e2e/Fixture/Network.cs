@@ -10,7 +10,8 @@ internal sealed class Network(string directory)
     /// <summary>The node that is in other subnets, behind the router.</summary>
     public const int RoutedNode = 4;
 
-    private const int Router = 254;
+    /// <summary>The host number of the switch itself.</summary>
+    public const int Router = 254;
     private const string EnableIPv6 = "cd /proc/sys/net/ipv6/conf/default; echo 0 >disable_ipv6; echo 0 >accept_dad";
 
     public static int[] Rails => [0, 1];

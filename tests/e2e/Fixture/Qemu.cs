@@ -11,7 +11,8 @@ internal static class Qemu
             "console=ttyS0 quiet panic=-1 no_timer_check sysrq_always_enabled "
             + "mitigations=off cryptomgr.notests norandmaps init_on_alloc=0 tsc=reliable " // faster emulation
             + (spec.Clean ? "e2e_clean=1 " : "")
-            + $"crashkernel=128M e2e_nic={spec.Nic.Replace('-', '_')}";
+            + (spec.CrashMemory is null ? "" : $"crashkernel={spec.CrashMemory} ")
+            + $"e2e_nic={spec.Nic.Replace('-', '_')} {spec.KernelOptions}";
         var options = $"""
             -accel tcg,thread=multi,tb-size=256 -cpu Westmere,+rdrand -smp {spec.Cpus} -m 768
             -nodefaults -display none -no-reboot -serial stdio -qmp unix:qmp
@@ -22,7 +23,7 @@ internal static class Qemu
             -drive file=data.img,format=raw,if=virtio,cache=unsafe
             {(spec.Systemd ? "-drive file=../debian.img,format=raw,if=virtio,snapshot=on" : "")}
             {(spec.Clean ? "-drive file=root.img,format=raw,if=virtio,cache=unsafe" : "")}
-            {Nic(spec, 0)} {Nic(spec, 1)}
+            {Nic(spec, 0)} {Nic(spec, 1)} {spec.QemuOptions}
             """;
         return
         [
