@@ -93,6 +93,10 @@ public sealed class ConsoleHost : IAsyncDisposable
         app.MapGet("/api/incidents/{id}", IncidentAsync);
         app.MapGet("/metrics", MetricsAsync);
         app.MapGet("/{file?}", PageAsync);
+        foreach (var routes in source.Routes)
+        {
+            routes.Map(app);
+        }
     }
 
     /// <summary>Where connections come in.</summary>

@@ -67,6 +67,9 @@ internal static class Rasctl
             {
                 EventsListCommand.Create(asking, surroundings),
                 EventsShowCommand.Create(asking, surroundings),
+                EventsCatCommand.Create(asking, surroundings),
+                EventsCrashesCommand.Create(asking, surroundings),
+                EventsExportCommand.Create(asking, surroundings),
                 EventsWatchCommand.Create(asking, surroundings),
                 EventsCloseCommand.Create(asking, surroundings),
             }

@@ -36,6 +36,7 @@ internal static class Words
             ActKind.Mute => "mute",
             ActKind.Maintenance => "maintenance",
             ActKind.Unmute => "unmute",
+            ActKind.NodeAction => "node_action",
             ActKind.Init => "init",
             _ => Number((int)kind),
         };
@@ -84,6 +85,7 @@ internal static class Words
             ReportDoor.KernelModule => "kernel_module",
             ReportDoor.Logind => "logind",
             ReportDoor.KernelLog => "kernel_log",
+            ReportDoor.CrashKernel => "crash_kernel",
             _ => Number((int)door),
         };
 

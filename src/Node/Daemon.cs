@@ -1,5 +1,6 @@
 using System.Reflection;
 using ClusterRas.Master;
+using ClusterRas.Node.Attachments;
 using ClusterRas.Node.Security;
 using ClusterRas.Node.Services;
 using ClusterRas.Node.Sources;
@@ -62,6 +63,7 @@ internal static class Daemon
             .AddSecurity(options)
             .AddLinks()
             .AddGrpcApi()
+            .AddAttachments()
             .AddWebConsole()
             .AddHandlers(options)
             .AddNotifications(options)

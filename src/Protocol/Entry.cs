@@ -199,6 +199,13 @@ public abstract record EntryPayload
     /// <summary>Every node supports this feature level; once this is committed, its formats may be written.</summary>
     public sealed record FeatureLevelRaised(int Level) : EntryPayload;
 
+    /// <summary>Evidence is added to an incident, open or closed. From <see cref="FeatureLevels.Attachments"/>.</summary>
+    /// <param name="Replaces">The entry of the current version, or zero. The master checks it, so a late copy cannot undo an update.</param>
+    public sealed record Attached(IncidentId Incident, Attachment Attachment, LogIndex Replaces) : EntryPayload;
+
+    /// <summary>An action on a node, for the audit only. From <see cref="FeatureLevels.Attachments"/>.</summary>
+    public sealed record Audited(string Action, NodeId Node, string Detail, Warrant Warrant) : EntryPayload;
+
     /// <summary>An entry of a version that this one does not know; its bytes as they came.</summary>
     public sealed record Unknown(EquatableArray<byte> Bytes) : EntryPayload;
 }

@@ -15,10 +15,15 @@ public static class FeatureLevels
     /// <summary>Every node replaces a disk id that is declared lost, so that of a non-voter may be declared lost too.</summary>
     public const int DiskRenewal = 3;
 
+    /// <summary>Attachments, audit records of actions on nodes, and the crash kernel as an origin.</summary>
+    public const int Attachments = 4;
+
     /// <summary>The highest level that this build supports.</summary>
-    public const int Supported = EntryTimes;
+    public const int Supported = Attachments;
 
     /// <summary>The origin to record at a cluster level: itself, or the one that every release accepts.</summary>
     public static ReportDoor AtLevel(this ReportDoor origin, int level) =>
-        origin > ReportDoor.Drill && level < HostOrigins ? ReportDoor.Said : origin;
+        origin > ReportDoor.Drill && level < (origin == ReportDoor.CrashKernel ? Attachments : HostOrigins)
+            ? ReportDoor.Said
+            : origin;
 }

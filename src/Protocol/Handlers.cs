@@ -41,6 +41,19 @@ public sealed record HandlerCall(
         get => field ?? EventDetail.TextOf(Words);
         init => field = value.Length == 0 || value == EventDetail.TextOf(Words) ? null : value;
     }
+
+    /// <summary>The best known cause when the call was made; empty: none.</summary>
+    public string Cause
+    {
+        get => field ?? Message;
+        init => field = value.Length == 0 || value == Message ? null : value;
+    }
+
+    /// <summary>The crash signature when the call was made; empty: none.</summary>
+    public string Signature { get; init; } = "";
+
+    /// <summary>See <see cref="Diagnosis.IsDumping"/>.</summary>
+    public bool IsDumping { get; init; }
 }
 
 /// <summary>What a handler answered.</summary>

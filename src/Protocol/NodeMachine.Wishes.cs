@@ -122,7 +122,8 @@ public sealed partial class NodeMachine
                 Grant(wishNonce, "");
             }
             else if (
-                pending.Wish is EntryPayload.Notified { Incident: var incident }
+                ((pending.Wish as EntryPayload.Notified)?.Incident ?? (pending.Wish as EntryPayload.Attached)?.Incident)
+                    is { } incident
                 && incident.Index.CompareTo(raft.CommitIndex) <= 0
                 && !book.Incidents.ContainsKey(incident)
             )
@@ -162,6 +163,7 @@ public sealed partial class NodeMachine
             EntryPayload.Notified notified => book.Incidents.TryGetValue(notified.Incident, out var told)
                 && told.Notices.Any(notice => notice.IsOf(notified)),
             EntryPayload.ChannelDeclared declared => book.NoticeRules.Channels.ContainsKey(declared.Name),
+            EntryPayload.Attached or EntryPayload.Audited => AttachmentRules.Holds(book, wish),
             EntryPayload.Muted muted => book.Audit.Find(muted) is not null,
             // Whose book ends before the mute has not read it yet.
             EntryPayload.Unmuted unmuted => raft.Leader is not null

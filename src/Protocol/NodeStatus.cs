@@ -77,6 +77,9 @@ public sealed record NodeStatus(
     /// <summary>When this node's certificate expires; filled in by the daemon. Null: no TLS.</summary>
     public long? CertificateExpiresUnixSeconds { get; init; }
 
+    /// <summary>The counters of the evidence collectors; filled in by the daemon.</summary>
+    public EquatableArray<(string Source, string What, long Count)> EvidenceCounts { get; init; } = [];
+
     /// <summary>Whether each node would report a panic; filled in by the daemon.</summary>
     public PanicReportingStatus PanicReporting { get; init; } = PanicReportingStatus.None;
 

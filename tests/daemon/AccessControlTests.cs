@@ -14,12 +14,15 @@ public sealed partial class AccessControlTests : IDisposable
     /// <summary>The documented roles. Any other RPC needs admin.</summary>
     private static readonly Dictionary<AccessRole, string> Needs = new()
     {
-        [AccessRole.Node] = "Open Bulk",
+        [AccessRole.Node] = "Open Bulk StoreText",
         [AccessRole.Viewer] =
-            "Watch GetStatus ListIncidents GetIncident ListMutes ListActs GetTopology GetSettings Check List ServerReflectionInfo",
+            "Watch GetStatus ListIncidents GetIncident ListMutes ListActs GetText GetTopology GetSettings Check List ServerReflectionInfo",
         [AccessRole.Reporter] = "Report Subscribe Complete",
-        [AccessRole.Operator] = "CloseIncident Drill Transfer Drain Mute Unmute VerifyLedger Test",
+        [AccessRole.Operator] = "CloseIncident Drill Transfer Drain Mute Unmute VerifyLedger Test AttachLog",
     };
+
+    /// <summary>RPCs that any node may call on another.</summary>
+    private static readonly string[] BetweenNodes = ["GetText", "StoreText"];
 
     private readonly RealCluster cluster = new(nodeCount: 3, control: 1);
     private TlsFiles files = null!;
@@ -61,7 +64,7 @@ public sealed partial class AccessControlTests : IDisposable
 
         await RefusedAsync(
             new("only on that node|cannot speak for", files.KeyPair("n3/tls/node")),
-            rpcs,
+            rpcs.Where(rpc => !BetweenNodes.Contains(rpc.Name)),
             StatusCode.PermissionDenied,
             HttpStatusCode.Forbidden
         );

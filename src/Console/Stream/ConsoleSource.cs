@@ -15,4 +15,8 @@ public sealed record ConsoleSource(
     string Version,
     Func<LinkId, string>? TellWire = null,
     Func<NodeId, long?>? AheadOfMs = null
-);
+)
+{
+    /// <summary>The routes of other features.</summary>
+    public IReadOnlyList<ConsoleRoutes> Routes { get; init; } = [];
+}

@@ -79,6 +79,11 @@ public static class HistoryPicture
                 muted.Warrant,
                 ""
             ),
+            EntryPayload.Audited audited => (
+                $"requested {audited.Action} {audited.Detail} on {status.Of(audited.Node)}",
+                audited.Warrant,
+                ""
+            ),
             EntryPayload.Unmuted unmuted => ($"ended mute {unmuted.Mute}", unmuted.Warrant, ""),
             EntryPayload.Closed closed => ($"closed incident {closed.Incident}", null, closed.By),
             _ => (entry.Payload.GetType().Name, (Warrant?)null, ""),

@@ -89,6 +89,7 @@ internal static class Names
             ReportDoor.KernelModule => "kernel module",
             ReportDoor.Logind => "logind",
             ReportDoor.KernelLog => "kernel log",
+            ReportDoor.CrashKernel => "crash kernel",
             _ => "unknown",
         };
 

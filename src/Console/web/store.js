@@ -87,7 +87,7 @@ let isSigningIn = false;
  * @param {string} base
  * @param {string} path
  */
-async function get(base, path) {
+export async function get(base, path) {
   const answer = await fetch(apiUrl(base, path), { cache: "no-store", signal: AbortSignal.timeout(10_000) });
   if (answer.status === 401 && !isSigningIn) {
     isSigningIn = true;

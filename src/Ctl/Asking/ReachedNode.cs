@@ -19,6 +19,9 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
     /// <summary>Its first answer.</summary>
     public Status Status { get; } = status;
 
+    /// <summary>For clients of other services.</summary>
+    public GrpcChannel Channel => channel;
+
     /// <summary>The calls.</summary>
     public Cluster.ClusterClient Client { get; } = new(channel);
 
@@ -90,6 +93,21 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
             "list incidents with: rasctl events list",
             stop
         );
+    }
+
+    /// <summary>The text of an attachment, which the node may have to fetch from a peer.</summary>
+    /// <exception cref="RefusedException">It is not available.</exception>
+    public async Task<Google.Protobuf.ByteString> TextAsync(Attachment attachment, CancellationToken stop)
+    {
+        var request = new GetTextRequest { Sha256 = attachment.Sha256 };
+        var reply = await CallAsync(
+                (_, options) => new Attachments.AttachmentsClient(channel).GetTextAsync(request, options),
+                TimeSpan.FromSeconds(15),
+                "check for nodes that are down: rasctl status",
+                stop
+            )
+            .ConfigureAwait(false);
+        return reply.Text;
     }
 
     /// <summary>What a failed call means to the operator.</summary>

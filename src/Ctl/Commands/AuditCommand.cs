@@ -58,7 +58,7 @@ internal static class AuditCommand
                 {
                     to.WriteNumber("log_index", act.LogIndex);
                     to.WriteNumber("term", act.Term);
-                    to.Word("act", Words.Of(act.Kind));
+                    to.Word("act", NameOf(act));
                     to.Word("node", act.NodeName);
                     to.Number("incident", act.HasIncident ? act.Incident : null);
                     to.Word("by", act.By);
@@ -68,9 +68,12 @@ internal static class AuditCommand
                     to.Number("until_unix_ms", act.UntilUnixMs > 0 ? act.UntilUnixMs : null);
                     to.Number("mute", act.Mute > 0 ? act.Mute : null);
                     to.Number("said_unix_ms", act.HasSaidUnixMs ? act.SaidUnixMs : null);
+                    to.Word("detail", act.Detail);
                 }
             );
         });
+
+    private static string NameOf(Act act) => act.Action.Length > 0 ? Printable.Of(act.Action) : Words.Of(act.Kind);
 
     private static string About(Act act) =>
         act.HasIncident ? $"incident {act.Incident}"
@@ -80,7 +83,7 @@ internal static class AuditCommand
             ? $"{(act.NodeName.Length > 0 ? Printable.Of(act.NodeName) : "any node")} until {Spans.Time(act.UntilUnixMs)}"
         : act.LostNodeNames.Count > 0
             ? Printable.Of($"{act.NodeName} without {string.Join(", ", act.LostNodeNames)}".TrimStart())
-        : Printable.Of(act.NodeName);
+        : Printable.Of($"{act.NodeName} {act.Detail}".TrimEnd());
 
     private static Sheet Table(ListActsReply reply)
     {
@@ -90,7 +93,7 @@ internal static class AuditCommand
             sheet.Add(
                 $"{act.LogIndex}",
                 $"{act.Term}",
-                Words.Plain(Words.Of(act.Kind)),
+                Words.Plain(NameOf(act)),
                 About(act),
                 Printable.Of(act.By),
                 act.HasSaidUnixMs ? Spans.Time(act.SaidUnixMs) : "",

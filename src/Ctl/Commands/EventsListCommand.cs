@@ -9,6 +9,8 @@ namespace ClusterRas.Ctl.Commands;
 /// <summary><c>rasctl events list</c>.</summary>
 internal static class EventsListCommand
 {
+    public const int CountMax = 100_000;
+
     private const int CountDefault = 20;
 
     // With all evidence an incident has up to some 10 KB, and a page should travel in one breath.
@@ -20,7 +22,7 @@ internal static class EventsListCommand
         var open = new Option<bool>("--open") { Description = "Only open incidents" };
         var closed = new Option<bool>("--closed") { Description = "Only closed incidents" };
         var victim = new Option<string?>("--victim") { Description = "Only incidents of this node", HelpName = "NAME" };
-        var count = WholeNumber.Option("--count", "N", 1, 100_000);
+        var count = WholeNumber.Option("--count", "N", 1, CountMax);
         count.Description = $"Maximum number of incidents. Default: {CountDefault}";
         string[] kinds = [.. Enum.GetValues<EventKind>().Select(Words.Of).Where(name => name.Length > 0)];
         var kind = new Option<string[]>("--kind")
@@ -31,12 +33,18 @@ internal static class EventsListCommand
         kind.AcceptOnlyFromAmong(kinds);
         var since = TimeOption.Create("--since", "Only incidents opened at or after this time", surroundings.Clock);
         var until = TimeOption.Create("--until", "Only incidents opened at or before this time", surroundings.Clock);
+        var signature = new Option<string?>("--signature")
+        {
+            Description = "Only this crash signature, or its first digits",
+            HelpName = "HEX",
+        };
         var command = new Command("list", "List incidents, newest first.")
         {
             open,
             closed,
             victim,
             kind,
+            signature,
             since,
             until,
             count,
@@ -60,7 +68,10 @@ internal static class EventsListCommand
                     parsed.GetValue(kind) ?? [],
                     parsed.GetValue(since),
                     parsed.GetValue(until)
-                );
+                )
+                {
+                    Signature = parsed.GetValue(signature),
+                };
                 var request = new ListIncidentsRequest { VictimNodeName = parsed.GetValue(victim) ?? "" };
                 if (parsed.GetValue(open) || parsed.GetValue(closed))
                 {
@@ -86,7 +97,7 @@ internal static class EventsListCommand
         return command;
     }
 
-    private static async Task<ListIncidentsReply> ListAsync(
+    public static async Task<ListIncidentsReply> ListAsync(
         ReachedNode asked,
         ListIncidentsRequest request,
         IncidentFilter filter,

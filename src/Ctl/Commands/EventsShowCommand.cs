@@ -22,6 +22,11 @@ internal static class EventsShowCommand
                     .ConfigureAwait(false);
                 var incident = await asked.IncidentAsync((ulong)parsed.GetValue(id), stop).ConfigureAwait(false);
                 Write(asking.IsJson(parsed), surroundings, asked, incident);
+                if (!asking.IsJson(parsed))
+                {
+                    await WriteTextsAsync(surroundings, asked, incident, stop).ConfigureAwait(false);
+                }
+
                 return ExitCode.Done;
             }
         );
@@ -39,6 +44,39 @@ internal static class EventsShowCommand
         else
         {
             new IncidentText(Page.On(surroundings), names).WriteOne(incident);
+        }
+    }
+
+    private static async Task WriteTextsAsync(
+        Surroundings surroundings,
+        ReachedNode asked,
+        Incident incident,
+        CancellationToken stop
+    )
+    {
+        var page = Page.On(surroundings);
+        if (EvidenceText.BestTrace(incident) is { } trace)
+        {
+            try
+            {
+                var text = await asked.TextAsync(trace, stop).ConfigureAwait(false);
+                EvidenceText.WriteTrace(page, trace, text.ToStringUtf8());
+            }
+            catch (RefusedException refusal)
+            {
+                surroundings.Note($"cannot show the stack trace: {refusal.Message}");
+            }
+        }
+
+        var types = incident
+            .Attachments.Where(one => one.Sha256.Length > 0)
+            .Select(one => one.Type)
+            .Distinct()
+            .ToList();
+        if (types.Count > 0)
+        {
+            page.Line();
+            page.Line(Printable.Of($"full text: rasctl events cat {incident.Id} TYPE ({string.Join(", ", types)})"));
         }
     }
 }

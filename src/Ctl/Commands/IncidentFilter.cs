@@ -5,7 +5,10 @@ namespace ClusterRas.Ctl.Commands;
 /// <summary>Selects incidents by kind and opening time. Replies are filtered again, because rasd 0.1.0 ignores these filters.</summary>
 internal sealed class IncidentFilter(string[] kinds, DateTimeOffset? since, DateTimeOffset? until)
 {
-    public bool IsEmpty => kinds.Length == 0 && since is null && until is null;
+    public bool IsEmpty => kinds.Length == 0 && since is null && until is null && Signature is null;
+
+    /// <summary>Only incidents with a crash signature that starts with this; null: all.</summary>
+    public string? Signature { get; init; }
 
     /// <summary>How many incidents were rejected only because they have no time.</summary>
     public int Undated { get; private set; }
@@ -27,6 +30,17 @@ internal sealed class IncidentFilter(string[] kinds, DateTimeOffset? since, Date
     public bool Accept(Incident incident)
     {
         if (kinds.Length > 0 && !kinds.Contains(Words.Of(incident.Kind)))
+        {
+            return false;
+        }
+
+        if (
+            Signature is not null
+            && (
+                incident.Signature.Length == 0
+                || !incident.Signature.StartsWith(Signature, StringComparison.OrdinalIgnoreCase)
+            )
+        )
         {
             return false;
         }

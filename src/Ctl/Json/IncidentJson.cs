@@ -34,6 +34,7 @@ internal static class IncidentJson
         json.Number("opened_unix_ms", incident.HasOpenedUnixMs ? incident.OpenedUnixMs : null);
         json.Number("closed_unix_ms", incident.HasClosedUnixMs ? incident.ClosedUnixMs : null);
         json.Word("message", incident.Message);
+        EvidenceJson.Write(json, incident, names);
         if (incident.Silence is { } silence)
         {
             json.WriteStartObject("silence");

@@ -424,6 +424,7 @@ internal static partial class LogBook
         ),
         .. Device,
         .. HostLogNames.All,
+        .. AttachmentLogNames.All,
         .. SecurityLogNames.All,
         .. Told,
         .. Asked,

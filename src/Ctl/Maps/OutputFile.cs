@@ -9,7 +9,11 @@ internal static class OutputFile
     /// has no content to keep, and a file in its place would be missed by everybody else.
     /// </remarks>
     /// <exception cref="RefusedException">It is there, or cannot be written.</exception>
-    public static void Write(string path, string text, bool mayReplace)
+    public static void Write(string path, string text, bool mayReplace) =>
+        Write(path, System.Text.Encoding.UTF8.GetBytes(text), mayReplace);
+
+    /// <summary>The same for binary content.</summary>
+    public static void Write(string path, byte[] content, bool mayReplace)
     {
         if (path.Length == 0)
         {
@@ -34,7 +38,7 @@ internal static class OutputFile
             if (IsDevice(path) || IsDevice(target))
             {
                 using var device = new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
-                device.Write(System.Text.Encoding.UTF8.GetBytes(text));
+                device.Write(content);
                 return;
             }
 
@@ -48,7 +52,7 @@ internal static class OutputFile
 
             // A name that no file of the operator has.
             draft = $"{target}.{Guid.NewGuid():N}";
-            File.WriteAllText(draft, text);
+            File.WriteAllBytes(draft, content);
             if (isThere && !OperatingSystem.IsWindows())
             {
                 File.SetUnixFileMode(draft, File.GetUnixFileMode(target));

@@ -21,7 +21,12 @@ internal sealed class IncidentText(Page page, NodeNames names)
         foreach (var incident in incidents)
         {
             var notes = (string[])
-                [incident.Drill ? "drill" : "", incident.Silent ? "silent" : "", Excerpt(incident.Message)];
+                [
+                    incident.Drill ? "drill" : "",
+                    incident.Silent ? "silent" : "",
+                    incident.Dumping ? "dumping" : "",
+                    Excerpt(incident.Cause.Length > 0 ? incident.Cause : incident.Message),
+                ];
             sheet.Add(
                 $"{incident.Id}",
                 words.VictimOf(incident),
@@ -47,6 +52,7 @@ internal sealed class IncidentText(Page page, NodeNames names)
             page.Line($"  message   {Printable.Of(incident.Message)}");
         }
 
+        EvidenceText.WriteCause(page, incident);
         page.Line($"  boot      {LifeOf(incident)}");
         page.Line($"  silent    {(incident.Silent ? "yes, heartbeats have stopped" : "no heartbeat loss recorded")}");
         page.Line();
@@ -85,7 +91,24 @@ internal sealed class IncidentText(Page page, NodeNames names)
         }
 
         WriteNotices(incident);
+        var afterClose = incident.Attachments.ToLookup(one =>
+            incident.HasClosedUnixMs && one.UnixMs > incident.ClosedUnixMs
+        );
+        WriteAttachments(afterClose[false]);
         WriteEnd(incident);
+        WriteAttachments(afterClose[true]);
+        foreach (var missing in incident.Missing)
+        {
+            Step("missing", Printable.Of($"{missing.Type.Replace('-', ' ')}: {missing.Hint}"));
+        }
+    }
+
+    private void WriteAttachments(IEnumerable<Attachment> attachments)
+    {
+        foreach (var (what, text) in attachments.SelectMany(one => EvidenceText.Steps(one, names)))
+        {
+            Step(what, text);
+        }
     }
 
     private static string Excerpt(string message)

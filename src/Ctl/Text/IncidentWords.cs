@@ -45,6 +45,7 @@ internal sealed class IncidentWords(NodeNames names)
             ReportDoor.KernelModule => $"received \"{kind}\" from the kernel module",
             ReportDoor.Logind => $"received \"{kind}\" from logind",
             ReportDoor.KernelLog => $"read \"{kind}\" from its kernel log",
+            ReportDoor.CrashKernel => $"received \"{kind}\" from the crash kernel",
             _ => $"reported \"{kind}\" ({Plain(Words.Of(report.Door))})",
         };
         var age = $"{Spans.OfMs(report.AgeMs)} before it reached the master";

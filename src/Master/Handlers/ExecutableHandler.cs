@@ -90,6 +90,9 @@ public sealed class ExecutableHandler(
             CultureInfo.InvariantCulture
         );
         start.Environment["CLUSTERRAS_MESSAGE"] = InertText.OneLine(call.Message);
+        start.Environment["CLUSTERRAS_CAUSE"] = InertText.OneLine(call.Cause);
+        start.Environment["CLUSTERRAS_SIGNATURE"] = InertText.OneLine(call.Signature);
+        start.Environment["CLUSTERRAS_DUMPING"] = call.IsDumping ? "1" : "0";
         start.Environment["CLUSTERRAS_TERM"] = call.Term.ToString();
         start.Environment["CLUSTERRAS_DRILL"] = call.Words is { IsDrill: true } ? "1" : "0";
 

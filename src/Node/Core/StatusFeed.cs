@@ -6,7 +6,8 @@ namespace ClusterRas.Node;
 internal sealed class StatusFeed(
     CoreGateway core,
     Func<PanicReportingStatus> panicReporting,
-    Security.CertificateWatcher? certificates = null
+    Security.CertificateWatcher? certificates = null,
+    ClusterRas.Evidence.EvidenceCounters? evidence = null
 )
 {
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(50);
@@ -24,6 +25,7 @@ internal sealed class StatusFeed(
                 machine.Status(now) with
                 {
                     PanicReporting = panicReporting(),
+                    EvidenceCounts = evidence?.Read() ?? [],
                     CertificateExpiresUnixSeconds = certificates?.Current.Credential.Expires.ToUnixTimeSeconds(),
                 }
         );

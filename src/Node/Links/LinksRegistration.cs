@@ -6,6 +6,7 @@ internal static class LinksRegistration
     public static IServiceCollection AddLinks(this IServiceCollection services) =>
         services
             .AddSingleton<NodeLinks>()
+            .AddSingleton<PeerChannels>()
             .AddSingleton(provider => new PeerClocks(
                 provider.GetRequiredService<NodeOptions>().Node.Id,
                 TimeProvider.System

@@ -1,4 +1,5 @@
 using ClusterRas.Fabric;
+using ClusterRas.Node.Attachments;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node;
@@ -245,6 +246,19 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
                     muted.Node is { } quiet ? Name(quiet) : "all nodes",
                     DateTimeOffset.FromUnixTimeMilliseconds(muted.UntilUnixMs),
                     muted.Warrant.Why,
+                    entry.Index.Value
+                );
+                break;
+            case EntryPayload.Attached { Attachment: var added } attached
+                when attached.Replaces == default || added.State != AttachmentStates.Incomplete:
+                log.AttachmentAdded(attached.Incident, added.Type, added.Source, added.Summary);
+                break;
+            case EntryPayload.Audited audited:
+                log.ActionAudited(
+                    audited.Warrant.By,
+                    audited.Action,
+                    audited.Detail,
+                    Name(audited.Node),
                     entry.Index.Value
                 );
                 break;

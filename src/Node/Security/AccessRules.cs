@@ -15,17 +15,22 @@ internal static class AccessRules
             .AddAuthorization(options =>
                 options.FallbackPolicy = new AuthorizationPolicyBuilder()
                     .RequireAssertion(check =>
-                        check.Resource is HttpContext http && RoleFor(http) is { } role && Caller.Of(http).Has(role)
+                        check.Resource is HttpContext http
+                        && RoleFor(http) is { } role
+                        && (Caller.Of(http).Has(role) || (AdmitsNodes(http) && Caller.Of(http).Has(AccessRole.Node)))
                     )
                     .Build()
             );
 
     public static AccessRole? RoleFor(HttpContext context) =>
-        (context.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText?.Trim('/').Split('/') switch
+        RouteOf(context) switch
         {
             // These only answer "not found".
             null => AccessRole.Viewer,
             [_, var method] when method.StartsWith("{unimplemented", StringComparison.Ordinal) => AccessRole.Viewer,
+            ["clusterras.v1.Attachments", "GetText"] => AccessRole.Viewer,
+            ["clusterras.v1.Attachments", "AttachLog"] => AccessRole.Operator,
+            ["clusterras.v1.Attachments", "StoreText"] => AccessRole.Node,
             ["clusterras.v1.Link", "Open" or "Bulk"] => AccessRole.Node,
             ["clusterras.v1.Events", "Report" or "Subscribe" or "Complete"] => AccessRole.Reporter,
             ["clusterras.v1.SentryDrivers", "GetSettings"] => AccessRole.Viewer,
@@ -37,6 +42,17 @@ internal static class AccessRules
                 AccessRole.Viewer,
             _ => null,
         };
+
+    /// <summary>The viewer RPCs that one node may also call on another.</summary>
+    private static bool AdmitsNodes(HttpContext context) =>
+        RouteOf(context) switch
+        {
+            ["clusterras.v1.Attachments", "GetText"] => true,
+            _ => false,
+        };
+
+    private static string[]? RouteOf(HttpContext context) =>
+        (context.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText?.Trim('/').Split('/');
 
     private static AccessRole? RoleForCluster(string method) =>
         method switch

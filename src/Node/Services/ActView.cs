@@ -50,6 +50,15 @@ internal static class ActView
                 shown.Mute = (ulong)unmuted.Mute.Value;
                 Sign(shown, unmuted.Warrant);
                 break;
+            case EntryPayload.Audited audited:
+                shown.Kind = V1.ActKind.NodeAction;
+                (shown.NodeName, shown.Action, shown.Detail) = (
+                    view.Name(audited.Node),
+                    audited.Action,
+                    audited.Detail
+                );
+                Sign(shown, audited.Warrant);
+                break;
             case EntryPayload.Closed closed:
                 shown.Kind = V1.ActKind.Close;
                 shown.Incident = (ulong)closed.Incident.Index.Value;

@@ -51,6 +51,7 @@ internal static class ApiRegistration
 
     public static void MapGrpcApi(this IEndpointRouteBuilder routes)
     {
+        routes.MapGrpcService<Attachments.AttachmentsService>();
         routes.MapGrpcService<ClusterService>();
         routes.MapGrpcService<EventsService>();
         routes.MapGrpcService<NotificationsService>();
@@ -64,6 +65,7 @@ internal static class ApiRegistration
     // Listed rather than discovered at run time, so that NativeAOT keeps them.
     private static Google.Protobuf.Reflection.ServiceDescriptor[] Descriptors() =>
         [
+            Wire.V1.Attachments.Descriptor,
             Wire.V1.Cluster.Descriptor,
             Wire.V1.Events.Descriptor,
             Wire.V1.Link.Descriptor,

@@ -82,8 +82,13 @@ internal sealed class ClusterService(
     }
 
     /// <inheritdoc />
-    public override async Task<V1.Incident> GetIncident(V1.GetIncidentRequest request, ServerCallContext context) =>
-        view.Of(await FindAsync(request.Id).ConfigureAwait(false));
+    public override async Task<V1.Incident> GetIncident(V1.GetIncidentRequest request, ServerCallContext context)
+    {
+        var incident = await FindAsync(request.Id).ConfigureAwait(false);
+        var reply = view.Of(incident);
+        reply.SameCrash = EvidenceView.SameCrash((await feed.ReadAsync().ConfigureAwait(false)).Book, incident, view);
+        return reply;
+    }
 
     /// <inheritdoc />
     public override async Task<V1.CloseIncidentReply> CloseIncident(

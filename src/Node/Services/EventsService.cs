@@ -244,6 +244,9 @@ internal sealed class EventsService(
             Term = (ulong)call.Term.Value,
             Drill = call.Words?.Id.Door == ReportDoor.Drill,
             Message = call.Message,
+            Cause = call.Cause,
+            Signature = call.Signature,
+            Dumping = call.IsDumping,
         };
         if (call.Words is { } words)
         {

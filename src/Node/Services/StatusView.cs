@@ -135,6 +135,7 @@ internal sealed class StatusView(CurrentMap map, string version, Func<LinkId, st
                 })
         );
         view.Silence = incident.Silence is { } silence ? Silence(silence) : null;
+        EvidenceView.Write(incident, view);
         return view;
     }
 

@@ -22,7 +22,10 @@ internal static class WebConsoleRegistration
                     Daemon.Version,
                     provider.GetRequiredService<NodeLinks>().Describe,
                     provider.GetRequiredService<PeerClocks>().AheadOfMs
-                );
+                )
+                {
+                    Routes = [.. provider.GetServices<ConsoleRoutes>()],
+                };
                 return new ConsoleHost(
                     source,
                     moments,

@@ -58,5 +58,6 @@ public sealed record AuditRecord
                 or EntryPayload.MapChanged
                 or EntryPayload.Muted
                 or EntryPayload.Unmuted
+                or EntryPayload.Audited
                 or EntryPayload.Closed { Reason: CloseReason.Operator };
 }

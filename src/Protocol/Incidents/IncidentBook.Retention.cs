@@ -29,6 +29,9 @@ public sealed partial record IncidentBook
                 .Select(incident => incident.ClosedAt!.Value)
         );
         retained.UnionWith(book.Incidents.Values.SelectMany(incident => incident.StandsOn));
+        retained.UnionWith(
+            book.Incidents.Values.SelectMany(incident => incident.Attachments, (_, record) => record.Index)
+        );
         retained.UnionWith(book.FeatureLevelEntries);
         retained.UnionWith(book.Group.Retained);
         if (book.Map.Newest is { } map)

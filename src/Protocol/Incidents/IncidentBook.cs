@@ -60,7 +60,7 @@ public sealed partial record IncidentBook
         return ReferenceEquals(audit, Audit) ? next : next with { Audit = audit };
     }
 
-    /// <summary>The incident that an entry names; null: none.</summary>
+    /// <summary>The incident that an entry names; null: none, or an attachment, which is retained only until it is replaced.</summary>
     internal static IncidentId? IncidentOf(Entry entry) =>
         entry.Payload switch
         {
@@ -169,6 +169,10 @@ public sealed partial record IncidentBook
                         {
                             Notices = [.. incident.Notices, NoticeRecord.Of(entry.Index, notified)],
                         }
+            ),
+            EntryPayload.Attached attached => Change(
+                attached.Incident,
+                incident => AttachmentRules.Apply(incident, entry.Index, attached.Attachment)
             ),
             EntryPayload.ChannelDeclared or EntryPayload.Muted or EntryPayload.Unmuted => this with
             {

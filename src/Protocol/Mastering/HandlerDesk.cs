@@ -355,6 +355,7 @@ internal sealed class HandlerDesk(ProtocolOptions options, Outlet outlet, NodeId
         var deadline = left < run.Declaration.Deadline ? left : run.Declaration.Deadline;
 
         var words = incident.Reports.Count > 0 ? incident.Reports[0].Words : null;
+        var diagnosis = Diagnosis.Of(incident);
         var call = new HandlerCall(
             incident.Id,
             run.Declaration.Name,
@@ -366,6 +367,9 @@ internal sealed class HandlerDesk(ProtocolOptions options, Outlet outlet, NodeId
         )
         {
             Message = incident.Message,
+            Cause = diagnosis.Cause,
+            Signature = diagnosis.Signature,
+            IsDumping = diagnosis.IsDumping,
         };
         if (node == self)
         {

@@ -32,6 +32,7 @@ public static class EntrySize
                 + ((map.Ancestors.Count + map.Former.Count) * ItemBytes),
             EntryPayload.Founded founded => founded.Voters.Count * ItemBytes,
             EntryPayload.Recovered recovered => recovered.Lost.Count * ItemBytes,
+            EntryPayload.Audited audited => (audited.Action.Length + audited.Detail.Length) * CharacterBytes,
             EntryPayload.Unknown unknown => unknown.Bytes.Count,
             _ => 0,
         };

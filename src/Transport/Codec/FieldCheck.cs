@@ -93,7 +93,7 @@ internal struct FieldCheck
         (EventKind)Choice((int)value, (int)EventKind.LinkChange, "kind");
 
     public ReportDoor Door(ClusterRas.Wire.V1.ReportDoor value) =>
-        (ReportDoor)Choice((int)value, (int)ReportDoor.KernelLog, "door");
+        (ReportDoor)Choice((int)value, (int)ReportDoor.CrashKernel, "door");
 
     /// <summary>The vocabulary's zero is a real value, so the wire's numbers are one higher.</summary>
     public Waiter Waiter(ClusterRas.Wire.V1.Waiter value) =>
@@ -140,11 +140,11 @@ internal struct FieldCheck
         return value;
     }
 
-    public string Digest(string value)
+    public string Digest(string value, string field = "topology digest")
     {
         if (value.Length != CodecLimits.DigestLength || value.AsSpan().ContainsAnyExcept(HexDigits))
         {
-            Refuse("topology digest is not 64 hex digits");
+            Refuse($"{field} is not 64 hex digits");
         }
 
         return value;

@@ -318,6 +318,9 @@ internal static class MessageReader
             )
             {
                 Message = check.Text(wire.Message, "message"),
+                Cause = check.Text(wire.Cause, "cause"),
+                Signature = check.Text(wire.Signature, "signature"),
+                IsDumping = wire.Dumping,
             },
             wire.Process,
             now

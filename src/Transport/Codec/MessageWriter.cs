@@ -330,6 +330,9 @@ internal static class MessageWriter
             Term = (ulong)call.Term.Value,
             Process = start.Process,
             Message = call.Message == EventDetail.TextOf(call.Words) ? "" : FreeText.Clip(call.Message),
+            Cause = call.Cause == call.Message ? "" : FreeText.Clip(call.Cause),
+            Signature = call.Signature,
+            Dumping = call.IsDumping,
         };
     }
 }

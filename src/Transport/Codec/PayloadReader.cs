@@ -136,6 +136,13 @@ internal static class PayloadReader
                 wire.FeatureLevelRaised,
                 ref check
             ),
+            V1.EntryPayload.PayloadOneofCase.Attached => AttachmentEntries.Read(wire.Attached, ref check),
+            V1.EntryPayload.PayloadOneofCase.Audited => new EntryPayload.Audited(
+                check.Text(wire.Audited.Action, "action"),
+                check.Node(true, wire.Audited.Node, "node"),
+                check.Text(wire.Audited.Detail, "detail"),
+                Warrant(wire.Audited.Warrant, ref check)
+            ),
             V1.EntryPayload.PayloadOneofCase.Unmuted => new EntryPayload.Unmuted(
                 check.Index(wire.Unmuted.Mute, "mute"),
                 Warrant(wire.Unmuted.Warrant, ref check)

@@ -88,6 +88,17 @@ internal static class PayloadWriter
             {
                 FeatureLevelRaised = new V1.FeatureLevelRaised { Level = (uint)raised.Level },
             },
+            EntryPayload.Attached attached => new() { Attached = AttachmentEntries.Write(attached) },
+            EntryPayload.Audited audited => new()
+            {
+                Audited = new V1.Audited
+                {
+                    Action = audited.Action,
+                    Node = (uint)audited.Node.Value,
+                    Detail = audited.Detail,
+                    Warrant = Write(audited.Warrant),
+                },
+            },
             EntryPayload.Unmuted unmuted => new()
             {
                 Unmuted = new V1.Unmuted { Mute = (ulong)unmuted.Mute.Value, Warrant = Write(unmuted.Warrant) },

@@ -1,0 +1,6 @@
+using Microsoft.AspNetCore.Routing;
+
+namespace ClusterRas.Console;
+
+/// <summary>Routes that a feature adds to the console, under its access control.</summary>
+public sealed record ConsoleRoutes(Action<IEndpointRouteBuilder> Map);

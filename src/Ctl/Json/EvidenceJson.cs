@@ -1,0 +1,57 @@
+using System.Text.Json;
+using ClusterRas.Wire.V1;
+
+namespace ClusterRas.Ctl.Json;
+
+/// <summary>The members of an incident that come from its attachments.</summary>
+internal static class EvidenceJson
+{
+    public static void Write(Utf8JsonWriter json, Incident incident, NodeNames names)
+    {
+        json.Word("cause", incident.Cause);
+        json.Word("cause_source", incident.CauseSource);
+        json.WriteBoolean("cause_unauthenticated", incident.CauseUnauthenticated);
+        json.Word("signature", incident.Signature);
+        json.Word("known_issue", incident.KnownIssue);
+        json.WriteBoolean("dumping", incident.Dumping);
+        json.List("attachments", incident.Attachments, (to, attachment) => Write(to, attachment, names));
+        json.WordList("missing", incident.Missing.Select(missing => missing.Type));
+        if (incident.SameCrash is { } group)
+        {
+            json.WriteStartObject("same_crash");
+            Write(json, group);
+            json.WriteEndObject();
+        }
+    }
+
+    public static void Write(Utf8JsonWriter json, CrashGroup group)
+    {
+        json.WriteNumber("count", group.Count);
+        json.WordList("nodes", group.NodeNames);
+        json.WriteStartArray("incidents");
+        foreach (var id in group.Incidents)
+        {
+            json.WriteNumberValue(id);
+        }
+
+        json.WriteEndArray();
+    }
+
+    private static void Write(Utf8JsonWriter json, Attachment attachment, NodeNames names)
+    {
+        json.WriteString("type", attachment.Type);
+        json.WriteString("source", attachment.Source);
+        json.Word("name", attachment.Name);
+        json.WriteNumber("unix_ms", attachment.UnixMs);
+        json.WriteString("summary", attachment.Summary);
+        json.Word("state", attachment.State);
+        json.WriteNumber("size", attachment.Size);
+        json.Word("sha256", attachment.Sha256);
+        json.Word("location", attachment.Location);
+        json.Word("cause", attachment.Cause);
+        json.Word("signature", attachment.Signature);
+        json.Word("note", attachment.Note);
+        json.WriteBoolean("unauthenticated", attachment.Unauthenticated);
+        json.WriteString("collector", names.Of(attachment.Collector, ""));
+    }
+}

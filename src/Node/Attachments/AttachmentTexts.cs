@@ -1,0 +1,154 @@
+using ClusterRas.Evidence;
+using ClusterRas.Evidence.Store;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+using Google.Protobuf;
+using Grpc.Core;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Node.Attachments;
+
+/// <summary>The text store of the cluster: this node's directory and those of its peers.</summary>
+internal sealed class AttachmentTexts(
+    NodeOptions options,
+    StatusFeed feed,
+    PeerChannels peers,
+    EvidenceCounters counters,
+    ILoggerFactory logs
+)
+{
+    private const int MaxFetchesPerRepair = 64;
+
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly TextStore store = new(Path.Combine(options.DataFolder, "attachments"));
+    private readonly ILogger log = logs.CreateLogger("evidence");
+
+    // One disk operation at a time: a slow disk must not occupy the threads that carry acks.
+    private readonly TaskFactory disk = new(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
+
+    public Task<byte[]?> ReadLocalAsync(string digest, CancellationToken stop) =>
+        disk.StartNew(() => store.Read(digest), stop).WaitAsync(stop);
+
+    public Task<bool> WriteLocalAsync(byte[] text, CancellationToken stop) => TryAsync(() => store.Write(text), stop);
+
+    /// <summary>Stores a text here and on two peers, as far as they accept it; false: on no node.</summary>
+    public async Task<bool> WriteAsync(NodeStatus status, byte[] text, CancellationToken stop)
+    {
+        var copies = Peers(status, TextStore.DigestOf(text))
+            .Take(TextPlacement.Copies - 1)
+            .Select(peer => PushAsync(peer, text, stop));
+        return (await Task.WhenAll(copies.Append(WriteLocalAsync(text, stop))).ConfigureAwait(false)).Contains(true);
+    }
+
+    /// <summary>Null: expired, or on no reachable node.</summary>
+    public async Task<byte[]?> ReadAsync(string digest, CancellationToken stop)
+    {
+        if (await ReadLocalAsync(digest, stop).ConfigureAwait(false) is { } text)
+        {
+            return text;
+        }
+
+        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        return TextPlacement.Retained(status.Book).Contains(digest)
+            ? await FetchAsync(status, digest, stop).ConfigureAwait(false)
+            : null;
+    }
+
+    /// <summary>Deletes expired texts, and fetches some of those that this node should hold.</summary>
+    public async Task RepairAsync(CancellationToken stop)
+    {
+        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        if (status.Master is null || status.Book.FeatureLevel < FeatureLevels.Attachments)
+        {
+            return;
+        }
+
+        var retained = TextPlacement.Retained(status.Book);
+        await TryAsync(() => store.Expire(retained, DateTime.UtcNow), stop).ConfigureAwait(false);
+        var ours = retained.Where(digest =>
+            TextPlacement.Ring(status, digest).Take(TextPlacement.Copies).Contains(status.Node)
+        );
+        var missing = await disk.StartNew(() => ours.Where(digest => !store.Has(digest)).ToList(), stop)
+            .WaitAsync(stop)
+            .ConfigureAwait(false);
+
+        // Shuffled, so that texts that are lost for good do not block the others.
+        foreach (var digest in missing.Shuffle().Take(MaxFetchesPerRepair))
+        {
+            await FetchAsync(status, digest, stop).ConfigureAwait(false);
+        }
+    }
+
+    private static IEnumerable<NodeId> Peers(NodeStatus status, string digest) =>
+        TextPlacement.Ring(status, digest).Where(node => node != status.Node);
+
+    private async Task<bool> PushAsync(NodeId peer, byte[] text, CancellationToken stop)
+    {
+        var request = new V1.AttachmentText { Text = UnsafeByteOperations.UnsafeWrap(text) };
+        try
+        {
+            await peers
+                .CallAsync(
+                    peer,
+                    (channel, call) => new V1.Attachments.AttachmentsClient(channel).StoreTextAsync(request, call),
+                    CallTimeout,
+                    stop
+                )
+                .ConfigureAwait(false);
+            return true;
+        }
+        catch (RpcException)
+        {
+            counters.Add("attachments", "copy_failed");
+            return false;
+        }
+    }
+
+    private async Task<byte[]?> FetchAsync(NodeStatus status, string digest, CancellationToken stop)
+    {
+        var request = new V1.GetTextRequest { Sha256 = digest, LocalOnly = true };
+        foreach (var peer in Peers(status, digest))
+        {
+            try
+            {
+                var reply = await peers
+                    .CallAsync(
+                        peer,
+                        (channel, call) => new V1.Attachments.AttachmentsClient(channel).GetTextAsync(request, call),
+                        CallTimeout,
+                        stop
+                    )
+                    .ConfigureAwait(false);
+                if (TextStore.DigestOf(reply.Text.Span) == digest)
+                {
+                    var text = reply.Text.ToByteArray();
+                    await WriteLocalAsync(text, stop).ConfigureAwait(false);
+                    return text;
+                }
+            }
+            catch (RpcException)
+            {
+                // The next peer may have it.
+            }
+        }
+
+        counters.Add("attachments", "fetch_failed");
+        return null;
+    }
+
+    private async Task<bool> TryAsync(Action change, CancellationToken stop)
+    {
+        try
+        {
+            await disk.StartNew(change, stop).WaitAsync(stop).ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            counters.Add("attachments", "store_failed");
+            log.AttachmentStoreFailed(error.Message);
+            return false;
+        }
+    }
+}

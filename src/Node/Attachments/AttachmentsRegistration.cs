@@ -1,0 +1,66 @@
+using System.Threading.Channels;
+using ClusterRas.Console;
+using ClusterRas.Evidence;
+using ClusterRas.Protocol;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+
+namespace ClusterRas.Node.Attachments;
+
+internal static class AttachmentsRegistration
+{
+    private static readonly TimeSpan RepairInterval = TimeSpan.FromMinutes(1);
+
+    // Long enough for the election and the acks that follow the loss of a node.
+    private static readonly TimeSpan RepairDelay = TimeSpan.FromSeconds(3);
+
+    /// <summary>The sink for collectors, the text store, and its RPCs and route.</summary>
+    public static IServiceCollection AddAttachments(this IServiceCollection services)
+    {
+        var due = Channel.CreateBounded<bool>(1);
+        return services
+            .AddSingleton<EvidenceCounters>()
+            .AddSingleton<AttachmentTexts>()
+            .AddSingleton<IEvidenceSink, EvidenceSink>()
+            .AddSingleton<AttachmentsService>()
+            .AddSingleton(provider => new ConsoleRoutes(routes =>
+                routes.MapGet(
+                    "/api/attachments/{sha256}",
+                    context => ServeAsync(context, provider.GetRequiredService<AttachmentTexts>())
+                )
+            ))
+            .AddSingleton(
+                new CoreObserver(fact =>
+                    _ = fact is Fact.HealthChanged or Fact.MasterChanged && due.Writer.TryWrite(true)
+                )
+            )
+            .AddWorker((provider, stop) => RepairAsync(provider.GetRequiredService<AttachmentTexts>(), due, stop));
+    }
+
+    private static async Task RepairAsync(AttachmentTexts texts, Channel<bool> due, CancellationToken stop)
+    {
+        using var timer = new Timer(_ => due.Writer.TryWrite(true), null, RepairInterval, RepairInterval);
+        while (await due.Reader.ReadAsync(stop).ConfigureAwait(false))
+        {
+            await Task.Delay(RepairDelay, stop).ConfigureAwait(false);
+            await texts.RepairAsync(stop).ConfigureAwait(false);
+        }
+    }
+
+    private static async Task ServeAsync(HttpContext context, AttachmentTexts texts)
+    {
+        var (response, stop) = (context.Response, context.RequestAborted);
+        response.ContentType = "text/plain; charset=utf-8";
+        if (
+            await texts.ReadAsync(context.Request.RouteValues["sha256"] as string ?? "", stop).ConfigureAwait(false) is
+            { } text
+        )
+        {
+            await response.Body.WriteAsync(text, stop).ConfigureAwait(false);
+            return;
+        }
+
+        response.StatusCode = StatusCodes.Status404NotFound;
+        await response.WriteAsync(AttachmentsService.NotFound + "\n", stop).ConfigureAwait(false);
+    }
+}

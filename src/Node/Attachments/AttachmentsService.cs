@@ -1,0 +1,47 @@
+using ClusterRas.Evidence.Store;
+using ClusterRas.Protocol;
+using Google.Protobuf;
+using Grpc.Core;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Node.Attachments;
+
+internal sealed class AttachmentsService(AttachmentTexts texts) : V1.Attachments.AttachmentsBase
+{
+    public const string NotFound = "the text has expired, or no reachable node has a copy";
+
+    public override async Task<V1.AttachmentText> GetText(V1.GetTextRequest request, ServerCallContext context)
+    {
+        if (!TextStore.IsDigest(request.Sha256))
+        {
+            throw Refused(StatusCode.InvalidArgument, "sha256 must be 64 lower-case hex digits");
+        }
+
+        var read = request.LocalOnly
+            ? texts.ReadLocalAsync(request.Sha256, context.CancellationToken)
+            : texts.ReadAsync(request.Sha256, context.CancellationToken);
+        var text = await read.ConfigureAwait(false) ?? throw Refused(StatusCode.NotFound, NotFound);
+        return new() { Text = UnsafeByteOperations.UnsafeWrap(text) };
+    }
+
+    public override async Task<V1.StoreTextReply> StoreText(V1.AttachmentText request, ServerCallContext context)
+    {
+        CheckSize(request.Text.Length);
+        return await texts.WriteLocalAsync(request.Text.ToByteArray(), context.CancellationToken).ConfigureAwait(false)
+            ? new()
+            : throw Refused(StatusCode.ResourceExhausted, "cannot store the text; see this node's log");
+    }
+
+    private static void CheckSize(int bytes)
+    {
+        if (bytes is 0 or > Attachment.MaxTextBytes)
+        {
+            throw Refused(
+                StatusCode.InvalidArgument,
+                $"the text has {bytes} bytes; it must have 1 to {Attachment.MaxTextBytes}"
+            );
+        }
+    }
+
+    private static RpcException Refused(StatusCode code, string reason) => new(new Status(code, reason));
+}

@@ -1,0 +1,171 @@
+using ClusterRas.Evidence;
+using ClusterRas.Evidence.Store;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Attachments;
+
+/// <summary>Commits what collectors find.</summary>
+internal sealed class EvidenceSink(
+    StatusFeed feed,
+    WishDesk requests,
+    CoreGateway core,
+    AttachmentTexts texts,
+    EvidenceCounters counters,
+    ILoggerFactory logs
+) : IEvidenceSink
+{
+    private const string Taken = "another node has claimed it";
+
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
+
+    private readonly ILogger log = logs.CreateLogger("evidence");
+
+    public Task<NodeStatus> ReadAsync(CancellationToken stop) => feed.ReadAsync().WaitAsync(stop);
+
+    public IAsyncEnumerable<NodeStatus> WatchAsync(CancellationToken stop) => feed.WatchAsync(stop);
+
+    public async Task<string?> AttachAsync(
+        IncidentId incident,
+        Attachment attachment,
+        string? text,
+        CancellationToken stop
+    )
+    {
+        var bytes = string.IsNullOrEmpty(text) ? null : AttachmentBounds.Tail(text);
+        if (bytes is not null)
+        {
+            attachment = attachment with { Size = bytes.Length, Sha256 = TextStore.DigestOf(bytes) };
+        }
+
+        var refusal = await CommitAsync(incident, attachment with { Claim = 0 }, bytes, stop).ConfigureAwait(false);
+        if (refusal is not null)
+        {
+            counters.Add("attachments", "refused");
+            log.AttachmentRefused(attachment.Type, attachment.Source, incident, refusal);
+        }
+
+        return refusal;
+    }
+
+    public async Task<bool> ClaimAsync(IncidentId incident, Attachment attachment, CancellationToken stop) =>
+        await CommitAsync(
+                incident,
+                attachment with
+                {
+                    Claim = (ulong)Random.Shared.NextInt64(1, long.MaxValue),
+                },
+                null,
+                stop
+            )
+            .ConfigureAwait(false)
+            is null;
+
+    public async Task<string?> AuditAsync(
+        string action,
+        NodeId node,
+        string detail,
+        Warrant warrant,
+        CancellationToken stop
+    )
+    {
+        var entry = new EntryPayload.Audited(
+            action,
+            node,
+            AttachmentBounds.Head(detail),
+            warrant with
+            {
+                By = AttachmentBounds.Head(warrant.By),
+                Why = AttachmentBounds.Head(warrant.Why),
+            }
+        );
+        var status = await ReadAsync(stop).ConfigureAwait(false);
+        var refusal =
+            status.Book.FeatureLevel < FeatureLevels.Attachments ? AttachmentRules.NeedsUpgrade : AttachmentRules.Retry;
+        while (refusal == AttachmentRules.Retry)
+        {
+            refusal = await ProposeAsync(entry, stop).ConfigureAwait(false);
+        }
+
+        return refusal;
+    }
+
+    private async Task<string?> CommitAsync(IncidentId id, Attachment attachment, byte[]? text, CancellationToken stop)
+    {
+        var isStored = false;
+        while (true)
+        {
+            var status = await ReadAsync(stop).ConfigureAwait(false);
+            if (status.Book.FeatureLevel < FeatureLevels.Attachments)
+            {
+                return AttachmentRules.NeedsUpgrade;
+            }
+
+            if (!status.Book.Incidents.TryGetValue(id, out var incident))
+            {
+                return $"no incident {id}";
+            }
+
+            attachment = AttachmentBounds.Fit(attachment) with { Collector = status.Node };
+            var current = AttachmentRules.Current(incident, attachment);
+            if (current is not null && attachment.Claim != 0)
+            {
+                return current.Attachment.Claim == attachment.Claim ? null : Taken;
+            }
+
+            if (current is not null && !AttachmentRules.IsNews(current.Attachment, attachment))
+            {
+                break;
+            }
+
+            // Before the commit, so that an attachment that anybody can see survives the loss of this node.
+            if (
+                text is not null
+                && !isStored
+                && !(isStored = await texts.WriteAsync(status, text, stop).ConfigureAwait(false))
+            )
+            {
+                return "no node could store the text; free space in the data directories";
+            }
+
+            var refusal = await ProposeAsync(new EntryPayload.Attached(id, attachment, current?.Index ?? default), stop)
+                .ConfigureAwait(false);
+            if (refusal is null)
+            {
+                break;
+            }
+
+            if (refusal != AttachmentRules.Retry)
+            {
+                return refusal;
+            }
+        }
+
+        // The copies may have expired during a long wait for a master.
+        if (text is not null)
+        {
+            await texts.WriteLocalAsync(text, stop).ConfigureAwait(false);
+        }
+
+        return null;
+    }
+
+    private async Task<string?> ProposeAsync(EntryPayload entry, CancellationToken stop)
+    {
+        try
+        {
+            var refusal = await requests.AskAsync(entry, core.Post, stop).ConfigureAwait(false);
+            if (refusal != AttachmentRules.Retry)
+            {
+                return refusal.Length == 0 ? null : refusal;
+            }
+        }
+        catch (CoreRestartedException)
+        {
+            // The next core takes the request.
+        }
+
+        await Task.Delay(RetryDelay, stop).ConfigureAwait(false);
+        return AttachmentRules.Retry;
+    }
+}

@@ -1,0 +1,64 @@
+using ClusterRas.Fabric;
+using ClusterRas.Transport.Grpc;
+using Grpc.Core;
+using Grpc.Net.Client;
+
+namespace ClusterRas.Node;
+
+/// <summary>Calls the API of other nodes with this node's certificate, on connections apart from the peer links.</summary>
+internal sealed class PeerChannels(CurrentMap map, ILinkSecurity? security = null)
+{
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>A channel to one address of a node. The caller disposes it.</summary>
+    public GrpcChannel Open(NodeId node, TopologyDie die)
+    {
+        var handler = Wire.DirectChannel.CreateHandler();
+        handler.ConnectTimeout = ConnectTimeout;
+        if (security is not null)
+        {
+            var connect = handler.ConnectCallback!;
+            handler.ConnectCallback = (context, stop) =>
+                new(security.ConnectAsync(node, () => connect(context, stop).AsTask(), stop));
+        }
+
+        return GrpcChannel.ForAddress(
+            $"http://{die.Grpc}",
+            new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true }
+        );
+    }
+
+    /// <summary>Makes an idempotent call, trying the node's rails in turn for <paramref name="timeout"/> each.</summary>
+    /// <exception cref="RpcException">The node refused, or no rail reached it.</exception>
+    public async Task<T> CallAsync<T>(
+        NodeId node,
+        Func<GrpcChannel, CallOptions, AsyncUnaryCall<T>> call,
+        TimeSpan timeout,
+        CancellationToken stop
+    )
+    {
+        var failure = new RpcException(new Status(StatusCode.Unavailable, $"{map.Name(node)} is not in the topology"));
+        foreach (var die in map.Topology.Nodes.FirstOrDefault(known => known.Id == node)?.Dies ?? [])
+        {
+            using var channel = Open(node, die);
+            try
+            {
+                return await call(channel, new(deadline: DateTime.UtcNow + timeout, cancellationToken: stop))
+                    .ConfigureAwait(false);
+            }
+            catch (RpcException error)
+                when (error.StatusCode
+                        is StatusCode.Unavailable
+                            or StatusCode.DeadlineExceeded
+                            or StatusCode.Cancelled
+                            or StatusCode.Internal
+                )
+            {
+                stop.ThrowIfCancellationRequested();
+                failure = error;
+            }
+        }
+
+        throw failure;
+    }
+}

@@ -1,0 +1,75 @@
+namespace ClusterRas.Protocol;
+
+/// <summary>How the master decides on attachments and audit records, and how they change an incident.</summary>
+public static class AttachmentRules
+{
+    /// <summary>Most attachments of one incident.</summary>
+    public const int MaxPerIncident = 32;
+
+    /// <summary>Most attachments of one type, so that one collector cannot crowd out the others.</summary>
+    public const int MaxPerType = 12;
+
+    /// <summary>The refusal after which a collector reads the incident again and repeats its request.</summary>
+    public const string Retry = "the incident or the master has changed; try again";
+
+    /// <summary>The refusal while a node of an older release holds the feature level back.</summary>
+    public const string NeedsUpgrade = "this needs feature level 4; upgrade the nodes that rasctl status names";
+
+    /// <summary>The version that <paramref name="next"/> would replace; null: none.</summary>
+    public static AttachmentRecord? Current(Incident incident, Attachment next) =>
+        incident.Attachments.FirstOrDefault(record => record.Attachment.Key == next.Key);
+
+    /// <summary>False for a repetition, and for progress that a collector reports after another has seen the end.</summary>
+    public static bool IsNews(Attachment current, Attachment next) =>
+        current != next with { UnixMs = current.UnixMs, Collector = current.Collector }
+        && !(
+            current.State is AttachmentStates.Complete or AttachmentStates.Deleted
+            && next.State is AttachmentStates.Incomplete or AttachmentStates.Stalled
+        );
+
+    internal static bool Holds(IncidentBook book, EntryPayload request) =>
+        request is EntryPayload.Attached attached
+            ? book.Incidents.TryGetValue(attached.Incident, out var incident)
+                && Current(incident, attached.Attachment)?.Attachment == attached.Attachment
+            : book.Audit.Find(request) is not null;
+
+    /// <returns>Why the request is refused; empty: it is in the log.</returns>
+    internal static string Decide(
+        IncidentBook appended,
+        int level,
+        EntryPayload request,
+        Func<EntryPayload, bool> propose
+    ) =>
+        level < FeatureLevels.Attachments ? NeedsUpgrade
+        : Holds(appended, request) ? ""
+        : request is EntryPayload.Attached attached && Refusal(appended, attached) is { } refusal ? refusal
+        : propose(request) ? ""
+        : Retry;
+
+    /// <summary>Unconditional, because a snapshot keeps only the newest version of each attachment.</summary>
+    internal static Incident Apply(Incident incident, LogIndex index, Attachment next) =>
+        incident with
+        {
+            Attachments =
+            [
+                .. incident.Attachments.Where(record => record.Attachment.Key != next.Key),
+                new(index, next),
+            ],
+        };
+
+    private static string? Refusal(IncidentBook book, EntryPayload.Attached request)
+    {
+        if (!book.Incidents.TryGetValue(request.Incident, out var incident))
+        {
+            return $"no incident {request.Incident}";
+        }
+
+        var (current, type) = (Current(incident, request.Attachment), request.Attachment.Type);
+        return (current?.Index ?? default) != request.Replaces ? Retry
+            : current is not null ? null
+            : incident.Attachments.Count >= MaxPerIncident ? $"an incident holds at most {MaxPerIncident} attachments"
+            : incident.Attachments.Count(record => record.Attachment.Type == type) >= MaxPerType
+                ? $"an incident holds at most {MaxPerType} attachments of type {type}"
+            : null;
+    }
+}

@@ -1,0 +1,46 @@
+namespace ClusterRas.Protocol;
+
+/// <summary>Evidence that a crash or hang should have but lacks.</summary>
+/// <param name="Type">"report", "ack", "rejoin" or one of <see cref="AttachmentTypes"/>.</param>
+/// <param name="Hint">Why, or how to get it next time.</param>
+public sealed record MissingEvidence(string Type, string Hint)
+{
+    /// <summary>Nothing is missing from a drill, an orderly reboot, or an incident that the node survived.</summary>
+    public static IEnumerable<MissingEvidence> Of(Incident incident)
+    {
+        if (
+            incident.Kind is not (EventKind.Panic or EventKind.Silent)
+            || incident.IsDrill
+            || incident.Closed is not (null or CloseReason.Rebooted or CloseReason.Operator)
+        )
+        {
+            yield break;
+        }
+
+        if (incident.Reports.Count == 0)
+        {
+            yield return new("report", "the node hung, lost power or its network, or has no panic reporting");
+        }
+        else if (!incident.IsAcked)
+        {
+            yield return new("ack", "no witness has confirmed that the node received one");
+        }
+
+        if (!Has(AttachmentTypes.StackTrace))
+        {
+            yield return new(AttachmentTypes.StackTrace, "none from kdump, pstore, netconsole or a serial console");
+        }
+
+        if (!Has(AttachmentTypes.Dump))
+        {
+            yield return new(AttachmentTypes.Dump, "none in a watched directory; check kdump with rasctl doctor");
+        }
+
+        if (incident.IsOpen)
+        {
+            yield return new("rejoin", "the node has not come back");
+        }
+
+        bool Has(string type) => incident.Attachments.Any(record => record.Attachment.Type == type);
+    }
+}
