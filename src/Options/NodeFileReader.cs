@@ -133,7 +133,7 @@ public sealed class NodeFileReader
         var form = Form(option.Name);
         return option.Kind switch
         {
-            NodeOptionKind.Path when Text(file, option.Name) is { } path => [path],
+            NodeOptionKind.Path or NodeOptionKind.Text when Text(file, option.Name) is { } path => [path],
             NodeOptionKind.Paths or NodeOptionKind.Texts => Once(
                 Texts(file, option.Name),
                 path => path,

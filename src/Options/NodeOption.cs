@@ -90,6 +90,7 @@ public sealed record NodeOption(
             "\"/etc/clusterras/cluster.key\"",
             "a node without the key can neither send nor receive kernel module reports"
         ),
+        .. EtcdOptions.All,
         new(
             "devices",
             "--device PATH",

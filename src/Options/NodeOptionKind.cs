@@ -29,4 +29,7 @@ public enum NodeOptionKind
 
     /// <summary>Distinct strings: a list in the file, a repeated flag on the command line.</summary>
     Texts,
+
+    /// <summary>One string.</summary>
+    Text,
 }

@@ -53,6 +53,11 @@ public sealed class NodeStartRule
             );
         }
 
+        _ = EtcdSettings.Read(
+            name => Values(name).Select(one => one.Value),
+            (name, fault, expected) =>
+                problems.Add(Values(name)[0].At, Option, $"{name} {fault}", expected, "see docs/etcd.md")
+        );
         if (Values("xalarm_client") is [var client] && !Values("xalarm").IsEmpty)
         {
             problems.Add(
@@ -174,6 +179,9 @@ public sealed class NodeStartRule
             file.Notifications,
             file.BootIdFile,
             .. Values("tls"),
+            .. EtcdOptions
+                .All.Where(option => option.Kind == NodeOptionKind.Path)
+                .SelectMany(option => Values(option.Name)),
             .. file.Handlers.Select(handler => handler.Command[0]),
         ];
         if (

@@ -23,6 +23,7 @@ public partial class HouseTests
         ["Transport"] = 2,
         ["Master"] = 2,
         ["Evidence"] = 2,
+        ["Etcd"] = 2,
         ["Transport.Grpc"] = 3,
         ["Transport.Urma"] = 3,
         ["Transport.Uvb"] = 3,

@@ -84,6 +84,9 @@ internal sealed record NodeOptions
     /// <summary>Wires that may carry links, best first; gRPC is the last of them.</summary>
     public ImmutableArray<TransportKind> Wires { get; init; } = [TransportKind.Grpc];
 
+    /// <summary>Null: the embedded Raft.</summary>
+    public ClusterRas.Options.EtcdSettings? Etcd { get; init; }
+
     /// <summary>The file of liburma; null: as distributions install it.</summary>
     public string? UrmaLibrary { get; init; }
 

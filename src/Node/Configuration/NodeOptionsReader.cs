@@ -51,6 +51,7 @@ internal sealed class NodeOptionsReader
                 : raw.NameOf("tls")
         );
         var tls = ReadTls(raw, topology, node);
+        var etcd = EtcdOptionsReader.Read(raw, problems);
         problems.AddRange(
             raw.List("console_hosts")
                 .Where(host => Uri.CheckHostName(host) == UriHostNameType.Unknown)
@@ -113,6 +114,7 @@ internal sealed class NodeOptionsReader
                 KmsgPath = raw.Text("kmsg_file") ?? NodeOption.Of("kmsg_file").Default,
                 ClusterKeys = keys,
                 Tls = tls,
+                Etcd = etcd,
                 IsInsecure = raw.IsOn("insecure"),
                 ConsoleHosts = raw.List("console_hosts"),
                 Handlers = handlers,

@@ -1,0 +1,178 @@
+using ClusterRas.Options;
+using Etcdserverpb;
+using Grpc.Core;
+
+namespace ClusterRas.Etcd;
+
+/// <summary>A thread-safe etcd client that logs in when needed and stays with one endpoint until it fails.</summary>
+/// <remarks>A request tries each endpoint once and then throws <see cref="EtcdException"/>. An attempt without an answer may
+/// still be applied, so writes must be idempotent or conditional.</remarks>
+public sealed class EtcdConnection(EtcdSettings settings) : IDisposable
+{
+    // etcd checks passwords with bcrypt, and all nodes may log in at once.
+    private static readonly TimeSpan LoginTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly EtcdEndpoint[] endpoints = [.. settings.Endpoints.Select(url => new EtcdEndpoint(url, settings))];
+    private readonly Lock gate = new();
+    private Task<string>? login;
+    private int current = Random.Shared.Next(settings.Endpoints.Length);
+
+    /// <summary>What it was created with.</summary>
+    public EtcdSettings Settings => settings;
+
+    /// <summary>The time allowed for one attempt at one endpoint.</summary>
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(3);
+
+    /// <summary>Reads keys.</summary>
+    public Task<RangeResponse> RangeAsync(RangeRequest request, CancellationToken stop) =>
+        CallAsync((kv, options) => kv.RangeAsync(request, options), Timeout, stop);
+
+    /// <summary>Writes a key.</summary>
+    public Task<PutResponse> PutAsync(PutRequest request, CancellationToken stop) =>
+        CallAsync((kv, options) => kv.PutAsync(request, options), Timeout, stop);
+
+    /// <summary>Deletes keys.</summary>
+    public Task<DeleteRangeResponse> DeleteAsync(DeleteRangeRequest request, CancellationToken stop) =>
+        CallAsync((kv, options) => kv.DeleteRangeAsync(request, options), Timeout, stop);
+
+    /// <summary>Runs a transaction. Its condition may fail because an earlier attempt of the same call was applied.</summary>
+    public Task<TxnResponse> TxnAsync(TxnRequest request, CancellationToken stop) =>
+        CallAsync((kv, options) => kv.TxnAsync(request, options), Timeout, stop);
+
+    /// <summary>Makes any key-value call, with a timeout per attempt.</summary>
+    public async Task<T> CallAsync<T>(
+        Func<KV.KVClient, CallOptions, AsyncUnaryCall<T>> send,
+        TimeSpan timeout,
+        CancellationToken stop
+    )
+    {
+        var (failures, mayLogIn) = (0, settings.User is not null);
+        while (true)
+        {
+            var at = Volatile.Read(ref current);
+            var token = TokenAsync(endpoints[at]);
+            try
+            {
+                var headers = Headers(await token.WaitAsync(stop).ConfigureAwait(false));
+                using var call = send(endpoints[at].Kv, new CallOptions(headers, DateTime.UtcNow + timeout, stop));
+                return await call.ResponseAsync.ConfigureAwait(false);
+            }
+            catch (RpcException error)
+            {
+                stop.ThrowIfCancellationRequested();
+                if (mayLogIn && IsTokenRejected(error))
+                {
+                    mayLogIn = false;
+                    Forget(token);
+                }
+                else if (!LeaveIfUnavailable(at, error) || ++failures == endpoints.Length)
+                {
+                    throw EtcdException.From(endpoints[at].Url, error);
+                }
+            }
+        }
+    }
+
+    /// <summary>Passes on a watch's responses. Returns when etcd cancels it, as it does if the revision was compacted.</summary>
+    public async Task WatchAsync(WatchCreateRequest request, Action<WatchResponse> receive, CancellationToken stop)
+    {
+        var at = Volatile.Read(ref current);
+        try
+        {
+            var headers = Headers(await TokenAsync(endpoints[at]).WaitAsync(stop).ConfigureAwait(false));
+            using var call = endpoints[at].Watch.Watch(headers, cancellationToken: stop);
+            await call.RequestStream.WriteAsync(new() { CreateRequest = request }, stop).ConfigureAwait(false);
+            while (
+                await call.ResponseStream.MoveNext(stop).ConfigureAwait(false) && !call.ResponseStream.Current.Canceled
+            )
+            {
+                receive(call.ResponseStream.Current);
+            }
+        }
+        catch (RpcException error)
+        {
+            stop.ThrowIfCancellationRequested();
+            LeaveIfUnavailable(at, error);
+            throw EtcdException.From(endpoints[at].Url, error);
+        }
+        catch (Exception error) when (error is IOException or HttpRequestException)
+        {
+            throw new EtcdException($"etcd at {endpoints[at].Url.Authority}: {error.Message}", StatusCode.Unavailable);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        foreach (var endpoint in endpoints)
+        {
+            endpoint.Dispose();
+        }
+    }
+
+    // With hasleader, a member without a leader fails at once instead of letting the request time out.
+    private static Metadata Headers(string token) =>
+        token.Length == 0 ? [new("hasleader", "true")] : [new("hasleader", "true"), new("token", token)];
+
+    private static bool IsTokenRejected(RpcException error) =>
+        error.StatusCode is StatusCode.Unauthenticated or StatusCode.PermissionDenied
+        || error.Status.Detail.EndsWith(" is old", StringComparison.Ordinal)
+        || error.Status.Detail.EndsWith("user name is empty", StringComparison.Ordinal);
+
+    private bool LeaveIfUnavailable(int at, RpcException error)
+    {
+        var isUnavailable =
+            error.StatusCode
+            is StatusCode.Unavailable
+                or StatusCode.DeadlineExceeded
+                or StatusCode.Internal
+                or StatusCode.Cancelled
+                or StatusCode.Unknown;
+        if (isUnavailable)
+        {
+            Interlocked.CompareExchange(ref current, (at + 1) % endpoints.Length, at);
+        }
+
+        return isUnavailable;
+    }
+
+    private Task<string> TokenAsync(EtcdEndpoint endpoint)
+    {
+        lock (gate)
+        {
+            return login = login is { IsFaulted: false } ? login : LogInAsync(endpoint);
+        }
+    }
+
+    private void Forget(Task<string> token)
+    {
+        lock (gate)
+        {
+            login = login == token ? null : login;
+        }
+    }
+
+    private async Task<string> LogInAsync(EtcdEndpoint endpoint)
+    {
+        if (settings.User is null)
+        {
+            return "";
+        }
+
+        try
+        {
+            var request = new AuthenticateRequest
+            {
+                Name = settings.User,
+                Password = EtcdCredentials.Password(settings),
+            };
+            using var call = endpoint.Auth.AuthenticateAsync(request, Headers(""), DateTime.UtcNow + LoginTimeout);
+            return (await call.ResponseAsync.ConfigureAwait(false)).Token;
+        }
+        catch (RpcException error) when (error.Status.Detail.EndsWith("is not enabled", StringComparison.Ordinal))
+        {
+            // Credentials can be rolled out before authentication is turned on.
+            return "";
+        }
+    }
+}
