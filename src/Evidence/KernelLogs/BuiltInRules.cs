@@ -1,0 +1,262 @@
+namespace ClusterRas.Evidence.KernelLogs;
+
+/// <summary>The messages of Linux on x86-64 and arm64, and of kdump and conman. The first match wins.</summary>
+internal static class BuiltInRules
+{
+    private const string Address = @" +(?:0x)?(?<address>[0-9a-f]+|\(null\))";
+    private const string Killed =
+        @": Kill(?:ed)? process (?<pid>\d+) \((?:(?<comm>.*)\)(?: total-vm:\d+kB(?:, anon-rss:(?<anonRssKb>\d+)kB)?| score |$))?";
+    private const string OomTask = @"(?:.*?,task=(?<comm>.*),pid= *(?<pid>\d+),uid= *(?<uid>\d+))?";
+    private const string Mce = @"(?:mce: )?\[Hardware Error\]: CPU (?<cpu>\d+): Machine Check";
+    private const string Bank = @": [0-9a-f]+ Bank (?<bank>\d+): (?<status>[0-9a-f]+)";
+    private const string Ghes = @"\{(?<seq>\d+)\}\[Hardware Error\]: ";
+    private const string Aer =
+        @"\S+ (?<device>[0-9a-f]{4,}:[0-9a-f]{2}:[0-9a-f]{2}\.\d): (?:AER: )?PCIe Bus Error: severity=";
+    private const string Kdump = @"kdump(?:\[\d+\])?:? ";
+    private const string KdumpTools = @"(?:kdump-(?:config|tools)(?:\[\d+\])?: +(?:\* )?){1,2}";
+    private const string Conman = @"<ConMan> Console \[(?<console>[^\]]+)\] ";
+
+    private static readonly (string, object) Terminal = ("terminal", true);
+
+    public static readonly LineRule[] All =
+    [
+        new(
+            "panic-end",
+            "fatal",
+            "Kernel panic",
+            @"---\[ end Kernel panic - not syncing: (?<reason>.*?)(?: \]---)?$",
+            Terminal
+        ),
+        new("panic", "fatal", "Kernel panic", "Kernel panic - not syncing: ?(?<reason>.*)", Terminal),
+        new("panic-reboot", "fatal", "Rebooting in", @"Rebooting in (?<seconds>\d+) seconds?\.\.", Terminal),
+        new(
+            "context-cpu",
+            "info",
+            "Comm: ",
+            @"CPU: (?<cpu>\d+) (?:UID: (?<uid>\d+) )?PID: (?<pid>\d+) Comm: (?<comm>.{0,64}?) (?<kdumpLoaded>Kdump: loaded )?(?<tainted>Not tainted|Tainted: [A-Za-z -]+) (?<release>\d\S*)",
+            ("kdumpLoaded", false)
+        ),
+        new("kernel-bug", "critical", "BUG", @"kernel BUG at (?<file>[^:]+):(?<lineno>\d+)!"),
+        new(
+            "oops",
+            "critical",
+            "BUG",
+            "BUG: (?:unable to handle )?kernel NULL pointer dereference(?:(?:, address:| at)" + Address + ")?",
+            ("sub", "null-deref")
+        ),
+        new(
+            "oops",
+            "critical",
+            "BUG",
+            "BUG: unable to handle (?:page fault for address:|kernel paging request at)" + Address,
+            ("sub", "page-fault")
+        ),
+        new("oops", "critical", "BUG", @"BUG: (?:\S+ )?stack guard page was hit", ("sub", "stack-overflow")),
+        new(
+            "oops",
+            "critical",
+            "Unable to handle",
+            "Unable to handle kernel NULL pointer dereference at virtual address" + Address,
+            ("sub", "null-deref")
+        ),
+        new(
+            "oops",
+            "critical",
+            "Unable to handle",
+            "Unable to handle kernel .+ at virtual address" + Address,
+            ("sub", "page-fault")
+        ),
+        new("oops", "critical", "PANIC: ", "PANIC: double fault|traps: PANIC: double fault", ("sub", "double-fault")),
+        new(
+            "oops",
+            "critical",
+            " [#",
+            @"Internal error: (?<description>.+): (?<code>[0-9a-f]+) \[#(?<count>\d+)\]",
+            ("sub", "die")
+        ),
+        new(
+            "oops",
+            "critical",
+            " [#",
+            @"(?:Oops: )?(?<description>[A-Za-z][A-Za-z0-9 ,()_/-]*): (?<code>[0-9a-f]{4}) \[#(?<count>\d+)\][A-Z_ ]*$",
+            ("sub", "die")
+        ),
+        new("serror", "critical", "SError", @"SError Interrupt on CPU(?<cpu>\d+)(?:, code (?<code>0x[0-9a-f]+))?"),
+        new("trace-begin", "info", "-[ ", @"-+\[ cut here \]-+"),
+        new("trace-end", "info", "-[ ", @"---\[ end trace [0-9a-f]+ \]---"),
+        new(
+            "warn",
+            "warning",
+            "WARNING: ",
+            @"WARNING: (?:CPU: (?<cpu>\d+) PID: (?<pid>\d+) )?at (?:(?<file>[^: ]+):(?<lineno>\d+))?"
+        ),
+        new(
+            "warn",
+            "warning",
+            "WARNING: ",
+            @"WARNING: (?:\[.*\] )?(?<file>[^: ]+):(?<lineno>\d+) at .*CPU#(?<cpu>\d+)(?:: (?<comm>.*)/(?<pid>\d+))?"
+        ),
+        new(
+            "softlockup",
+            "critical",
+            "BUG",
+            @"(?:(?:NMI )?watchdog: )?BUG: soft lockup - CPU#(?<cpu>\d+) stuck for (?<seconds>\d+)s! \[(?<comm>.*):(?<pid>\d+)\]"
+        ),
+        new(
+            "hardlockup",
+            "critical",
+            "LOCKUP",
+            @"(?:(?:NMI )?watchdog: )?(?:CPU\d+: )?Watchdog detected hard LOCKUP on cpu (?<cpu>\d+)"
+        ),
+        new(
+            "rcu-stall",
+            "critical",
+            "INFO: ",
+            @"(?:rcu: )?INFO: (?<flavor>rcu_\w+) (?:(?<self>self-detected stall on CPU)|detected (?:expedited )?stalls on )",
+            ("self", false)
+        ),
+        new(
+            "hung-task",
+            "error",
+            "INFO: ",
+            @"INFO: task (?<comm>.+):(?<pid>\d+) blocked (?:in I/O wait )?for more than (?<seconds>\d+) seconds"
+        ),
+        new(
+            "oom-summary",
+            "error",
+            "oom-kill",
+            @"oom-kill:constraint=(?<constraint>CONSTRAINT_MEMCG),(?:.*?oom_memcg=(?<memcg>[^,]*))?" + OomTask,
+            ("scope", "memcg")
+        ),
+        new(
+            "oom-summary",
+            "error",
+            "oom-kill",
+            @"oom-kill:constraint=(?<constraint>\w+)" + OomTask,
+            ("scope", "global")
+        ),
+        new(
+            "oom-kill",
+            "error",
+            "of memory",
+            @"Out of memory(?: \(oom_kill_allocating_task\))?" + Killed,
+            ("scope", "global")
+        ),
+        new("oom-kill", "warning", "of memory", "Memory cgroup out of memory" + Killed, ("scope", "memcg")),
+        new(
+            "oom-invoked",
+            "error",
+            "oom-kill",
+            @"(?<comm>(?:\\x..|.){1,16}) invoked oom-killer: gfp_mask=(?:.*order=(?<order>\d+))?"
+        ),
+        new("mce", "critical", "[Hardware Error]", Mce + " Exception" + Bank, ("exception", true)),
+        new("mce", "warning", "[Hardware Error]", Mce + Bank, ("exception", false)),
+        new("mce-logged", "info", "[Hardware Error]", @"(?:mce: )?\[Hardware Error\]: Machine check events logged"),
+        new(
+            "ghes",
+            "error",
+            "[Hardware Error]",
+            Ghes + @"Hardware error from APEI Generic Hardware Error Source: (?<sourceId>\d+)"
+        ),
+        new("ghes-severity", "fatal", "[Hardware Error]", Ghes + "event severity: (?<level>fatal)"),
+        new("ghes-severity", "error", "[Hardware Error]", Ghes + "event severity: (?<level>recoverable)"),
+        new("ghes-severity", "info", "[Hardware Error]", Ghes + @"event severity: (?<level>\w+)"),
+        new("edac-ce", "warning", "EDAC MC", @"EDAC MC(?<mc>\d+): (?<count>\d+) CE "),
+        new("edac-ue", "critical", "EDAC MC", @"EDAC MC(?<mc>\d+): (?<count>\d+) UE "),
+        new("pcie-aer", "critical", "PCIe Bus", Aer + @"(?<severityText>Unc\w+ \(Fatal\)),"),
+        new("pcie-aer", "info", "PCIe Bus", Aer + @"(?<severityText>Correct\w+),"),
+        new("pcie-aer", "error", "PCIe Bus", Aer + "(?<severityText>[^,]+),"),
+        new(
+            "memory-failure",
+            "error",
+            "Memory failure",
+            @"Memory failure: (?<pfn>0x[0-9a-f]+): recovery action for (?:(?<page>.+): (?<result>\w+))?"
+        ),
+        new(
+            "nmi-unknown",
+            "warning",
+            "NMI",
+            @"Uhhuh\. NMI received for unknown reason (?<reason>[0-9a-f]{2}) on CPU (?<cpu>\d+)"
+        ),
+        new(
+            "nmi-serr",
+            "critical",
+            "NMI",
+            @"NMI: (?:PCI system error \(SERR\)|IOCK error \(debug interrupt\?\)) for reason (?<reason>[0-9a-f]{2}) on CPU (?<cpu>\d+)"
+        ),
+        new("watchdog-nostop", "warning", "did not stop", @"watchdog:? (?<device>watchdog\d+): watchdog did not stop!"),
+        new("watchdog-fired", "fatal", "softdog: ", "(?<driver>softdog): Initiating (?:system reboot|panic)", Terminal),
+        new(
+            "watchdog-init",
+            "info",
+            "i6300ESB",
+            @"i6300ESB timer \S+: initialized.*heartbeat=(?<heartbeat>\d+) sec \(nowayout=(?<nowayout>\d+)\)",
+            ("driver", "i6300esb")
+        ),
+        new("reboot", "notice", "reboot: ", "reboot: Restarting system", ("action", "restart"), Terminal),
+        new("reboot", "notice", "reboot: ", "reboot: Power down", ("action", "poweroff"), Terminal),
+        new(
+            "reboot",
+            "notice",
+            "reboot: ",
+            "reboot: (?:Power off not available: )?System halted",
+            ("action", "halt"),
+            Terminal
+        ),
+        new("reboot", "notice", "kexec", "kexec(?:_core)?: Starting new kernel", ("action", "kexec"), Terminal),
+        .. SysRq("SysRq : "),
+        .. SysRq("sysrq: "),
+        new(
+            "io-error",
+            "error",
+            ", sector ",
+            @"(?:(?:blk_update_request|print_req_error|end_request): )?(?:I/O|critical [a-z ]+|recoverable transport|protection|timeout|device offline) error, dev (?<dev>\S+), sector (?<sector>\d+)"
+        ),
+        new("nvme-down", "error", "ler is down", @"nvme (?<dev>nvme\d+): controller is down"),
+        new(
+            "netdev-watchdog",
+            "error",
+            "NETDEV W",
+            @"\S+ \S+ (?<dev>\S+): NETDEV WATCHDOG: CPU|NETDEV WATCHDOG: (?<dev>\S+) \("
+        ),
+        new("fs-error", "error", "-fs error", @"EXT[234]-fs error \(device (?<dev>[^)]+)\)"),
+        new(
+            "fs-error",
+            "error",
+            "XFS (",
+            @"XFS \((?<dev>[^)]+)\): .*(?:Shutting down|has been shut down|[Cc]orruption)"
+        ),
+        new("boot", "notice", "Linux version", @"Linux version (?<release>\S+) \("),
+        new(
+            "kdump-failed",
+            "error",
+            "kdump",
+            Kdump + "saving vmcore failed|" + KdumpTools + @"failed to save vmcore in (?<path>\S*[^\s.])"
+        ),
+        new(
+            "kdump-complete",
+            "notice",
+            "kdump",
+            Kdump + "saving vmcore complete|" + KdumpTools + @"saved vmcore in (?<path>\S*[^\s.])"
+        ),
+        new("kdump-start", "notice", "kdump", Kdump + @"saving to (?<path>\S+)"),
+        new("printk-dropped", "warning", " dropped **", @"\*\* (?<count>\d+) printk messages dropped \*\*"),
+        new("conman-notice", "info", "<ConMan>", Conman + "log opened", ("event", "log-opened")),
+        new("conman-notice", "info", "<ConMan>", Conman + "log closed", ("event", "log-closed")),
+        new("conman-notice", "info", "<ConMan>", Conman + "(?<event>connected|disconnected|joined|departed|stolen) "),
+        new(
+            "pstore-header",
+            "info",
+            " Part",
+            @"(?<reason>Panic|Oops|Emergency|Shutdown|Restart|Halt|Poweroff|Unknown)#(?<count>\d+) Part(?<part>\d+)$"
+        ),
+    ];
+
+    // Linux 4 prints both prefixes. "sysrq always enabled" is a boot message, not a key.
+    private static LineRule[] SysRq(string prefix) =>
+        [
+            new("sysrq-disabled", "warning", prefix, $@"(?:sysrq: )?{prefix}This sysrq operation is disabled\."),
+            new("sysrq-help", "info", prefix, $"(?:sysrq: )?{prefix}HELP :"),
+            new("sysrq", "notice", prefix, $"(?:sysrq: )?{prefix}(?!sysrq always)(?<action>.+)"),
+        ];
+}

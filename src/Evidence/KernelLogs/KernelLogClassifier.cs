@@ -1,0 +1,90 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using System.Collections.ObjectModel;
+using System.Text;
+
+namespace ClusterRas.Evidence.KernelLogs;
+
+/// <summary>Classifies kernel log lines by the built-in rules and a site's own. Thread-safe.</summary>
+public sealed class KernelLogClassifier(ImmutableArray<SiteRule> siteRules)
+{
+    /// <summary>The kernel's own limit for a message. Rules see no more, which bounds their cost.</summary>
+    internal const int MaxMessageLength = 1024;
+
+    private const int DaemonFacility = 3;
+
+    private static readonly SearchValues<string> Keywords = SearchValues.Create(
+        [.. BuiltInRules.All.Select(static rule => rule.Keyword).Distinct()],
+        StringComparison.Ordinal
+    );
+
+    /// <summary>The classifier without site rules.</summary>
+    public static KernelLogClassifier BuiltIn { get; } = new([]);
+
+    /// <summary>Classifies one line, with any prefix.</summary>
+    public ClassifiedLine Classify(ReadOnlySpan<char> line)
+    {
+        var prefix = LinePrefix.Parse(line);
+        var result = Match(prefix, line[prefix.Length..]);
+        var facility = prefix.Priority >> 3 ?? 0;
+        return
+            facility == 0 || (facility == DaemonFacility && result.Kind.StartsWith("kdump-", StringComparison.Ordinal))
+            ? result
+            : new(prefix, ClassifiedLine.UserInjected, "info", ReadOnlyDictionary<string, object>.Empty, null);
+    }
+
+    /// <summary>Classifies a message whose prefix has been removed.</summary>
+    public ClassifiedLine ClassifyMessage(ReadOnlySpan<char> message) => Match(default, message);
+
+    /// <summary>Finds the last crash that ended a boot in a log.</summary>
+    public CrashReport Analyze(string log)
+    {
+        var analyzer = new CrashAnalyzer(this);
+        LineSplitter.Split(Encoding.UTF8.GetBytes(log), analyzer.Add);
+        return analyzer.Report;
+    }
+
+    internal string? NoteOf(string signature) => siteRules.FirstOrDefault(rule => rule.Signature == signature)?.Note;
+
+    private ClassifiedLine Match(in LinePrefix prefix, ReadOnlySpan<char> message)
+    {
+        message = message[..Math.Min(message.Length, MaxMessageLength)].TrimEnd();
+        var site = FindSiteRule(message);
+        if (message.ContainsAny(Keywords))
+        {
+            foreach (var rule in BuiltInRules.All)
+            {
+                if (message.IndexOf(rule.Keyword) >= 0 && rule.Match(message) is { } fields)
+                {
+                    if (rule.Kind is "panic" or "panic-end")
+                    {
+                        fields["cause"] = PanicCauses.Of((string)fields["reason"]);
+                    }
+
+                    return new(prefix, rule.Kind, rule.Severity, fields, site);
+                }
+            }
+        }
+
+        return new(
+            prefix,
+            site is null ? ClassifiedLine.Unclassified : "site",
+            site?.Severity ?? "info",
+            ReadOnlyDictionary<string, object>.Empty,
+            site
+        );
+    }
+
+    private SiteRule? FindSiteRule(ReadOnlySpan<char> message)
+    {
+        foreach (var rule in siteRules)
+        {
+            if (rule.Pattern?.IsMatch(message) == true)
+            {
+                return rule;
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,96 @@
+using System.Buffers;
+using System.Text;
+using System.Text.RegularExpressions;
+
+namespace ClusterRas.Evidence.KernelLogs;
+
+/// <summary>Splits bytes into lines without terminal escapes or control characters, in constant memory. Not thread-safe.</summary>
+/// <param name="onLine">Called once per line, empty ones included. The span is only valid during the call.</param>
+public sealed partial class LineSplitter(Action<ReadOnlySpan<char>> onLine)
+{
+    /// <summary>The rest of a longer line is dropped.</summary>
+    public const int MaxLineBytes = 8192;
+
+    private static readonly SearchValues<byte> Plain = SearchValues.Create([
+        (byte)'\t',
+        .. Enumerable.Range(' ', 95).Select(static code => (byte)code),
+    ]);
+
+    private readonly byte[] pending = new byte[MaxLineBytes];
+    private readonly char[] decoded = new char[MaxLineBytes];
+    private int length;
+    private bool isCut;
+
+    /// <summary>Lines that were cut.</summary>
+    public long LongLines { get; private set; }
+
+    /// <summary>Lines with invalid UTF-8, or control characters other than terminal escapes.</summary>
+    public long NoisyLines { get; private set; }
+
+    // CSI, OSC and two-character sequences. conman's sanitize option writes ESC as "^[".
+    [GeneratedRegex(@"(?:\e|\^\[)\[[0-?]*[ -/]*[@-~]|\e\][^\a\e]*\a|\e[ -/]*[0-Z\\-~]|[\r\uFEFF]")]
+    private static partial Regex Escapes { get; }
+
+    /// <summary>Splits a whole text.</summary>
+    public static void Split(ReadOnlySpan<byte> bytes, Action<ReadOnlySpan<char>> onLine)
+    {
+        var splitter = new LineSplitter(onLine);
+        splitter.Write(bytes);
+        splitter.Flush();
+    }
+
+    /// <summary>Takes the next bytes, which may end anywhere.</summary>
+    public void Write(ReadOnlySpan<byte> bytes)
+    {
+        while (bytes.IndexOf((byte)'\n') is >= 0 and var end)
+        {
+            Keep(bytes[..end]);
+            Emit();
+            bytes = bytes[(end + 1)..];
+        }
+
+        Keep(bytes);
+    }
+
+    /// <summary>Delivers a last line that has no line break.</summary>
+    public void Flush()
+    {
+        if (length > 0)
+        {
+            Emit();
+        }
+    }
+
+    private void Keep(ReadOnlySpan<byte> bytes)
+    {
+        var count = Math.Min(bytes.Length, MaxLineBytes - length);
+        bytes[..count].CopyTo(pending.AsSpan(length));
+        length += count;
+        isCut |= count < bytes.Length;
+    }
+
+    private void Emit()
+    {
+        var bytes = pending.AsSpan(0, length).TrimEnd((byte)'\r');
+        LongLines += isCut ? 1 : 0;
+        (length, isCut) = (0, false);
+        var line = decoded.AsSpan(0, Encoding.UTF8.GetChars(bytes, decoded));
+        onLine(bytes.ContainsAnyExcept(Plain) || bytes.Contains((byte)'^') ? Clean(line) : line);
+    }
+
+    private ReadOnlySpan<char> Clean(ReadOnlySpan<char> line)
+    {
+        var text = Escapes.Replace(line.ToString(), "");
+        var count = 0;
+        foreach (var letter in text)
+        {
+            if (letter == '\t' || !(char.IsControl(letter) || letter == '\uFFFD'))
+            {
+                decoded[count++] = letter;
+            }
+        }
+
+        NoisyLines += count < text.Length ? 1 : 0;
+        return decoded.AsSpan(0, count);
+    }
+}

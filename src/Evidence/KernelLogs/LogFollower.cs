@@ -1,0 +1,213 @@
+using System.Text;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Evidence.KernelLogs;
+
+/// <summary>Keeps the tail of each node's live log, and attaches it with its stack trace when the node fails. Thread-safe.</summary>
+/// <param name="type">One of <see cref="AttachmentTypes"/>.</param>
+/// <param name="source">One of <see cref="AttachmentSources"/>.</param>
+public sealed class LogFollower(
+    IEvidenceSink sink,
+    KernelLogClassifier classifier,
+    string type,
+    string source,
+    TimeProvider? time = null
+)
+{
+    /// <summary>A line that arrived longer than this before an incident is not its cause.</summary>
+    private static readonly TimeSpan Lookback = TimeSpan.FromMinutes(2);
+
+    private readonly TimeProvider clock = time ?? TimeProvider.System;
+    private readonly long startedUnixMs = (time ?? TimeProvider.System).GetUtcNow().ToUnixTimeMilliseconds();
+    private readonly Lock gate = new();
+    private readonly Dictionary<NodeId, NodeLog> nodes = [];
+    private IncidentBook? seen;
+    private NodeId self;
+
+    /// <summary>Takes a node's next line.</summary>
+    /// <param name="location">Where it came from: a path or an address.</param>
+    /// <param name="isBacklog">Replayed text of unknown age, which is shown but never gives a cause.</param>
+    public void Append(NodeId node, string line, string location, bool isBacklog = false)
+    {
+        lock (gate)
+        {
+            var log = LogOf(node);
+            log.Location = location;
+            log.Tail.Add(line, isBacklog ? null : clock.GetTimestamp());
+            log.Incidents.FindLast(static followed => followed.Incident.IsOpen)?.Add(line, isBacklog);
+        }
+    }
+
+    /// <summary>Runs until cancelled.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        using var both = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        Task[] loops = [WatchAsync(both.Token), PublishEverySecondAsync(both.Token)];
+        await Task.WhenAny(loops).ConfigureAwait(false);
+        await both.CancelAsync().ConfigureAwait(false);
+        await Task.WhenAll(loops).ConfigureAwait(false);
+    }
+
+    internal void Observe(NodeId observer, IncidentBook book)
+    {
+        lock (gate)
+        {
+            if (ReferenceEquals(book, seen))
+            {
+                return;
+            }
+
+            foreach (var log in nodes.Values)
+            {
+                log.Refresh(book);
+            }
+
+            foreach (var incident in book.Incidents.Values.Where(IsNewFailure))
+            {
+                // One update can bring both a new boot and its failure.
+                if (HasRebooted(incident.Victim, book) && incident.Life == book.Lives[incident.Victim].Current)
+                {
+                    LogOf(incident.Victim).StartOver();
+                }
+
+                Follow(incident);
+            }
+
+            foreach (var (_, log) in nodes.Where(pair => HasRebooted(pair.Key, book)))
+            {
+                log.StartOver();
+            }
+
+            (seen, self) = (book, observer);
+        }
+    }
+
+    internal async Task PublishAsync(CancellationToken stop)
+    {
+        List<(IncidentId Id, Attachment Log, string Text, CrashReport Crash)> due = [];
+        lock (gate)
+        {
+            foreach (var log in nodes.Values)
+            {
+                // A node that catches up sees old incidents open and close.
+                log.Incidents.RemoveAll(followed =>
+                    followed.Incident.ClosedUnixMs < startedUnixMs || !(followed.Incident.IsOpen || followed.IsChanged)
+                );
+                foreach (var followed in log.Incidents)
+                {
+                    if (followed.TakeUpdate(clock) is var (text, crash) && !HasBetter(followed.Incident, text, crash))
+                    {
+                        var count = text.AsSpan().Count('\n');
+                        var attachment = new Attachment(
+                            type,
+                            source,
+                            followed.UnixMs!.Value,
+                            count == 1 ? "Last line" : $"Last {count} lines"
+                        )
+                        {
+                            Location = log.Location,
+                            IsUnauthenticated = true,
+                        };
+                        due.Add((followed.Incident.Id, attachment, text, crash));
+                    }
+                }
+            }
+        }
+
+        foreach (var (id, log, text, crash) in due)
+        {
+            await sink.AttachLogAsync(id, log, text, crash, stop).ConfigureAwait(false);
+        }
+    }
+
+    private async Task WatchAsync(CancellationToken stop)
+    {
+        await foreach (var status in sink.WatchAsync(stop).ConfigureAwait(false))
+        {
+            Observe(status.Node, status.Book);
+        }
+    }
+
+    private async Task PublishEverySecondAsync(CancellationToken stop)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), clock);
+        while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+        {
+            await PublishAsync(stop).ConfigureAwait(false);
+        }
+    }
+
+    private bool HasRebooted(NodeId node, IncidentBook book) =>
+        seen is not null
+        && book.Lives.TryGetValue(node, out var lives)
+        && lives.Current != seen.Lives.GetValueOrDefault(node)?.Current;
+
+    // A report can arrive after its boot has been replaced; the tail is then of the wrong boot.
+    private bool IsNewFailure(Incident incident) =>
+        incident.Kind.IsFatal()
+        && !incident.IsDrill
+        && seen?.Incidents.ContainsKey(incident.Id) != true
+        && (incident.IsOpen || incident.Life == seen?.Lives.GetValueOrDefault(incident.Victim)?.Current);
+
+    private void Follow(Incident incident)
+    {
+        var log = LogOf(incident.Victim);
+        var recent = log
+            .Tail.From(log.Start)
+            .Where(line => line.Arrived is { } arrived && clock.GetElapsedTime(arrived) <= Lookback)
+            .Select(static line => line.Text);
+        log.Incidents.Add(new IncidentLog(incident, log.Tail.TextFrom(log.Start), recent, classifier));
+        if (!incident.IsOpen)
+        {
+            log.StartOver();
+        }
+    }
+
+    /// <summary>Another collector, or this one before a restart, has attached more.</summary>
+    private bool HasBetter(Incident incident, string text, CrashReport crash)
+    {
+        if (Find(type) is not { } log || (log.Collector == self && log.UnixMs >= startedUnixMs))
+        {
+            return false;
+        }
+
+        var ours = ((long)Encoding.UTF8.GetByteCount(crash.Trace), (long)Encoding.UTF8.GetByteCount(text));
+        return (Find(AttachmentTypes.StackTrace)?.Size ?? 0, log.Size).CompareTo(ours) >= 0;
+
+        Attachment? Find(string wanted) =>
+            incident.Attachments.FirstOrDefault(record => record.Attachment.Key == (wanted, source, ""))?.Attachment;
+    }
+
+    private NodeLog LogOf(NodeId node) => nodes.TryGetValue(node, out var log) ? log : nodes[node] = new NodeLog();
+
+    private sealed class NodeLog
+    {
+        public LogTail Tail { get; } = new();
+
+        public List<IncidentLog> Incidents { get; } = [];
+
+        public string Location { get; set; } = "";
+
+        /// <summary>Lines before this position belong to an earlier boot or incident.</summary>
+        public long Start { get; private set; }
+
+        public void StartOver() => Start = Tail.Position;
+
+        public void Refresh(IncidentBook book)
+        {
+            if (
+                Incidents.Exists(followed =>
+                    followed.Incident.IsOpen
+                    && book.Incidents.GetValueOrDefault(followed.Incident.Id) is not { IsOpen: true }
+                )
+            )
+            {
+                StartOver();
+            }
+
+            Incidents.RemoveAll(followed => !book.Incidents.ContainsKey(followed.Incident.Id));
+            Incidents.ForEach(followed => followed.Incident = book.Incidents[followed.Incident.Id]);
+        }
+    }
+}

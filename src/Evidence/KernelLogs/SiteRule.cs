@@ -1,0 +1,7 @@
+using System.Text.RegularExpressions;
+
+namespace ClusterRas.Evidence.KernelLogs;
+
+/// <summary>A known issue, recognized by a kernel message or by a crash signature.</summary>
+/// <param name="Severity">Of a matching line that no built-in rule knows.</param>
+public sealed record SiteRule(string Name, Regex? Pattern, string? Signature, string Severity, string Note);
