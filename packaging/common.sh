@@ -25,11 +25,12 @@ select_architecture() {
     arm64 | aarch64) machine=aarch64 deb_arch=arm64 runtime=linux-arm64 elf_machine=183 ;;
     *) refuse "unsupported architecture \"$1\"; use x64 or arm64" ;;
     esac
-    emulator=() cross_options=()
+    emulator=() cross_options=() compiler=cc
     [[ $machine != "$(uname -m)" ]] || return 0
     [[ $machine == aarch64 ]] || refuse "x64 packages must be built on an x64 machine"
     require aarch64-linux-gnu-gcc crossbuild-essential-arm64
     require qemu-aarch64-static qemu-user-static
+    compiler=aarch64-linux-gnu-gcc
     emulator=(qemu-aarch64-static -L /usr/aarch64-linux-gnu)
     cross_options=(-p:ObjCopyName=aarch64-linux-gnu-objcopy "-p:CppCompilerAndLinker=$root/packaging/cross-linker")
 }
@@ -91,6 +92,9 @@ stage_programs() {
     # Not in bin, where sysSentry owns this name.
     mkdir -p "$1/libexec/clusterras"
     ln -s ../../bin/rasctl "$1/libexec/clusterras/sentryctl"
+    require "$compiler" build-essential
+    "$root/native/crash-notify/build" "$1/libexec/clusterras/crash-notify" "$compiler"
+    install -t "$1/libexec/clusterras" "$root/native/crash-notify/kdump-refresh"
     stage_unit "$1" "$2"
     install -D -m 644 -t "$1/lib/systemd/logind.conf.d" "$root"/deploy/systemd/logind.conf.d/*
     rasd_man_page | gzip -9n | write_file "$share/man/man8/rasd.8.gz"

@@ -3,6 +3,7 @@
 
 #define HASH_BLOCK 64
 #define FLAG_WAITS 1
+#define FLAG_CRASH_KERNEL 2
 
 enum {
 	AT_TYPE = 5,
@@ -47,7 +48,7 @@ size_t cras_wire_write(u8 *out, const struct cras_event *event, enum cras_type t
 	memcpy(out, magic_and_version, sizeof(magic_and_version));
 	out[AT_TYPE] = (u8)type;
 	out[AT_KIND] = (u8)event->kind;
-	out[AT_FLAGS] = event->waits ? FLAG_WAITS : 0;
+	out[AT_FLAGS] = (u8)((event->waits ? FLAG_WAITS : 0) | (event->from_crash_kernel ? FLAG_CRASH_KERNEL : 0));
 	cras_put(out + AT_NODE, 4, config->node);
 	cras_put(out + AT_WITNESS, 4, witness);
 	memcpy(out + AT_BOOT, config->boot_id, sizeof(config->boot_id));

@@ -17,6 +17,7 @@ struct cras_event {
 	const struct cras_config *config;
 	enum cras_kind kind;
 	bool waits;
+	bool from_crash_kernel;
 	u8 id[16];
 	u32 sequence;
 	u32 window_ms;

@@ -12,7 +12,7 @@ Summary: Cluster-wide reporting of panics, reboots and OOM kills
 License: Apache-2.0
 # SQLite and OpenSSL are opened at run time, so rpm cannot detect them.
 AutoReqProv: no
-Requires: glibc >= %{glibc}, libsqlite3.so.0()(64bit), libssl.so.3()(64bit)
+Requires: diffutils, glibc >= %{glibc}, libsqlite3.so.0()(64bit), libssl.so.3()(64bit)
 Recommends: ca-certificates, dbus, kmod
 
 %description
@@ -43,6 +43,8 @@ fi
 %preun
 if [ "$1" = 0 ]; then
     systemctl disable --now rasd.service || :
+    # kdump cannot rebuild its initramfs while extra_bins names a missing file.
+    [ ! -e /etc/systemd/system/clusterras-kdump.path ] || rasctl kdump setup --no-notifier --apply || :
 fi
 
 %postun
