@@ -73,6 +73,8 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                 excluded; 3 unknown: no node answers, or the topology file is unusable.
                 """
             ),
+            "rasctl console plan" => ConmanSetup.ConsolePlanCommand.Help,
+            "rasctl console check" => ConmanSetup.ConsoleCheckCommand.Help,
             "rasctl top" => ([("rasctl top --incident 17", "follow one incident")], ""),
             "rasctl mute" or "rasctl mute add" or "rasctl mute list" or "rasctl mute end" => (
                 [

@@ -81,6 +81,13 @@ internal static class Rasctl
         root.Add(LedgerCommands.Create(asking, surroundings));
         root.Add(RecoverCommand.Create(asking, surroundings));
         root.Add(new Command("cluster", "Bootstrap the cluster.") { ClusterInitCommand.Create(asking, surroundings) });
+        root.Add(
+            new Command("console", "Use and configure serial consoles.")
+            {
+                new ConmanSetup.ConsolePlanCommand(asking, surroundings).Create(),
+                new ConmanSetup.ConsoleCheckCommand(asking, surroundings).Create(),
+            }
+        );
         root.Add(NotifyCommand.Create(asking, surroundings));
         root.Add(MuteCommands.Create(asking, surroundings));
         root.Add(MuteCommands.Maintenance(asking, surroundings));
