@@ -89,6 +89,8 @@ stage_programs() {
     local share=$1/share
     install -D "$rasd" "$1/bin/rasd"
     install -D "$rasctl" "$1/bin/rasctl"
+    mkdir -p "$1/sbin"
+    ln -s ../bin/rasctl "$1/sbin/fence_clusterras"
     # Not in bin, where sysSentry owns this name.
     mkdir -p "$1/libexec/clusterras"
     ln -s ../../bin/rasctl "$1/libexec/clusterras/sentryctl"

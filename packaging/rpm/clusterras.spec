@@ -70,6 +70,7 @@ dkms remove -m clusterras -v %{version} --all || :
 /usr/bin/*
 /usr/lib/systemd/*/*
 /usr/libexec/clusterras
+/usr/sbin/fence_clusterras
 /usr/share/bash-completion/completions/*
 /usr/share/fish/vendor_completions.d/*
 /usr/share/zsh/site-functions/*

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using ClusterRas.Ctl;
+using ClusterRas.Ctl.Fencing;
 using Microsoft.Win32.SafeHandles;
 
 using var stop = new CancellationTokenSource();
@@ -23,6 +24,11 @@ var surroundings = new Surroundings(
     TokenVariable = Environment.GetEnvironmentVariable("CLUSTERRAS_TOKEN"),
     HeightRows = isTerminal ? Console.WindowHeight : 0,
 };
+if (FenceAgent.IsProgramName)
+{
+    return await FenceAgent.RunAsync(args, Console.In, surroundings, stop.Token).ConfigureAwait(false);
+}
+
 if (Sentryctl.IsProgramName)
 {
     return await Sentryctl.RunAsync(args, surroundings, stop.Token).ConfigureAwait(false);

@@ -83,6 +83,7 @@ internal static class PackageScenarios
             $"""
             test -z "$(command -v dotnet)"
             test -x {prefix}/libexec/clusterras/sentryctl
+            {prefix}/sbin/fence_clusterras -o metadata | grep resource-agent
             cd {prefix}/share
             zcat man/man8/rasd.8.gz | grep '^.B .*config'
             zcat man/man1/rasctl.1.gz | grep -c drill

@@ -1,0 +1,186 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Maps;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Wire.V1;
+
+namespace ClusterRas.Ctl.Fencing;
+
+/// <summary>rasctl under the name <c>fence_clusterras</c>: a Pacemaker fence agent. Every failure exits with 1.</summary>
+internal sealed class FenceAgent
+{
+    public const string Name = "fence_clusterras";
+
+    private const string CommandLine = "/proc/self/cmdline";
+    private const string Advice = "check rasctl status";
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+
+    private readonly Surroundings surroundings;
+    private readonly AskPlan plan;
+    private readonly Fabric.Topology topology;
+    private readonly TimeSpan timeout;
+    private readonly DateTimeOffset notBefore;
+    private readonly bool isVerbose;
+
+    private FenceAgent(FenceParameters parameters, Surroundings surroundings)
+    {
+        this.surroundings = surroundings;
+        timeout = parameters.Seconds("timeout");
+        notBefore = surroundings.Clock.GetUtcNow() - parameters.Seconds("max_age");
+        isVerbose = parameters.IsOn("verbose");
+        var (asking, root) = (new AskingOptions(), new RootCommand());
+        asking.AddTo(root);
+        string[] shared = ["topology", "credentials"];
+        var parsed = root.Parse([
+            .. shared.Where(name => parameters[name].Length > 0).Select(name => $"--{name}={parameters[name]}"),
+        ]);
+        topology = MapFiles.LoadToAsk(asking.MapPath(parsed, surroundings), "name it with the topology parameter");
+        plan = asking.Plan(parsed, surroundings);
+        if (
+            !parameters.IsOn("insecure")
+            && plan.Credentials is null
+            && plan.Doors.Any(endpoint => !endpoint.Address.IsLoopback)
+        )
+        {
+            throw RefusedException.Usage(
+                "without TLS the cluster's answer could be forged; set credentials, or insecure=1 on a trusted network"
+            );
+        }
+    }
+
+    // The runtime's own argv[0] has symbolic links resolved.
+    public static bool IsProgramName =>
+        File.Exists(CommandLine) && Path.GetFileName(File.ReadAllText(CommandLine).Split('\0')[0]) == Name;
+
+    public static async Task<int> RunAsync(
+        string[] args,
+        TextReader input,
+        Surroundings surroundings,
+        CancellationToken stop
+    )
+    {
+        if (args is ["-V" or "--version"])
+        {
+            return await Rasctl.RunAsync(["--version"], surroundings, stop).ConfigureAwait(false);
+        }
+
+        try
+        {
+            // Only by itself: exit code 0 for a request that names a node would mean "fenced".
+            var answer = args is ["-h" or "--help"]
+                ? FenceParameters.Help
+                : await AnswerAsync(
+                        args.Length == 0 ? FenceParameters.FromLines(input) : FenceParameters.FromArguments(args),
+                        surroundings,
+                        stop
+                    )
+                    .ConfigureAwait(false);
+            await surroundings.Out.WriteLineAsync(answer).ConfigureAwait(false);
+            return ExitCode.Done;
+        }
+        catch (Exception error) when (error is RefusedException || stop.IsCancellationRequested)
+        {
+            await surroundings
+                .Error.WriteLineAsync($"{Name}: {(stop.IsCancellationRequested ? "interrupted" : error.Message)}")
+                .ConfigureAwait(false);
+            return ExitCode.Refused;
+        }
+    }
+
+    private static Task<string> AnswerAsync(
+        FenceParameters parameters,
+        Surroundings surroundings,
+        CancellationToken stop
+    )
+    {
+        var action = parameters.Action();
+        if (action == "metadata")
+        {
+            return Task.FromResult(FenceParameters.Metadata());
+        }
+
+        var agent = new FenceAgent(parameters, surroundings);
+        return action switch
+        {
+            "validate-all" => Task.FromResult("The parameters are valid"),
+            "list" => Task.FromResult(string.Join('\n', agent.topology.Nodes.Select(node => $"{node.Name},"))),
+            "monitor" => agent.MonitorAsync(stop),
+            _ => agent.OffAsync(parameters[parameters["plug"].Length > 0 ? "plug" : "nodename"], stop),
+        };
+    }
+
+    // It needs no master: an election must not make Pacemaker stop the device just before it is used.
+    private async Task<string> MonitorAsync(CancellationToken stop)
+    {
+        using var asked = await ConnectAsync(stop).ConfigureAwait(false);
+        return $"{asked.Title} answers";
+    }
+
+    private async Task<string> OffAsync(string target, CancellationToken stop)
+    {
+        // A list must not pass for the host name that it starts with.
+        var node =
+            (target.Length == 0 || target.AsSpan().ContainsAny(", ;") ? null : topology.FindHost(target)?.Name)
+            ?? throw RefusedException.Usage(
+                $"plug must be one node of the topology, not \"{Printable.Of(target)}\"; see the list action"
+            );
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(timeout);
+        var last = "no node answered";
+        try
+        {
+            while (true)
+            {
+                var (isFenced, reason) = await JudgeAsync(node, limit.Token).ConfigureAwait(false);
+                if (isFenced)
+                {
+                    return $"{node} is down: {reason}";
+                }
+
+                if (isVerbose && reason != last)
+                {
+                    await surroundings
+                        .Error.WriteLineAsync($"{Name}: waiting for {node}: {Printable.Of(reason)}")
+                        .ConfigureAwait(false);
+                }
+
+                last = reason;
+                await Task.Delay(Interval, limit.Token).ConfigureAwait(false);
+            }
+        }
+        catch (Exception) when (limit.IsCancellationRequested)
+        {
+            throw RefusedException.No(
+                $"{node} is not proven down after {timeout.TotalSeconds} s: {Printable.Of(last)}"
+            );
+        }
+    }
+
+    private async Task<(bool, string)> JudgeAsync(string node, CancellationToken stop)
+    {
+        try
+        {
+            using var asked = await ConnectAsync(stop).ConfigureAwait(false);
+            var request = new ListIncidentsRequest { VictimNodeName = node, State = IncidentState.Open };
+            var list = await asked
+                .CallAsync(
+                    (client, options) => client.ListIncidentsAsync(request, options),
+                    TimeSpan.Zero,
+                    Advice,
+                    stop
+                )
+                .ConfigureAwait(false);
+            var status = await asked
+                .CallAsync((client, options) => client.GetStatusAsync(new(), options), TimeSpan.Zero, Advice, stop)
+                .ConfigureAwait(false);
+            return FenceRule.Judge(node, list.Incidents, status, notBefore, surroundings.Clock.GetUtcNow());
+        }
+        catch (RefusedException refused)
+        {
+            return (false, refused.Message.ReplaceLineEndings(""));
+        }
+    }
+
+    private Task<ReachedNode> ConnectAsync(CancellationToken stop) =>
+        Reach.AnyAsync(plan, surroundings with { Error = TextWriter.Null }, stop);
+}
