@@ -1,6 +1,7 @@
 using System.Reflection;
 using ClusterRas.Master;
 using ClusterRas.Node.Attachments;
+using ClusterRas.Node.Collectors.Machines;
 using ClusterRas.Node.Security;
 using ClusterRas.Node.Services;
 using ClusterRas.Node.Sources;
@@ -70,6 +71,7 @@ internal static class Daemon
             .AddSystemdWatchdog()
             .AddOtlpExport(options)
             .AddSysSentry(options)
+            .AddMachineCollectors(options)
             .AddKernelModule(options, state.Listening)
             .AddLogind(options)
             .AddKmsg(options);

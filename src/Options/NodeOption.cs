@@ -200,6 +200,7 @@ public sealed record NodeOption(
             "\"/etc/clusterras/notifications.json\"",
             "a master that lacks a channel logs this and does not notify it"
         ),
+        .. MachineOptions.Declarations,
         new(
             "wires",
             "--wires TRANSPORTS",

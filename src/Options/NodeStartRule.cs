@@ -23,6 +23,7 @@ public sealed class NodeStartRule
         var rule = new NodeStartRule(file, source);
         rule.CheckOptions();
         rule.CheckPaths();
+        rule.CheckMachines(topology);
         if (topology is not null)
         {
             // A file without a node name is meant for every node.
@@ -109,6 +110,20 @@ public sealed class NodeStartRule
             }
         }
     }
+
+    private void CheckMachines(Topology? topology) =>
+        MachineOptions.Read(
+            name => Values(name).Select(one => one.Value),
+            topology,
+            (name, value, expected) =>
+                problems.Add(
+                    Values(name).Last(one => one.Value == value).At,
+                    Option,
+                    $"{name} has {Spelling.Shown(value)}",
+                    expected,
+                    "correct or remove it"
+                )
+        );
 
     private void CheckAddresses(List<TopologyNode> nodes)
     {

@@ -423,6 +423,7 @@ internal static partial class LogBook
             "See the preceding lines of that event."
         ),
         .. Device,
+        .. MachineLogNames.All,
         .. HostLogNames.All,
         .. AttachmentLogNames.All,
         .. SecurityLogNames.All,

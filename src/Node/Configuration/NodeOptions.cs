@@ -69,6 +69,9 @@ internal sealed record NodeOptions
     /// <summary>By which people are told of incidents, while this node is master.</summary>
     public ImmutableArray<ChannelOptions> Channels { get; init; } = [];
 
+    /// <summary>QMP, fence_kdump and the watchdog's boot status.</summary>
+    public Options.MachineOptions Machines { get; init; } = Options.MachineOptions.None;
+
     /// <summary>This boot.</summary>
     public required BootId Boot { get; init; }
 

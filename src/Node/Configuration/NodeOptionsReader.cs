@@ -66,6 +66,11 @@ internal sealed class NodeOptionsReader
         CheckFile(topology, raw);
         var bootIdPath = raw.Text("boot_id_file") ?? NodeOption.Of("boot_id_file").Default;
         var boot = ReadBootId(bootIdPath);
+        var machines = MachineOptions.Read(
+            name => raw.List(name),
+            topology,
+            (name, value, expected) => problems.Add($"{raw.NameOf(name)} {Spelling.Shown(value)}: expected {expected}")
+        );
         var wires = ReadWires(raw, topology, node);
         var data = raw.Text("data");
         if (data is null)
@@ -123,6 +128,7 @@ internal sealed class NodeOptionsReader
                 TagPath = BootTag.PathOf(bootIdPath, topology.Cluster, node.Name),
                 Protocol = TunedProtocol.Of(topology),
                 RecordPath = raw.Text("record"),
+                Machines = machines,
                 Wires = wires,
                 UrmaLibrary = raw.Text("urma_library"),
                 UvbLibrary = raw.Text("uvb_library"),

@@ -1,0 +1,62 @@
+using System.Net;
+using System.Net.Sockets;
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Evidence.FenceKdump;
+
+/// <summary>Finds a node by one of its topology addresses. Host names are resolved at most once a minute.</summary>
+internal sealed class SenderAddresses
+{
+    private Topology? resolved;
+    private long expires;
+    private (NodeId Node, IPAddress[] Addresses)[] entries = [];
+
+    /// <returns>Null: no node has the address, or several share it.</returns>
+    public async Task<NodeId?> FindAsync(Topology topology, IPAddress address, CancellationToken stop)
+    {
+        if (!ReferenceEquals(topology, resolved) || Environment.TickCount64 > expires)
+        {
+            entries = await Task.WhenAll(
+                    topology.Nodes.SelectMany(node =>
+                        node.Dies.Select(die => ResolveAsync(node.Id, die.Grpc.Host, stop))
+                    )
+                )
+                .ConfigureAwait(false);
+            (resolved, expires) = (topology, Environment.TickCount64 + 60_000);
+        }
+
+        return
+            entries
+                .Where(entry => entry.Addresses.Contains(address))
+                .Select(static entry => entry.Node)
+                .Distinct()
+                .ToList()
+                is [var only]
+            ? only
+            : null;
+    }
+
+    private static async Task<(NodeId, IPAddress[])> ResolveAsync(NodeId node, string host, CancellationToken stop)
+    {
+        if (IPAddress.TryParse(host, out var address))
+        {
+            return (node, [address]);
+        }
+
+        try
+        {
+            // On Linux the asynchronous lookup blocks a pool thread.
+            var lookup = Task.Factory.StartNew(
+                () => Dns.GetHostAddresses(host),
+                stop,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default
+            );
+            return (node, await lookup.WaitAsync(TimeSpan.FromSeconds(5), stop).ConfigureAwait(false));
+        }
+        catch (Exception error) when (error is SocketException or TimeoutException)
+        {
+            return (node, []);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+using System.Globalization;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Evidence.Watchdogs;
+
+/// <summary>Reports a watchdog reset after the reboot. It reads only sysfs, because opening the device would arm it.</summary>
+public static class WatchdogBootStatus
+{
+    /// <summary>The cause of an incident that a watchdog ended.</summary>
+    public const string Cause = "watchdog reset";
+
+    private const uint CardReset = 0x20;
+
+    /// <summary>One attachment for each watchdog that says it caused the last reset.</summary>
+    /// <param name="directory">Normally /sys/class/watchdog; it may be missing.</param>
+    /// <param name="bootUnixMs">When this boot began.</param>
+    public static IReadOnlyList<Attachment> Read(string directory, long bootUnixMs) =>
+        [
+            .. from device in Try(() => Directory.GetDirectories(directory, "watchdog*")) ?? []
+            where
+                uint.TryParse(Value(device, "bootstatus"), CultureInfo.InvariantCulture, out var flags)
+                && (flags & CardReset) != 0
+            let name = Path.GetFileName(device)
+            orderby name
+            select new Attachment(
+                AttachmentTypes.Watchdog,
+                AttachmentSources.Host,
+                bootUnixMs,
+                $"{name} ({Value(device, "identity") ?? "unknown driver"}) reset the node"
+            )
+            {
+                Name = name,
+                Location = Path.Combine(device, "bootstatus"),
+                Cause = Cause,
+            },
+        ];
+
+    /// <summary>Waits until this boot is registered, then attaches the resets to the previous boot's incident, if any.</summary>
+    public static async Task AttachAsync(IReadOnlyList<Attachment> resets, IEvidenceSink sink, CancellationToken stop)
+    {
+        await foreach (var status in sink.WatchAsync(stop).ConfigureAwait(false))
+        {
+            if (
+                status.Book.Lives.GetValueOrDefault(status.Node) is not { } boots
+                || boots.Current.Boot != status.Life.Boot
+            )
+            {
+                continue;
+            }
+
+            if (
+                boots.Previous is { } previous
+                && IncidentMatch.OfBoot(status.Book, status.Node, previous.Boot) is { } incident
+            )
+            {
+                foreach (var reset in resets)
+                {
+                    // Many boards carry out every orderly reboot with their watchdog.
+                    var attachment = incident.Kind == EventKind.KernelReboot ? reset with { Cause = "" } : reset;
+                    await sink.AttachAsync(incident.Id, attachment, null, stop).ConfigureAwait(false);
+                }
+            }
+
+            return;
+        }
+    }
+
+    private static string? Value(string device, string name) =>
+        Try(() => File.ReadAllText(Path.Combine(device, name)).Trim());
+
+    private static T? Try<T>(Func<T> read)
+        where T : class
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return null;
+        }
+    }
+}
