@@ -70,6 +70,7 @@ internal static class Rasctl
                 EventsCatCommand.Create(asking, surroundings),
                 EventsCrashesCommand.Create(asking, surroundings),
                 EventsExportCommand.Create(asking, surroundings),
+                EventsAttachCommand.Create(asking, surroundings),
                 EventsWatchCommand.Create(asking, surroundings),
                 EventsCloseCommand.Create(asking, surroundings),
             }

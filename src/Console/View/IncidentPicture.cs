@@ -10,6 +10,7 @@ public static class IncidentPicture
     public static IncidentSummary Summary(NodeStatus status, Incident incident, long nowUnixMs)
     {
         var acked = incident.Releases.Count(release => release.Outcome == ReleaseOutcome.Acked);
+        var diagnosis = Diagnosis.Of(incident);
         return new IncidentSummary(
             incident.Id.Index.Value,
             status.Of(incident.Victim),
@@ -35,9 +36,12 @@ public static class IncidentPicture
                 + (incident.FellSilent ? 1 : 0)
                 + (incident.Silence is null ? 0 : 1)
                 + (incident.IsOpen ? 0 : 1)
+                + (int)(incident.Attachments.LastOrDefault()?.Index.Value - incident.Id.Index.Value ?? 0)
         )
         {
             Message = incident.Message,
+            Cause = diagnosis.Cause,
+            Signature = diagnosis.Signature,
         };
     }
 
@@ -70,7 +74,10 @@ public static class IncidentPicture
             Told(status, incident),
             Evidence(incident),
             [.. incident.Reports.Select(report => Raw(status, report))]
-        );
+        )
+        {
+            Findings = EvidencePicture.Findings(status, incident),
+        };
 
     private static string Ending(CloseReason reason) =>
         reason switch
@@ -214,6 +221,7 @@ public static class IncidentPicture
             );
         }
 
+        EvidencePicture.AddSteps(incident, steps);
         return steps;
 
         StoryStep At(LogIndex index, string what, string text) => new(index.Value, incident.TimeOf(index), what, text);
@@ -277,10 +285,9 @@ public static class IncidentPicture
                     )
                 ),
                 new("silence on our links", incident.FellSilent, incident.FellSilent ? "detected" : ""),
-                // Nothing fills these yet: they are shown empty, so that nobody takes their absence for "all is well".
-                new("console tail", false, ""),
-                new("crash dump", false, ""),
-                new("reset by the management controller", false, ""),
+                EvidencePicture.Slot(incident, "console tail", AttachmentTypes.Console, AttachmentTypes.KernelLog),
+                EvidencePicture.Slot(incident, "crash dump", AttachmentTypes.Dump),
+                EvidencePicture.Slot(incident, "reset by the management controller", AttachmentTypes.Watchdog),
                 new(
                     "rejoin",
                     incident.Closed == CloseReason.Rebooted,

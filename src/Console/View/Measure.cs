@@ -123,6 +123,20 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
                 ))
         ),
         new(
+            "clusterras.evidence_events",
+            "",
+            "What the evidence collectors received, dropped or rejected, by source.",
+            (status, _) =>
+                status.EvidenceCounts.Select(count => new Sample(
+                    count.Count,
+                    ("source", count.Source),
+                    ("what", count.What)
+                ))
+        )
+        {
+            IsCounter = true,
+        },
+        new(
             "clusterras.kernel_datagrams",
             "",
             "Kernel module datagrams received, by result.",

@@ -174,6 +174,12 @@ public sealed record IncidentSummary(
 {
     /// <summary>The panic message or other report text; empty: none.</summary>
     public string Message { get; init; } = "";
+
+    /// <summary>The best known cause; empty: none.</summary>
+    public string Cause { get; init; } = "";
+
+    /// <summary>The crash signature; empty: none.</summary>
+    public string Signature { get; init; } = "";
 }
 
 /// <summary>One step of an incident's story.</summary>
@@ -244,7 +250,11 @@ public sealed record IncidentView(
     IReadOnlyList<ToldView> Told,
     IReadOnlyList<EvidenceSlot> Evidence,
     IReadOnlyList<RawWord> Words
-);
+)
+{
+    /// <summary>Cause, attachments and missing evidence.</summary>
+    public FindingsView? Findings { get; init; }
+}
 
 /// <summary>A term as the serving node saw it begin.</summary>
 public sealed record TermView(long Term, long UnixMs, string? Master, string Why);

@@ -1,5 +1,6 @@
 import { h } from "./preact.js";
 import { badge, dateTime, duration, empty, mark, table, time } from "./words.js";
+import { attachments, cause } from "./evidence.js";
 import { label } from "./labels.js";
 import { allIncidents, changed, fetchIncident, fetchOlder, hostOf, incidentTime, state } from "./store.js";
 
@@ -44,7 +45,7 @@ function fits(one) {
   if (filter.kind && one.kind !== filter.kind) return false;
   if (filter.open && (filter.open === "open") !== one.open) return false;
   const text = filter.text.trim().toLowerCase();
-  return !text || `${one.id} ${one.victim} ${label(one.kind)} ${one.sentence} ${label(one.ending)} ${one.message ?? ""}`.toLowerCase().includes(text);
+  return !text || `${one.id} ${one.victim} ${label(one.kind)} ${one.sentence} ${label(one.ending)} ${one.message ?? ""} ${one.cause ?? ""} ${one.signature ?? ""}`.toLowerCase().includes(text);
 }
 
 const choice = (title, name, options) =>
@@ -70,7 +71,7 @@ export function Incidents() {
     h(
       "form",
       { class: "filter", role: "search", onsubmit: (event) => event.preventDefault() },
-      h("label", null, "Search", h("input", { type: "search", value: filter.text, oninput: set("text"), placeholder: "node, kind, ID, message" })),
+      h("label", null, "Search", h("input", { type: "search", value: filter.text, oninput: set("text"), placeholder: "node, kind, ID, cause, signature" })),
       choice("Kind", "kind", [["", "all"], ...kinds.map((kind) => [kind, label(kind)])]),
       choice("State", "open", [["", "all"], ["open", "open"], ["closed", "closed"]]),
     ),
@@ -85,7 +86,7 @@ export function Incidents() {
     shown.length
       ? table(
           "Incidents, newest first",
-          ["ID", "Opened", "Node", "Kind", "State", "Verdict", "Acked", "Message"],
+          ["ID", "Opened", "Node", "Kind", "State", "Verdict", "Acked", "Cause"],
           shown.map((one) =>
             h(
               "tr",
@@ -97,7 +98,7 @@ export function Incidents() {
               h("td", null, one.open ? badge(one.level, "open") : badge("Good", label(one.ending))),
               h("td", null, one.verdict),
               h("td", { class: "number" }, `${one.acked}/${one.reports}`),
-              h("td", null, h("code", { class: "excerpt", title: one.message }, one.message)),
+              h("td", null, h("code", { class: "excerpt", title: one.cause || one.message }, one.cause || one.message)),
             ),
           ),
         )
@@ -204,6 +205,7 @@ export function Incident({ id }) {
       s.open ? ". Open." : `. Closed: ${label(s.ending)}.`,
     ),
     s.message && h("pre", { class: "message" }, s.message),
+    one.findings && cause(id, one.findings),
     trouble && h("p", { class: "stale", role: "status" }, trouble),
     h(
       "p",
@@ -248,6 +250,7 @@ export function Incident({ id }) {
         ),
       ),
     ),
+    one.findings && attachments(id, one.findings),
     h("h2", null, "Acks"),
     one.answers.length
       ? table(

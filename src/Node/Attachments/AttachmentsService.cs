@@ -1,4 +1,7 @@
+using ClusterRas.Evidence;
+using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Evidence.Store;
+using ClusterRas.Node.Services;
 using ClusterRas.Protocol;
 using Google.Protobuf;
 using Grpc.Core;
@@ -6,7 +9,8 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Attachments;
 
-internal sealed class AttachmentsService(AttachmentTexts texts) : V1.Attachments.AttachmentsBase
+internal sealed class AttachmentsService(AttachmentTexts texts, IEvidenceSink sink, IServiceProvider services)
+    : V1.Attachments.AttachmentsBase
 {
     public const string NotFound = "the text has expired, or no reachable node has a copy";
 
@@ -30,6 +34,33 @@ internal sealed class AttachmentsService(AttachmentTexts texts) : V1.Attachments
         return await texts.WriteLocalAsync(request.Text.ToByteArray(), context.CancellationToken).ConfigureAwait(false)
             ? new()
             : throw Refused(StatusCode.ResourceExhausted, "cannot store the text; see this node's log");
+    }
+
+    public override async Task<V1.AttachLogReply> AttachLog(V1.AttachLogRequest request, ServerCallContext context)
+    {
+        CheckSize(System.Text.Encoding.UTF8.GetByteCount(request.Text));
+        var stop = context.CancellationToken;
+        var status = await sink.ReadAsync(stop).ConfigureAwait(false);
+        if (!status.Book.Incidents.TryGetValue(new(new((long)request.Incident)), out var incident))
+        {
+            throw Refused(StatusCode.NotFound, $"no incident {request.Incident}");
+        }
+
+        var warrant = ClusterService.Signed(request.By, $"incident {incident.Id}");
+        var log = new Attachment(
+            AttachmentTypes.KernelLog,
+            AttachmentSources.Operator,
+            warrant.UnixMs,
+            $"{request.Name}, attached by {warrant.By}"
+        )
+        {
+            Name = request.Name,
+        };
+        var classifier = services.GetRequiredService<KernelLogClassifier>();
+        var refusal =
+            await sink.AuditAsync("attach", incident.Victim, request.Name, warrant, stop).ConfigureAwait(false)
+            ?? await sink.AttachLogAsync(incident.Id, log, request.Text, classifier, stop).ConfigureAwait(false);
+        return refusal is null ? new() : throw Refused(StatusCode.FailedPrecondition, refusal);
     }
 
     private static void CheckSize(int bytes)

@@ -248,6 +248,15 @@ public sealed class GoldenBytesTests
     }
 
     [Fact]
+    public void Payload_AttachedAndAudited_AreTheseBytes()
+    {
+        Hex(new EntryPayload.Attached(new(new(7)), new("a", "b", 300, "c") { Size = 2 }, new(9)))
+            .ShouldBe("c20114" + "0807" + "120e" + "0a0161" + "120162" + "20ac02" + "2a0163" + "3802" + "1809");
+        Hex(new EntryPayload.Audited("a", new NodeId(1), "c", new("a", "b", 300)))
+            .ShouldBe("ca0113" + "0a0161" + "1001" + "1a0163" + "2209" + "0a0161" + "120162" + "18ac02");
+    }
+
+    [Fact]
     public void Payload_HandoverAsked_IsTheseBytes() =>
         Hex(new EntryPayload.HandoverAsked(new NodeId(0), new Warrant("a", "b", 300)))
             .ShouldBe("7a0d" + "0800" + "1209" + "0a0161" + "120162" + "18ac02");

@@ -151,6 +151,26 @@ internal static class Samples
             true,
             new Warrant("anna", "new memory", 1)
         ),
+        new EntryPayload.Attached(Incident, new("dump", "kdump", 0, ""), default),
+        new EntryPayload.Attached(
+            Incident,
+            new("stack-trace", "conman", 300, "summary")
+            {
+                Name = "name",
+                State = "complete",
+                Size = 7,
+                Sha256 = new('a', 64),
+                Location = "/var/log",
+                Cause = "cause",
+                Signature = "ab",
+                Note = "note",
+                IsUnauthenticated = true,
+                Collector = new NodeId(3),
+                Claim = ulong.MaxValue,
+            },
+            new LogIndex(300)
+        ),
+        new EntryPayload.Audited("sysrq", new NodeId(0), "c", new Warrant("root", "hung", 1)),
         new EntryPayload.FeatureLevelRaised(FeatureLevels.Supported),
         new EntryPayload.Unmuted(new LogIndex(300), new Warrant("anna", "", 1)),
         new EntryPayload.GroupChanged(

@@ -1,0 +1,97 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Console.View;
+
+/// <summary>One attachment; see <see cref="Attachment"/>.</summary>
+public sealed record AttachmentView(
+    long Index,
+    string Type,
+    string Source,
+    string Name,
+    string Summary,
+    string State,
+    long Size,
+    string Sha256,
+    string Location,
+    bool Unauthenticated,
+    string Collector
+);
+
+/// <summary>The incidents with one crash signature; see <see cref="CrashGroup"/>.</summary>
+public sealed record SameCrashView(int Count, IReadOnlyList<string> Nodes, IReadOnlyList<long> Incidents);
+
+/// <summary>What the attachments add to an incident's page.</summary>
+public sealed record FindingsView(
+    Diagnosis Diagnosis,
+    SameCrashView? SameCrash,
+    IReadOnlyList<AttachmentView> Attachments,
+    IReadOnlyList<MissingEvidence> Missing
+);
+
+/// <summary>Builds the parts of an incident's page that come from attachments.</summary>
+internal static class EvidencePicture
+{
+    public static FindingsView Findings(NodeStatus status, Incident incident) =>
+        new(
+            Diagnosis.Of(incident),
+            CrashGroup.Of(status.Book, incident) is { } group
+                ? new(
+                    group.Count,
+                    [.. group.Nodes.Select(node => status.Of(node))],
+                    [.. group.Newest.Select(id => id.Index.Value)]
+                )
+                : null,
+            [
+                .. incident
+                    .Attachments.OrderBy(record => record.Attachment.Key)
+                    .Select(record => View(status, record.Index, record.Attachment)),
+            ],
+            [.. MissingEvidence.Of(incident)]
+        );
+
+    /// <summary>Inserts the attachments into a timeline by their own time, because they may be committed much later.</summary>
+    public static void AddSteps(Incident incident, List<StoryStep> steps)
+    {
+        foreach (var (index, one) in incident.Attachments)
+        {
+            var state = one.Summary.Contains(one.State, StringComparison.OrdinalIgnoreCase) ? "" : $"{one.State}: ";
+            var later = steps.FindIndex(1, step => step.UnixMs > one.UnixMs);
+            steps.Insert(
+                later < 0 ? steps.Count : later,
+                new(
+                    index.Value,
+                    one.UnixMs,
+                    one.Type,
+                    $"{state}{one.Summary} ({one.Source}{(one.IsUnauthenticated ? ", unauthenticated" : "")})"
+                )
+            );
+        }
+    }
+
+    /// <summary>A slot that any attachment of these types fills.</summary>
+    public static EvidenceSlot Slot(Incident incident, string name, params string[] types)
+    {
+        var found = incident
+            .Attachments.Select(record => record.Attachment)
+            .Where(one => types.Contains(one.Type))
+            .Select(one => one.State.Length > 0 ? one.State : $"from {one.Source}")
+            .Distinct()
+            .ToList();
+        return new(name, found.Count > 0, string.Join(", ", found));
+    }
+
+    private static AttachmentView View(NodeStatus status, LogIndex index, Attachment one) =>
+        new(
+            index.Value,
+            one.Type,
+            one.Source,
+            one.Name,
+            one.Summary,
+            one.State,
+            one.Size,
+            one.Sha256,
+            one.Location,
+            one.IsUnauthenticated,
+            status.Of(one.Collector)
+        );
+}

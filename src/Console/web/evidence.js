@@ -1,0 +1,146 @@
+import { h } from "./preact.js";
+import { label } from "./labels.js";
+import { changed, get, state } from "./store.js";
+import { badge, table } from "./words.js";
+
+/**
+ * @typedef {{ type: string, source: string, name: string, summary: string, state: string, size: number, sha256: string,
+ *   location: string, unauthenticated: boolean, collector: string }} Attachment
+ * @typedef {{ cause: string, causeSource: string, isUnauthenticated: boolean, signature: string, note: string, isDumping: boolean }} Diagnosis
+ * @typedef {{ count: number, nodes: string[], incidents: number[] }} SameCrash
+ * @typedef {{ diagnosis: Diagnosis, sameCrash: SameCrash | null, attachments: Attachment[], missing: { type: string, hint: string }[] }} Findings
+ * @typedef {{ open: boolean, sha256: string, text: string, error: string }} Pane
+ */
+
+/** @type {Record<string, string>} */
+const dumpLevels = { complete: "Good", incomplete: "Weak", stalled: "Bad", failed: "Bad" };
+
+/**
+ * The texts of the incident on screen, by attachment key.
+ * @type {Map<string, Pane>}
+ */
+const panes = new Map();
+let panesOf = 0;
+
+/**
+ * @param {string} source
+ * @param {boolean} unauthenticated
+ */
+const origin = (source, unauthenticated) => `from ${source}${unauthenticated ? " (unauthenticated)" : ""}`;
+
+/** @param {number} size */
+function bytes(size) {
+  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, size)) / 10));
+  return `${(size / 1024 ** power).toFixed(power ? 1 : 0)} ${["B", "KiB", "MiB", "GiB", "TiB"][power]}`;
+}
+
+/**
+ * @param {number} id
+ * @param {SameCrash} same
+ */
+function recurrence(id, same) {
+  if (same.count < 2) return ["No other incident has this signature."];
+  const where = same.nodes.length > 1 ? `on ${same.nodes.length} nodes (${same.nodes.join(", ")})` : `${same.count} times on this node`;
+  const links = same.incidents.filter((other) => other !== id).map((other) => h("a", { href: `#/incidents/${other}` }, `incident ${other}`));
+  return [`Same crash ${where}: `, ...links.flatMap((link) => [", ", link]).slice(1), same.count > same.incidents.length ? ", …" : ""];
+}
+
+/**
+ * Why the node failed, and whether that has happened before.
+ * @param {number} id
+ * @param {Findings} findings
+ */
+export function cause(id, { diagnosis, sameCrash }) {
+  /** @type {(name: string, ...value: import("./preact.js").ComponentChildren[]) => import("./preact.js").ComponentChildren} */
+  const row = (name, ...value) => [h("dt", null, name), h("dd", null, ...value)];
+  const rows = [
+    diagnosis.cause &&
+      diagnosis.causeSource !== "report" &&
+      row("Cause", h("code", null, diagnosis.cause), ` ${origin(diagnosis.causeSource, diagnosis.isUnauthenticated)}`),
+    diagnosis.note && row("Known issue", diagnosis.note),
+    sameCrash && row("Signature", h("code", null, diagnosis.signature), " ", ...recurrence(id, sameCrash)),
+    diagnosis.isDumping && row("Dumping", "The node is in its crash kernel. A reset now would lose the dump."),
+  ];
+  return rows.some(Boolean) && h("dl", { class: "diagnosis" }, rows);
+}
+
+/**
+ * @param {Pane} pane
+ * @param {string} sha256
+ */
+async function load(pane, sha256) {
+  Object.assign(pane, { sha256, error: "" });
+  try {
+    const answer = await get(state.source, `attachments/${sha256}`);
+    const text = await answer.text();
+    if (!answer.ok) throw new Error(text);
+    if (pane.sha256 === sha256) pane.text = text.replace(/(?![\t\n\r])[\p{Cc}\p{Cf}]/gu, "\ufffd");
+  } catch (error) {
+    if (pane.sha256 === sha256) pane.error = error instanceof Error ? error.message : "unknown error";
+  }
+  changed();
+}
+
+/**
+ * A text, loaded when it is opened and again when it grows.
+ * @param {Attachment} one
+ * @param {boolean} open
+ */
+function textPane(one, open) {
+  const key = `${one.type}/${one.source}/${one.name}`;
+  const pane = panes.get(key) ?? { open, sha256: "", text: "", error: "" };
+  panes.set(key, pane);
+  if (pane.open && pane.sha256 !== one.sha256) load(pane, one.sha256);
+  /** @param {{ currentTarget: HTMLDetailsElement }} event */
+  const ontoggle = (event) => {
+    pane.open = event.currentTarget.open;
+    changed();
+  };
+  const title = `${label(one.type)}${one.name ? ` “${one.name}”` : ""} ${origin(one.source, one.unauthenticated)}`;
+  return h(
+    "details",
+    { key, class: "attachment", open: pane.open, ontoggle },
+    h("summary", null, `${title}, ${bytes(one.size)}`),
+    one.location && h("p", { class: "note" }, `Collected by ${one.collector} from ${one.location}`),
+    pane.error
+      ? h("p", { role: "status" }, `Cannot load it: ${pane.error} `, h("button", { type: "button", onclick: () => load(pane, one.sha256) }, "Retry"))
+      : h("pre", { tabindex: 0 }, pane.text || "Loading…"),
+  );
+}
+
+/**
+ * Dumps, texts, and what is missing.
+ * @param {number} id
+ * @param {Findings} findings
+ */
+export function attachments(id, findings) {
+  if (panesOf !== id) panes.clear();
+  panesOf = id;
+  const dumps = findings.attachments.filter((one) => one.type === "dump");
+  const texts = findings.attachments.filter((one) => one.sha256);
+  const traces = texts.filter((one) => one.type === "stack-trace");
+  const best = traces.find((one) => one.source === findings.diagnosis.causeSource) ?? traces[0];
+  return h(
+    "div",
+    { class: "attachments" },
+    findings.missing.length > 0 &&
+      h("ul", { class: "lacking" }, findings.missing.map((one) => h("li", null, h("strong", null, `No ${label(one.type)}: `), one.hint))),
+    dumps.length > 0 &&
+      table(
+        "Crash dumps",
+        ["Crash dump", "Size", "Path", "Seen by"],
+        dumps.map((dump) =>
+          h(
+            "tr",
+            null,
+            h("td", null, badge(dumpLevels[dump.state] ?? "Unknown", dump.state)),
+            h("td", { class: "number" }, bytes(dump.size)),
+            h("td", null, h("code", null, dump.location)),
+            h("td", null, dump.collector),
+          ),
+        ),
+      ),
+    [...new Set([...traces, ...texts])].map((one) => textPane(one, one === best)),
+    texts.length > 0 && h("p", { class: "note" }, "Bundle for a vendor: ", h("code", null, `rasctl events export ${id}`)),
+  );
+}

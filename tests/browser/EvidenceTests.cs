@@ -1,0 +1,41 @@
+using ClusterRas.Daemon.Tests;
+
+namespace ClusterRas.Browser.Tests;
+
+public sealed class EvidenceTests(Browser browser) : PageBed(browser)
+{
+    [Fact]
+    public async Task AnOpenIncidentPage_GainsTheCauseAndTrace_AsText_AndLinksTheSameCrash()
+    {
+        var nodes = await StartAsync(3);
+        var first = await SampleCrash.PanicAsync(nodes, nodes[2]);
+        var second = await SampleCrash.PanicAsync(nodes, nodes[3]);
+        await AttachAsync(first, pid: 11);
+        await using var tab = await OpenAsync($"{Address(nodes[1])}#/incidents/{second}");
+        await tab.ShowsAsync("No stack trace:");
+
+        await AttachAsync(second, pid: 22);
+
+        await tab.ShowsAsync("example_poll+0x114");
+        await tab.ShowsAsync("Same crash on 2 nodes (n2, n3)");
+        (await tab.Page.Locator(".diagnosis").InnerTextAsync()).ShouldContain("NULL pointer dereference");
+        (await tab.Page.Locator(".attachment pre").First.InnerTextAsync()).ShouldContain(SampleCrash.Markup);
+        (await tab.Page.Locator(".lacking").InnerTextAsync()).ShouldNotContain("stack trace");
+        await tab.Page.ScreenshotAsync(new() { Path = "/tmp/evidence.png", FullPage = true });
+        await tab.Page.Locator(".attachment summary", new() { HasText = "kernel log" }).ClickAsync();
+        await tab.ShowsAsync("app[22]");
+        await tab.Page.SetViewportSizeAsync(375, 700);
+        (await tab.Page.EvaluateAsync<int>("document.documentElement.scrollWidth")).ShouldBeLessThanOrEqualTo(375);
+
+        await tab.Page.Locator(".diagnosis a").ClickAsync();
+        await tab.ShowsAsync("PID: 11 ");
+        (await tab.Page.TitleAsync()).ShouldNotContain("owned");
+        tab.Errors.ShouldBeEmpty();
+
+        async Task AttachAsync(string id, int pid)
+        {
+            var run = await Rasctl.RunAsync(nodes.TopologyPath, "events", "attach", id, SampleCrash.Save(nodes, pid));
+            run.Status.ShouldBe(0, run.Error);
+        }
+    }
+}

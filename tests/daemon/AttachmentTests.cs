@@ -1,0 +1,81 @@
+using System.Formats.Tar;
+using System.IO.Compression;
+
+namespace ClusterRas.Daemon.Tests;
+
+public sealed class AttachmentTests : IDisposable
+{
+    private readonly RealCluster cluster = new(nodeCount: 5);
+
+    public void Dispose() => cluster.Dispose();
+
+    [Fact]
+    public async Task ALog_GivesTheCause_SurvivesTheMasterThatCollectedIt_AndIsExported()
+    {
+        var tls = await TlsFiles.StartAsync(cluster);
+        var master = await cluster.MasterAsync();
+        var others = cluster.Nodes.Except([master]).ToList();
+        var first = await SampleCrash.PanicAsync(cluster, others[0]);
+        var second = await SampleCrash.PanicAsync(cluster, others[1]);
+        (await RunAsync(master, "events", "show", first)).ShouldMatch("missing +stack trace: ");
+        await RunAsync(master, "events", "attach", first, SampleCrash.Save(cluster, pid: 11));
+        await RunAsync(master, "events", "attach", second, SampleCrash.Save(cluster, pid: 22));
+
+        master.Kill();
+
+        var incidents = await cluster.SameOnAllAsync(
+            "the attachments",
+            all => all.Sum(one => one.Attachments.Count) == 4
+        );
+        await cluster.UntilAsync(
+            "three live nodes hold each text again",
+            () =>
+                Task.FromResult(
+                    incidents
+                        .SelectMany(one => one.Attachments)
+                        .All(one =>
+                            others.Count(node => File.Exists(Path.Combine(node.Data, "attachments", one.Sha256))) >= 3
+                        )
+                )
+        );
+        Directory.Delete(
+            Directory.CreateDirectory(Path.Combine(others[3].Data, "attachments")).FullName,
+            recursive: true
+        );
+        var shown = await RunAsync(others[3], "events", "show", second);
+        shown.ShouldMatch("cause +.*NULL pointer dereference");
+        shown.ShouldContain($"same crash on 2 nodes ({others[0].Name}, {others[1].Name}): incidents {second}, {first}");
+        shown.ShouldContain("example_poll+0x114");
+        shown.ShouldNotMatch("missing +stack trace");
+        (await RunAsync(others[3], "events", "cat", second, "kernel-log")).ShouldSatisfyAllConditions(
+            text => text.ShouldStartWith("[   80.000001] app[22]"),
+            text => text.ShouldNotContain('\e')
+        );
+        (await RunAsync(others[3], "events", "crashes", "--json")).ShouldContain($"\"incidents\":[{second},{first}]");
+        (await RunAsync(others[3], "audit")).ShouldMatch($"attach +{others[1].Name} dmesg.txt");
+
+        var bundle = Path.Combine(cluster.Folder, "bundle.tar.gz");
+        await RunAsync(others[3], "events", "export", first, "-o", bundle);
+        await using var archive = new GZipStream(File.OpenRead(bundle), CompressionMode.Decompress);
+        await TarFile.ExtractToDirectoryAsync(archive, cluster.Folder, overwriteFiles: false);
+        var files = Directory.GetFiles(Path.Combine(cluster.Folder, $"incident-{first}"));
+        files.Length.ShouldBe(5);
+        File.ReadAllText(files.Single(file => file.Contains("kernel-log"))).ShouldContain("PID: 11 ");
+
+        Task<string> RunAsync(RealNode node, params string[] arguments) =>
+            tls.RunAsync([.. arguments, "--credentials", tls.Admin, "--node", node.Name]);
+    }
+
+    [Theory]
+    [InlineData("/dev/null", "it is empty")]
+    [InlineData("/dev/zero", "larger than 16 MiB")]
+    [InlineData("/bin/sh", "it is not text")]
+    [InlineData("/", "it is a directory")]
+    public async Task AFileThatIsNoLog_IsRefused(string path, string reason)
+    {
+        var run = await Rasctl.RunAsync(cluster.TopologyPath, "events", "attach", "1", path);
+
+        run.Status.ShouldBe(2);
+        run.Error.ShouldContain(reason);
+    }
+}

@@ -1,0 +1,137 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol.Tests;
+
+public sealed class AttachmentTests
+{
+    private static readonly Attachment Dump = new("dump", "kdump", 1, "vmcore") { State = "incomplete" };
+
+    private readonly MiniCluster cluster = new(5, options: new ProtocolOptions { LogEntriesMax = 16 });
+    private ulong nonce;
+
+    [Fact]
+    public void Updates_ReplaceEachOther_AndASnapshotKeepsOnlyTheNewest()
+    {
+        Start();
+        cluster.Stop(3, LinkLoss.Refused);
+        Attach(new("stack-trace", "kdump", 1, "trace") { Cause = "oops" }).ShouldBe("");
+        for (var size = 1; size <= 60; size++)
+        {
+            Attach(Dump with { Size = size }).ShouldBe("");
+        }
+
+        cluster.Start(3);
+        cluster.Run(4);
+
+        cluster
+            .Of<Effect.Restored>(3)
+            .Last()
+            .Snapshot.Entries.Count(entry => entry.Payload is EntryPayload.Attached)
+            .ShouldBe(2);
+        foreach (var node in cluster.Running)
+        {
+            Panic(node)
+                .Attachments.Select(one => (one.Attachment.Cause, one.Attachment.Size))
+                .ShouldBe([("oops", 0), ("", 60)]);
+        }
+    }
+
+    [Fact]
+    public void ARequestBasedOnAnOlderVersion_IsRefused_SoOnlyOneClaimWins()
+    {
+        Start();
+        Attach(Dump with { Claim = 1 }).ShouldBe("");
+
+        Ask(new EntryPayload.Attached(Panic().Id, Dump with { Claim = 2 }, default)).ShouldBe(AttachmentRules.Retry);
+
+        Panic().Attachments.Single().Attachment.Claim.ShouldBe(1ul);
+    }
+
+    [Fact]
+    public void BeyondTheLimits_NewKeysAreRefused_ButUpdatesAreNot()
+    {
+        Start();
+        Enumerable.Range(0, 13).Count(name => Attach(Dump with { Name = $"{name}" }).Length == 0).ShouldBe(12);
+        Enumerable.Range(0, 21).Count(type => Attach(Dump with { Type = $"t{type}" }).Length == 0).ShouldBe(20);
+
+        Attach(Dump with { Name = "0", Size = 7 }).ShouldBe("");
+    }
+
+    [Fact]
+    public void BelowTheFeatureLevel_NothingIsWritten()
+    {
+        Start(FeatureLevels.EntryTimes);
+
+        Attach(Dump).ShouldBe(AttachmentRules.NeedsUpgrade);
+        Ask(new EntryPayload.Audited("sysrq", new NodeId(4), "c", new("root", "", 1)))
+            .ShouldBe(AttachmentRules.NeedsUpgrade);
+        ReportDoor.CrashKernel.AtLevel(FeatureLevels.EntryTimes).ShouldBe(ReportDoor.Said);
+    }
+
+    [Fact]
+    public void TheDiagnosis_FollowsTheMostReliableEvidence_AlsoAfterTheIncidentHasClosed()
+    {
+        Start();
+        Attach(new("watchdog", "qmp", 1, "") { Cause = "watchdog reset" });
+        Attach(
+            new("stack-trace", "conman", 1, "")
+            {
+                Cause = "lockup",
+                Signature = "a",
+                IsUnauthenticated = true,
+            }
+        );
+        Attach(new("crash-kernel", "fence_kdump", 1, ""));
+        Diagnosis.Of(Panic()).ShouldBe(new("lockup", "conman", true, "a", "", IsDumping: true));
+        Attach(Dump with { State = "stalled" });
+        Diagnosis.Of(Panic()).IsDumping.ShouldBeFalse();
+
+        Ask(new EntryPayload.Closed(Panic().Id, CloseReason.Operator, "root"));
+        Attach(new("stack-trace", "kdump", 1, "") { Cause = "oops", Signature = "b" });
+
+        Diagnosis.Of(Panic()).ShouldBe(new("oops", "kdump", false, "b", "", IsDumping: false));
+        MissingEvidence.Of(Panic()).ShouldBeEmpty();
+    }
+
+    [Theory]
+    [InlineData("incomplete", "incomplete", false)]
+    [InlineData("stalled", "incomplete", true)]
+    [InlineData("complete", "stalled", false)]
+    [InlineData("complete", "deleted", true)]
+    public void ASecondCollector_AddsOnlyWhatIsNew(string current, string next, bool isNews) =>
+        AttachmentRules
+            .IsNews(Dump with { State = current }, Dump with { State = next, UnixMs = 2, Collector = new NodeId(1) })
+            .ShouldBe(isNews);
+
+    private Incident Panic(int node = 1) =>
+        cluster.Status(node).Book.Incidents.Values.Single(incident => incident.Victim == new NodeId(4));
+
+    private string Attach(Attachment attachment) =>
+        Ask(
+            new EntryPayload.Attached(
+                Panic().Id,
+                attachment,
+                AttachmentRules.Current(Panic(), attachment)?.Index ?? default
+            )
+        );
+
+    private string Ask(EntryPayload request)
+    {
+        cluster.Give(1, new Input.Asked(++nonce, request));
+        cluster.Run(0.3);
+        return cluster.Of<Effect.Granted>(1).Single(granted => granted.Nonce == nonce).Refusal;
+    }
+
+    private void Start(int level = FeatureLevels.Attachments)
+    {
+        for (var node = 0; node < 5; node++)
+        {
+            cluster.SupportedLevels[node] = level;
+            cluster.Start(node);
+        }
+
+        cluster.Run(4);
+        cluster.Give(0, new Input.Raised(cluster.Panic(4, 0), null));
+        cluster.Run(1);
+    }
+}
