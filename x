@@ -490,7 +490,7 @@ case $verb in
             finish
             exit
         fi
-        [ "$1" != install ] || { find_dotnet; compile_ahead Ctl rasctl; }
+        [[ $1 != install && $1 != kdump ]] || { find_dotnet; compile_ahead Ctl rasctl; }
         build_e2e && exec tests/e2e/run "$@" ;;
     demo)
         if [[ " $* " == *" --kernel "* ]]; then

@@ -99,6 +99,7 @@ internal static class Rasctl
             }
         );
         root.Add(new Command("key", "Manage the cluster key.") { KeyCreateCommand.Create(asking, surroundings) });
+        root.Add(Kdump.KdumpCommands.Create(asking, surroundings));
         var pki = new PkiCommands(asking, surroundings);
         root.Add(pki.Pki());
         root.Add(pki.Token());

@@ -2,6 +2,7 @@ using System.Reflection;
 using ClusterRas.Master;
 using ClusterRas.Node.Attachments;
 using ClusterRas.Node.Collectors.Machines;
+using ClusterRas.Node.Collectors.Dumps;
 using ClusterRas.Node.Security;
 using ClusterRas.Node.Services;
 using ClusterRas.Node.Sources;
@@ -73,6 +74,7 @@ internal static class Daemon
             .AddSysSentry(options)
             .AddMachineCollectors(options)
             .AddKernelModule(options, state.Listening)
+            .AddDumpStores(options)
             .AddLogind(options)
             .AddKmsg(options);
 

@@ -140,6 +140,7 @@ public sealed class NodeFileReader
                 option.Flag.TrimStart('-')
             ),
             NodeOptionKind.Name when ReadName(file, form) is { } name => [name],
+            NodeOptionKind.Number when ReadNumber(file, form, option.Maximum) is { } number => [number],
             NodeOptionKind.Switch when Flag(file, form) is { } flag => [new(flag.Value.ToString(), flag.At)],
             NodeOptionKind.Set when file.Get<JsonTree.Array>(form) is { } list => ReadChoices(
                 list,
@@ -422,6 +423,23 @@ public sealed class NodeFileReader
         }
 
         return once.ToImmutable();
+    }
+
+    private Said<string>? ReadNumber(JsonMembers file, JsonMemberForm form, int maximum)
+    {
+        if (file.GetNumber(form, maximum, TopologyProblemCode.Option) is not { } value)
+        {
+            return null;
+        }
+
+        var at = file.Get<JsonTree.Number>(form)!.Offset;
+        if (value == 0)
+        {
+            Refuse(at, $"file: {form.Name} is 0", form.Expected, "remove it to get the default");
+            return null;
+        }
+
+        return new(FormattableString.Invariant($"{value}"), problems.At(at));
     }
 
     private void Refuse(int offset, string found, string expected, string advice) =>

@@ -63,14 +63,14 @@ public sealed record NodeOption(
             "sources",
             "--sources SOURCES",
             "event sources to enable on this host",
-            "a list of all, or some of module, logind, kmsg",
+            "a list of all, or some of module, kdump, logind, kmsg",
             "none",
             "[\"logind\", \"kmsg\"]",
             "without a source or a device, a crash or reboot is only detected as silence"
         )
         {
             Kind = NodeOptionKind.Set,
-            Choices = ["module", "logind", "kmsg"],
+            Choices = ["module", "kdump", "logind", "kmsg"],
         },
         new(
             "tls",
@@ -91,6 +91,44 @@ public sealed record NodeOption(
             "a node without the key can neither send nor receive kernel module reports"
         ),
         .. EtcdOptions.All,
+        new(
+            "dump_dirs",
+            "--dump-dir DIR",
+            "a local or mounted directory in which kdump saves dumps; they are attached to their incidents",
+            "a list of directories, each once",
+            "none",
+            "[\"/var/crash\"]",
+            "incidents get no vmcore or kernel log from kdump"
+        )
+        {
+            Kind = NodeOptionKind.Paths,
+        },
+        new(
+            "dump_stall_seconds",
+            "--dump-stall-seconds N",
+            "how long a dump may stay the same size before it is shown as stalled",
+            "a whole number, 1 to 86400",
+            "300",
+            "300",
+            "a node with a stalled dump no longer counts as dumping, so a handler may fence it too early"
+        )
+        {
+            Kind = NodeOptionKind.Number,
+            Maximum = 86_400,
+        },
+        new(
+            "dump_keep",
+            "--dump-keep N",
+            "delete all but the newest N complete vmcores of each node in each dump directory",
+            "a whole number, 1 to 1000",
+            "none (nothing is deleted)",
+            "3",
+            "a vmcore may be deleted before anyone has examined it"
+        )
+        {
+            Kind = NodeOptionKind.Number,
+            Maximum = 1000,
+        },
         new(
             "devices",
             "--device PATH",
@@ -291,6 +329,9 @@ public sealed record NodeOption(
 
     /// <summary>The values that a set or preference list may contain.</summary>
     public ImmutableArray<string> Choices { get; init; } = [];
+
+    /// <summary>The largest value of a number.</summary>
+    public int Maximum { get; init; }
 
     /// <summary>Other names of the flag.</summary>
     public ImmutableArray<string> Aliases { get; init; } = [];

@@ -12,6 +12,9 @@ public enum NodeOptionKind
     /// <summary>A DNS label.</summary>
     Name,
 
+    /// <summary>A whole number from 1 to <see cref="NodeOption.Maximum"/>.</summary>
+    Number,
+
     /// <summary>True or false; the flag takes no value.</summary>
     Switch,
 

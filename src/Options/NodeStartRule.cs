@@ -184,7 +184,10 @@ public sealed class NodeStartRule
 
     private void CheckPaths()
     {
-        var keyUser = Values("sources").Where(one => one.Value == "module").Concat(Values("tls")).FirstOrDefault();
+        var keyUser = Values("sources")
+            .Where(one => one.Value is "module" or "kdump")
+            .Concat(Values("tls"))
+            .FirstOrDefault();
         var key =
             Values("cluster_key").FirstOrDefault()
             ?? (keyUser is null ? null : keyUser with { Value = ClusterKeyFile.PathDefault });

@@ -165,6 +165,7 @@ public static class Schemas
             NodeOptionKind.Preference => ListOf("", WordOf([.. option.Choices]), 1, option.Choices.Length),
             NodeOptionKind.Listen => ListOf("", Listen(), 0, Fabric.Limits.DieCountMax),
             NodeOptionKind.Handlers => ListOf("", Handler(), 0, null),
+            NodeOptionKind.Number => Number("", 1, option.Maximum),
             NodeOptionKind.Switch => new JsonObject { ["type"] = "boolean", ["default"] = false },
             _ => TextOf("", "."),
         };

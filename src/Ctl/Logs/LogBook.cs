@@ -424,6 +424,7 @@ internal static partial class LogBook
         ),
         .. Device,
         .. MachineLogNames.All,
+        .. KdumpLogNames.All,
         .. HostLogNames.All,
         .. AttachmentLogNames.All,
         .. SecurityLogNames.All,

@@ -6,6 +6,9 @@ internal enum HostSource
     /// <summary>The ClusterRas kernel module: panics and reboots.</summary>
     Module,
 
+    /// <summary>The notifier in the crash kernel: panics.</summary>
+    Kdump,
+
     /// <summary>systemd-logind: orderly shutdowns.</summary>
     Logind,
 

@@ -33,6 +33,9 @@ internal sealed record NodeOptions
     /// <summary>Where to listen by another map: the ledger's may be newer than the file.</summary>
     public required ListenPlan Listening { get; init; }
 
+    /// <summary>The dump directories to watch.</summary>
+    public ImmutableArray<Evidence.Dumps.DumpStoreOptions> DumpStores { get; init; } = [];
+
     /// <summary>Devices or FIFOs that give kernel records.</summary>
     public ImmutableArray<string> Devices { get; init; } = [];
 

@@ -47,6 +47,7 @@ internal sealed class NodeOptionsReader
         var keys = ReadKeys(
             raw,
             sources.Contains(HostSource.Module) ? $"{raw.NameOf("sources")}: module"
+                : sources.Contains(HostSource.Kdump) ? $"{raw.NameOf("sources")}: kdump"
                 : raw.Text("tls") is null ? null
                 : raw.NameOf("tls")
         );
@@ -72,6 +73,7 @@ internal sealed class NodeOptionsReader
             (name, value, expected) => problems.Add($"{raw.NameOf(name)} {Spelling.Shown(value)}: expected {expected}")
         );
         var wires = ReadWires(raw, topology, node);
+        var dumpStores = Collectors.Dumps.DumpRegistration.ReadOptions(raw, problems);
         var data = raw.Text("data");
         if (data is null)
         {
@@ -108,6 +110,7 @@ internal sealed class NodeOptionsReader
                 TopologyPath = raw.Text("topology")!,
                 Node = node,
                 DataFolder = data,
+                DumpStores = dumpStores,
                 Listen = listen,
                 Listening = listening,
                 Sentry = sentry,

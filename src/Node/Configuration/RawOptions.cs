@@ -21,6 +21,24 @@ internal sealed record RawOptions(string? FilePath, ImmutableDictionary<string, 
     /// <summary>Whether a switch is on.</summary>
     public bool IsOn(string name) => Text(name) == bool.TrueString;
 
+    /// <summary>The value of a numeric option; null: not set, or invalid and added to the problems.</summary>
+    public int? Number(string name, List<string> problems)
+    {
+        if (Text(name) is not { } text)
+        {
+            return null;
+        }
+
+        var option = NodeOption.Of(name);
+        if (int.TryParse(text, out var value) && value >= 1 && value <= option.Maximum)
+        {
+            return value;
+        }
+
+        problems.Add($"{NameOf(name)} {Fabric.Spelling.Shown(text)}: expected {option.Expected}");
+        return null;
+    }
+
     /// <summary>How errors refer to an option: by its flag, or by its line in the file.</summary>
     public string NameOf(string name) =>
         !Flags.ContainsKey(name) && InFile(name) is [var first, ..]

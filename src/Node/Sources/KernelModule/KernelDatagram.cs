@@ -47,6 +47,9 @@ internal sealed record KernelDatagram(
     /// <summary>In an ack: the incident, for the kernel's console.</summary>
     public long Incident { get; init; }
 
+    /// <summary>The crash-kernel notifier sent it, not the module.</summary>
+    public bool IsFromCrashKernel { get; init; }
+
     private static ReadOnlySpan<byte> MagicAndVersion => "\0RAS\u0001"u8;
 
     /// <summary>Reads a datagram without checking its signature; null: it is malformed.</summary>
@@ -80,6 +83,7 @@ internal sealed record KernelDatagram(
         )
         {
             Incident = ReadInt64BigEndian(bytes[64..]),
+            IsFromCrashKernel = (bytes[7] & 2) != 0,
         };
         return datagram.IsInRange() ? datagram : null;
     }
@@ -104,7 +108,11 @@ internal sealed record KernelDatagram(
         var result = new byte[HeaderLength + message.Length + MacLength];
         var bytes = result.AsSpan();
         MagicAndVersion.CopyTo(bytes);
-        (bytes[5], bytes[6], bytes[7]) = ((byte)Type, (byte)Event.Kind, Waits ? (byte)1 : (byte)0);
+        (bytes[5], bytes[6], bytes[7]) = (
+            (byte)Type,
+            (byte)Event.Kind,
+            (byte)((Waits ? 1 : 0) | (IsFromCrashKernel ? 2 : 0))
+        );
         WriteInt32BigEndian(bytes[8..], Event.Node.Value);
         WriteInt32BigEndian(bytes[12..], Witness.Value);
         WriteUInt128BigEndian(bytes[16..], Event.Boot.Boot.Value);

@@ -6,7 +6,7 @@ namespace ClusterRas.Node.Sources.KernelModule;
 
 internal static class KernelModuleRegistration
 {
-    /// <summary>The witness for other nodes' kernels and, if enabled, the arming of this node's module.</summary>
+    /// <summary>The witness for other nodes' kernels and, if enabled, the arming of this node's module and crash kernel.</summary>
     public static IServiceCollection AddKernelModule(
         this IServiceCollection services,
         NodeOptions options,
@@ -22,6 +22,19 @@ internal static class KernelModuleRegistration
                         options.HostEvents,
                         listening,
                         provider.GetRequiredService<PanicReportingTracker>(),
+                        provider.GetRequiredService<StatusFeed>().ReadAsync,
+                        provider.Logger("source")
+                    ).RunAsync(stop)
+            );
+        }
+
+        if (options.Sources.Contains(HostSource.Kdump) && options.HostEvents.Contains(EventKind.Panic))
+        {
+            services.AddWorker(
+                (provider, stop) =>
+                    new CrashNotifierArmer(
+                        options.DataFolder,
+                        options.ClusterKeys[0],
                         provider.GetRequiredService<StatusFeed>().ReadAsync,
                         provider.Logger("source")
                     ).RunAsync(stop)

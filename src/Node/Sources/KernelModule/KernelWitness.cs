@@ -160,9 +160,10 @@ internal sealed class KernelWitness(
     {
         var datagram = arrival.Datagram;
         var (node, boot, kind, nonce) = datagram.Event;
+        var origin = datagram.IsFromCrashKernel ? ReportDoor.CrashKernel : ReportDoor.KernelModule;
         var report = new Report(
             new Words(
-                ReportId.ForNonce(self.Node, self.Boot, ReportDoor.KernelModule.AtLevel(featureLevel), kind, nonce),
+                ReportId.ForNonce(self.Node, self.Boot, origin.AtLevel(featureLevel), kind, nonce),
                 VictimEid: null,
                 VictimCna: null,
                 node,

@@ -1,0 +1,94 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text.Json;
+using ClusterRas.Evidence;
+using ClusterRas.Evidence.Dumps;
+using ClusterRas.Evidence.KernelLogs;
+using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Options;
+using ClusterRas.Protocol;
+using ClusterRas.Transport;
+
+namespace ClusterRas.Node.Collectors.Dumps;
+
+internal static partial class DumpRegistration
+{
+    public static ImmutableArray<DumpStoreOptions> ReadOptions(RawOptions raw, List<string> problems)
+    {
+        var stall =
+            raw.Number("dump_stall_seconds", problems)
+            ?? int.Parse(NodeOption.Of("dump_stall_seconds").Default, CultureInfo.InvariantCulture);
+        var keep = raw.Number("dump_keep", problems);
+        if (raw.List("dump_dirs").Contains(""))
+        {
+            problems.Add($"{raw.NameOf("dump_dirs")} is empty; expected a directory");
+        }
+
+        // Whether they exist is not checked here, because a mount may hang.
+        return
+        [
+            .. raw.List("dump_dirs")
+                .Distinct()
+                .Select(path => new DumpStoreOptions(path, TimeSpan.FromSeconds(stall), keep)),
+        ];
+    }
+
+    /// <summary>One watcher for each dump directory, so that a hung mount does not hold up the others.</summary>
+    public static IServiceCollection AddDumpStores(this IServiceCollection services, NodeOptions options)
+    {
+        foreach (var store in options.DumpStores)
+        {
+            services.AddWorker((provider, stop) => Create(store, provider).RunAsync(stop));
+        }
+
+        return services;
+    }
+
+    private static DumpStore Create(DumpStoreOptions options, IServiceProvider provider)
+    {
+        var hosts = new HostAddresses();
+        var log = provider.Logger("evidence");
+        var counters = provider.GetRequiredService<EvidenceCounters>();
+        return new DumpStore(
+            options,
+            provider.GetRequiredService<IEvidenceSink>(),
+            provider.GetService<KernelLogClassifier>() ?? KernelLogClassifier.BuiltIn,
+            host => hosts.Of(host, MonotonicClock.Now),
+            Report,
+            TimeProvider.System
+        );
+
+        void Report(DumpEvent kind, string detail)
+        {
+            Action<ILogger, string> write = kind switch
+            {
+                DumpEvent.Watching => LogWatching,
+                DumpEvent.LowSpace => LogLowSpace,
+                DumpEvent.Unmatched => LogUnmatched,
+                DumpEvent.Deleted => LogDeleted,
+                _ => LogUnavailable,
+            };
+            write(log, detail);
+            counters.Add(AttachmentSources.Kdump, JsonNamingPolicy.SnakeCaseLower.ConvertName(kind.ToString()));
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Information, EventName = "dump.watching", Message = "Watching {Path} for dumps")]
+    private static partial void LogWatching(ILogger log, string path);
+
+    [LoggerMessage(Level = LogLevel.Warning, EventName = "dump.unavailable", Message = "Dump directory {Detail}")]
+    private static partial void LogUnavailable(ILogger log, string detail);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        EventName = "dump.low_space",
+        Message = "The next dump may not fit: {Detail}"
+    )]
+    private static partial void LogLowSpace(ILogger log, string detail);
+
+    [LoggerMessage(Level = LogLevel.Warning, EventName = "dump.unmatched", Message = "Cannot attach {Detail}")]
+    private static partial void LogUnmatched(ILogger log, string detail);
+
+    [LoggerMessage(Level = LogLevel.Information, EventName = "dump.deleted", Message = "Deleted the old dump {Path}")]
+    private static partial void LogDeleted(ILogger log, string path);
+}

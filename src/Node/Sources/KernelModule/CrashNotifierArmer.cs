@@ -1,0 +1,73 @@
+using System.Collections.Immutable;
+using System.Text;
+using ClusterRas.Evidence.Kdump;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Sources.KernelModule;
+
+/// <summary>Keeps the crash-kernel notifier's settings file current. Stopping leaves it in place.</summary>
+internal sealed partial class CrashNotifierArmer(
+    string dataFolder,
+    ImmutableArray<byte> clusterKey,
+    Func<Task<NodeStatus>> readStatus,
+    ILogger log
+)
+{
+    private static readonly TimeSpan CheckEvery = TimeSpan.FromSeconds(5);
+
+    private readonly string path = Path.Combine(dataFolder, CrashNotifierFiles.SettingsName);
+
+    /// <summary>Runs until cancelled.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        using var timer = new PeriodicTimer(CheckEvery);
+        var hosts = new HostAddresses();
+        var (written, hasFailed) = ("", false);
+        do
+        {
+            var status = await readStatus().WaitAsync(stop).ConfigureAwait(false);
+            var text = CrashNotifierConfig.Format(status, clusterKey, host => hosts.Of(host, status.At));
+            if (text == written)
+            {
+                continue;
+            }
+
+            try
+            {
+                await Task
+                    .Factory.StartNew(() => Write(text), stop, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+                    .WaitAsync(stop)
+                    .ConfigureAwait(false);
+                (written, hasFailed) = (text, false);
+                LogArmed(log, path);
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                if (!hasFailed)
+                {
+                    LogFailed(log, path, error.Message);
+                }
+
+                hasFailed = true;
+            }
+        } while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
+    }
+
+    private void Write(string text)
+    {
+        if (!File.Exists(path) || File.ReadAllText(path) != text)
+        {
+            DurableFile.Replace(path, Encoding.ASCII.GetBytes(text), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        }
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        EventName = "kdump.armed",
+        Message = "The crash-kernel notifier's settings for this boot are in {Path}"
+    )]
+    private static partial void LogArmed(ILogger log, string path);
+
+    [LoggerMessage(Level = LogLevel.Warning, EventName = "kdump.arm_failed", Message = "Cannot write {Path}: {Reason}")]
+    private static partial void LogFailed(ILogger log, string path, string reason);
+}
