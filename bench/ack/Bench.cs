@@ -24,7 +24,7 @@ internal static class Bench
         try
         {
             using var fleet = new Fleet(
-                options.Nodes,
+                options.Sizes[0],
                 home,
                 options.UsesTls ? new BenchTls(Fleet.ClusterName).Secure : null
             );

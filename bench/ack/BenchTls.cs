@@ -15,36 +15,40 @@ internal sealed class BenchTls(string cluster)
     /// <summary>Writes a node's files, adds its options, and returns a channel that logs in with its certificate.</summary>
     public GrpcChannel Secure(TopologyNode node, string folder, List<string> options)
     {
+        options.AddRange(["--tls", folder, "--cluster-key", Path.Combine(folder, "cluster.key")]);
+        return Issue(node.Name, new Uri($"https://{node.Dies[0].Grpc}"), folder);
+    }
+
+    /// <summary>Writes the files of any server, and returns such a channel to it.</summary>
+    public GrpcChannel Issue(string name, Uri address, string folder)
+    {
         var authority = new CertificateAuthority(X509Certificate2.CreateFromPem(root.Certificate, root.Key), cluster);
-        var address = node.Dies[0].Grpc;
         var (certificate, key) = authority.SignCertificate(
-            authority.NewCredential(AccessRole.Node, node.Name, TimeSpan.FromDays(90)),
+            authority.NewCredential(AccessRole.Node, name, TimeSpan.FromDays(90)),
             [address.Host]
         );
         Write(PemFiles.Authorities, root.Certificate);
         Write(NodeCertificate.CertificateFile, certificate);
         Write(NodeCertificate.KeyFile, key);
-        options.AddRange(["--tls", folder, "--cluster-key", Write("cluster.key", clusterKey)]);
+        Write("cluster.key", clusterKey);
 
-        var own = NodeCertificate.Load(folder, cluster, node.Name);
+        var own = NodeCertificate.Load(folder, cluster, name);
         var handler = Wire.DirectChannel.CreateHandler();
         handler.SslOptions = new()
         {
             CertificateChainPolicy = own.Trust.ChainPolicy(),
             ClientCertificateContext = own.Context,
         };
-        return GrpcChannel.ForAddress($"https://{address}", new() { HttpHandler = handler, DisposeHttpClient = true });
+        return GrpcChannel.ForAddress(address, new() { HttpHandler = handler, DisposeHttpClient = true });
 
-        string Write(string name, string text)
+        void Write(string file, string text)
         {
-            var path = Path.Combine(folder, name);
+            var path = Path.Combine(folder, file);
             File.WriteAllText(path, text);
             if (!OperatingSystem.IsWindows())
             {
                 File.SetUnixFileMode(path, UnixFileMode.UserRead);
             }
-
-            return path;
         }
     }
 }

@@ -38,7 +38,7 @@ internal sealed class Machine : IDisposable
     public CallDoor Calls { get; }
 
     /// <summary>Further options of its rasd.</summary>
-    public List<string> Options { get; } = [];
+    public List<string> Options { get; } = ["--verbose"];
 
     /// <summary>What it says on standard error.</summary>
     public string LogPath => Path.Combine(folder, "rasd.log");
@@ -68,7 +68,6 @@ internal sealed class Machine : IDisposable
             "poweroff",
             "--boot-id-file",
             bootId,
-            "--verbose",
             .. Options,
         ];
         process = janitor.Start(new ProcessStartInfo("/bin/sh", arguments));

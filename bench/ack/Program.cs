@@ -18,7 +18,12 @@ var events = new Option<int>("--events")
     Description = "Number of events in the longest run.",
     DefaultValueFactory = _ => 1000,
 };
-var nodes = new Option<int>("--nodes") { Description = "Cluster size, 3 to 16.", DefaultValueFactory = _ => 16 };
+var nodes = new Option<int[]>("--nodes")
+{
+    Description = "Cluster size, 3 to 32; several with --etcd. Default: 16, or 5 16 with --etcd.",
+    AllowMultipleArgumentsPerToken = true,
+};
+var etcd = new Option<bool>("--etcd") { Description = "Compare with etcd puts, in alternating rounds." };
 var data = new Option<string>("--data")
 {
     Description = "Directory for the ledgers; not on tmpfs.",
@@ -42,18 +47,22 @@ var command = new RootCommand("Measure the time from report to ack, with real da
     markdown,
     keep,
     tls,
+    etcd,
     rasd,
 };
 command.SetAction(parsed =>
     RunAsync(
         new BenchOptions(
             parsed.GetValue(events),
-            parsed.GetValue(nodes),
+            parsed.GetValue(nodes) is { Length: > 0 } sizes ? [.. sizes.Distinct().Order()]
+                : parsed.GetValue(etcd) ? [5, 16]
+                : [16],
             Path.GetFullPath(parsed.GetValue(data)!),
             parsed.GetValue(markdown),
             Path.GetFullPath(parsed.GetValue(rasd)!),
             parsed.GetValue(keep),
             parsed.GetValue(tls),
+            parsed.GetValue(etcd),
             string.Join(' ', ["./x bench ack", .. args])
         )
     )
@@ -85,7 +94,11 @@ async Task<int> RunAsync(BenchOptions options)
     using var hangup = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Stop);
     try
     {
-        await Bench.RunAsync(options, root, stop.Token);
+        await (
+            options.ComparesEtcd
+                ? EtcdComparison.RunAsync(options, root, stop.Token)
+                : Bench.RunAsync(options, root, stop.Token)
+        );
         return Done;
     }
     catch (BenchFailedException broken)
@@ -93,7 +106,7 @@ async Task<int> RunAsync(BenchOptions options)
         await Console.Error.WriteLineAsync($"bench ack: {broken.Message}");
         return Broken;
     }
-    catch (OperationCanceledException) when (stop.IsCancellationRequested)
+    catch (Exception) when (stop.IsCancellationRequested)
     {
         await Console.Error.WriteLineAsync("bench ack: stopped");
         return Interrupted;
@@ -113,9 +126,14 @@ static string? Refusal(BenchOptions options)
         return $"--events {options.Events}: expected 16 to 100000";
     }
 
-    if (options.Nodes is < 3 or > 16)
+    if (options.Sizes.Any(size => size is < 3 or > 32))
     {
-        return $"--nodes {options.Nodes}: expected 3 to 16";
+        return $"--nodes {string.Join(' ', options.Sizes)}: expected 3 to 32";
+    }
+
+    if (options.Sizes.Count > 1 && !options.ComparesEtcd)
+    {
+        return "--nodes: several sizes need --etcd";
     }
 
     if (!File.Exists(options.Rasd))
