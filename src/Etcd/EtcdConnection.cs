@@ -17,6 +17,8 @@ public sealed class EtcdConnection(EtcdSettings settings) : IDisposable
     private Task<string>? login;
     private int current = Random.Shared.Next(settings.Endpoints.Length);
 
+    private event Action<int>? EndpointFailed;
+
     /// <summary>What it was created with.</summary>
     public EtcdSettings Settings => settings;
 
@@ -40,8 +42,18 @@ public sealed class EtcdConnection(EtcdSettings settings) : IDisposable
         CallAsync((kv, options) => kv.TxnAsync(request, options), Timeout, stop);
 
     /// <summary>Makes any key-value call, with a timeout per attempt.</summary>
-    public async Task<T> CallAsync<T>(
+    public Task<T> CallAsync<T>(
         Func<KV.KVClient, CallOptions, AsyncUnaryCall<T>> send,
+        TimeSpan timeout,
+        CancellationToken stop
+    ) => SendAsync((endpoint, options) => send(endpoint.Kv, options), timeout, stop);
+
+    /// <summary>Makes a call of another etcd service.</summary>
+    internal Task<T> InvokeAsync<T>(Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> send, CancellationToken stop) =>
+        SendAsync((endpoint, options) => send(endpoint.Invoker, options), Timeout, stop);
+
+    private async Task<T> SendAsync<T>(
+        Func<EtcdEndpoint, CallOptions, AsyncUnaryCall<T>> send,
         TimeSpan timeout,
         CancellationToken stop
     )
@@ -54,7 +66,7 @@ public sealed class EtcdConnection(EtcdSettings settings) : IDisposable
             try
             {
                 var headers = Headers(await token.WaitAsync(stop).ConfigureAwait(false));
-                using var call = send(endpoints[at].Kv, new CallOptions(headers, DateTime.UtcNow + timeout, stop));
+                using var call = send(endpoints[at], new CallOptions(headers, DateTime.UtcNow + timeout, stop));
                 return await call.ResponseAsync.ConfigureAwait(false);
             }
             catch (RpcException error)
@@ -77,10 +89,14 @@ public sealed class EtcdConnection(EtcdSettings settings) : IDisposable
     public async Task WatchAsync(WatchCreateRequest request, Action<WatchResponse> receive, CancellationToken stop)
     {
         var at = Volatile.Read(ref current);
+        Action<int>? abandon = null;
         try
         {
             var headers = Headers(await TokenAsync(endpoints[at]).WaitAsync(stop).ConfigureAwait(false));
             using var call = endpoints[at].Watch.Watch(headers, cancellationToken: stop);
+
+            // A watch on a hung member would stay silent until the keep-alive fails.
+            EndpointFailed += abandon = failed => (failed == at ? call : null)?.Dispose();
             await call.RequestStream.WriteAsync(new() { CreateRequest = request }, stop).ConfigureAwait(false);
             while (
                 await call.ResponseStream.MoveNext(stop).ConfigureAwait(false) && !call.ResponseStream.Current.Canceled
@@ -95,9 +111,13 @@ public sealed class EtcdConnection(EtcdSettings settings) : IDisposable
             LeaveIfUnavailable(at, error);
             throw EtcdException.From(endpoints[at].Url, error);
         }
-        catch (Exception error) when (error is IOException or HttpRequestException)
+        catch (Exception error) when (error is IOException or HttpRequestException or ObjectDisposedException)
         {
             throw new EtcdException($"etcd at {endpoints[at].Url.Authority}: {error.Message}", StatusCode.Unavailable);
+        }
+        finally
+        {
+            EndpointFailed -= abandon;
         }
     }
 
@@ -131,6 +151,7 @@ public sealed class EtcdConnection(EtcdSettings settings) : IDisposable
         if (isUnavailable)
         {
             Interlocked.CompareExchange(ref current, (at + 1) % endpoints.Length, at);
+            EndpointFailed?.Invoke(at);
         }
 
         return isUnavailable;

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using ClusterRas.Options;
 using Etcdserverpb;
+using Grpc.Core;
 using Grpc.Net.Client;
 
 namespace ClusterRas.Etcd;
@@ -37,10 +38,13 @@ internal sealed class EtcdEndpoint : IDisposable
                 MaxReceiveMessageSize = ResponseBytesMax,
             }
         );
-        (Kv, Watch, Auth) = (new(channel), new(channel), new(channel));
+        Invoker = channel.CreateCallInvoker();
+        (Kv, Watch, Auth) = (new(Invoker), new(Invoker), new(Invoker));
     }
 
     public Uri Url { get; }
+
+    public CallInvoker Invoker { get; }
 
     public KV.KVClient Kv { get; }
 
