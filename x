@@ -484,6 +484,11 @@ case $verb in
     format) find_dotnet; formatted format ;;
     e2e)
         [ $# -gt 0 ] || exec tests/e2e/run
+        if [ "$1" = schedulers ]; then
+            find_sqlite
+            build ClusterRas.Node ClusterRas.Ctl && exec tests/schedulers/run "${@:2}"
+            exit
+        fi
         if [ "$1" = upgrade ]; then
             scope=upgrade
             build_and_test Daemon

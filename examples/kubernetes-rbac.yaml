@@ -1,0 +1,13 @@
+# What the kubernetes handler needs. Its kubeconfig must authenticate as the user "clusterras".
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: { name: clusterras }
+rules:
+  - { apiGroups: [""], resources: [nodes], verbs: [get, list, patch] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: { name: clusterras }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: clusterras }
+subjects:
+  - { apiGroup: rbac.authorization.k8s.io, kind: User, name: clusterras }

@@ -1,0 +1,81 @@
+# shellcheck shell=bash
+# kube-apiserver with RBAC. Its nodes are API objects without a kubelet. Sourced by suite.sh.
+export KUBECONFIG=$PWD/clusterras.kubeconfig
+
+kube() { kubectl --kubeconfig=admin.kubeconfig "$@"; }
+
+set_up() {
+    local user token node
+    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=test -addext subjectAltName=IP:127.0.0.1 \
+        -keyout server.key -out server.crt 2>openssl.log
+    for user in admin,system:masters clusterras,handlers nobody,none; do
+        token=$(openssl rand -hex 16)
+        echo "$token,${user%,*},$user" >>tokens.csv
+        jq -n --arg token "$token" '{apiVersion: "v1", kind: "Config", "current-context": "test",
+            clusters: [{name: "test", cluster: {server: "https://127.0.0.1:6443", "certificate-authority": "server.crt"}}],
+            users: [{name: "test", user: {token: $token}}],
+            contexts: [{name: "test", context: {cluster: "test", user: "test"}}]}' >"${user%,*}.kubeconfig"
+    done
+    spawn etcd etcd --data-dir=etcd --{listen,advertise}-client-urls=http://127.0.0.1:2379 --listen-peer-urls=http://127.0.0.1:2380
+    kube-apiserver --version
+    start_server
+    kube create --validate=false -f "$(dirname "${BASH_SOURCE[0]}")/../../examples/kubernetes-rbac.yaml" >>kubectl.log
+    for node in n1 n2 n3 other1 host.example; do
+        jq -n --arg name "$node" '{apiVersion: "v1", kind: "Node", metadata: {name: $name},
+            spec: {taints: [{key: "site", effect: "NoSchedule"}]}}'
+    done | kube create --validate=false -f - >>kubectl.log
+}
+
+start_server() {
+    spawn apiserver kube-apiserver --etcd-servers=http://127.0.0.1:2379 --{bind,advertise}-address=127.0.0.1 \
+        --endpoint-reconciler-type=none --service-cluster-ip-range=10.0.0.0/24 --cert-dir=. \
+        --tls-cert-file=server.crt --tls-private-key-file=server.key --token-auth-file=tokens.csv --authorization-mode=RBAC \
+        --service-account-{,signing-}key-file=server.key --service-account-issuer=test \
+        --disable-admission-plugins=TaintNodesByCondition
+    eventually kube get --raw /readyz
+}
+
+stop_server() { stop apiserver; }
+
+state() {
+    kube get node "$1" -o json | jq -r '[.spec.unschedulable // false, (.spec.taints[] | "\(.key)=\(.value // ""):\(.effect)"),
+        (.metadata | .labels["clusterras/failed"] // empty, .annotations[]?)] | map(tostring) | join("|")'
+}
+
+snapshot() { kube get node "$1" -o json; }
+is_free() { equal "$(state "$1")" 'false|site=:NoSchedule'; }
+is_marked() { equal "$(state "$1")" "true|site=:NoSchedule|clusterras/failed=$2:NoSchedule|$1|$3|$2"; }
+hold() { { kube uncordon "$1" && kube cordon "$1"; } >>kubectl.log; }
+is_held() { equal "$(state "$1")" 'true|site=:NoSchedule'; }
+unhold() { kube uncordon "$1" >>kubectl.log; }
+before_panic() { :; }
+after_panic() { :; }
+after_rejoin() { :; }
+
+further_steps() {
+    KUBECONFIG=$PWD/nobody.kubeconfig refused Forbidden mark n1 1
+    KUBECONFIG=$PWD/missing refused "cannot read $PWD/missing" mark n1 1
+    passed "missing permissions and a missing kubeconfig fail the handler"
+
+    kube label node host.example clusterras/node=n1 >>kubectl.log
+    mark n1 1 2>>mark.log
+    mark n1 2 --evict 2>>mark.log
+    equal "$(state host.example)" 'true|site=:NoSchedule|clusterras/failed=2:NoExecute|n1|panic|2'
+    is_free n1
+    release
+    is_free host.example
+    passed "a node is found by its label, a second incident replaces the mark, and --evict taints with NoExecute"
+
+    # This kubectl lets an administrator in between the handler's read and its first write.
+    mkdir racing
+    cat >racing/kubectl <<'END'
+#!/bin/bash
+PATH=${PATH#*:}
+if [[ $* == *' patch '* ]] && mkdir raced 2>/dev/null; then kubectl --kubeconfig=admin.kubeconfig taint node n3 race:NoSchedule; fi
+exec kubectl "$@"
+END
+    chmod +x racing/kubectl
+    PATH=$PWD/racing:$PATH mark n3 1 2>>mark.log
+    equal "$(state n3)" 'true|race=:NoSchedule|site=:NoSchedule|clusterras/failed=1:NoSchedule|n3|panic|1'
+    passed "a taint that is added during a mark is kept"
+}

@@ -1,0 +1,73 @@
+# shellcheck shell=bash
+# slurmctld, and a slurmd for n3. Sourced by suite.sh.
+export SLURM_CONF=$PWD/slurm.conf
+
+set_up() {
+    mkdir state spool
+    cat >"$SLURM_CONF" <<END
+ClusterName=lab
+SlurmctldHost=localhost(127.0.0.1)
+SlurmUser=root
+AuthType=auth/none
+CredType=cred/none
+ProctrackType=proctrack/pgid
+MailProg=/bin/true
+StateSaveLocation=$PWD/state
+SlurmdSpoolDir=$PWD/spool
+SlurmctldPidFile=$PWD/slurmctld.pid
+SlurmdPidFile=$PWD/slurmd.pid
+SlurmdTimeout=0
+NodeName=n1,n2,n3,other1 NodeAddr=127.0.0.11,127.0.0.12,127.0.0.13,127.0.0.14 Port=6821-6824
+PartitionName=all Nodes=ALL Default=YES
+PartitionName=second Nodes=n3 Hidden=YES
+END
+    # Slurm resolves with AI_ADDRCONFIG, for which 127.0.0.1 does not count.
+    ip address add 127.0.0.2/8 dev lo
+    slurmctld -V
+    start_server
+    spawn slurmd slurmd -D -N n3 -f "$SLURM_CONF"
+}
+
+start_server() {
+    spawn slurmctld slurmctld -D -f "$SLURM_CONF"
+    eventually sinfo
+}
+
+stop_server() { stop slurmctld TERM; }
+state() { sinfo -h -p all -n "$1" -o '%T|%E' | sed -E 's/^unknown/idle/; s/^([a-z]+)\*/\1/'; }
+snapshot() { sinfo -h -p all -n "$1" -o '%H %u %E'; }
+is_free() { equal "$(state "$1")" 'idle|none'; }
+is_marked() { equal "$(state "$1")" "down|ClusterRas incident $2: $3"; }
+hold() { scontrol update "NodeName=$1" State=DRAIN 'Reason=bad DIMM'; }
+is_held() { equal "$(state "$1")" 'drained|bad DIMM'; }
+unhold() { scontrol update "NodeName=$1" State=RESUME; }
+job_is() { equal "$(squeue -h -t all -j "$job" -o %T)" "$1"; }
+
+before_panic() {
+    job=$(sbatch --parsable --no-requeue -w n3 --wrap 'sleep 600')
+    eventually job_is RUNNING
+}
+
+after_panic() {
+    local before
+    eventually job_is NODE_FAIL
+    # slurmd comes back before rasd and reports a reboot, which must not replace the reason.
+    before=$(scontrol show node n3 | grep BootTime)
+    stop slurmd
+    spawn slurmd slurmd -D -b -N n3 -f "$SLURM_CONF"
+    eventually has_rebooted "$before"
+}
+
+has_rebooted() { scontrol show node n3 | grep BootTime | grep -vF "$1"; }
+
+after_rejoin() {
+    job=$(sbatch --parsable -w n3 --wrap true)
+    eventually job_is COMPLETED
+}
+
+further_steps() {
+    mark n1 1 2>>mark.log
+    kind=KernelReboot mark n1 2 2>>mark.log
+    is_marked n1 2 reboot
+    passed "a second incident replaces the mark"
+}
