@@ -130,6 +130,7 @@ internal static class Rasctl
             }
         );
         root.Add(new Command("logs", "Explain rasd's log events.") { LogsExplainCommand.Create(asking, surroundings) });
+        root.Add(Classify.ClassifyCommand.Create(asking, surroundings));
         root.Add(CompletionCommand.Create(surroundings));
         root.Add(CompletionCommand.CreateCallback(asking, surroundings));
         root.Add(ManCommand.Create(surroundings));

@@ -1,8 +1,9 @@
 using System.Reflection;
 using ClusterRas.Master;
 using ClusterRas.Node.Attachments;
-using ClusterRas.Node.Collectors.Machines;
 using ClusterRas.Node.Collectors.Dumps;
+using ClusterRas.Node.Collectors.KernelLogs;
+using ClusterRas.Node.Collectors.Machines;
 using ClusterRas.Node.Security;
 using ClusterRas.Node.Services;
 using ClusterRas.Node.Sources;
@@ -75,6 +76,7 @@ internal static class Daemon
             .AddMachineCollectors(options)
             .AddKernelModule(options, state.Listening)
             .AddDumpStores(options)
+            .AddKernelLogs(options, state.Listening)
             .AddLogind(options)
             .AddKmsg(options);
 

@@ -63,14 +63,14 @@ public sealed record NodeOption(
             "sources",
             "--sources SOURCES",
             "event sources to enable on this host",
-            "a list of all, or some of module, kdump, logind, kmsg",
+            "a list of all, or some of module, kdump, logind, kmsg, pstore",
             "none",
             "[\"logind\", \"kmsg\"]",
             "without a source or a device, a crash or reboot is only detected as silence"
         )
         {
             Kind = NodeOptionKind.Set,
-            Choices = ["module", "kdump", "logind", "kmsg"],
+            Choices = ["module", "kdump", "logind", "kmsg", "pstore"],
         },
         new(
             "tls",
@@ -280,6 +280,7 @@ public sealed record NodeOption(
             "\"/proc/sys/kernel/random/boot_id\"",
             "two boots with the same id count as one, and their incidents are merged"
         ),
+        .. KernelLogOptions.All,
         new(
             "kmsg_file",
             "--kmsg-file PATH",

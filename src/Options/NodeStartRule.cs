@@ -24,6 +24,7 @@ public sealed class NodeStartRule
         rule.CheckOptions();
         rule.CheckPaths();
         rule.CheckMachines(topology);
+        rule.CheckKernelLogs();
         if (topology is not null)
         {
             // A file without a node name is meant for every node.
@@ -125,6 +126,19 @@ public sealed class NodeStartRule
                 )
         );
 
+    private void CheckKernelLogs()
+    {
+        _ = NetconsoleSettings.Read(
+            name => Values(name).Select(one => one.Value),
+            (name, fault, expected) =>
+                problems.Add(Values(name)[0].At, Option, $"{name} {fault}", expected, "see docs/kernel-logs.md")
+        );
+        if (Values("kernel_log_rules") is [var rules] && InputFile.Refusal(Resolve(rules), out var bytes) is null)
+        {
+            SiteRuleFile.Read(bytes, Resolve(rules)).Problems.ToList().ForEach(problems.Add);
+        }
+    }
+
     private void CheckAddresses(List<TopologyNode> nodes)
     {
         var addresses = (
@@ -196,6 +210,7 @@ public sealed class NodeStartRule
             key,
             file.Notifications,
             file.BootIdFile,
+            .. Values("kernel_log_rules"),
             .. Values("tls"),
             .. EtcdOptions
                 .All.Where(option => option.Kind == NodeOptionKind.Path)

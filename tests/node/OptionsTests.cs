@@ -232,7 +232,7 @@ public sealed class OptionsTests : IDisposable
 
     [Theory]
     [InlineData("module", "module needs a cluster key")]
-    [InlineData("kmsg,dmesg", "dmesg: no such kind; expected all, or some of module,logind,kmsg")]
+    [InlineData("kmsg,dmesg", "dmesg: no such kind; expected all, or some of module,kdump,logind,kmsg,pstore")]
     public void HostSources_ThatCannotWork_AreRefused(string sources, string error) =>
         Read("", ("--sources", sources)).Problems.ShouldHaveSingleItem().ShouldContain(error);
 

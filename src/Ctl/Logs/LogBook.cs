@@ -425,6 +425,7 @@ internal static partial class LogBook
         .. Device,
         .. MachineLogNames.All,
         .. KdumpLogNames.All,
+        .. KernelLogNames.All,
         .. HostLogNames.All,
         .. AttachmentLogNames.All,
         .. SecurityLogNames.All,

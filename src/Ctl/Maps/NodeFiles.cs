@@ -25,8 +25,10 @@ internal static class NodeFiles
     /// <summary>Each file by itself; and a node's file against the only map that is given, or the map that it names.</summary>
     public static List<CheckedFile> Read(IReadOnlyList<string> paths, int? nodeCountMax)
     {
-        var isChannels = paths
+        var isRules = paths
             .Select(ReadFile.Of)
+            .ToLookup(file => file.Problem is null && SiteRuleFile.IsRuleFile(file.Bytes));
+        var isChannels = isRules[false]
             .ToLookup(file => file.Problem is null && NotificationFileReader.IsNotificationFile(file.Bytes));
         var isNode = isChannels[false].ToLookup(file => file.Problem is null && NodeFileReader.IsNodeFile(file.Bytes));
         var read = MapFiles.Read([.. isNode[false]], nodeCountMax);
@@ -45,6 +47,12 @@ internal static class NodeFiles
                     Check(node.Path, node.Bytes, mapPath, mapPath is null ? null : given[0].Topology, paths)
                 ),
             .. isChannels[true].Select(channels => Check(channels.Path, channels.Bytes)),
+            .. isRules[true]
+                .Select(rules => new CheckedFile(
+                    rules.Path,
+                    "kernel log rules",
+                    SiteRuleFile.Read(rules.Bytes, rules.Path).Problems
+                )),
         ];
     }
 

@@ -1,3 +1,5 @@
+using ClusterRas.Options;
+
 namespace ClusterRas.Evidence.KernelLogs;
 
 /// <summary>What a line of a kernel log says. docs/kernel-logs.md lists the kinds and their fields.</summary>

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Immutable;
 using System.Collections.ObjectModel;
 using System.Text;
+using ClusterRas.Options;
 
 namespace ClusterRas.Evidence.KernelLogs;
 

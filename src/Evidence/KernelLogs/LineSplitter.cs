@@ -16,8 +16,8 @@ public sealed partial class LineSplitter(Action<ReadOnlySpan<char>> onLine)
         .. Enumerable.Range(' ', 95).Select(static code => (byte)code),
     ]);
 
-    private readonly byte[] pending = new byte[MaxLineBytes];
-    private readonly char[] decoded = new char[MaxLineBytes];
+    private byte[] pending = [];
+    private char[] decoded = [];
     private int length;
     private bool isCut;
 
@@ -64,6 +64,12 @@ public sealed partial class LineSplitter(Action<ReadOnlySpan<char>> onLine)
     private void Keep(ReadOnlySpan<byte> bytes)
     {
         var count = Math.Min(bytes.Length, MaxLineBytes - length);
+        if (length + count > pending.Length)
+        {
+            Array.Resize(ref pending, Math.Min(MaxLineBytes, 2 * (length + count)));
+            decoded = new char[pending.Length];
+        }
+
         bytes[..count].CopyTo(pending.AsSpan(length));
         length += count;
         isCut |= count < bytes.Length;

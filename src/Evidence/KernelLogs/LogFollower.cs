@@ -15,6 +15,8 @@ public sealed class LogFollower(
     TimeProvider? time = null
 )
 {
+    private const int AllTailsBytes = 16 * 1024 * 1024;
+
     /// <summary>A line that arrived longer than this before an incident is not its cause.</summary>
     private static readonly TimeSpan Lookback = TimeSpan.FromMinutes(2);
 
@@ -34,7 +36,11 @@ public sealed class LogFollower(
         {
             var log = LogOf(node);
             log.Location = location;
-            log.Tail.Add(line, isBacklog ? null : clock.GetTimestamp());
+            log.Tail.Add(
+                line,
+                isBacklog ? null : clock.GetTimestamp(),
+                Math.Min(LogTail.MaxBytes, AllTailsBytes / nodes.Count)
+            );
             log.Incidents.FindLast(static followed => followed.Incident.IsOpen)?.Add(line, isBacklog);
         }
     }

@@ -14,4 +14,7 @@ internal enum HostSource
 
     /// <summary>The kernel log: OOM kills and memory errors.</summary>
     Kmsg,
+
+    /// <summary>The kernel log that the previous boot saved.</summary>
+    Pstore,
 }

@@ -54,6 +54,9 @@ internal sealed record NodeOptions
     /// <summary>The kernel log device.</summary>
     public string KmsgPath { get; init; } = "";
 
+    /// <summary>Site rules, netconsole and pstore.</summary>
+    public Collectors.KernelLogs.KernelLogSettings KernelLogs { get; init; } = new([], null, []);
+
     /// <summary>Up to two cluster keys of 32 bytes. The first signs; both verify.</summary>
     public ImmutableArray<ImmutableArray<byte>> ClusterKeys { get; init; } = [];
 

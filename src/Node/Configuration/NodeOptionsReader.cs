@@ -72,6 +72,7 @@ internal sealed class NodeOptionsReader
             topology,
             (name, value, expected) => problems.Add($"{raw.NameOf(name)} {Spelling.Shown(value)}: expected {expected}")
         );
+        var kernelLogs = Collectors.KernelLogs.KernelLogSettings.Read(raw, problems);
         var wires = ReadWires(raw, topology, node);
         var dumpStores = Collectors.Dumps.DumpRegistration.ReadOptions(raw, problems);
         var data = raw.Text("data");
@@ -127,6 +128,7 @@ internal sealed class NodeOptionsReader
                 ConsoleHosts = raw.List("console_hosts"),
                 Handlers = handlers,
                 Channels = channels,
+                KernelLogs = kernelLogs,
                 Boot = boot,
                 TagPath = BootTag.PathOf(bootIdPath, topology.Cluster, node.Name),
                 Protocol = TunedProtocol.Of(topology),

@@ -1,33 +1,28 @@
-using System.Collections.Immutable;
-using System.Text.Json;
-using System.Text.RegularExpressions;
+using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Sources.Kmsg;
 
-/// <summary>A rule of <c>kernel-log-rules.json</c>; docs/host-events.md describes the format.</summary>
-internal sealed record KernelLogRule(string Name, Regex Pattern, EventKind Kind, int Burst, int RefillSeconds)
+/// <summary>The event that a classified kernel message becomes, and its rate limit.</summary>
+/// <param name="Pid">The killed process; empty: not an OOM kill.</param>
+internal sealed record KernelLogRule(string Name, EventKind Kind, int Burst, int RefillSeconds, string Pid = "")
 {
-    private static readonly ImmutableArray<KernelLogRule> All = Load();
-
-    /// <summary>The first rule that matches a message without its prefix; null: none.</summary>
-    public static KernelLogRule? Find(string message) => All.FirstOrDefault(rule => rule.Pattern.IsMatch(message));
-
-    private static ImmutableArray<KernelLogRule> Load()
+    /// <summary>The rule for a message without its prefix; null: it is not an event.</summary>
+    public static KernelLogRule? Find(string message)
     {
-        using var stream = typeof(KernelLogRule).Assembly.GetManifestResourceStream("kernel-log-rules.json")!;
-        using var file = JsonDocument.Parse(stream);
-        return [.. file.RootElement.GetProperty("rules").EnumerateArray().Select(Read)];
+        var line = KernelLogClassifier.BuiltIn.ClassifyMessage(message);
+        return line.Kind switch
+        {
+            "oom-kill" => new(
+                line["scope"] == "memcg" ? "oom-kill-cgroup" : line.Kind,
+                EventKind.OutOfMemory,
+                50,
+                60,
+                line["pid"]
+            ),
+            "memory-failure" or "edac-ue" => new(line.Kind, EventKind.MemoryFault, 20, 60),
+            "edac-ce" => new(line.Kind, EventKind.MemoryFault, 3, 3600),
+            _ => null,
+        };
     }
-
-    private static KernelLogRule Read(JsonElement rule) =>
-        new(
-            rule.GetProperty("name").GetString()!,
-            new Regex(rule.GetProperty("pattern").GetString()!),
-            EventWords.TryParse(rule.GetProperty("event").GetString()!, out var kind)
-                ? kind
-                : throw new InvalidDataException($"unknown event in kernel log rule {rule}"),
-            rule.GetProperty("burst").GetInt32(),
-            rule.GetProperty("refill_seconds").GetInt32()
-        );
 }

@@ -46,7 +46,7 @@ internal sealed class KmsgFilter(IReadOnlySet<EventKind> kinds, ILogger log)
     // With memory.oom.group the kernel can log its first victim again as a member of the group.
     private bool IsRepeat(KernelLogRule rule, KmsgRecord record)
     {
-        if (rule.Pattern.Match(record.Text).Groups["pid"] is not { Success: true, Value: var pid })
+        if (rule.Pid is not { Length: > 0 } pid)
         {
             return false;
         }

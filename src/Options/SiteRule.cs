@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace ClusterRas.Evidence.KernelLogs;
+namespace ClusterRas.Options;
 
 /// <summary>A known issue, recognized by a kernel message or by a crash signature.</summary>
 /// <param name="Severity">Of a matching line that no built-in rule knows.</param>

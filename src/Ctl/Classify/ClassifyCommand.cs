@@ -1,0 +1,138 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Evidence.KernelLogs;
+using ClusterRas.Options;
+
+namespace ClusterRas.Ctl.Classify;
+
+/// <summary><c>rasctl classify</c>.</summary>
+internal static class ClassifyCommand
+{
+    private const int IdleMs = 200;
+
+    public static Command Create(AskingOptions asking, Surroundings surroundings)
+    {
+        var file = new Argument<string>("FILE")
+        {
+            Description = "A console log, dmesg output or pstore record; - reads standard input",
+        };
+        var rules = new Option<string?>("--rules")
+        {
+            Description = "Site rules with known-issue notes",
+            HelpName = "FILE",
+        };
+        var crashes = new Option<bool>("--crashes")
+        {
+            Description = "Print each crash with its cause and signature instead of lines",
+        };
+        var command = new Command(
+            "classify",
+            "Find panics, lockups and hardware errors in a kernel log; needs no cluster."
+        )
+        {
+            file,
+            rules,
+            crashes,
+        };
+        command.SetAction(
+            async (parsed, stop) =>
+            {
+                List<string> errors = [];
+                var classifier = new KernelLogClassifier(
+                    parsed.GetValue(rules) is { } path ? SiteRuleFile.Load(path, errors) : []
+                );
+                if (errors.Count > 0)
+                {
+                    throw RefusedException.Usage(string.Join("\n  ", errors));
+                }
+
+                using var json = new JsonLinesOutput(classifier, surroundings.Out);
+                IClassifyOutput output =
+                    parsed.GetValue(crashes) ? new CrashOutput(classifier, surroundings.Out, asking.IsJson(parsed))
+                    : asking.IsJson(parsed) ? json
+                    : new TextOutput(classifier, surroundings.Out);
+                await RunAsync(parsed.GetValue(file)!, output, surroundings, stop).ConfigureAwait(false);
+                return ExitCode.Done;
+            }
+        );
+        return command;
+    }
+
+    private static async Task RunAsync(
+        string path,
+        IClassifyOutput output,
+        Surroundings surroundings,
+        CancellationToken stop
+    )
+    {
+        using var input = await InBackground(path, () => Open(path)).WaitAsync(stop).ConfigureAwait(false);
+        var lines = new LineSplitter(output.Add);
+        var buffer = new byte[1024 * 1024];
+        for (var isFirst = true; ; isFirst = false)
+        {
+            // Shows what it has when a live stream pauses.
+            var reading = InBackground(path, () => input.Read(buffer));
+            await ((Task)reading)
+                .WaitAsync(TimeSpan.FromMilliseconds(IdleMs), stop)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!reading.IsCompleted)
+            {
+                output.Pause();
+            }
+
+            stop.ThrowIfCancellationRequested();
+            var count = await reading.WaitAsync(stop).ConfigureAwait(false);
+            if (count == 0)
+            {
+                break;
+            }
+
+            if (
+                isFirst && buffer is [0x1f, 0x8b, 8, ..] or [0xfd, 0x37, 0x7a, 0x58, ..] or [0x28, 0xb5, 0x2f, 0xfd, ..]
+            )
+            {
+                throw RefusedException.Usage(
+                    $"{Printable.Of(path)} is compressed; pipe it through zcat, xzcat or zstdcat into rasctl classify -"
+                );
+            }
+
+            lines.Write(buffer.AsSpan(0, count));
+            await surroundings.Out.FlushAsync(stop).ConfigureAwait(false);
+        }
+
+        lines.Flush();
+        output.Finish();
+        if (lines.LongLines + lines.NoisyLines > 0)
+        {
+            await surroundings.Out.FlushAsync(stop).ConfigureAwait(false);
+            surroundings.Note(
+                $"lines cut at {LineSplitter.MaxLineBytes} bytes: {lines.LongLines}; lines with binary noise removed: {lines.NoisyLines}"
+            );
+        }
+    }
+
+    private static Stream Open(string path) =>
+        path == "-" ? System.Console.OpenStandardInput()
+        : Directory.Exists(path) ? throw new IOException("it is a directory")
+        : !Path.Exists(path) ? throw new IOException("no such file")
+        : new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+
+    // A pipe or terminal can block for ever, and Ctrl-C must still work.
+    private static Task<T> InBackground<T>(string path, Func<T> read) =>
+        Task.Run(() =>
+        {
+            try
+            {
+                return read();
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                throw RefusedException.Usage(
+                    Printable.Of(
+                        $"cannot read \"{path}\": {error.Message}; expected a log file, or - for standard input"
+                    )
+                );
+            }
+        });
+}

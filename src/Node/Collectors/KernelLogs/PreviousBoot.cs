@@ -1,0 +1,91 @@
+using System.Globalization;
+using ClusterRas.Evidence;
+using ClusterRas.Evidence.KernelLogs;
+using ClusterRas.Evidence.Pstore;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Collectors.KernelLogs;
+
+/// <summary>Adds this boot's time and kernel, and the pstore records, to the incident that ended the previous boot.</summary>
+internal sealed class PreviousBoot(NodeOptions options, IEvidenceSink sink, KernelLogClassifier classifier, ILogger log)
+{
+    /// <summary>A witness can report late, and a pstore driver can load late.</summary>
+    private static readonly int[] RetrySeconds = [0, 2, 10, 50];
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        var self = options.Node.Id;
+        var joined = await sink.WatchAsync(stop)
+            .FirstOrDefaultAsync(
+                status => status.Book.Lives.GetValueOrDefault(self)?.Current.Boot == options.Boot,
+                stop
+            )
+            .ConfigureAwait(false);
+        if (joined?.Book.Lives[self].Previous is not { } previous)
+        {
+            return;
+        }
+
+        var skipped = new HashSet<string>();
+        var pstore = new PstoreCollector(
+            sink,
+            classifier,
+            options.KernelLogs.PstoreDirectories,
+            (path, reason) =>
+            {
+                if (skipped.Add(path))
+                {
+                    KernelLogEvents.Unreadable(log, path, reason);
+                }
+            }
+        );
+        foreach (var seconds in RetrySeconds)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(seconds), stop).ConfigureAwait(false);
+            var book = (await sink.ReadAsync(stop).ConfigureAwait(false)).Book;
+            if (IncidentMatch.OfBoot(book, self, previous.Boot) is not { } incident)
+            {
+                continue;
+            }
+
+            var bootUnixMs = BootUnixMs();
+            var summary = $"Booted Linux {Read("/proc/sys/kernel/osrelease")}".TrimEnd();
+
+            // In a container, or with a clock that is behind, the boot would seem to precede the failure.
+            var boot = new Attachment(
+                AttachmentTypes.Boot,
+                AttachmentSources.Host,
+                Math.Max(bootUnixMs, incident.OpenedUnixMs ?? 0),
+                summary
+            );
+            await sink.AttachAsync(incident.Id, boot, null, stop).ConfigureAwait(false);
+            if (
+                !options.Sources.Contains(HostSource.Pstore)
+                || await pstore.CollectAsync(book, incident, bootUnixMs, stop).ConfigureAwait(false)
+            )
+            {
+                return;
+            }
+        }
+    }
+
+    private static long BootUnixMs() =>
+        DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()
+        - (
+            double.TryParse(Read("/proc/uptime").Split(' ')[0], CultureInfo.InvariantCulture, out var seconds)
+                ? (long)(seconds * 1000)
+                : Environment.TickCount64
+        );
+
+    private static string Read(string path)
+    {
+        try
+        {
+            return File.ReadAllText(path);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+}
