@@ -149,7 +149,7 @@ public sealed partial class NodeMachine
             Master = () => raft.Leader,
             ToOwnMaster = report => master.OnReport(report),
             TellReleasing = TellReleasing,
-            KnowsVictim = words => Folding.Victim(words, map.Topology) is not null,
+            VictimOf = words => Folding.Victim(words, map.Topology),
             // An incident that the log has had and the book has no more was closed long ago: nobody can write its endings down (S12).
             IsRecorded = releasing =>
                 book.Incidents.TryGetValue(releasing.Incident, out var incident)

@@ -10,7 +10,7 @@ public class NumberTests
     [InlineData(typeof(CloseReason), 0, "None Rebooted Cancelled Contradicted Operator Noted HeardAgain")]
     [InlineData(typeof(HandlerOutcome), 0, "None Done Failed Absent TimedOut Unknown")]
     [InlineData(typeof(GroupCause), 0, "None Seated Died DiskLost Stopped Undone")]
-    [InlineData(typeof(ReportDoor), 0, "None Device Said Drill KernelModule Logind KernelLog")]
+    [InlineData(typeof(ReportDoor), 0, "None Device Said Drill KernelModule Logind KernelLog CrashKernel")]
     [InlineData(typeof(Waiter), 0, "Nobody StockRemote StockLocal Ours")]
     [InlineData(typeof(NoticeMoment), 1, "Opened Closed")]
     [InlineData(typeof(NoticeStage), 1, "Started Sent Failed Unknown Muted Inhibited")]

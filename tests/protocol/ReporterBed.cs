@@ -39,7 +39,7 @@ public abstract class ReporterBed
     private protected ReporterMachine Starts(params StoredReport[] outbox) =>
         new(Self, Life, StoredState.Empty(default) with { Outbox = [.. outbox] }, options, outlet, now)
         {
-            KnowsVictim = _ => isKnown,
+            VictimOf = words => isKnown ? words.VictimNode : null,
             Targets = () => [Self],
             Master = () => hasMaster ? Self : null,
             ToOwnMaster = said.Add,

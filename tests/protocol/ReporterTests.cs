@@ -12,8 +12,10 @@ public class ReporterTests : ReporterBed
         effects.OfType<Effect.Persist>().Single().Write.OutboxPut.ShouldBe([new StoredReport(report, Device)]);
         said.ShouldBe([report]);
         reporter.OutboxCount.ShouldBe(1);
-        reporter.NextWake.ShouldBe(now + options.ResendEvery);
-        After(499.999);
+        After(30);
+        said.ShouldBeEmpty();
+        reporter.NextWake.ShouldBe(report.RaisedAt + options.ResendEvery);
+        After(469.999);
         said.ShouldBeEmpty();
         After(0.001);
         said.ShouldBe([report]);

@@ -300,21 +300,52 @@ public class WitnessTests
         cluster.Of<Effect.Release>(Witness).Count().ShouldBe(2);
     }
 
-    [Fact]
-    public void Word_GoesToEachVoterOnceByEveryRail()
+    [Theory]
+    [InlineData(false, 0, 0.2, false)]
+    [InlineData(false, 80, 0.035, true)]
+    [InlineData(true, 0, 0.001, true)]
+    public void Report_GoesToTheMasterOnEveryRail_AndToOtherVotersIfItIsLateOrTheVictim(
+        bool isAboutMaster,
+        int answerDelayMs,
+        double seconds,
+        bool reachesAll
+    )
     {
         var cluster = Joined();
         cluster.Run(3);
         cluster.Effects.Clear();
-        cluster.Give(Witness, new Input.Raised(cluster.Panic(4, Witness), new DeviceRef(0, 1)));
-        cluster.Run(0.002);
-        var voters = cluster.Status(Witness).Voters.Where(voter => voter.Node.Value != Witness);
+        var master = cluster.Master;
+        cluster.MoreDelay = message => TimeSpan.FromMilliseconds(message is Message.Answering ? answerDelayMs : 0);
+        cluster.Give(
+            Witness,
+            new Input.Raised(cluster.Panic(isAboutMaster ? master : 4, Witness), new DeviceRef(0, 1))
+        );
+        cluster.Run(seconds);
+        var voters = cluster
+            .Status(Witness)
+            .Voters.Where(voter => reachesAll ? voter.Node.Value != Witness : voter.Node.Value == master);
         cluster
             .Of<Effect.Send>(Witness)
             .Where(send => send.Frame.Message is Message.Reporting)
             .Select(send => (send.Link.Peer, send.Link.Die.Value))
             .Order()
             .ShouldBe(voters.SelectMany(voter => new[] { (voter.Node, 0), (voter.Node, 1) }).Order());
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(0.033)]
+    [InlineData(0.066)]
+    public void ACommittedFailure_ReachesEveryNode_WithoutWaitingForABeat(double phase)
+    {
+        var cluster = new MiniCluster(8);
+        Enumerable.Range(0, 8).ToList().ForEach(node => cluster.Start(node));
+        cluster.Run(5 + phase);
+
+        cluster.Give(Witness, new Input.Raised(cluster.Panic(4, Witness), null));
+        cluster.Run(0.025);
+
+        cluster.Running.ShouldAllBe(node => cluster.Status(node).Book.Incidents.Count == 1);
     }
 
     // Only the cluster itself can know that somebody is silent.

@@ -9,12 +9,16 @@ internal sealed partial class RaftMachine
     // Two are left for the question and its answer to travel.
     private const int UnaskedBeatsMax = AnsweringBeats - 2;
 
+    // After the ack has left, and together with failures that commit meanwhile.
+    private static readonly TimeSpan AnnounceFailureAfter = TimeSpan.FromMilliseconds(5);
+
     private readonly SortedList<NodeId, Progress> progress = [];
     private LogIndex firstOfTerm;
     private LogIndex verifiedIndex;
     private ulong probe;
     private ulong lastProbeSeen;
     private Instant nextBeat = Instant.Never;
+    private Instant announceAt = Instant.Never;
     private Instant quorumDeadline = Instant.Never;
     private Instant? pausedUntil;
     private Instant allBeatenAt;
@@ -24,6 +28,7 @@ internal sealed partial class RaftMachine
         Role = RaftRole.Leader;
         failedCandidacies = 0;
         progress.Clear();
+        announceAt = Instant.Never;
         FollowAll();
 
         SetLeader(self);
@@ -116,6 +121,19 @@ internal sealed partial class RaftMachine
                 {
                     SendAppend(node, peer);
                 }
+            }
+        }
+
+        if (outlet.Now >= announceAt)
+        {
+            announceAt = Instant.Never;
+            foreach (
+                var (node, peer) in progress.Where(pair =>
+                    pair.Value.ToldCommit != CommitIndex && IsAnswering(pair.Value)
+                )
+            )
+            {
+                SendAppend(node, peer);
             }
         }
     }
@@ -287,6 +305,14 @@ internal sealed partial class RaftMachine
     {
         var entries = log.Slice(CommitIndex.Next, (int)(upTo.Value - CommitIndex.Value));
         CommitIndex = upTo;
+        if (
+            IsLeader
+            && entries.Any(static entry => entry.Payload is EntryPayload.Opened opened && opened.Kind.IsFatal())
+        )
+        {
+            announceAt = Instant.Min(announceAt, outlet.Now + AnnounceFailureAfter);
+        }
+
         Committed(entries);
     }
 

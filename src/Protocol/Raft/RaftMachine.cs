@@ -162,7 +162,7 @@ internal sealed partial class RaftMachine
         {
             if (IsLeader)
             {
-                return Instant.Min(nextBeat, quorumDeadline);
+                return Instant.Min(Instant.Min(nextBeat, announceAt), quorumDeadline);
             }
 
             return IsVoter

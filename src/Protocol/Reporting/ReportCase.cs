@@ -38,4 +38,7 @@ internal sealed class ReportCase(long order, Report report, DeviceRef? device)
 
     /// <summary>When to say it again.</summary>
     public Instant SendAt { get; set; }
+
+    /// <summary>When the other voters get their first copy; never: they have it, or the master has answered.</summary>
+    public Instant CopyAt { get; set; } = Instant.Never;
 }

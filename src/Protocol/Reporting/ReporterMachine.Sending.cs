@@ -5,6 +5,38 @@ namespace ClusterRas.Protocol;
 /// <summary>To whom a word is said, and when next.</summary>
 internal sealed partial class ReporterMachine
 {
+    /// <summary>Longer than a commit usually takes, and shorter than any election.</summary>
+    private static readonly TimeSpan VoterCopiesAfter = TimeSpan.FromMilliseconds(30);
+
+    /// <summary>The other voters need a report only if the master fails, so they get it when the answer is late or the master is its victim.</summary>
+    /// <remarks>A node that reports its own failure without waiting may not live to send it again.</remarks>
+    private void SendFirst(ReportCase raised)
+    {
+        var words = raised.Report.Words;
+        if (
+            Master() is not { } master
+            || !raised.Report.IsWaitedFor
+            || (!words.Kind.IsOnlyNoted() && VictimOf(words) == master)
+        )
+        {
+            Send(raised);
+            return;
+        }
+
+        raised.SendAt = outlet.Now + options.ResendEvery;
+        raised.CopyAt = outlet.Now + VoterCopiesAfter;
+        SendTo(master, raised.Report, Spread.All);
+    }
+
+    private void CopyToVoters(ReportCase known)
+    {
+        known.CopyAt = Instant.Never;
+        foreach (var voter in Targets().Where(target => target != Master()))
+        {
+            SendTo(voter, known.Report, Spread.All);
+        }
+    }
+
     /// <summary>What has been due for longest goes first, so that each word has its turn.</summary>
     private void SendInTurn(List<ReportCase> due)
     {
@@ -51,6 +83,7 @@ internal sealed partial class ReporterMachine
         known.SendAt = outlet.Now + (known.WindowIsOver ? options.DeliverEvery : options.ResendEvery);
         if (spread == Spread.All)
         {
+            known.CopyAt = Instant.Never;
             foreach (var target in Targets())
             {
                 SendTo(target, known.Report, spread);

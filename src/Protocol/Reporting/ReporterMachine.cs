@@ -55,8 +55,8 @@ internal sealed partial class ReporterMachine
         }
     }
 
-    /// <summary>The map in force here has the node that the words are about.</summary>
-    public required Func<Words, bool> KnowsVictim { get; init; }
+    /// <summary>The node that a report is about; null: it is not in this topology.</summary>
+    public required Func<Words, NodeId?> VictimOf { get; init; }
 
     /// <summary>Where words go: the master believed in, and every control node.</summary>
     public required Func<IEnumerable<NodeId>> Targets { get; init; }
@@ -85,7 +85,7 @@ internal sealed partial class ReporterMachine
             for (var at = 0; at < open.Count; at++)
             {
                 var known = open.GetValueAtIndex(at);
-                wake = Instant.Min(wake, pace.DueAt(outlet.Now, known));
+                wake = Instant.Min(Instant.Min(wake, known.CopyAt), pace.DueAt(outlet.Now, known));
                 if (known.Answer is null && !known.WindowIsOver)
                 {
                     wake = Instant.Min(wake, known.Report.WindowOverAt);
@@ -138,7 +138,7 @@ internal sealed partial class ReporterMachine
         open.Add(raised.Order, raised);
         outlet.WriteOutbox(new StoredReport(report, device));
         outlet.Note(new Fact.WordRaised(report.Words, LeftMs(report)));
-        Send(raised);
+        SendFirst(raised);
     }
 
     /// <summary>Nothing is written to the former opening (D1), and the copy that an ack has left behind may have waited for this one (D3).</summary>
@@ -163,7 +163,7 @@ internal sealed partial class ReporterMachine
             return;
         }
 
-        if (answer.Verdict == Verdict.UnknownVictim && KnowsVictim(known.Report.Words))
+        if (answer.Verdict == Verdict.UnknownVictim && VictimOf(known.Report.Words) is not null)
         {
             // Two maps: a master that was cut off may have an older one than we. The word is said again until both agree.
             return;
@@ -171,6 +171,7 @@ internal sealed partial class ReporterMachine
 
         pace.NoteAnswered(outlet.Now, known);
         known.Answer = answer;
+        known.CopyAt = Instant.Never;
         if (known.Report.IsWaitedFor)
         {
             Release(known);
@@ -251,6 +252,11 @@ internal sealed partial class ReporterMachine
                 known.WindowIsOver = true;
                 outlet.Note(new Fact.WindowEnded(known.Report.Id));
                 outlet.Emit(new Effect.WindowOver(known.Report.Id));
+            }
+
+            if (outlet.Now >= known.CopyAt)
+            {
+                CopyToVoters(known);
             }
 
             if (outlet.Now < pace.DueAt(outlet.Now, known))
