@@ -45,7 +45,10 @@ public static class LinkHosting
 
     /// <summary>Listens also where this machine does not have the address: one dead rail must not keep a node from using the other.</summary>
     /// <param name="log">Told of such an address, which may as well be a mistyped one.</param>
-    public static void SetForLinks(this SocketTransportOptions sockets, ILogger log) =>
+    public static void SetForLinks(this SocketTransportOptions sockets, ILogger log)
+    {
+        // Socket completions already run on the thread pool; each further hand-off would wake another thread.
+        sockets.UnsafePreferInlineScheduling = true;
         sockets.CreateBoundListenSocket = at =>
         {
             try
@@ -61,4 +64,5 @@ public static class LinkHosting
                 return socket;
             }
         };
+    }
 }

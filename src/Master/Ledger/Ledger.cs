@@ -5,16 +5,17 @@ namespace ClusterRas.Master;
 
 /// <summary>One node's ledger: everything that the protocol must find again after a crash, and the incident
 /// tables.</summary>
-/// <remarks>One thread puts all that waits into one transaction and one fsync (group commit), in the order in which it
-/// came. Nothing that enqueues ever waits; reading goes over a connection of its own and is served while the disk takes
+/// <remarks>One thread puts all that waits into one transaction and one fsync (group commit), as <see cref="WriteQueue"/>
+/// orders it. Nothing that enqueues ever waits; reading goes over a connection of its own and is served while the disk takes
 /// no writes. What happens when it does not: docs/adr/0005-full-disk-and-failed-fsync.md.</remarks>
 public sealed class Ledger : IDisposable
 {
-    private readonly object gate = new();
+    private readonly Lock gate = new();
+    private readonly Wakeup wakeup = new();
     private readonly LedgerOptions options;
     private readonly LedgerWriter writer;
     private readonly MarkFile marks;
-    private readonly Queue<LedgerWork> waiting = new();
+    private readonly WriteQueue waiting;
     private readonly List<LedgerWork> group = [];
     private Thread? thread;
     private Ticket newest = new(long.MinValue);
@@ -22,13 +23,13 @@ public sealed class Ledger : IDisposable
     private int queuedMax;
     private int queued;
     private bool overflowed;
-    private int durableWaiting;
-    private bool closing;
+    private volatile bool closing;
     private bool failed;
 
     internal Ledger(LedgerOptions options, LedgerWriter writer, LedgerReader reader, MarkFile marks)
     {
         this.options = options;
+        waiting = new WriteQueue(options);
         queuedMax = options.QueuedMax;
         this.writer = writer;
         this.marks = marks;
@@ -110,7 +111,7 @@ public sealed class Ledger : IDisposable
         lock (gate)
         {
             EndGroup();
-            FillGroup(options.GroupMax);
+            waiting.Fill(group, options.GroupMax, takesAll: true);
         }
 
         return group.Count > 0 && WriteGroup(listener);
@@ -130,11 +131,12 @@ public sealed class Ledger : IDisposable
             }
 
             newest = ticket;
-            return Enqueue(new LedgerWork.Write(ticket, write));
         }
+
+        return Enqueue(new LedgerWork.Write(ticket, write));
     }
 
-    /// <summary>Into the incident tables, seen by readers within about 50 ms; has no fsync of its own. Entries that
+    /// <summary>Into the incident tables, seen by readers after <see cref="LedgerOptions.ShowWithin"/>; has no fsync of its own. Entries that
     /// were shown before are skipped.</summary>
     /// <returns>As <see cref="Enqueue(Ticket, DiskWrite)"/>.</returns>
     public bool Enqueue(Effect.Committed committed) => Enqueue(new LedgerWork.Committed(committed.Entries));
@@ -172,7 +174,7 @@ public sealed class Ledger : IDisposable
     {
         lock (gate)
         {
-            waiting.Clear();
+            waiting.Fill([], int.MaxValue, takesAll: true);
         }
 
         Close(tidies: false);
@@ -183,9 +185,9 @@ public sealed class Ledger : IDisposable
         lock (gate)
         {
             closing = true;
-            Monitor.PulseAll(gate);
         }
 
+        wakeup.Set();
         thread?.Join();
         if (tidies && !failed)
         {
@@ -199,6 +201,7 @@ public sealed class Ledger : IDisposable
 
     private bool Enqueue(LedgerWork work)
     {
+        bool isSooner;
         lock (gate)
         {
             // For good: the answer to a later write would stand for the refused one, too.
@@ -209,11 +212,15 @@ public sealed class Ledger : IDisposable
             }
 
             queued += work.Weight;
-            durableWaiting += work.IsDurable ? 1 : 0;
-            waiting.Enqueue(work);
-            Monitor.PulseAll(gate);
-            return true;
+            isSooner = waiting.Add(work);
         }
+
+        if (isSooner)
+        {
+            wakeup.Set();
+        }
+
+        return true;
     }
 
     private void Run(LedgerSignals listener)
@@ -231,19 +238,21 @@ public sealed class Ledger : IDisposable
     /// <returns>False: closing, and nothing is left.</returns>
     private bool TakeGroup()
     {
-        lock (gate)
+        while (true)
         {
-            EndGroup();
-            while (waiting.Count == 0 && !closing)
+            TimeSpan dueIn;
+            lock (gate)
             {
-                Monitor.Wait(gate);
+                EndGroup();
+                dueIn = waiting.DueIn;
+                if (closing || dueIn <= TimeSpan.Zero)
+                {
+                    waiting.Fill(group, options.GroupMax, takesAll: closing);
+                    return group.Count > 0;
+                }
             }
 
-            // Only what needs no fsync of its own: a durable write that comes soon takes it along.
-            WaitUntil(options.ShowWithin, () => durableWaiting > 0);
-
-            FillGroup(options.GroupMax);
-            return group.Count > 0;
+            wakeup.Wait(dueIn);
         }
     }
 
@@ -251,17 +260,6 @@ public sealed class Ledger : IDisposable
     {
         queued -= group.Sum(work => work.Weight);
         group.Clear();
-    }
-
-    private void FillGroup(int weightMax)
-    {
-        var weight = 0;
-        while (waiting.TryPeek(out var next) && (group.Count == 0 || weight + next.Weight <= weightMax))
-        {
-            group.Add(waiting.Dequeue());
-            weight += next.Weight;
-            durableWaiting -= next.IsDurable ? 1 : 0;
-        }
     }
 
     /// <summary>Tries until the group is written.</summary>
@@ -316,17 +314,17 @@ public sealed class Ledger : IDisposable
                 return false;
             }
 
+            if (ClosesWithin(options.RetryEvery))
+            {
+                return false;
+            }
+
             lock (gate)
             {
-                if (WaitUntil(options.RetryEvery, () => closing))
-                {
-                    return false;
-                }
-
                 // Where only its mark was refused the group is not written again, and what joined it would be told and lost.
                 if (!isCommitted)
                 {
-                    FillGroup(int.MaxValue);
+                    waiting.Fill(group, int.MaxValue, takesAll: true);
                 }
             }
         }
@@ -343,22 +341,14 @@ public sealed class Ledger : IDisposable
         }
     }
 
-    /// <summary>Holding the gate: waits for the condition, for closing, or for the time to pass.</summary>
-    /// <returns>Whether the condition holds.</returns>
-    private bool WaitUntil(TimeSpan atMost, Func<bool> condition)
+    private bool ClosesWithin(TimeSpan time)
     {
         var start = Stopwatch.GetTimestamp();
-        while (!condition() && !closing)
+        while (!closing && time - Stopwatch.GetElapsedTime(start) is { Ticks: > 0 } left)
         {
-            var left = atMost - Stopwatch.GetElapsedTime(start);
-            if (left <= TimeSpan.Zero)
-            {
-                break;
-            }
-
-            Monitor.Wait(gate, left);
+            wakeup.Wait(left);
         }
 
-        return condition();
+        return closing;
     }
 }

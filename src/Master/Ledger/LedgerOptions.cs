@@ -16,9 +16,8 @@ public sealed record LedgerOptions
     /// <summary>A write that the disk refused is tried again this often. Default 500 ms.</summary>
     public TimeSpan RetryEvery { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Committed entries wait this long for a durable write to ride with; then they are shown without one.
-    /// Default 20 ms.</summary>
-    public TimeSpan ShowWithin { get; init; } = TimeSpan.FromMilliseconds(20);
+    /// <summary>Committed entries are collected for this long before the incident tables are updated. Default 200 ms.</summary>
+    public TimeSpan ShowWithin { get; init; } = TimeSpan.FromMilliseconds(200);
 
     /// <summary>An entry that is written and shown by itself counts four times, and there are other writes: sixteen times
     /// what a node appends without having it on disk, so that reaching it means that the protocol no longer limits itself.</summary>

@@ -19,7 +19,7 @@ internal sealed class NodeLoop : IDisposable
     private readonly Action<Exception> failed;
     private readonly RunRecording? recording;
     private readonly Lock gate = new();
-    private readonly AutoResetEvent wake = new(false);
+    private readonly Master.Wakeup wake = new();
     private readonly Thread thread;
     private readonly FloodGate[] floods;
     private List<object> queue = [];
@@ -80,7 +80,6 @@ internal sealed class NodeLoop : IDisposable
     }
 
     /// <summary>Ends in good order: the words that were caught are taken yet, since few sources show one again (L5). Waits for that.</summary>
-    /// <remarks>The event is left to the collector: whoever still posts must not find it gone, for the process may go on.</remarks>
     public void Dispose()
     {
         isStopping = true;
@@ -232,8 +231,11 @@ internal sealed class NodeLoop : IDisposable
             isWaiting = true;
         }
 
-        // Rounded up: to wake a little late is harmless, to wake early costs a turn for nothing.
-        var wait = until == Instant.Never ? -1 : (int)Math.Max(0, Math.Ceiling((until - now).TotalMilliseconds));
-        wake.WaitOne(wait);
+        // Rounded up to whole milliseconds, so that timers that are close together share a step.
+        wake.Wait(
+            until == Instant.Never
+                ? TimeSpan.MaxValue
+                : TimeSpan.FromMilliseconds(Math.Ceiling((until - now).TotalMilliseconds))
+        );
     }
 }

@@ -15,7 +15,11 @@ internal sealed class LineLog : ILoggerProvider
 
     private static readonly TimeSpan TellHeldEvery = TimeSpan.FromSeconds(1);
 
-    private readonly object gate = new();
+    // The lines of one event are written together, after its ack.
+    private static readonly TimeSpan Gather = TimeSpan.FromMilliseconds(10);
+
+    private readonly Lock gate = new();
+    private readonly Master.Wakeup wakeup = new();
     private readonly LineRates rates = new();
     private readonly TextWriter output;
     private readonly bool verbose;
@@ -62,7 +66,7 @@ internal sealed class LineLog : ILoggerProvider
         lock (gate)
         {
             isEnding = true;
-            Monitor.Pulse(gate);
+            wakeup.Set();
         }
 
         writer.Join(TimeSpan.FromSeconds(1));
@@ -87,7 +91,7 @@ internal sealed class LineLog : ILoggerProvider
             if (rates.IsHolding && !wasHolding)
             {
                 // Somebody has to tell of it, in a while.
-                Monitor.Pulse(gate);
+                wakeup.Set();
             }
 
             return isTaken;
@@ -110,8 +114,9 @@ internal sealed class LineLog : ILoggerProvider
             }
 
             lines.Add(line);
-            Monitor.Pulse(gate);
         }
+
+        wakeup.Set();
     }
 
     private void Write()
@@ -171,17 +176,9 @@ internal sealed class LineLog : ILoggerProvider
     private bool TakeBatch(out long missing, out IReadOnlyList<(string Name, long Count)> held)
     {
         held = [];
+        WaitForLines();
         lock (gate)
         {
-            while (lines.Count == 0 && !isEnding)
-            {
-                // What was held back is told also when no line comes any more.
-                if (!Monitor.Wait(gate, rates.IsHolding ? TellHeldEvery : Timeout.InfiniteTimeSpan))
-                {
-                    break;
-                }
-            }
-
             var now = Stopwatch.GetTimestamp();
             if (isEnding || Stopwatch.GetElapsedTime(heldToldAt, now) >= TellHeldEvery)
             {
@@ -193,6 +190,24 @@ internal sealed class LineLog : ILoggerProvider
             (missing, dropped) = (dropped, 0);
             return batch.Count > 0 || held.Count > 0 || !isEnding;
         }
+    }
+
+    private void WaitForLines()
+    {
+        TimeSpan timeout;
+        lock (gate)
+        {
+            if (isEnding)
+            {
+                return;
+            }
+
+            // Suppressed lines are counted in the log even if no other line follows.
+            timeout = rates.IsHolding ? TellHeldEvery : TimeSpan.MaxValue;
+        }
+
+        wakeup.Wait(timeout);
+        Thread.Sleep(Gather);
     }
 
     // All processes of one machine share the monotonic clock, which nobody sets: their lines can be subtracted.
@@ -237,7 +252,7 @@ internal sealed class LineLog : ILoggerProvider
                 _ => "DEBUG",
             };
             var cause = exception is null ? "" : " | " + exception.ToString().ReplaceLineEndings(" ");
-            var message = log.Names.Apply(formatter(state, exception), state);
+            var message = Master.Handlers.InertText.OneLine(log.Names.Apply(formatter(state, exception), state));
             log.Take($"{log.Stamp()} {level} {name}: {message}{cause}");
         }
 
