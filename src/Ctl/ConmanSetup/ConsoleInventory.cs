@@ -107,7 +107,7 @@ internal static partial class ConsoleInventory
         value == value.Trim() && !value.Contains(':', StringComparison.Ordinal);
 
     /// <summary>Whether a path needs no escaping in conman.conf or a systemd unit.</summary>
-    public static bool IsPlainPath(string path) => PlainPath().IsMatch(path);
+    public static bool IsPlainPath(string path) => PlainPath().IsMatch(path) && Path.GetFullPath(path) == path;
 
     private static List<(int Line, string[] Cells)> Rows(string text)
     {
@@ -119,20 +119,12 @@ internal static partial class ConsoleInventory
 
         // The final line break puts a control character into a cell whose quote is never closed.
         using var reader = Sep.New(separator)
-            .Reader(options =>
-                options with
-                {
-                    HasHeader = false,
-                    DisableColCountCheck = true,
-                    Unescape = true,
-                    Trim = SepTrim.Outer,
-                }
-            )
+            .Reader(options => options with { HasHeader = false, DisableColCountCheck = true })
             .FromText(string.Join('\n', lines) + "\n");
         var rows = new List<(int, string[])>();
         while (reader.MoveNext())
         {
-            var cells = reader.Current[..].ToStringsArray();
+            var cells = Array.ConvertAll(reader.Current[..].ToStringsArray(), Unquote);
             if (cells.Any(cell => cell.Length > 0))
             {
                 rows.Add((reader.Current.LineNumberFrom, cells));
@@ -141,6 +133,14 @@ internal static partial class ConsoleInventory
 
         return rows;
     }
+
+    // Blanks inside the quotes stay: they may be part of a password.
+    private static string Unquote(string cell) =>
+        cell.Trim(' ', '\t') switch
+        {
+            ['"', .. var inner, '"'] => inner.Replace("\"\"", "\"", StringComparison.Ordinal),
+            var plain => plain,
+        };
 
     private static string? DeviceError(InventoryConsole console) =>
         console.Type switch

@@ -61,9 +61,10 @@ internal static class MachinesRegistration
             sysfs,
             DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - Environment.TickCount64
         );
+        var log = provider.Logger("evidence");
         foreach (var reset in resets)
         {
-            MachinesLog.WatchdogReset(provider.Logger("evidence"), reset.Summary);
+            MachinesLog.WatchdogReset(log, reset.Summary);
         }
 
         return resets.Count == 0
