@@ -27,8 +27,11 @@ try
         "panic" => options.Panics > 0 ? PanicSuite.Campaign(options) : options.Select(PanicSuite.All),
         "kdump" => options.Select(KdumpSuite.All),
         "demo" => [],
+        "watchdog" => options.Select(ClusterRas.E2e.Watchdog.WatchdogSuite.All),
         "sentry" => options.Select([]),
-        _ => throw new FormatException($"unknown suite \"{options.Suite}\"; expected panic, kdump, sentry or install"),
+        _ => throw new FormatException(
+            $"unknown suite \"{options.Suite}\"; expected panic, kdump, watchdog, sentry or install"
+        ),
     };
 }
 catch (FormatException e)

@@ -221,9 +221,15 @@ internal sealed class Cluster : IAsyncDisposable
 
     private async Task BootGuestAsync(GuestSpec spec)
     {
-        const string etc = "/etc/clusterras";
         boots.Add(new Guest(spec, directory, boots.Count + 1, options.Verbose));
         await Guest.BootAsync();
+        await JoinGuestAsync(spec);
+    }
+
+    /// <summary>Starts rasd in a guest that has just booted.</summary>
+    public async Task JoinGuestAsync(GuestSpec spec)
+    {
+        const string etc = "/etc/clusterras";
         await Guest.WriteFileAsync($"{etc}/topology.json", await File.ReadAllBytesAsync(TopologyPath));
         await Guest.WriteFileAsync($"{etc}/cluster.key", await File.ReadAllBytesAsync(KeyPath));
         var start =

@@ -16,6 +16,7 @@ internal sealed class Guest(GuestSpec spec, string directory, int boot, bool ver
     private readonly List<IDisposable> sockets = [];
     private readonly List<Task> readers = [];
     private Child? qemu;
+    private int attachedAt;
     private Stream agent = Stream.Null;
     private Stream qmp = Stream.Null;
 
@@ -45,7 +46,14 @@ internal sealed class Guest(GuestSpec spec, string directory, int boot, bool ver
 
         await WaitAsync(qmpReplies, "QMP");
         await QmpAsync("qmp_capabilities");
-        await WaitAsync(replies, "@ready");
+        await AttachAsync();
+    }
+
+    /// <summary>Waits for the shell of the next kernel in this QEMU process, and configures its rails.</summary>
+    public async Task AttachAsync()
+    {
+        await WaitAsync(replies, "@ready", attachedAt);
+        attachedAt = replies.Lines.Length;
         BootId = await RunAsync("tr -d - </proc/sys/kernel/random/boot_id");
         await RunAsync("ip link set lo up; for f in /proc/sys/net/ipv6/conf/*/accept_dad; do echo 0 >$f; done");
         foreach (var rail in Network.Rails)
@@ -95,6 +103,8 @@ internal sealed class Guest(GuestSpec spec, string directory, int boot, bool ver
         var reply = await WaitAsync(qmpReplies, """^\{"(return|error)".*""", from);
         Check.That(reply.Groups[1].Value == "return", $"QMP {command}: {reply}");
     }
+
+    public Task WaitQmpEventAsync(string name) => WaitAsync(qmpReplies, $"\"event\": \"{name}\"");
 
     /// <summary>Writes a small file that only root can read.</summary>
     public Task WriteFileAsync(string path, byte[] content) =>

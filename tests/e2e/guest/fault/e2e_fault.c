@@ -13,6 +13,10 @@ static bool no_netpoll;
 module_param(no_netpoll, bool, 0);
 MODULE_PARM_DESC(no_netpoll, "Mark all interfaces as not supporting netpoll, until unloaded");
 
+static bool halt_cpu;
+module_param(halt_cpu, bool, 0);
+MODULE_PARM_DESC(halt_cpu, "Halt this CPU for good, with interrupts off");
+
 static bool in_poll;
 module_param(in_poll, bool, 0);
 MODULE_PARM_DESC(in_poll, "Panic inside the NAPI poll that delivers the next IPv4 packet");
@@ -72,6 +76,11 @@ static int __init fault_init(void)
 {
 	if (tx_locked)
 		return panic_with_tx_lock();
+	if (halt_cpu) {
+		pr_emerg("e2e: halting\n");
+		for (;;)
+			asm volatile("cli; hlt");
+	}
 	if (in_poll)
 		dev_add_pack(&tap);
 	if (no_netpoll)
