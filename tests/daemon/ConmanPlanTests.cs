@@ -1,0 +1,87 @@
+using System.Diagnostics;
+
+namespace ClusterRas.Daemon.Tests;
+
+/// <summary>Real conmand processes run a plan, in network and process namespaces of their own.</summary>
+public sealed class ConmanPlanTests : IDisposable
+{
+    // The telnet console "up" connects to a listener of the test; nothing else in the namespace answers.
+    private const string Script = """
+        ip link set lo up
+        /usr/bin/python3 -c 'import signal, socket; s = socket.create_server(("127.0.0.1", 7001)); open("ready", "w"); signal.pause()' &
+        cat >consoles.csv <<'END'
+        name,type,address,user,password,key,cipher,seropts
+        up,telnet,127.0.0.1:7001
+        down,telnet,127.0.0.1:7002
+        tty,serial,/dev/ptmx,,,,,"57600,8n1"
+        unplugged,serial,/dev/no-such-port
+        sol,ipmi,127.0.0.2,root,"twenty,bytes'""exact!",0x00ff,3
+        tool,ipmitool,127.0.0.3,root,hunter2
+        END
+        "$0" console plan consoles.csv --out plan --daemons 2 --log-dir logs >/dev/null
+        check() { "$0" console check plan --inventory consoles.csv --timeout 30000 | cut -d: -f2- | sed "s/^[0-9:]*/$1/"; }
+        check stopped
+        until [ -e ready ]; do sleep 0.05; done
+        for unit in plan/*.service; do $(sed -n 's/^ExecStart=//p' "$unit") 2>>conmand.log & done
+        for port in 7890 7891; do until conman -d 127.0.0.1:$port -q >>loaded 2>/dev/null; do sleep 0.05; done; done
+        echo "loaded $(sort loaded | xargs)"
+        echo "rejected $(grep -c CONFIG conmand.log)"
+        until grep -qs 'connected to' logs/up.log; do sleep 0.05; done
+        sed -i /tool/d consoles.csv
+        "$0" console plan consoles.csv --out plan >/dev/null
+        check running
+        """;
+
+    private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("conman-");
+
+    [Fact]
+    public async Task ConmandLoadsEveryType_AndCheckReportsItsState()
+    {
+        Assert.SkipUnless(File.Exists("/usr/sbin/conmand"), "no conmand here: apt-get install conman");
+        Assert.SkipUnless((await RunAsync("ip link set lo up")).Status == 0, "needs user namespaces and iproute2");
+
+        var (status, output) = await RunAsync(Script);
+
+        status.ShouldBe(0, output);
+        output
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Select(line => string.Join(':', line.Split(':').Take(2)))
+            .ShouldBe(
+                [
+                    "stopped unreachable: conmand at 127.0.0.1",
+                    "stopped unreachable: conmand at 127.0.0.1",
+                    "stopped 6, errors: 2, warnings",
+                    "loaded down sol tool tty up",
+                    "rejected 1",
+                    "running missing: unplugged",
+                    "running stale: tool",
+                    "running disconnected: down",
+                    "running disconnected: sol",
+                    "running 5, errors: 4, warnings",
+                ],
+                ignoreOrder: true,
+                output
+            );
+    }
+
+    public void Dispose() => folder.Delete(recursive: true);
+
+    private async Task<(int Status, string Output)> RunAsync(string script)
+    {
+        using var process = Process.Start(
+            new ProcessStartInfo(
+                "unshare",
+                ["-rnp", "--kill-child", "--mount-proc", "sh", "-ec", $"exec 2>&1\n{script}", Rasctl.Program]
+            )
+            {
+                WorkingDirectory = folder.FullName,
+                RedirectStandardOutput = true,
+            }
+        )!;
+        using var limit = new CancellationTokenSource(RealCluster.Patience);
+        await using var kill = limit.Token.Register(process.Kill);
+        var output = await process.StandardOutput.ReadToEndAsync();
+        await process.WaitForExitAsync();
+        return (process.ExitCode, output);
+    }
+}
