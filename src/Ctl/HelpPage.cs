@@ -75,6 +75,8 @@ internal sealed class HelpPage : SynchronousCommandLineAction
             ),
             "rasctl console plan" => ConmanSetup.ConsolePlanCommand.Help,
             "rasctl console check" => ConmanSetup.ConsoleCheckCommand.Help,
+            "rasctl doctor" => Doctor.DoctorCommand.Help,
+            "rasctl doctor profile" => Doctor.ProfileCommand.Help,
             "rasctl top" => ([("rasctl top --incident 17", "follow one incident")], ""),
             "rasctl mute" or "rasctl mute add" or "rasctl mute list" or "rasctl mute end" => (
                 [

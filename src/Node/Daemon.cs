@@ -68,6 +68,7 @@ internal static class Daemon
             .AddGrpcApi()
             .AddAttachments()
             .AddWebConsole()
+            .AddDoctor()
             .AddHandlers(options)
             .AddNotifications(options)
             .AddSystemdWatchdog()

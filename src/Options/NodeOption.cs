@@ -291,6 +291,27 @@ public sealed record NodeOption(
             "OOM kills and memory errors are not reported while it cannot be read"
         ),
         new(
+            "doctor_skip",
+            "--doctor-skip ID",
+            "a check that rasctl doctor and the console leave out for this node",
+            "a list of check ids",
+            "none",
+            "[\"KD29\", \"KD34\"]",
+            "check CR01 warns about an unknown id"
+        )
+        {
+            Kind = NodeOptionKind.Texts,
+        },
+        new(
+            "doctor_root",
+            "--doctor-root DIR",
+            "where the doctor finds the host's files if rasd runs in a container",
+            "the path of a directory",
+            "/",
+            "\"/host\"",
+            "the doctor examines the container instead of the host"
+        ),
+        new(
             "record",
             "--record FILE",
             "a new file that records the protocol core's input for './x replay'; at most 1 GiB",

@@ -97,7 +97,17 @@ public sealed class AccessibilityTests(Browser browser) : PageBed(browser)
             "n1 shows it",
             async () => (await nodes[1].IncidentsAsync())?.SingleOrDefault()
         );
-        return ["#/", "#/links", "#/incidents", $"#/incidents/{incident.Id}", "#/elections", "#/topology", "#/audit"];
+        return
+        [
+            "#/",
+            "#/readiness",
+            "#/links",
+            "#/incidents",
+            $"#/incidents/{incident.Id}",
+            "#/elections",
+            "#/topology",
+            "#/audit",
+        ];
     }
 
     /// <summary>Presses Tab until the focus is on what is called so; a whole round without it is a failure.</summary>

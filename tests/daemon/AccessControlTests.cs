@@ -16,13 +16,13 @@ public sealed partial class AccessControlTests : IDisposable
     {
         [AccessRole.Node] = "Open Bulk StoreText",
         [AccessRole.Viewer] =
-            "Watch GetStatus ListIncidents GetIncident ListMutes ListActs GetText GetTopology GetSettings Check List ServerReflectionInfo",
+            "Watch GetStatus ListIncidents GetIncident ListMutes ListActs GetText GetTopology GetSettings CheckNode CheckCluster Check List ServerReflectionInfo",
         [AccessRole.Reporter] = "Report Subscribe Complete",
         [AccessRole.Operator] = "CloseIncident Drill Transfer Drain Mute Unmute VerifyLedger Test AttachLog",
     };
 
     /// <summary>RPCs that any node may call on another.</summary>
-    private static readonly string[] BetweenNodes = ["GetText", "StoreText"];
+    private static readonly string[] BetweenNodes = ["CheckNode", "GetText", "StoreText"];
 
     private readonly RealCluster cluster = new(nodeCount: 3, control: 1);
     private TlsFiles files = null!;

@@ -3,12 +3,14 @@ import { byMaster, changed, connect, onChange, state, watchSession } from "./sto
 import { Overview } from "./overview.js";
 import { Links } from "./links.js";
 import { Incident, Incidents } from "./incidents.js";
+import { Readiness } from "./readiness.js";
 import { Audit, Elections, Topology } from "./records.js";
 import { sessionControls } from "./session.js";
 import { time, duration } from "./words.js";
 
 const pages = [
   ["", "Overview", Overview, "overview"],
+  ["readiness", "Readiness", Readiness, "overview"],
   ["links", "Links", Links, "links"],
   ["incidents", "Incidents", Incidents, "overview"],
   ["elections", "Elections", Elections, "elections"],

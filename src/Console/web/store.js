@@ -86,9 +86,10 @@ let isSigningIn = false;
 /**
  * @param {string} base
  * @param {string} path
+ * @param {number} [timeoutMs]
  */
-export async function get(base, path) {
-  const answer = await fetch(apiUrl(base, path), { cache: "no-store", signal: AbortSignal.timeout(10_000) });
+export async function get(base, path, timeoutMs = 10_000) {
+  const answer = await fetch(apiUrl(base, path), { cache: "no-store", signal: AbortSignal.timeout(timeoutMs) });
   if (answer.status === 401 && !isSigningIn) {
     isSigningIn = true;
     location.replace(`${base}/login`);

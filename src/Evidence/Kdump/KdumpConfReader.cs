@@ -100,8 +100,8 @@ public static partial class KdumpConfReader
             "dracut_args" => Mount().Count(value) > 1 ? "dracut_args has more than one --mount" : required,
             "sshkey" or "path" or "core_collector" or "extra_bins" or "extra_modules" => required,
             "kdump_pre" or "kdump_post" or "kdump_emergency" or "fence_kdump_args" or "fence_kdump_nodes" => required,
-            // openEuler's additions.
-            "kdump_obj" or "keep_old_dumps" => required,
+            // A vendor addition.
+            "kdump_obj" => required,
             _ => IsTarget(name) ? required : $"unknown directive {name[..Math.Min(name.Length, 40)]}",
         };
     }

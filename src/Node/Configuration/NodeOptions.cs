@@ -66,6 +66,12 @@ internal sealed record NodeOptions
     /// <summary>Callers without TLS have full access, on any address.</summary>
     public bool IsInsecure { get; init; }
 
+    /// <summary>Ids of doctor checks that are left out.</summary>
+    public ImmutableArray<string> DoctorSkip { get; init; } = [];
+
+    /// <summary>The root directory that the doctor examines.</summary>
+    public string DoctorRoot { get; init; } = "/";
+
     /// <summary>Further host names of the console.</summary>
     public ImmutableArray<string> ConsoleHosts { get; init; } = [];
 

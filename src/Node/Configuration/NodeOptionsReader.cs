@@ -125,6 +125,8 @@ internal sealed class NodeOptionsReader
                 Tls = tls,
                 Etcd = etcd,
                 IsInsecure = raw.IsOn("insecure"),
+                DoctorSkip = raw.List("doctor_skip"),
+                DoctorRoot = raw.Text("doctor_root") ?? "/",
                 ConsoleHosts = raw.List("console_hosts"),
                 Handlers = handlers,
                 Channels = channels,

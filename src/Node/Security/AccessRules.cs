@@ -33,6 +33,7 @@ internal static class AccessRules
             ["clusterras.v1.Attachments", "StoreText"] => AccessRole.Node,
             ["clusterras.v1.Link", "Open" or "Bulk"] => AccessRole.Node,
             ["clusterras.v1.Events", "Report" or "Subscribe" or "Complete"] => AccessRole.Reporter,
+            ["clusterras.v1.Readiness", "CheckNode" or "CheckCluster"] => AccessRole.Viewer,
             ["clusterras.v1.SentryDrivers", "GetSettings"] => AccessRole.Viewer,
             ["clusterras.v1.SentryDrivers", "SetSettings"] => AccessRole.Admin,
             ["clusterras.v1.Notifications", "Test"] => AccessRole.Operator,
@@ -47,6 +48,7 @@ internal static class AccessRules
     private static bool AdmitsNodes(HttpContext context) =>
         RouteOf(context) switch
         {
+            ["clusterras.v1.Readiness", "CheckNode"] => true,
             ["clusterras.v1.Attachments", "GetText"] => true,
             _ => false,
         };

@@ -54,6 +54,7 @@ internal static class ApiRegistration
         routes.MapGrpcService<Attachments.AttachmentsService>();
         routes.MapGrpcService<ClusterService>();
         routes.MapGrpcService<EventsService>();
+        routes.MapGrpcService<ReadinessService>();
         routes.MapGrpcService<NotificationsService>();
         routes.MapGrpcService<Sources.SentryDriversService>();
         routes.MapGrpcService<LinkService>();
@@ -69,6 +70,7 @@ internal static class ApiRegistration
             Wire.V1.Cluster.Descriptor,
             Wire.V1.Events.Descriptor,
             Wire.V1.Link.Descriptor,
+            Wire.V1.Readiness.Descriptor,
             Wire.V1.Notifications.Descriptor,
             Wire.V1.SentryDrivers.Descriptor,
             Grpc.Health.V1.Health.Descriptor,

@@ -1,0 +1,205 @@
+using ClusterRas.Options;
+using ClusterRas.Security;
+using static ClusterRas.Evidence.Doctor.Finding;
+
+namespace ClusterRas.Evidence.Doctor;
+
+/// <summary>Whether ClusterRas itself would report a crash of this machine.</summary>
+internal static class AgentChecks
+{
+    // struct cras_status and enum cras_link_state of native/kmod.
+    private const int ModuleAbi = 1;
+    private const int LinksOffset = 16;
+    private const byte LinkReady = 1;
+    private const byte LinkSendOnly = 2;
+
+    private static readonly Finding NoSettings = Skip("no rasd configuration (CR01)");
+
+    public static Finding Daemon(Machine machine)
+    {
+        try
+        {
+            var state =
+                machine.Options.Agent is { } running ? Ok($"running as {running.Node} in cluster {running.Cluster}")
+                : machine.Agent is null
+                    ? Unknown(
+                        $"{NodeFile.PathDefault} is missing or names no topology, so default windows are assumed",
+                        "run rasctl init; if rasd is configured elsewhere, use rasctl doctor --node NAME"
+                    )
+                : machine.Systemd.CheckService("rasd.service");
+            var typos = (machine.Agent?.Skip ?? [])
+                .Except(CheckCatalog.Ids)
+                .Select(id => Warn($"doctor_skip: no check has the id {id}", "use ids such as KD29, one per entry"));
+            return Combine([state, .. typos], state);
+        }
+        catch (InvalidDataException error)
+        {
+            return Fail(error.Message, $"rasctl config check {NodeFile.PathDefault}");
+        }
+    }
+
+    public static Finding PanicReporting(Machine machine)
+    {
+        if (machine.Agent?.UsesModule ?? machine.HasModule)
+        {
+            return machine.Agent?.Arming ?? Module(machine);
+        }
+
+        if (machine.Files.Text("/proc/sentry_remote_reporter/panic") == "on")
+        {
+            return Ok("sysSentry's driver has panic reporting on");
+        }
+
+        return Notifier(machine) is { Status: not CheckStatus.Skip } notifier
+            ? notifier with
+            {
+                Seen = $"by the crash-kernel notifier only: {notifier.Seen}",
+            }
+            : Fail(
+                "nothing reports a panic; it would show as a silent node",
+                "load the clusterras module and add module to rasd's sources, or run rasctl kdump setup"
+            );
+    }
+
+    public static Finding Notifier(Machine machine)
+    {
+        if (machine.NotifierHook is not { } hook)
+        {
+            return Skip("not installed");
+        }
+
+        // kdump-tools' hook names the settings file; kdump.conf's hook contains the settings.
+        var files = machine.Files;
+        var command = HostFiles.Words(
+            machine.IsDebian
+                ? SystemdState.LastValue(files.Text(hook), "ExecStartPre")?.TrimStart('-')
+                : machine.Kdump["extra_bins"]
+        );
+        var program = command.FirstOrDefault(word => Path.GetFileName(word) == "crash-notify");
+        if (program is null || (machine.IsLive && !files.IsExecutable(program)))
+        {
+            return Fail(
+                $"{hook} cannot run {program ?? "crash-notify"}",
+                "reinstall clusterras, then run rasctl kdump setup --apply"
+            );
+        }
+
+        var path = machine.IsDebian ? command[^1] : hook;
+        var lines = (machine.IsLive ? files.Text(path) ?? "" : files.Require(path)).Split('\n');
+        var boot = files.Require("/proc/sys/kernel/random/boot_id").Replace("-", "", StringComparison.Ordinal);
+        var peers = lines.Count(line => line.StartsWith("peer ", StringComparison.Ordinal));
+        return !lines.Contains($"boot {boot}")
+                ? Fail(
+                    $"{path} has no key for this boot",
+                    "run rasd with kdump among its sources"
+                        + (machine.IsDebian ? "" : "; see journalctl -u clusterras-kdump")
+                )
+            : !machine.IsCrashKernelLoaded ? Fail("installed, but no crash kernel is loaded", "see KD05")
+            : FailIf(
+                peers == 0,
+                $"has this boot's key and {peers} peer addresses",
+                "check that the topology's host names resolve"
+            );
+    }
+
+    public static Finding ClusterKey(Machine machine)
+    {
+        if (machine.Agent is not { } agent)
+        {
+            return NoSettings;
+        }
+
+        var count = agent.KeyCount;
+        if (agent.KeyPath is { } path && machine.Files.Bytes(path) is not null)
+        {
+            var (keys, error) = ClusterKeyFile.Read(machine.Files.Resolve(path));
+            if (error is not null)
+            {
+                return Fail(error, "copy the key from another node, with mode 0600");
+            }
+
+            count = keys.Length;
+        }
+
+        return count switch
+        {
+            1 => Ok("one key"),
+            > 1 => Info("two keys: a rotation is in progress"),
+            _ when agent.UsesModule || agent.TlsDirectory is not null || machine.NotifierHook is not null => Fail(
+                "no cluster key",
+                $"copy {agent.KeyPath ?? ClusterKeyFile.PathDefault} from another node, or run rasctl key create"
+            ),
+            _ => Warn(
+                "no cluster key: this node cannot witness kernel reports",
+                "run rasctl key create, and copy the key to every node"
+            ),
+        };
+    }
+
+    public static Finding Certificate(Machine machine)
+    {
+        if (machine.Agent is not { } agent)
+        {
+            return NoSettings;
+        }
+
+        if (agent.TlsDirectory is not { } directory)
+        {
+            return Warn("TLS is off", "enable it as in docs/security.md");
+        }
+
+        // Throws if this user may not read the key, which says nothing about rasd.
+        new HostFiles("/").Bytes(Path.GetFullPath(Path.Join(directory, NodeCertificate.KeyFile)));
+        const string fix = "run rasctl pki rotate NODE and install this node's new bundle";
+        try
+        {
+            var node = NodeCertificate.Load(directory, agent.Cluster, agent.Node);
+            using var certificate = node.Certificate;
+            var expires = node.Trust.Verify(certificate).Expires;
+            return WarnIf(
+                expires - DateTimeOffset.UtcNow < Credential.WarnBefore,
+                $"valid for {agent.Node} until {expires:u}",
+                fix
+            );
+        }
+        catch (CredentialException error)
+        {
+            return Fail(error.Message, fix);
+        }
+    }
+
+    private static Finding Module(Machine machine)
+    {
+        if (!machine.HasModule)
+        {
+            return machine.Files.Exists("/sys/module")
+                ? Fail(
+                    "the clusterras module is not loaded",
+                    "modprobe clusterras; after a kernel update, see dkms status"
+                )
+                : HostFiles.Missing("/sys/module").Finding;
+        }
+
+        if (machine.IsCrashKernelLoaded && !machine.RunsNotifiersFirst)
+        {
+            return Fail("the crash kernel starts before the module can report", "see KD30");
+        }
+
+        if (!machine.IsLive)
+        {
+            return Machine.NeedsLive("reading the module's state");
+        }
+
+        var status = machine.Files.Bytes("/dev/clusterras") ?? throw HostFiles.Missing("/dev/clusterras");
+        if (status.Length < LinksOffset || BitConverter.ToInt32(status) != ModuleAbi)
+        {
+            return Fail("the loaded module is from another release", "rebuild and reload it");
+        }
+
+        var links = status.Skip(LinksOffset).Take(BitConverter.ToInt32(status, 4)).ToList();
+        var (ready, sendOnly) = (links.Count(link => link == LinkReady), links.Count(link => link == LinkSendOnly));
+        var seen = $"the module has {links.Count} targets: {ready} ready, {sendOnly} send-only";
+        const string fix = "check that rasd runs; rasctl status names the interface or peer at fault";
+        return ready + sendOnly == 0 ? Fail(seen, fix) : WarnIf(ready < links.Count, seen, fix);
+    }
+}

@@ -1,0 +1,41 @@
+using System.Text.Json;
+
+namespace ClusterRas.Evidence.Doctor;
+
+/// <summary>The doctor's results for one node.</summary>
+/// <param name="Error">Why the node could not be asked; empty if it answered.</param>
+public sealed record NodeReport(string Node, IReadOnlyList<CheckResult> Checks, string Error = "")
+{
+    /// <summary>The worst result.</summary>
+    public CheckStatus Status => CheckStatuses.Worst(Checks.Select(check => check.Status));
+
+    /// <summary>Writes the members of the JSON object that rasctl and the console's API share.</summary>
+    public static void WriteMembers(Utf8JsonWriter json, IReadOnlyList<NodeReport> reports)
+    {
+        json.WriteString("status", CheckStatuses.Worst(reports.Select(report => report.Status)).Name());
+        json.WriteStartArray("nodes");
+        foreach (var report in reports)
+        {
+            json.WriteStartObject();
+            json.WriteString("node", report.Node);
+            json.WriteString("status", report.Status.Name());
+            json.WriteString("error", report.Error.Length > 0 ? report.Error : null);
+            json.WriteStartArray("checks");
+            foreach (var check in report.Checks)
+            {
+                json.WriteStartObject();
+                json.WriteString("id", check.Id);
+                json.WriteString("title", check.Title);
+                json.WriteString("status", check.Status.Name());
+                json.WriteString("seen", check.Seen);
+                json.WriteString("fix", check.Fix.Length > 0 ? check.Fix : null);
+                json.WriteEndObject();
+            }
+
+            json.WriteEndArray();
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+    }
+}

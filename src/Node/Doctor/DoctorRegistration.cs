@@ -1,0 +1,45 @@
+using System.Text.Json;
+using ClusterRas.Console;
+using ClusterRas.Evidence.Doctor;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+
+namespace ClusterRas.Node;
+
+internal static class DoctorRegistration
+{
+    /// <summary>The Readiness service and <c>/api/readiness</c>. Nothing runs until someone asks.</summary>
+    public static IServiceCollection AddDoctor(this IServiceCollection services) =>
+        services
+            .AddSingleton<LocalDoctor>()
+            .AddSingleton<ReadinessService>()
+            .AddSingleton(provider => new ConsoleRoutes(routes =>
+                routes.MapGet(
+                    "/api/readiness",
+                    context => WriteAsync(context, provider.GetRequiredService<ReadinessService>())
+                )
+            ));
+
+    private static async Task WriteAsync(HttpContext context, ReadinessService service)
+    {
+        var nodes = await service.CheckAsync("", context.RequestAborted).ConfigureAwait(false);
+        var reports = nodes.Select(node => new NodeReport(
+            node.Node,
+            [
+                .. node.Checks.Select(check => new CheckResult(
+                    check.Id,
+                    check.Title,
+                    CheckStatuses.Parse(check.Status),
+                    check.Seen,
+                    check.Fix
+                )),
+            ],
+            node.Error
+        ));
+        context.Response.ContentType = "application/json; charset=utf-8";
+        using var json = new Utf8JsonWriter(context.Response.BodyWriter);
+        json.WriteStartObject();
+        NodeReport.WriteMembers(json, [.. reports]);
+        json.WriteEndObject();
+    }
+}

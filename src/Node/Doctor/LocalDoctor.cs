@@ -1,0 +1,62 @@
+using ClusterRas.Console.View;
+using ClusterRas.Evidence.Doctor;
+using ClusterRas.Protocol;
+using Microsoft.Extensions.Hosting;
+
+namespace ClusterRas.Node;
+
+/// <summary>Runs the read-only checks on this node, with the settings that rasd is running with.</summary>
+internal sealed class LocalDoctor(NodeOptions options, StatusFeed feed, IHostApplicationLifetime lifetime)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    private readonly DoctorRunner _runner = new();
+    private readonly SharedResult<IReadOnlyList<CheckResult>> _results = new(TimeSpan.FromSeconds(5));
+
+    public Task<IReadOnlyList<CheckResult>> CheckAsync(CancellationToken stop) => _results.GetAsync(RunAsync, stop);
+
+    private async Task<IReadOnlyList<CheckResult>> RunAsync()
+    {
+        var status = await feed.ReadAsync().ConfigureAwait(false);
+        var topology = status.Map.Topology;
+        var node = topology.FindNode(status.Node) ?? options.Node;
+        var arming = PanicReportingPicture.Of(status, status.Node);
+        bool Reports(HostSource source, EventKind kind) =>
+            options.Sources.Contains(source) && options.HostEvents.Contains(kind);
+        var agent = new AgentSettings(
+            topology.Cluster,
+            node.Name,
+            topology.TimeoutsOf(node),
+            Reports(HostSource.Module, EventKind.Panic),
+            Reports(HostSource.Logind, EventKind.KernelReboot),
+            options.Tls?.Directory
+        )
+        {
+            KeyCount = options.ClusterKeys.Length,
+            Skip = options.DoctorSkip,
+            Arming = new(
+                status.PanicReporting.Of(status.Node) switch
+                {
+                    PanicReportingState.Armed => CheckStatus.Ok,
+                    PanicReportingState.Unknown => CheckStatus.Unknown,
+                    _ => arming.Armed ? CheckStatus.Warn : CheckStatus.Fail,
+                },
+                arming.Reason,
+                arming.Fix
+            ),
+        };
+        var root = Path.GetFullPath(options.DoctorRoot);
+        return await _runner
+            .RunAsync(
+                new()
+                {
+                    Root = root,
+                    IsLive = root == "/",
+                    Agent = agent,
+                    Timeout = Timeout,
+                },
+                lifetime.ApplicationStopping
+            )
+            .ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,254 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.Versioning;
+using ClusterRas.Evidence.Doctor;
+using static ClusterRas.Evidence.Doctor.CheckStatus;
+
+namespace ClusterRas.Evidence.Tests;
+
+// Alone, because a fork by another test while a script is being written makes that script "busy".
+[CollectionDefinition(nameof(DoctorTests), DisableParallelization = true)]
+public sealed class DoctorTestsRunAlone;
+
+[Collection(nameof(DoctorTests))]
+[SupportedOSPlatform("linux")]
+public sealed class DoctorTests : IDisposable
+{
+    private const string Debian = "etc/default/kdump-tools=";
+    private const string Large = "proc/meminfo=MemTotal: 60000000 kB";
+    private const string Ssh = @"etc/kdump.conf=ssh u@127.0.0.1\nsshkey /key & key=";
+    private const string Skips =
+        """etc/clusterras/rasd.json={"version":1,"topology":"topology.json","doctor_skip":["KD29","KD99"]}""";
+    private const string Notifier =
+        @"etc/kdump.conf=extra_bins /bin/crash-notify & bin/crash-notify= & etc/kdump/pre.d/50-clusterras=boot abcd\npeer 1";
+    private const string Daemon =
+        "etc/systemd/system.conf! & proc/1/comm=watchdog & run/systemd/units/invocation:watchdog.service>3"
+        + " & etc/watchdog.conf=\uFEFFwatchdog-device\t= /dev/watchdog \r";
+
+    private readonly MachineTree _tree = new();
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _tree.Dispose();
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_healthy_machine_has_no_findings_and_only_a_probe_writes(bool probe)
+    {
+        var target = _tree.In("var/crash");
+        Directory.SetLastWriteTimeUtc(target, DateTime.UnixEpoch);
+        var results = await _tree.RunAsync(_tree.Live with { Probe = probe });
+        results.Values.Where(check => check.Status > Ok).ShouldBeEmpty();
+        (Directory.GetLastWriteTimeUtc(target) > DateTime.UnixEpoch).ShouldBe(probe);
+        Directory.GetFiles(target).ShouldBeEmpty();
+    }
+
+    [Theory]
+    [InlineData("CR01", Fail, "not active", "run/systemd/units/invocation:rasd.service!")]
+    [InlineData("CR01", Fail, "rasd.json:", "etc/clusterras/rasd.json={")]
+    [InlineData("CR01", Fail, "has no node", "K/hostname=n9")]
+    [InlineData("CR01", Warn, "KD99", Skips)]
+    [InlineData("KD29", Skip, "doctor_skip", Skips)]
+    [InlineData("CR02", Fail, "not loaded", "sys/module/clusterras!")]
+    [InlineData("CR02", Fail, "crash kernel starts before", "proc/cmdline=ro")]
+    [InlineData("CR02", Fail, "nothing reports", Skips)]
+    [InlineData("CR02", Ok, "notifier only", $"{Skips} & {Notifier}")]
+    [InlineData("CR03", Fail, "no key for this boot", $"{Notifier} & K/random/boot_id=ef")]
+    [InlineData("CR03", Fail, "cannot run", $"{Notifier} & bin/crash-notify!")]
+    [InlineData("CR04", Fail, "no cluster key", "etc/clusterras/cluster.key!")]
+    [InlineData("CR04", Fail, "not a key", "etc/clusterras/cluster.key=secret")]
+    [InlineData("CR05", Warn, "TLS is off", Skips)]
+    [InlineData(
+        "KD01",
+        Fail,
+        "crashkernel=256M",
+        "proc/cmdline=nocrashkernel=1 a=\"b crashkernel=1G\" -- crashkernel=1G"
+    )]
+    [InlineData("KD02", Fail, "is set, but", "sys/kernel/kexec_crash_size=0")]
+    [InlineData("KD02", Unknown, "number", "sys/kernel/kexec_crash_size=junk")]
+    [InlineData("KD03", Warn, "512 MiB recommended", "proc/meminfo=MemTotal: 130000000 kB")]
+    [InlineData("KD04", Warn, "reserved nothing", "proc/cmdline=crashkernel=auto & sys/kernel/kexec_crash_size=0")]
+    [InlineData("KD05", Fail, "kdump-config load", $"{Debian} & sys/kernel/kexec_crash_loaded=0")]
+    [InlineData("KD06", Fail, "not enabled", "etc/systemd/system/kdump.service>/dev/null")]
+    [InlineData("KD06", Fail, "USE_KDUMP is 0", $"{Debian}USE_KDUMP=0")]
+    [InlineData("KD07", Fail, "6.2.0kdump.img is missing", "K/osrelease=6.2.0")]
+    [InlineData(
+        "KD07",
+        Fail,
+        "6.2.0 is running",
+        $"{Debian}KDUMP_KERNEL=/var/lib/kdump/vmlinuz & var/lib/kdump/vmlinuz>/boot/vmlinuz-6.1.0 & K/osrelease=6.2.0"
+    )]
+    [InlineData("KD08", Fail, "/etc/kdump.conf changed", "etc/kdump.conf^")]
+    [InlineData("KD09", Fail, "kdump.conf:2", "etc/kdump.conf=\\nnet x")]
+    [InlineData("KD09", Fail, "names this host", "etc/kdump.conf=fence_kdump_nodes n1 n2")]
+    [InlineData("KD10", Fail, "by-label/dump", "etc/kdump.conf=xfs LABEL=dump")]
+    [InlineData("KD10", Unknown, "cannot tell", $"{Debian}NFS=$SERVER")]
+    [InlineData("KD11", Fail, "mkdir -p /var/crash", "var/crash!")]
+    [InlineData("KD11", Info, "creates it", $"{Debian} & var/crash!")]
+    [InlineData(
+        "KD11",
+        Ok,
+        "exists",
+        "etc/kdump.conf=xfs LABEL=d\\npath /crash & dev/sdb= & dev/disk/by-label/d>../../sdb & proc/mounts=/dev/sdb /var xfs"
+    )]
+    [InlineData("KD13", Warn, "GiB before", "proc/meminfo=MemTotal: 900000000000000 kB")]
+    [InlineData("KD14", Fail, "Host key", $"{Ssh} & bin/ssh=echo Host key verification failed.; exit 255")]
+    [InlineData("KD15", Fail, "is missing", $"{Ssh} & key>/open")]
+    [InlineData("KD15", Fail, "passphrase", $"{Ssh} & bin/ssh-keygen=false")]
+    [InlineData("KD16", Ok, "e1000", Ssh)]
+    [InlineData("KD16", Fail, "e1000 is not in", $"{Ssh} & bin/lsinitrd=echo lib/e1000e.ko")]
+    [InlineData(
+        "KD17",
+        Fail,
+        "bonding is not in",
+        $"{Ssh} & bin/ip=echo dev b0 & sys/class/net/b0/uevent=DEVTYPE=bond"
+    )]
+    [InlineData("KD17", Warn, "wireguard", $"{Ssh} & bin/ip=echo dev w0 & sys/class/net/w0/uevent=DEVTYPE=wireguard")]
+    [InlineData("KD18", Warn, "n2 must be resolved", "etc/kdump.conf=fence_kdump_nodes n2")]
+    [InlineData("KD19", Fail, "without zstd", "etc/kdump.conf=core_collector makedumpfile -zd31")]
+    [InlineData("KD19", Fail, "need -F", "etc/kdump.conf=raw /dev/sdb\\ncore_collector makedumpfile -c")]
+    [InlineData("KD20", Warn, "user memory", $"{Debian}MAKEDUMP_ARGS='-c -d 17'")]
+    [InlineData("KD21", Fail, "not executable", "etc/kdump/pre.d/hook=")]
+    [InlineData("KD21", Warn, "dump is skipped", "etc/kdump.conf=kdump_pre /bin/pre & bin/pre=true")]
+    [InlineData("KD22", Ok, "take it over", Large)]
+    [InlineData("KD22", Fail, "i6300esb is not in", $"{Large} & bin/lsinitrd=true")]
+    [InlineData("KD22", Fail, "only systemd", $"{Large} & {Debian} & {Daemon}")]
+    [InlineData("KD23", Ok, "watchdog is armed", "K/panic=0")]
+    [InlineData("KD23", Fail, "kernel.panic = 0", "K/panic=0 & W/identity=Software Watchdog")]
+    [InlineData("KD24", Warn, "profile production", "K/panic_on_oops=0")]
+    [InlineData("KD25", Warn, "hung_task_panic = 1", "K/hung_task_panic=1")]
+    [InlineData("KD26", Fail, "panic_on_warn = 1", "K/panic_on_warn=1")]
+    [InlineData("KD27", Info, "nmi_watchdog = 0", "K/nmi_watchdog=0")]
+    [InlineData("KD28", Warn, "446", "K/sysrq=438")]
+    [InlineData("KD29", Warn, "no serial", "proc/consoles=tty0 -WU")]
+    [InlineData("KD29", Warn, "level 3", "K/printk=3 4 1 7")]
+    [InlineData("KD30", Fail, "is off", "sys/module/kernel/parameters/crash_kexec_post_notifiers=N")]
+    [InlineData("KD31", Info, "nofallback", "proc/cmdline=numa_remote=nofallback")]
+    [InlineData(
+        "KD32",
+        Fail,
+        "add -s",
+        "sys/kernel/security/lockdown=none [integrity] & sys/kernel/kexec_crash_loaded=0"
+    )]
+    [InlineData("KD33", Warn, "working directory", "K/core_pattern=core")]
+    [InlineData("KD33", Warn, "mkdir -p /cores", "K/core_pattern=/cores/%e")]
+    [InlineData("KD34", Warn, "1 old records", "sys/fs/pstore/dmesg-erst-1=")]
+    [InlineData("KD34", Warn, "no pstore", "sys/module/pstore/parameters/backend=(null)")]
+    [InlineData("KD35", Warn, "202601010000", "var/crash/202601010000/dump-incomplete.xz=")]
+    [InlineData("KD36", Warn, "raise kernel.threads-max", "K/threads-max=249")]
+    [InlineData("KD36", Ok, "200 tasks", "K/threads-max=250")]
+    [InlineData("KD37", Warn, "changed since", "boot/vmlinuz-6.1.0^")]
+    [InlineData("KD37", Warn, "no complete dump", "var/crash! & var/crash/x/vmcore-dmesg.txt=")]
+    [InlineData("KD38", Fail, "RuntimeWatchdogSec to at least 80", "W/timeout=30")]
+    [InlineData("KD38", Fail, "39.5 s", "W/timeout=79")]
+    [InlineData("KD38", Ok, "40 s", "W/timeout=80")]
+    [InlineData("KD38", Fail, "watchdog.conf to at least 41", $"{Daemon} & W/timeout=40")]
+    [InlineData(
+        "KD38",
+        Fail,
+        "its limit is 30 s",
+        "W! & sys/class/misc/watchdog/dev=10:130 & sys/module/ib700wdt/initstate=live"
+    )]
+    [InlineData("KD38", Unknown, "does not report", "W/timeout! & proc/1/comm=sbd")]
+    [InlineData("KD38", Fail, "pretimeout", "W/pretimeout=10 & W/pretimeout_governor=panic")]
+    [InlineData(
+        "KD38",
+        Fail,
+        "30 s (/usr/lib/systemd/logind.conf.d/unattended.conf)",
+        "usr/lib/systemd/logind.conf.d/unattended.conf=InhibitDelayMaxSec=30"
+    )]
+    [InlineData("KD38", Fail, "5 s (its default)", "etc/systemd/logind.conf.d/90-clusterras.conf>/dev/null")]
+    [InlineData("WD01", Warn, "not armed", "W/state=inactive")]
+    [InlineData("WD01", Ok, "caused the last reset", "W/bootstatus=32")]
+    [InlineData("WD02", Ok, "watchdog holds watchdog0", Daemon)]
+    [InlineData("WD02", Fail, "no visible process", "proc/1/fd!")]
+    [InlineData("WD02", Warn, "feeds nothing", "W/state=inactive & etc/watchdog.conf=#watchdog-device = /dev/watchdog")]
+    [InlineData("WD02", Warn, "both want", $"{Daemon} & etc/systemd/system.conf=RuntimeWatchdogSec=60")]
+    public async Task A_check_names_what_it_saw(string id, CheckStatus status, string text, string edits)
+    {
+        _tree.Edit(edits);
+        var result = await _tree.CheckAsync(id);
+        result.Status.ShouldBe(status, result.Seen);
+        $"{result.Seen} {result.Fix}".ShouldContain(text);
+        (status > Ok && result.Fix.Length == 0).ShouldBeFalse();
+    }
+
+    [Theory]
+    [InlineData("n1", 10, Warn, "until")]
+    [InlineData("n1", 0, Fail, "expired")]
+    [InlineData("n2", 365, Fail, "not for node n1")]
+    public async Task Certificates_are_verified(string node, int days, CheckStatus status, string text)
+    {
+        _tree.IssueCertificate(node, days);
+        var result = await _tree.CheckAsync("CR05");
+        result.Status.ShouldBe(status);
+        result.Seen.ShouldContain(text);
+    }
+
+    [Fact]
+    public async Task A_copied_tree_runs_no_program_and_its_links_stay_inside()
+    {
+        var mark = _tree.In("ran");
+        _tree.Edit($"{Ssh} & bin/ssh=touch {mark} & bin/makedumpfile=touch {mark}");
+        _tree.Edit("proc/cmdline>/proc/version & proc/loadavg>../../../../../proc/loadavg");
+        var results = await _tree.RunAsync(_tree.Live with { IsLive = false });
+        File.Exists(mark).ShouldBeFalse();
+        foreach (var id in "KD01 KD11 KD14 KD16 KD19 KD36".Split(' '))
+        {
+            results[id].Status.ShouldBe(Unknown, id);
+        }
+    }
+
+    [Fact]
+    public async Task Nothing_passes_in_an_empty_tree() =>
+        (await _tree.RunAsync(new() { Root = _tree.In("boot") }))
+            .Values.Where(check => check.Status == Ok)
+            .ShouldBeEmpty();
+
+    [Fact]
+    public async Task A_blocked_read_is_unknown_and_is_not_repeated()
+    {
+        _tree.Edit("proc/loadavg!");
+        using var mkfifo = Process.Start("mkfifo", [_tree.In("proc/loadavg")]);
+        await mkfifo.WaitForExitAsync(Stop);
+        var results = await _tree.RunAsync(new() { Root = _tree.Root, Timeout = TimeSpan.FromSeconds(1) });
+        results["KD36"].Status.ShouldBe(Unknown);
+        results["KD36"].Seen.ShouldContain("blocked on /proc/loadavg");
+        results["KD38"].Status.ShouldBe(Ok);
+        (await _tree.CheckAsync("KD36")).Seen.ShouldContain("still blocked");
+        new FileStream(_tree.In("proc/loadavg"), FileMode.Open, FileAccess.Write, FileShare.ReadWrite).Close();
+    }
+
+    [Fact]
+    public async Task An_NFS_server_that_is_wrong_silent_or_down_never_passes()
+    {
+        using var server = new TcpListener(IPAddress.Loopback, 0);
+        server.Start();
+        _tree.Edit("etc/kdump.conf=nfs 127.0.0.1:/srv");
+        var options = _tree.Live with { NfsPort = ((IPEndPoint)server.LocalEndpoint).Port };
+        var run = _tree.CheckAsync("KD10", options);
+        using var client = await server.AcceptSocketAsync(Stop);
+        await client.SendAsync("SSH-2.0-x\r\n"u8.ToArray(), Stop);
+        (await run).Status.ShouldBe(Unknown);
+
+        (await _tree.CheckAsync("KD10", options with { Timeout = TimeSpan.FromSeconds(0.3) })).Seen.ShouldContain(
+            "did not respond"
+        );
+        server.Stop();
+        (await _tree.CheckAsync("KD10", options)).Status.ShouldBe(Fail);
+        (await _tree.CheckAsync("KD11", options)).Status.ShouldBe(Unknown);
+    }
+
+    [Fact]
+    public async Task The_installed_profile_is_the_expected_one_and_edits_are_kept()
+    {
+        SysctlProfile.Install("production", _tree.Root);
+        var path = SysctlProfile.Install("debug", _tree.Root);
+        (await _tree.CheckAsync("KD25")).Seen.ShouldContain("softlockup_panic = 0 (debug: 1)");
+        await File.AppendAllTextAsync(path, "kernel.panic = 30", Stop);
+        Should.Throw<IOException>(() => SysctlProfile.Install("production", _tree.Root));
+        (await File.ReadAllTextAsync(path, Stop)).ShouldEndWith("= 30");
+    }
+}
