@@ -78,7 +78,7 @@ internal static class BuiltInRules
             "oops",
             "critical",
             " [#",
-            @"(?:Oops: )?(?<description>[A-Za-z][A-Za-z0-9 ,()_/-]*): (?<code>[0-9a-f]{4}) \[#(?<count>\d+)\][A-Z_ ]*$",
+            @"(?:Oops: )?(?<description>[A-Za-z][A-Za-z0-9 ,()_/-]*): (?<code>[0-9a-f]{4}) \[#(?<count>\d+)\](?: |$)",
             ("sub", "die")
         ),
         new("serror", "critical", "SError", @"SError Interrupt on CPU(?<cpu>\d+)(?:, code (?<code>0x[0-9a-f]+))?"),

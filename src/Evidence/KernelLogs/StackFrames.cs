@@ -26,12 +26,21 @@ internal sealed partial class StackFrames(bool startsInHandler)
         @"^_*(?:dump_(?:stack|backtrace)\w*|show_(?:stack|regs)|(?:nmi_|v)?panic|check_panic_on_warn|warn|warn_slowpath\w+|report_bug|stack_chk_fail|fortify_(?:panic|report)"
             + @"|(?:k|hw)?asan_\w+|ubsan_\w+|sanitizer_\w+|end_report|switch_to|(?:io_)?schedule(?:_timeout\w*|_preempt_disabled)?|wait_for_(?:common|completion)\w*"
             + @"|mutex_lock\w*|rwsem_down_\w+|down_(?:read|write)\w*|\w*queued_spin_lock_slowpath|(?:do_)?raw_spin_\w+|delay(?:_tsc|_halt\w*|_loop)?|(?:const_)?udelay"
+            + @"|raw_(?:read|write)_\w+|lock_(?:acquire|release)|down|context_switch|preempt_schedule\w*|cond_resched|sched_show_task"
+            + @"|bit_wait\w*|(?:out_of_line_)?wait_on_bit\w*|flush_work|cancel_(?:delayed_)?work_(?:sync|timer)|check_memory_region"
             + @"|list_(?:add|del_entry)_valid\w*|refcount_warn_saturate)$"
     )]
     private static partial Regex Generic { get; }
 
     public void Add(string message)
     {
+        // An RCU stall can show the grace-period thread before the CPU that is stuck.
+        if (isInHandler && message.StartsWith("NMI backtrace for cpu", StringComparison.Ordinal))
+        {
+            top.Clear();
+            (isInTrace, isDone) = (false, false);
+        }
+
         if (message.AsSpan().Trim() is "Call Trace:" or "Call trace:")
         {
             isDone |= isInTrace;
