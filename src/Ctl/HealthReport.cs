@@ -52,6 +52,11 @@ internal static class HealthReport
         }
 
         var hasMaster = status.Master is { HasNode: true };
+        if (status.Etcd is { } etcd && QuorumDiagnosis.OfEtcd(node, hasMaster, etcd.Problem) is { } outage)
+        {
+            return Critical(etcd.Problem.Length > 0 ? "etcd_unavailable" : "no_master", outage.Cause, outage.Fix);
+        }
+
         var voters = status
             .Members.Where(member => member.Voter)
             .Select(member => new VoterCondition(

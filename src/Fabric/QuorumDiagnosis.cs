@@ -42,6 +42,19 @@ public sealed record QuorumDiagnosis(string Cause, string Fix)
             );
     }
 
+    /// <summary>Diagnoses a node of a cluster on etcd; null if it has a master and can use etcd.</summary>
+    public static QuorumDiagnosis? OfEtcd(string node, bool hasMaster, string? problem) =>
+        !string.IsNullOrEmpty(problem)
+            ? new(
+                $"{node} cannot use etcd: {problem}",
+                $"check etcd (etcdctl endpoint health, etcdctl alarm list) and the etcd options on {node}"
+            )
+        : hasMaster ? null
+        : new(
+            $"{node} is waiting for an election in etcd",
+            "if this lasts more than a few seconds, check that all nodes have the same etcd options: rasctl status --node NAME"
+        );
+
     private static bool CanVote(VoterCondition voter) => voter is { Reachable: true, DataReplaced: false };
 
     private static QuorumDiagnosis WithoutQuorum(string node, IReadOnlyList<VoterCondition> voters)

@@ -86,6 +86,11 @@ public sealed record EtcdSettings(ImmutableArray<Uri> Endpoints)
             refuse("etcd", "uses http although certificates are set", "https URLs");
         }
 
+        if (endpoints.Count > 0 && Value("record") is not null)
+        {
+            refuse("record", "is set together with etcd", "one of the two: only the embedded Raft can be recorded");
+        }
+
         var prefix = Value("etcd_prefix") ?? PrefixDefault;
         if (
             prefix.Length is 0 or > PrefixLengthMax

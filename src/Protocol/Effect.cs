@@ -32,6 +32,9 @@ public abstract record Effect
     /// <summary>Write to disk and fsync, after all earlier ones; answered by <see cref="Input.Persisted"/>.</summary>
     public sealed record Persist(Ticket Ticket, DiskWrite Write) : Effect;
 
+    /// <summary>Send to the external store; answered by <see cref="Input.FromStore"/>.</summary>
+    public sealed record ToStore(StoreRequest Request) : Effect;
+
     /// <summary>These entries are committed; the ledger's tables and all watchers may show them.</summary>
     public sealed record Committed(EquatableArray<Entry> Entries, LogIndex CommitIndex) : Effect;
 

@@ -102,6 +102,9 @@ public abstract record Fact
     /// <summary>The disk takes writes again.</summary>
     public sealed record StorageResumed : Fact;
 
+    /// <summary>Why this node cannot use the external store; null: it can again.</summary>
+    public sealed record StoreProblem(string? Problem) : Fact;
+
     /// <summary>This process did not run for a while.</summary>
     public sealed record Paused(TimeSpan For) : Fact;
 

@@ -21,7 +21,7 @@ public sealed record FeatureLevelStatus(int Supported, EquatableArray<FeatureSup
 internal sealed class FeatureLevelGate(
     NodeIdentity self,
     MapInForce map,
-    RaftMachine raft,
+    ILogReplica raft,
     Func<NodeId, int?> advertised
 )
 {

@@ -58,6 +58,9 @@ public abstract record Input
     /// <summary>The disk does not take writes now; the same writes are tried again by the runner.</summary>
     public sealed record StorageStalled(string Reason) : Input;
 
+    /// <summary>News from the external store.</summary>
+    public sealed record FromStore(StoreEvent News) : Input;
+
     /// <summary>The handlers connected to this node now.</summary>
     public sealed record HandlersPresent(EquatableArray<string> Names) : Input;
 

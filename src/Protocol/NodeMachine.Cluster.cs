@@ -27,7 +27,7 @@ public sealed partial class NodeMachine
             else if (entry.Payload is EntryPayload.GroupChanged change)
             {
                 outlet.Note(new Fact.GroupChanged(change));
-                keeper.OnChanged();
+                keeper?.OnChanged();
             }
             else if (entry.Payload is EntryPayload.HandlerDeclared or EntryPayload.HandlerDropped)
             {

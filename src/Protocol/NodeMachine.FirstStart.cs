@@ -16,7 +16,7 @@ public sealed partial class NodeMachine
     /// start from its own loss.</remarks>
     private void TryFound()
     {
-        if (!raft.Cluster.IsNone || map.Topology.ControlGroup[0] != self || KnowsCluster())
+        if (embedded is null || !raft.Cluster.IsNone || map.Topology.ControlGroup[0] != self || KnowsCluster())
         {
             return;
         }
@@ -50,10 +50,10 @@ public sealed partial class NodeMachine
         [
             .. map.Topology.ControlGroup.Select(node => new Voter(node, empty.GetValueOrDefault(node))),
         ];
-        raft.Found(ClusterId.New(founding.NextWide(), isOrdered: warrant is not null), voters, warrant);
+        embedded?.Found(ClusterId.New(founding.NextWide(), isOrdered: warrant is not null), voters, warrant);
         foreach (var node in peers.Keys.ToArray())
         {
-            raft.TellFounding(node);
+            embedded?.TellFounding(node);
         }
     }
 
@@ -69,7 +69,8 @@ public sealed partial class NodeMachine
     /// <summary>Tells people why there is no cluster yet, once that has lasted longer than in good order; again when it changes.</summary>
     private void TellFirstStart()
     {
-        var reason = raft.Cluster.IsNone && !KnowsCluster() ? WhyNotFounded(EmptyDisks()) : null;
+        var reason =
+            embedded is not null && raft.Cluster.IsNone && !KnowsCluster() ? WhyNotFounded(EmptyDisks()) : null;
         if (reason != firstStart.Reason)
         {
             firstStart = (reason, outlet.Now, false);
@@ -118,7 +119,8 @@ public sealed partial class NodeMachine
         var group = map.Topology.ControlGroup;
         var missing = Missing(empty);
         var here = group.Except(missing).ToArray();
-        return !raft.Cluster.IsNone ? $"{Name(self)} already belongs to cluster {raft.Cluster}"
+        return embedded is null ? "this cluster runs on etcd: it has no voters, and its first node bootstraps it"
+            : !raft.Cluster.IsNone ? $"{Name(self)} already belongs to cluster {raft.Cluster}"
             : KnowsCluster() ? "a reachable node already belongs to a cluster; wait for this node to join it"
             : storageStalled is { } stalled ? $"{Name(self)} cannot write its ledger: {stalled}"
             : without.Except(missing).ToArray() is { Length: > 0 } heard

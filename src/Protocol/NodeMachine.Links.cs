@@ -36,7 +36,7 @@ public sealed partial class NodeMachine
             outlet.Note(new Fact.LinkDown(link.Id, closed.Loss));
             links.TakeElsewhere(outlet.Now, link, outlet);
             link.Reset();
-            raft.NoteCutOff(link.Id.Peer);
+            embedded?.NoteCutOff(link.Id.Peer);
         }
 
         TellHealth(link.Id.Peer);
@@ -244,12 +244,12 @@ public sealed partial class NodeMachine
 
                 break;
             case Message.Adopt adopt:
-                raft.Adopt(adopt.Founding);
+                embedded?.Adopt(adopt.Founding);
                 break;
             case Message.Reporting reporting:
                 frames.Note(reporting.Report.Id, link);
                 master.OnReport(reporting.Report);
-                raft.ConsiderLastWords();
+                embedded?.ConsiderLastWords();
                 break;
             case Message.Answering answering:
                 reporter.OnAnswer(answering);
@@ -259,7 +259,7 @@ public sealed partial class NodeMachine
                 break;
             case Message.Presence presence:
                 master.OnPresence(from, presence, outlet.Now - presence.Held);
-                keeper.OnPresence(from, presence.Disk);
+                keeper?.OnPresence(from, presence.Disk);
                 break;
             case Message.Asking asking:
                 OnAsking(from, asking);
@@ -283,7 +283,7 @@ public sealed partial class NodeMachine
                 break;
             case Message.AppendEntriesReply:
                 raft.OnMessage(from, message);
-                keeper.OnReply();
+                keeper?.OnReply();
                 break;
             default:
                 raft.OnMessage(from, message);
@@ -308,7 +308,7 @@ public sealed partial class NodeMachine
         )
         {
             AnswersSentAt = link.PeerHelloSentAt,
-            Recoveries = raft.Recoveries,
+            Recoveries = embedded?.Recoveries ?? [],
             MapKin = map.Kin,
             Version = identity.Version,
             SupportedFeatureLevel = identity.SupportedFeatureLevel,
@@ -321,7 +321,7 @@ public sealed partial class NodeMachine
     {
         if (RefusalOf(link, hello) is { } reason)
         {
-            if (hello.Cluster == raft.Cluster && raft.Recoveries.Count > hello.Recoveries.Count)
+            if (hello.Cluster == raft.Cluster && embedded?.Recoveries.Count > hello.Recoveries.Count)
             {
                 // Whose disk is out shall know by whom, and believes only what answers its own nonce.
                 (link.PeerNonceSeen, link.PeerHelloSentAt) = (hello.Nonce, frame.SentAt);
@@ -344,7 +344,7 @@ public sealed partial class NodeMachine
         if (hello.Answers == nonce && processes.IsLatest(hello))
         {
             // An empty disk belongs to no cluster yet, and believes no recovery before it does: another cluster's may be told, too.
-            if (hello.Cluster == raft.Cluster && raft.Learn(hello.Recoveries) is { } whyRetired)
+            if (hello.Cluster == raft.Cluster && embedded?.Learn(hello.Recoveries) is { } whyRetired)
             {
                 Refuse(link, whyRetired);
                 return;
@@ -365,14 +365,14 @@ public sealed partial class NodeMachine
         if (peers.GetValueOrDefault(hello.Node)?.Nonce != hello.Nonce)
         {
             links.NoteListensAnew(hello.Node);
-            raft.NoteStartedAnew(hello.Node);
+            embedded?.NoteStartedAnew(hello.Node);
             restarts.NoteStart(outlet.Now, hello.Node);
         }
 
         peers[hello.Node] = hello;
         links.NoteRhythm(hello.Node, hello.Rhythm);
         processes.Note(outlet.Now, hello, sentAt);
-        raft.NoteDisk(hello.Node, hello.Disk);
+        embedded?.NoteDisk(hello.Node, hello.Disk);
         if (!link.IsUsable)
         {
             link.State = LinkState.Up;
@@ -390,7 +390,7 @@ public sealed partial class NodeMachine
         {
             // Who stood still answers a minute's hellos at once, and need not be told with each. If this is lost, it asks again.
             link.FoundingToldAt = outlet.Now;
-            raft.TellFounding(hello.Node);
+            embedded?.TellFounding(hello.Node);
         }
 
         TryFound();
@@ -417,8 +417,8 @@ public sealed partial class NodeMachine
         // Also a disk that belongs to no cluster yet may have been declared lost: it had a seat from the first entry on, and may never have read that.
         return !hello.Cluster.IsNone && !raft.Cluster.IsNone && hello.Cluster != raft.Cluster
             ? $"cluster id mismatch: theirs {hello.Cluster}, ours {raft.Cluster}; check that both nodes use the right data directory"
-            : raft.WhyRetired
-                ?? raft.WhyApart(hello.Recoveries, new Voter(hello.Node, hello.Disk))
+            : embedded?.WhyRetired
+                ?? embedded?.WhyApart(hello.Recoveries, new Voter(hello.Node, hello.Disk))
                 ?? features.RefusalOf(hello, book.FeatureLevel);
     }
 
@@ -431,7 +431,7 @@ public sealed partial class NodeMachine
         }
 
         // Who is out answers no hello. It would be heard with each new connection, and a master waits for the vector of whom it hears.
-        link.PeerNonceSeen = raft.RetiredBy == 0 ? link.PeerNonceSeen : 0;
+        link.PeerNonceSeen = RetiredBy == 0 ? link.PeerNonceSeen : 0;
         LinkTable.Emit(outlet.Now, link, new Message.Refused(reason), outlet);
         outlet.Emit(new Effect.CloseLink(link.Id, reason));
         if (link.IsUsable)

@@ -11,27 +11,29 @@ public sealed partial class NodeMachine
     private long retiredTold;
     private int featureLevelJudged = FeatureLevels.Initial;
 
+    private long RetiredBy => embedded?.RetiredBy ?? 0;
+
     /// <summary>What this node says of itself when operators look what a lost majority has left.</summary>
     public SurvivorState Survivor(Instant now) =>
         new(
             self,
             disk,
             raft.Cluster,
-            raft.LogEpoch,
-            raft.Epoch,
+            embedded?.LogEpoch ?? 0,
+            embedded?.Epoch ?? 0,
             raft.Term,
-            raft.Last.Term,
-            raft.Last.Index,
+            embedded?.Last.Term ?? raft.Term,
+            raft.LastIndex,
             raft.CommitIndex,
             raft.Voters,
-            raft.LeaderFollowedAt is { } at && now - at <= options.ElectionTimeoutMax * 2 ? raft.Leader : null,
+            embedded?.LeaderFollowedAt is { } at && now - at <= options.ElectionTimeoutMax * 2 ? raft.Leader : null,
             new([
                 .. map
                     .Topology.Nodes.Select(node => node.Id)
                     .Union(raft.Voters.Select(voter => voter.Node))
                     .Where(node => node != self && links.IsHeard(now, node)),
             ]),
-            raft.IsOut
+            embedded?.IsOut ?? false
         );
 
     private void OnRecoveryOrdered(Input.RecoveryOrdered ordered)
@@ -44,7 +46,7 @@ public sealed partial class NodeMachine
         }
 
         var seen = ordered.Order.Said.Max(state => state.Term);
-        recovering = (ordered.Nonce, raft.Recover(plan!, ordered.Order.Warrant, seen));
+        recovering = (ordered.Nonce, embedded!.Recover(plan!, ordered.Order.Warrant, seen));
     }
 
     /// <summary>Nobody waits for it any more. A recovery that a full disk holds back would put out a cluster that is well again by then.</summary>
@@ -54,7 +56,7 @@ public sealed partial class NodeMachine
         if (recovering?.Nonce == wishNonce)
         {
             recovering = null;
-            raft.TakeBackRecovery();
+            embedded?.TakeBackRecovery();
         }
     }
 
@@ -62,6 +64,11 @@ public sealed partial class NodeMachine
     private string? WhyNotRecover(RecoveryOrder order, SurvivorState here, out RecoveryPlan? plan)
     {
         plan = null;
+        if (embedded is null)
+        {
+            return StoreStatus.NoRecovery;
+        }
+
         if (storageStalled is { } stalled)
         {
             return $"this node cannot write its ledger: {stalled}";
@@ -115,7 +122,7 @@ public sealed partial class NodeMachine
     private void JudgePeers()
     {
         if (
-            (raft.Cluster, raft.Lineage, raft.RetiredBy) == (clusterJudged, lineageTold, retiredTold)
+            (raft.Cluster, raft.Lineage, RetiredBy) == (clusterJudged, lineageTold, retiredTold)
             && book.FeatureLevel == featureLevelJudged
         )
         {
@@ -125,7 +132,7 @@ public sealed partial class NodeMachine
         featureLevelJudged = book.FeatureLevel;
         LearnFromPeers();
         var isRecovery = raft.Lineage != lineageTold;
-        (clusterJudged, lineageTold, retiredTold) = (raft.Cluster, raft.Lineage, raft.RetiredBy);
+        (clusterJudged, lineageTold, retiredTold) = (raft.Cluster, raft.Lineage, RetiredBy);
         foreach (var link in links.All)
         {
             if (!link.IsUsable || !peers.TryGetValue(link.Id.Peer, out var hello))
@@ -152,7 +159,7 @@ public sealed partial class NodeMachine
         {
             if (link.IsUsable && peers.TryGetValue(link.Id.Peer, out var hello) && RefusalOf(link, hello) is null)
             {
-                raft.Learn(hello.Recoveries);
+                embedded?.Learn(hello.Recoveries);
             }
         }
     }

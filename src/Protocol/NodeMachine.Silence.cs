@@ -218,7 +218,9 @@ public sealed partial class NodeMachine
             voters += IsVoterNow(other) ? 1 : 0;
         }
 
-        if (voters < (raft.Voters.Count / 2) + 1)
+        if (
+            store is null ? voters < (raft.Voters.Count / 2) + 1 : !refused && !store.IsAbsent(node, watch.SignOf(node))
+        )
         {
             return SilenceVerdict.Heard;
         }

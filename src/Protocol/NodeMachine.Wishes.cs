@@ -149,11 +149,11 @@ public sealed partial class NodeMachine
             EntryPayload.HandlerDeclared declared => book.Handlers.TryGetValue(declared.Handler.Name, out var known)
                 && known.Handler == declared.Handler,
             EntryPayload.StopPlanned { IsOff: true } back => book.Audit.Find(back) is not null
-                || (raft.IsReady && keeper.IsTrue(back)),
+                || (raft.IsReady && IsDrainDone(back)),
             // By its own entry: an earlier stop may have been taken back since, which neither this book nor a deposed master need know.
             EntryPayload.StopPlanned stop => raft.Leader is not null
                 && book.Audit.Find(stop) is not null
-                && keeper.IsTrue(stop),
+                && IsDrainDone(stop),
             EntryPayload.MapChanged changed => book.Audit.FindMap(changed) is not null,
             // Another term has a master: the asker sees in the status who it is.
             EntryPayload.HandoverAsked asked => raft.Leader is not null
@@ -171,6 +171,22 @@ public sealed partial class NodeMachine
                 && !book.NoticeRules.Mutes.ContainsKey(unmuted.Mute),
             _ => false,
         };
+
+    private string OnDrainWish(EntryPayload.StopPlanned wish) =>
+        keeper?.OnWish(wish)
+        ?? DrainRules.OnWish(
+            wish,
+            master.AppendedBook,
+            map,
+            raft,
+            () =>
+                raft.Successors(isBegun: false).Any(other => other.Node != wish.Node && other.Obstacle is null)
+                    ? null
+                    : "no other node can be master; start the nodes that are down first"
+        );
+
+    private bool IsDrainDone(EntryPayload.StopPlanned wish) =>
+        keeper?.IsTrue(wish) ?? (DrainRules.IsCommitted(wish, book, raft) && (wish.IsOff || raft.Leader != wish.Node));
 
     /// <summary>A declaration that is only appended may be committed by the next master, and the drop behind it not.</summary>
     private bool MayBeDeclared(string handler) =>

@@ -13,6 +13,9 @@ public sealed record NodeIdentity(NodeId Node, Life Life, ulong Seed)
 
     /// <summary>The highest feature level that this node advertises and, as master, raises the cluster to.</summary>
     public int SupportedFeatureLevel { get; init; } = FeatureLevels.Initial;
+
+    /// <summary>The election and the log are in an external store (etcd), not in the embedded Raft.</summary>
+    public bool UsesStore { get; init; }
 }
 
 /// <summary>One node's whole protocol state. Not thread-safe: one loop alone calls <see cref="Step"/>.</summary>
@@ -33,12 +36,16 @@ public sealed partial class NodeMachine
     private readonly SelfLink echo;
     private readonly SilenceWatch watch;
     private readonly Outlet outlet;
-    private readonly RaftMachine raft;
+    private readonly ILogReplica raft;
+
+    // The same log by its own type; one of the two is null.
+    private readonly RaftMachine? embedded;
+    private readonly StoreLog? store;
     private readonly ReporterMachine reporter;
     private readonly ReportFrames frames = new();
     private readonly EntryClock entryClock = new();
     private readonly MasterMachine master;
-    private readonly GroupKeeper keeper;
+    private readonly GroupKeeper? keeper;
     private readonly FeatureLevelGate features;
     private readonly LocalReclaim reclaim;
     private readonly Prng founding;
@@ -77,22 +84,8 @@ public sealed partial class NodeMachine
         };
         outlet = new Outlet(links) { Process = ProcessMark.Of(nonce) };
         outlet.Begin(now, []);
-        raft = new RaftMachine(self.Node, stored, options, prng.Fork(), outlet, now)
-        {
-            ReportOn = node => master!.ReportOn(node),
-            IsAbout = (report, node) => master!.IsAbout(report, node),
-            IsHeard = node => links.IsHeard(outlet.Now, node),
-            IsHeardInTime = node => links.IsHeardInTime(outlet.Now, node),
-            IsLost = voter => book.Group.IsLost(voter),
-            EntryTime = () => book.FeatureLevel >= FeatureLevels.EntryTimes ? entryClock.UnixMs(outlet.Now) : null,
-            NameOf = Name,
-            IsStopping = node => book.Group.IsStopping(node) || !map.Has(node),
-            IsDiskStalled = () => storageStalled is not null,
-            Appended = entry => master!.OnAppended(entry),
-            Committed = OnCommitted,
-            Restored = OnRestored,
-            LeadershipChanged = leads => master!.OnLeadership(leads),
-        };
+        raft = self.UsesStore ? NewStoreLog(stored, prng.Fork()) : NewRaft(stored, prng.Fork());
+        (embedded, store) = (raft as RaftMachine, raft as StoreLog);
         outlet.Lineage = () => raft.Lineage;
         echo = new SelfLink(self.Node);
         watch = new SilenceWatch(links, echo, options, outlet, nonce)
@@ -102,7 +95,7 @@ public sealed partial class NodeMachine
             TellVector = TellVector,
             BeatToSelf = BeatToSelf,
         };
-        (clusterJudged, lineageTold, retiredTold) = (raft.Cluster, raft.Lineage, raft.RetiredBy);
+        (clusterJudged, lineageTold, retiredTold) = (raft.Cluster, raft.Lineage, RetiredBy);
         master = new MasterMachine(self.Node, map, options, outlet, raft)
         {
             Book = () => book,
@@ -121,17 +114,7 @@ public sealed partial class NodeMachine
             ToldDisk = ToldDisk,
             PendingChannels = PendingChannels,
         };
-        keeper = new GroupKeeper(self.Node, map, options, outlet, raft)
-        {
-            Book = () => book,
-            Appended = () => master.AppendedBook,
-            IsHeard = node => links.IsHeard(outlet.Now, node),
-            IsLinked = links.IsLinked,
-            IsAgentDown = node => links.HealthOf(outlet.Now, node) == NodeHealth.AgentDown,
-            ToldLife = ToldLife,
-            IsSilentHere = node => links.IsSilentHere(outlet.Now, node),
-            IsSilentAt = (witness, node) => links.IsSilentAt(outlet.Now, witness, node),
-        };
+        keeper = embedded is null ? null : NewKeeper(embedded);
         features = new FeatureLevelGate(
             self,
             map,
@@ -141,7 +124,7 @@ public sealed partial class NodeMachine
                     ? peers.GetValueOrDefault(node)?.SupportedFeatureLevel
                     : null
         );
-        master.OnStopWish = keeper.OnWish;
+        master.OnStopWish = OnDrainWish;
         master.OnMapWish = NewMapDesk().OnWish;
         reporter = new ReporterMachine(self.Node, self.Life, stored, options, outlet, now)
         {
@@ -182,9 +165,10 @@ public sealed partial class NodeMachine
     /// <summary>This disk id can never vote again (B5). Restarted with a new one, the node joins like any new non-voter.</summary>
     /// <remarks>Not before its removal is committed: until then a group of two may need its vote. Never after a recovery excluded it: its log may have diverged.</remarks>
     public bool NeedsNewDiskId =>
-        book.Group.WasEverLost(new Voter(self, disk))
+        embedded is not null
+        && book.Group.WasEverLost(new Voter(self, disk))
         && !HasSeat(self)
-        && raft.RetiredBy == 0
+        && RetiredBy == 0
         && storageStalled is null;
 
     /// <summary>Takes one input and appends what is to be done, in order.</summary>
@@ -220,6 +204,55 @@ public sealed partial class NodeMachine
         NextWake = Instant.Max(WakeWanted(), Instant.Min(soonest, promised));
     }
 
+    private RaftMachine NewRaft(StoredState stored, Prng prng) =>
+        new(self, stored, options, prng, outlet, outlet.Now)
+        {
+            ReportOn = node => master.ReportOn(node),
+            IsAbout = (report, node) => master.IsAbout(report, node),
+            IsHeard = node => links.IsHeard(outlet.Now, node),
+            IsHeardInTime = node => links.IsHeardInTime(outlet.Now, node),
+            IsLost = voter => book.Group.IsLost(voter),
+            EntryTime = EntryTime,
+            NameOf = Name,
+            IsStopping = node => book.Group.IsStopping(node) || !map.Has(node),
+            IsDiskStalled = () => storageStalled is not null,
+            Appended = entry => master.OnAppended(entry),
+            Committed = OnCommitted,
+            Restored = OnRestored,
+            LeadershipChanged = leads => master.OnLeadership(leads),
+        };
+
+    private GroupKeeper NewKeeper(RaftMachine group) =>
+        new(self, map, options, outlet, group)
+        {
+            Book = () => book,
+            Appended = () => master.AppendedBook,
+            IsHeard = node => links.IsHeard(outlet.Now, node),
+            IsLinked = links.IsLinked,
+            IsAgentDown = node => links.HealthOf(outlet.Now, node) == NodeHealth.AgentDown,
+            ToldLife = ToldLife,
+            IsSilentHere = node => links.IsSilentHere(outlet.Now, node),
+            IsSilentAt = (witness, node) => links.IsSilentAt(outlet.Now, witness, node),
+        };
+
+    private StoreLog NewStoreLog(StoredState stored, Prng prng) =>
+        new(self, stored, map, options, prng, outlet)
+        {
+            Candidates = new StoreCandidates(identity, map, links, outlet)
+            {
+                Book = () => book,
+                IsReported = node => master.ReportOn(node) is not null,
+                PeerHasCluster = KnowsCluster,
+            },
+            EntryTime = EntryTime,
+            Appended = entry => master.OnAppended(entry),
+            Committed = OnCommitted,
+            Restored = OnRestored,
+            LeadershipChanged = leads => master.OnLeadership(leads),
+        };
+
+    private long? EntryTime() => book.FeatureLevel >= FeatureLevels.EntryTimes ? entryClock.UnixMs(outlet.Now) : null;
+
     private void Take(Input input)
     {
         switch (input)
@@ -244,7 +277,7 @@ public sealed partial class NodeMachine
                     ? outlet.Now + ReporterMachine.CopyWithin
                     : copiesUntil;
                 OnRaised(raised);
-                raft.ConsiderLastWords();
+                embedded?.ConsiderLastWords();
                 break;
             case Input.DeviceReopened reopened:
                 copiesUntil = outlet.Now + ReporterMachine.CopyWithin;
@@ -262,6 +295,10 @@ public sealed partial class NodeMachine
                 break;
             case Input.Persisted persisted:
                 OnPersisted(persisted.Ticket);
+                break;
+            case Input.FromStore from:
+                store?.OnEvent(from.News);
+                ReviewSuspects();
                 break;
             case Input.StorageStalled stalled:
                 storageStalled = stalled.Reason;
@@ -334,15 +371,15 @@ public sealed partial class NodeMachine
 
     private void OnWoke()
     {
-        raft.CommitProven(provenMap);
+        embedded?.CommitProven(provenMap);
         reporter.Wake();
         master.Wake();
-        keeper.Wake();
+        keeper?.Wake();
         features.RaiseIfSupported(master.AppendedBook);
         reclaim.Wake();
         TryFound();
         TellFirstStart();
-        raft.ConsiderLastWords();
+        embedded?.ConsiderLastWords();
         var isHeartbeat = links.BeatsAt <= outlet.Now;
         raft.Wake(isHeartbeat);
         links.Wake(outlet.Now, outlet);
@@ -434,7 +471,12 @@ public sealed partial class NodeMachine
             }
         }
 
-        if (raft.Voters.Count == 0)
+        if (store is not null)
+        {
+            // The witness may be the only survivor.
+            targets.AddRange(store.Candidates.StandbysOf(raft.Leader).Union([self]).Where(node => node != raft.Leader));
+        }
+        else if (raft.Voters.Count == 0)
         {
             targets.AddRange(map.Topology.ControlGroup.Where(node => node != raft.Leader));
         }

@@ -89,6 +89,9 @@ public sealed record NodeStatus(
     /// <summary>What this node goes by until it begins anew; the map in force may have other timing.</summary>
     public ProtocolOptions Options { get; init; } = new();
 
+    /// <summary>Null with the embedded Raft.</summary>
+    public StoreStatus? Store { get; init; }
+
     /// <summary>Voters that run with another disk than the one that holds their vote.</summary>
     public EquatableArray<NodeId> VotersWithReplacedData { get; init; } = [];
 
@@ -141,7 +144,7 @@ public sealed partial class NodeMachine
             handlersHere,
             reporter.OutboxCount,
             storageStalled,
-            raft.WhyRetired ?? WhyRemoved,
+            embedded?.WhyRetired ?? WhyRemoved,
             new MapStatus(
                 map.Topology,
                 map.Version,
@@ -163,6 +166,7 @@ public sealed partial class NodeMachine
                     .Select(voter => voter.Node),
             ]),
             Options = options,
+            Store = store?.Status,
             Features = features.Status(),
             FirstStartWaits = firstStart.Reason,
             Frames = frames.ByReport,

@@ -121,6 +121,13 @@ public static class ClusterPicture
     /// <summary>How the control group stands.</summary>
     public static QuorumView Quorum(NodeStatus status)
     {
+        if (status.Store is { } store)
+        {
+            // One node is enough to be master.
+            var others = Math.Max(0, status.Map.Topology.Nodes.Count(node => IsLive(status, node.Id)) - 1);
+            return store.Problem is null ? new(0, 0, 0, others, "in etcd") : new(0, 0, 0, -1, "etcd unavailable");
+        }
+
         var voters = status.Voters.Count;
         var live = status.Voters.Count(voter =>
             IsLive(status, voter.Node) && !status.VotersWithReplacedData.Contains(voter.Node)

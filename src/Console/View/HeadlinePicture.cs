@@ -20,7 +20,7 @@ internal static class HeadlinePicture
             .GroupBy(member => member.Label, member => member.Name)
             .Select(group => Sentence(group.Key, [.. group], status.Of(status.Node)))
             .ToList();
-        if (quorum.CanLose <= 0)
+        if (quorum.CanLose <= 0 && status.Store is null)
         {
             sentences.Add(
                 quorum.CanLose == 0
@@ -69,6 +69,14 @@ internal static class HeadlinePicture
             {
                 Fix = $"free space in the data directory on {node}, or repair its disk",
             };
+        }
+
+        if (
+            status.Store is { } store
+            && QuorumDiagnosis.OfEtcd(node, status.Master is not null, store.Problem) is { } outage
+        )
+        {
+            return new(Level.Bad, $"{outage.Cause}.") { Fix = outage.Fix };
         }
 
         var voters = status.Voters.Select(voter => new VoterCondition(

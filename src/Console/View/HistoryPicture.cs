@@ -37,8 +37,8 @@ public static class HistoryPicture
         return new ElectionsView(
             moments.SinceUnixMs,
             shown,
-            string.Join(", ", status.Voters.Select(voter => status.Of(voter.Node))),
-            GroupWhy(status)
+            status.Store is null ? string.Join(", ", status.Voters.Select(voter => status.Of(voter.Node))) : "none",
+            status.Store is null ? GroupWhy(status) : "elections are held in etcd"
         );
     }
 

@@ -37,6 +37,7 @@ export function Overview() {
   const o = state.overview;
   const open = [...state.incidents.values()].filter((one) => one.open).reverse();
   const quorum = o.quorum.canLose < 0 ? "Bad" : o.quorum.canLose === 0 ? "Weak" : "Good";
+  const voters = `${o.quorum.live} of ${o.quorum.voters} voters available`;
   return [
     h("h1", null, "Overview"),
     h(
@@ -53,7 +54,7 @@ export function Overview() {
       "dl",
       { class: "facts" },
       fact("Master", o.master ?? "none", `term ${o.term}`),
-      fact("Quorum", badge(quorum, o.quorum.words), `${o.quorum.live} of ${o.quorum.voters} voters available`),
+      fact("Quorum", badge(quorum, o.quorum.words), o.quorum.majority ? voters : "any node can be master"),
       fact("Open incidents", o.openIncidents, `${o.incidentsHeld} in the ledger`),
       fact(
         "Ledger",

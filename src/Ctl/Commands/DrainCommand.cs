@@ -74,7 +74,11 @@ internal static class DrainCommand
         var master =
             reply.MasterNodeName.Length > 0 ? $"{Printable.Of(reply.MasterNodeName)} is master" : "no master known";
         var page = Page.On(surroundings);
-        page.Line(isOff ? $"{node} can become a voter again" : $"{node} is drained and can be stopped");
-        page.Line($"voters: {voters}; {master}, term {reply.Term}");
+        page.Line(
+            isOff
+                ? $"{node} can become {(voters.Length > 0 ? "a voter" : "master")} again"
+                : $"{node} is drained and can be stopped"
+        );
+        page.Line($"voters: {(voters.Length > 0 ? voters : "none (etcd)")}; {master}, term {reply.Term}");
     }
 }

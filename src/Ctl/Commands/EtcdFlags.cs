@@ -37,7 +37,7 @@ internal sealed class EtcdFlags
     /// <exception cref="RefusedException">No endpoint is configured, or an option or file is unusable.</exception>
     public EtcdSettings Read(ParseResult parsed)
     {
-        string[] Given(string name) => parsed.GetValue(flags[name]) ?? [];
+        string[] Given(string name) => flags.TryGetValue(name, out var flag) ? parsed.GetValue(flag) ?? [] : [];
 
         var path =
             parsed.GetValue(config)

@@ -24,6 +24,7 @@ internal static class LedgerCommands
                 ("rasctl ledger backup ras.db --node n03", "back up n03 while it runs"),
                 ("rasctl ledger verify ras.db", "check a backup"),
                 ("rasctl ledger verify --node n03", "check a running node"),
+                ("rasctl ledger migrate /var/lib/clusterras", "copy a stopped node's ledger into etcd"),
             ],
             "Restore with rasd --restore FILE. Exit codes: 0 intact, 1 damaged or no answer, 2 unusable path."
         );
@@ -40,10 +41,11 @@ internal static class LedgerCommands
         );
 
     public static Command Create(AskingOptions asking, Surroundings surroundings) =>
-        new("ledger", "Back up and verify a node's ledger.")
+        new("ledger", "Back up, verify and migrate a node's ledger.")
         {
             Backup(asking, surroundings),
             Verify(asking, surroundings),
+            LedgerMigrateCommand.Create(asking, surroundings, Codec),
         };
 
     private static Command Backup(AskingOptions asking, Surroundings surroundings)

@@ -23,6 +23,13 @@ internal static class StatusJson
         json.WriteNumber("outbox_count", status.OutboxCount);
         json.Word("out_reason", status.OutReason);
         json.Word("first_start_waits", status.FirstStartWaits);
+        if (status.Etcd is { } etcd)
+        {
+            json.WriteStartObject("etcd");
+            json.Word("problem", etcd.Problem);
+            json.WriteEndObject();
+        }
+
         json.Word("topology_digest", status.TopologyDigest);
         json.WriteNumber("map_version", status.MapVersion);
         json.Word("map_file", Words.Of(status.MapFile));

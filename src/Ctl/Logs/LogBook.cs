@@ -426,6 +426,7 @@ internal static partial class LogBook
         .. MachineLogNames.All,
         .. KdumpLogNames.All,
         .. KernelLogNames.All,
+        .. EtcdLogNames.All,
         .. HostLogNames.All,
         .. AttachmentLogNames.All,
         .. SecurityLogNames.All,

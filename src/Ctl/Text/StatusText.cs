@@ -33,6 +33,11 @@ internal static class StatusText
         WriteFeatureLevel(page, status);
         PanicReportingText.Write(page, status, names);
 
+        if (status.Etcd is not null)
+        {
+            page.Line("voters   none: the log is in etcd, and any node can be master");
+        }
+
         if (status.Group is { } group)
         {
             page.Line($"voters   last change: {GroupOf(group, names)}");

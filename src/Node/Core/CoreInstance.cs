@@ -1,3 +1,4 @@
+using ClusterRas.Etcd;
 using ClusterRas.Master;
 using ClusterRas.Master.Handlers;
 using ClusterRas.Node.Sources;
@@ -23,6 +24,7 @@ internal sealed class CoreInstance : IAsyncDisposable
     private readonly NodeOptions options;
     private readonly ILogger log;
     private readonly Ledger ledger;
+    private readonly EtcdBackend? etcd;
     private readonly CurrentMap map;
     private readonly CoreGateway gateway;
     private readonly StatusFeed feed;
@@ -63,6 +65,7 @@ internal sealed class CoreInstance : IAsyncDisposable
             Now = MonotonicClock.Now,
         };
         recording = RunRecording.Begin(options, start, log);
+        etcd = EtcdWiring.Create(options, start.Stored.HardState.Cluster, Post);
         var (machine, runner) = (start.NewMachine(), NewRunner(sources));
         loop = new NodeLoop(
             machine,
@@ -126,6 +129,7 @@ internal sealed class CoreInstance : IAsyncDisposable
         observing = Task.WhenAll(
             observers.Select(observer => observer.RunAsync?.Invoke(stopping.Token) ?? Task.CompletedTask)
         );
+        etcd?.Start();
         loop.Start();
         feed.Touch();
     }
@@ -196,6 +200,11 @@ internal sealed class CoreInstance : IAsyncDisposable
         await DisconnectAsync().ConfigureAwait(false);
         gateway.Detach();
         loop.Dispose();
+        if (etcd is not null)
+        {
+            await etcd.DisposeAsync().ConfigureAwait(false);
+        }
+
         await scope.DisposeAsync().ConfigureAwait(false);
         await EndRecordingAsync().ConfigureAwait(false);
         ledger.Dispose();
@@ -222,6 +231,7 @@ internal sealed class CoreInstance : IAsyncDisposable
         )
         {
             Post = Post,
+            Etcd = etcd,
             Roster = Service<HandlerRoster>(),
             Clocks = Service<PeerClocks>(),
             Stamp = Service<PanicReportingTracker>().Stamp,

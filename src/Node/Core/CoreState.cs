@@ -23,6 +23,7 @@ internal sealed record CoreState(
     /// <exception cref="LedgerException">The ledger cannot be used; the message says why and what to do.</exception>
     public static CoreState Open(NodeOptions options, ILogger log, Task stopped, bool renewDiskId = false)
     {
+        EtcdMarker.Check(options);
         var opening = Ledger.Open(
             new LedgerOptions { Folder = options.DataFolder, RenewDiskId = renewDiskId },
             LedgerWire.Codec
@@ -32,6 +33,7 @@ internal sealed record CoreState(
         var identity = new NodeIdentity(options.Node.Id, life, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)))
         {
             SupportedFeatureLevel = FeatureLevels.Supported,
+            UsesStore = options.Etcd is not null,
         };
         var start = new RunStart(
             identity,

@@ -1,3 +1,4 @@
+using ClusterRas.Etcd;
 using ClusterRas.Fabric;
 using ClusterRas.Master;
 using ClusterRas.Master.Handlers;
@@ -27,6 +28,9 @@ internal sealed class EffectRunner(
 
     /// <summary>Puts an input into the loop; set once the loop is there.</summary>
     public required Action<Input> Post { get; init; }
+
+    /// <summary>Null with the embedded Raft.</summary>
+    public EtcdBackend? Etcd { get; init; }
 
     /// <summary>Programs and subscribers that react; set once they are there.</summary>
     public required HandlerRoster Roster { get; init; }
@@ -87,6 +91,9 @@ internal sealed class EffectRunner(
                 break;
             case Effect.Persist persist:
                 MustTake(ledger.Enqueue(persist.Ticket, persist.Write));
+                break;
+            case Effect.ToStore store when Etcd is not null:
+                Etcd.Send(store.Request);
                 break;
             case Effect.Committed committed:
                 MustTake(ledger.Enqueue(committed));

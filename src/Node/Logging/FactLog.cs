@@ -138,6 +138,12 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
             case Fact.HealthChanged health:
                 log.HealthChanged(Name(health.Node), health.Health);
                 break;
+            case Fact.StoreProblem { Problem: { } problem }:
+                log.EtcdUnavailable(problem);
+                break;
+            case Fact.StoreProblem:
+                log.EtcdAvailable();
+                break;
             case Fact.HandlersUntold untold:
                 log.HandlersUntold(untold.Told, untold.Others);
                 break;

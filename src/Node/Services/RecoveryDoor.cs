@@ -21,6 +21,11 @@ internal sealed class RecoveryDoor(
     /// <summary>What this node has left.</summary>
     public async Task<V1.Survivor> SurvivorAsync()
     {
+        if ((await feed.ReadAsync().ConfigureAwait(false)).Store is not null)
+        {
+            throw Refused(StoreStatus.NoRecovery);
+        }
+
         var state = await feed.ReadSurvivorAsync().ConfigureAwait(false);
         return SurvivorView.Of(state, view.Name(state.Node));
     }

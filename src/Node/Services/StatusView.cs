@@ -34,6 +34,7 @@ internal sealed class StatusView(CurrentMap map, string version, Func<LinkId, st
             OutboxCount = (uint)status.Outbox,
             OutReason = status.Out ?? "",
             FirstStartWaits = status.FirstStartWaits ?? "",
+            Etcd = status.Store is { } store ? new V1.EtcdView { Problem = store.Problem ?? "" } : null,
             FeatureLevel = new V1.FeatureLevelView
             {
                 Level = (uint)status.Book.FeatureLevel,
@@ -46,7 +47,7 @@ internal sealed class StatusView(CurrentMap map, string version, Func<LinkId, st
             view.Master.Node = (uint)master.Value;
         }
 
-        if (status.Book.Group is { Newest: { } newest, Change: { } change })
+        if (status.Store is null && status.Book.Group is { Newest: { } newest, Change: { } change })
         {
             view.Group = new V1.GroupView
             {

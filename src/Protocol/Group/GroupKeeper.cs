@@ -97,46 +97,23 @@ internal sealed partial class GroupKeeper(
 
     /// <summary>A wish that a node stop, or stop not after all.</summary>
     /// <returns>Why it is refused; empty: appended, or so already.</returns>
-    public string OnWish(EntryPayload.StopPlanned wish)
-    {
-        if (Appended().Lives.GetValueOrDefault(wish.Node)?.Current != wish.Life)
-        {
-            return $"{map.Name(wish.Node)} is no longer in boot {wish.Life}; try again";
-        }
-
-        var isSo = Appended().Group.IsStopping(wish.Node) != wish.IsOff;
-        var isAppended = Appended().Audit.Find(wish) is not null;
-
-        // A stop is appended also where an earlier one stands: somebody will switch a machine off by the answer, and only a commit shows that it stands still.
-        if (isSo && (wish.IsOff || isAppended))
-        {
-            return "";
-        }
-
-        // Its asker says it again until his own book shows it. By now somebody else may have wished the contrary, and has been told that it is so.
-        if (isAppended)
-        {
-            return wish.IsOff
-                ? $"a later request drained {map.Name(wish.Node)} again"
-                : $"a later request cancelled the drain of {map.Name(wish.Node)}";
-        }
-
-        if (!isSo && !wish.IsOff && SeatOf(wish.Node) is { } seat && !HasSuccessor(wish.Node) && !MayGo(seat))
-        {
-            return "the cluster would lose quorum, and no other node can replace it as voter; start the nodes that are down first";
-        }
-
-        return raft.Propose(wish) ? "" : "the master is handing over or waiting for its disk; try again";
-    }
+    public string OnWish(EntryPayload.StopPlanned wish) =>
+        DrainRules.OnWish(
+            wish,
+            Appended(),
+            map,
+            raft,
+            () =>
+                SeatOf(wish.Node) is { } seat && !HasSuccessor(wish.Node) && !MayGo(seat)
+                    ? "the cluster would lose quorum, and no other node can replace it as voter; start the nodes that are down first"
+                    : null
+        );
 
     /// <summary>The committed log shows what was wished: whoever is to stop has no seat any more.</summary>
     /// <remarks>And nothing says otherwise that is only appended: the next master may commit that, and never have this wish.</remarks>
     public bool IsTrue(EntryPayload.StopPlanned wish) =>
-        Book().Group.IsStopping(wish.Node) != wish.IsOff
-        && (wish.IsOff || (SeatOf(wish.Node) is null && !raft.CommittedVoters.Any(voter => voter.Node == wish.Node)))
-        && !raft.Uncommitted.Any(entry =>
-            entry.Payload is EntryPayload.StopPlanned other && other.Node == wish.Node && other.IsOff != wish.IsOff
-        );
+        DrainRules.IsCommitted(wish, Book(), raft)
+        && (wish.IsOff || (SeatOf(wish.Node) is null && !raft.CommittedVoters.Any(voter => voter.Node == wish.Node)));
 
     private void Review()
     {

@@ -9,7 +9,7 @@ internal sealed class HandoverDesk(
     MapInForce map,
     ProtocolOptions options,
     Outlet outlet,
-    RaftMachine raft
+    IReplicatedLog raft
 )
 {
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(20);
@@ -101,14 +101,14 @@ internal sealed class HandoverDesk(
         }
 
         var reasons = new List<string>();
-        foreach (var voter in raft.Voters)
+        foreach (var voter in raft.Successors(isBegun))
         {
             if (voter.Node == self || (to is not null && voter.Node != to))
             {
                 continue;
             }
 
-            if (WhyNot(voter, isBegun) is not { } reason)
+            if (voter.Obstacle is not { } reason)
             {
                 return null;
             }
@@ -121,13 +121,7 @@ internal sealed class HandoverDesk(
             : $"{Name(self)} is the only voter";
     }
 
-    /// <summary>What is on its way to a voter's disk when the wish comes may arrive in time.</summary>
-    private string? WhyNot(Voter voter, bool isBegun) =>
-        !isBegun && raft.HasFsynced(voter.Node, raft.CommitIndex)
-            ? raft.WhyNoSuccessor(voter, isCaughtUp: true)
-            : raft.WhyNoSuccessor(voter);
-
-    private string VoterNames() => string.Join(", ", raft.Voters.Select(voter => Name(voter.Node)));
+    private string VoterNames() => string.Join(", ", raft.Successors(isBegun: true).Select(voter => Name(voter.Node)));
 
     private string Name(NodeId node) => map.Name(node);
 }

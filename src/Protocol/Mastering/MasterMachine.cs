@@ -9,7 +9,7 @@ internal sealed partial class MasterMachine
     private readonly MapInForce map;
     private readonly ProtocolOptions options;
     private readonly Outlet outlet;
-    private readonly RaftMachine raft;
+    private readonly IReplicatedLog raft;
     private readonly HandlerPlaces places;
     private readonly HandlerDesk desk;
     private readonly HandoverDesk handover;
@@ -17,7 +17,7 @@ internal sealed partial class MasterMachine
     private readonly HashSet<IncidentId> beyondLimit = [];
     private IncidentBook appended = IncidentBook.Empty;
 
-    public MasterMachine(NodeId self, MapInForce map, ProtocolOptions options, Outlet outlet, RaftMachine raft)
+    public MasterMachine(NodeId self, MapInForce map, ProtocolOptions options, Outlet outlet, IReplicatedLog raft)
     {
         this.self = self;
         this.map = map;

@@ -37,6 +37,16 @@ internal sealed partial class RaftMachine
         return false;
     }
 
+    bool IReplicatedLog.TransferAway(NodeId? wished) => TransferAway(wished);
+
+    public IEnumerable<(NodeId Node, string? Obstacle)> Successors(bool isBegun) =>
+        Voters.Select(voter =>
+            (
+                voter.Node,
+                voter.Node == self ? null : WhyNoSuccessor(voter, !isBegun && HasFsynced(voter.Node, CommitIndex))
+            )
+        );
+
     /// <summary>This leader is about to hand over: what can wait is to stay out of the log, or nobody might ever have all of it (ADR 48).</summary>
     public bool AwaitsSuccessor => awaited.In == term && outlet.Now < awaited.Until;
 

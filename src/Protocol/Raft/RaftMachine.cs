@@ -5,7 +5,7 @@ namespace ClusterRas.Protocol;
 /// <summary>Consensus of the control group: Raft with pre-vote and check-quorum (protocol.md 5).</summary>
 /// <remarks>Source: Ongaro, "Consensus: Bridging Theory and Practice" (2014), chapters 3, 4 and 9.6. There are no leases.
 /// This file holds what all roles share; standing is in Election, replication in Replication, handing over in Transfer.</remarks>
-internal sealed partial class RaftMachine
+internal sealed partial class RaftMachine : ILogReplica
 {
     private readonly NodeId self;
     private readonly DiskId disk;

@@ -56,6 +56,10 @@ public static class EntryCodec
     /// <summary>Index, term and payload.</summary>
     public static byte[] Encode(Entry entry) => ProtoBytes.ToArray(LogWriter.Write(entry));
 
+    /// <summary>Like <see cref="TryDecode"/>, but throws <see cref="InvalidDataException"/>.</summary>
+    public static Entry Decode(ReadOnlyMemory<byte> bytes) =>
+        TryDecode(bytes.Span, out var read, out var reason) ? read : throw new InvalidDataException(reason);
+
     /// <summary>Reads what <see cref="Encode"/> wrote.</summary>
     /// <returns>False, with the reason, for anything else. Never throws.</returns>
     public static bool TryDecode(

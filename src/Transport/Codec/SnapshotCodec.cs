@@ -11,6 +11,10 @@ public static class SnapshotCodec
     /// <summary>The same snapshot gives the same bytes.</summary>
     public static byte[] Encode(Snapshot snapshot) => ProtoBytes.ToArray(LogWriter.Write(snapshot));
 
+    /// <summary>Like <see cref="TryDecode"/>, but throws <see cref="InvalidDataException"/>.</summary>
+    public static Snapshot Decode(ReadOnlyMemory<byte> bytes) =>
+        TryDecode(bytes.Span, out var read, out var reason) ? read : throw new InvalidDataException(reason);
+
     /// <summary>Reads what <see cref="Encode"/> wrote.</summary>
     /// <returns>False, with the reason, for anything else. Never throws.</returns>
     public static bool TryDecode(

@@ -83,7 +83,8 @@ public sealed class StepCodecTests
             .Append(typeof(Input.Arrived))
             .Distinct()
             .Count()
-            .ShouldBe(typeof(Input).GetNestedTypes().Length);
+            // rasd refuses to record with etcd.
+            .ShouldBe(typeof(Input).GetNestedTypes().Count(kind => kind != typeof(Input.FromStore)));
 
     /// <summary>A frame as the wire hands it up, at an odd nanosecond.</summary>
     [Fact]

@@ -28,14 +28,20 @@ internal sealed class TargetPlanner(ImmutableArray<HostPort> listening, PanicRep
             .ThenByDescending(peer => status.Voters.Any(voter => voter.Node == peer.Id));
         var targets = new List<ModuleTarget>();
         var problems = new List<RailResult>();
-        foreach (var peer in peers)
+        var paths = peers.SelectMany(peer => peer.Dies.Take(listening.Length), (peer, die) => (peer, die));
+        if (status.Store is not null)
         {
-            foreach (var die in peer.Dies.Take(listening.Length))
+            // With etcd any one survivor can ack, so each peer gets a target, on alternating rails, before any gets two.
+            paths = paths
+                .OrderBy(path => WhyNoWitness(status, path.peer, path.die.Die) is not null)
+                .ThenBy(path => (path.peer.Id.Value + path.die.Die.Value) % listening.Length);
+        }
+
+        foreach (var (peer, die) in paths)
+        {
+            if (targets.Count < ModuleConfig.TargetsMax && Find(peer, die, status.At, problems) is { } target)
             {
-                if (targets.Count < ModuleConfig.TargetsMax && Find(peer, die, status.At, problems) is { } target)
-                {
-                    targets.Add(target);
-                }
+                targets.Add(target);
             }
         }
 

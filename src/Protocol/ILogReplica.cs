@@ -1,0 +1,46 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>How <see cref="NodeMachine"/> drives and inspects its copy of the log, with either back end.</summary>
+internal interface ILogReplica : IReplicatedLog
+{
+    ClusterId Cluster { get; }
+
+    Lineage Lineage { get; }
+
+    RaftRole Role { get; }
+
+    NodeId? Leader { get; }
+
+    Instant? LeaderHeardAt { get; }
+
+    /// <summary>Empty with an external store.</summary>
+    EquatableArray<Voter> Voters { get; }
+
+    /// <summary>Empty with an external store.</summary>
+    EquatableArray<Voter> CommittedVoters { get; }
+
+    /// <summary>Entries that a snapshot could replace.</summary>
+    int CommittedInMemory { get; }
+
+    Instant NextWake { get; }
+
+    IEnumerable<Entry> EntriesUpTo(LogIndex last);
+
+    void Compact(Func<Entry, bool> isRetained);
+
+    /// <summary>Sets the peers that this node has links to.</summary>
+    void Follow(EquatableArray<NodeId> others);
+
+    void Wake(bool isHeartbeat);
+
+    /// <summary>Sends what the last steps have appended.</summary>
+    void Replicate();
+
+    void OnMessage(NodeId from, Message message);
+
+    void OnPaused(TimeSpan pause);
+
+    void OnPersisted(Ticket ticket);
+}

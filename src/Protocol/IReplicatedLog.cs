@@ -1,0 +1,42 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>What the master needs of a replicated log: the embedded <see cref="RaftMachine"/>, or <see cref="StoreLog"/> on etcd.</summary>
+internal interface IReplicatedLog
+{
+    Term Term { get; }
+
+    bool IsLeader { get; }
+
+    /// <summary>This node leads, and its first entry of the term is committed.</summary>
+    bool IsReady { get; }
+
+    /// <summary>Another leader may have been elected without this one knowing.</summary>
+    bool MayBeReplaced { get; }
+
+    /// <summary>A handover is being prepared: entries that can wait should.</summary>
+    bool AwaitsSuccessor { get; }
+
+    LogIndex CommitIndex { get; }
+
+    LogIndex LastIndex { get; }
+
+    EquatableArray<Entry> Uncommitted { get; }
+
+    /// <summary>Appends an entry as leader; false: not now, and nothing has changed.</summary>
+    bool Propose(EntryPayload payload);
+
+    /// <summary>It is confirmed that no later term had begun at that instant.</summary>
+    bool HasLedAt(Instant then);
+
+    /// <summary>The nodes that can be elected, this one included, each with why it cannot take over now.</summary>
+    /// <param name="isBegun">False: a node that is about to catch up has no obstacle.</param>
+    IEnumerable<(NodeId Node, string? Obstacle)> Successors(bool isBegun);
+
+    /// <summary>Prepares a handover.</summary>
+    void AwaitSuccessor();
+
+    /// <summary>Starts a handover to that node, or to any; false: none can take over.</summary>
+    bool TransferAway(NodeId? wished = null);
+}

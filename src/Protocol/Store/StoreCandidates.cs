@@ -1,0 +1,50 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>Who should be master next. With an external store any node can; the order only avoids needless races.</summary>
+internal sealed class StoreCandidates(NodeIdentity self, MapInForce map, LinkTable links, Outlet outlet)
+{
+    /// <summary>So many nodes hold copies of reports and campaign in turn; the rest campaign together.</summary>
+    private const int Standbys = 4;
+
+    public required Func<IncidentBook> Book { get; init; }
+
+    /// <summary>The node is reported to be going down.</summary>
+    public required Func<NodeId, bool> IsReported { get; init; }
+
+    /// <summary>A peer already belongs to a cluster.</summary>
+    public required Func<bool> PeerHasCluster { get; init; }
+
+    /// <summary>The control nodes first.</summary>
+    public IEnumerable<NodeId> InOrder => map.Topology.ControlGroup.Union(map.Topology.Nodes.Select(node => node.Id));
+
+    /// <summary>See <see cref="StoreSignal.Reach"/>.</summary>
+    public int Reach => map.Topology.Nodes.Count(node => IsReached(node.Id));
+
+    /// <summary>This node is in the topology and understands the whole log.</summary>
+    public bool MayLead => !map.IsTakenOut && Book().FeatureLevel <= self.SupportedFeatureLevel;
+
+    public bool IsLeaving(NodeId node) => Book().Group.IsStopping(node) || !map.Has(node);
+
+    /// <summary>Why a node should not become master; null: it may.</summary>
+    public string? Obstacle(NodeId node) =>
+        !IsReached(node) || (node != self.Node && !links.IsLinked(node)) ? "it does not answer the master"
+        : IsReported(node) ? "it is reported to be going down"
+        : IsLeaving(node) ? "it is being drained or removed"
+        : null;
+
+    public IEnumerable<NodeId> StandbysOf(NodeId? master) =>
+        InOrder.Where(node => node != master && Obstacle(node) is null).Take(Standbys);
+
+    /// <summary>How many turns this node waits before it campaigns.</summary>
+    public int Rank(NodeId? master) =>
+        Obstacle(self.Node) is null ? StandbysOf(master).TakeWhile(node => node != self.Node).Count() : Standbys + 1;
+
+    /// <summary>This node is not in a majority partition, and the signal's sender is in a larger one.</summary>
+    public bool IsOutreachedBy(StoreSignal signal) =>
+        Reach is var reach && reach * 2 <= map.Topology.Nodes.Length && signal.Reach > reach && !IsLeaving(signal.Node);
+
+    private bool IsReached(NodeId node) =>
+        node == self.Node || (links.IsHeard(outlet.Now, node) && !links.IsSilentAt(outlet.Now, node, self.Node));
+}

@@ -1,0 +1,129 @@
+namespace ClusterRas.Protocol;
+
+/// <summary>This node's copy of the store's committed entries, in memory and in its ledger. No ack waits for it.</summary>
+internal sealed class StoreCopy
+{
+    private const string Reimport =
+        "stop all nodes and import the newest ledger with rasctl ledger migrate (docs/etcd.md)";
+
+    private readonly ProtocolOptions options;
+    private readonly Outlet outlet;
+    private readonly Queue<Ticket> unwritten = new();
+    private Ticket snapshotWritten;
+    private bool hasUnconfirmedTail;
+
+    public StoreCopy(StoredState stored, ProtocolOptions options, Outlet outlet)
+    {
+        (this.options, this.outlet, State) = (options, outlet, stored.HardState);
+        Log = new RaftLog(stored);
+
+        // The embedded Raft may have left uncommitted entries. They stay on disk until the store's log replaces them.
+        var committed = LogIndex.Max(Log.SnapshotIndex, stored.CommitIndex);
+        hasUnconfirmedTail = Log.LastIndex.Value > committed.Value;
+        if (hasUnconfirmedTail)
+        {
+            Log.TruncateFrom(committed.Next);
+        }
+    }
+
+    public RaftLog Log { get; }
+
+    public HardState State { get; private set; }
+
+    /// <summary>The ledger is too far behind to queue more (S12).</summary>
+    public bool IsBacklogged =>
+        unwritten.Count >= options.UnpersistedMax || snapshotWritten.Value > outlet.Persisted.Value;
+
+    /// <summary>Why what was read does not continue this copy; null: it does.</summary>
+    /// <param name="topology">The digest of this node's topology.</param>
+    public string? Mismatch(StoreRequest.Read read, StoreEvent.Loaded loaded, string topology)
+    {
+        if (loaded.Head is not { } head)
+        {
+            return State.Cluster.IsNone
+                ? null
+                : $"etcd has no log of cluster {State.Cluster}: check etcd_prefix, or {Reimport}";
+        }
+
+        var entries = (loaded.Snapshot?.Entries ?? []).Concat(loaded.Entries);
+        if (State.Cluster.IsNone)
+        {
+            return
+                head.Topology.Length == 0
+                || head.Topology == topology
+                || entries.Any(entry =>
+                    entry.Payload is EntryPayload.MapChanged map && map.Ancestors.Contains(topology)
+                )
+                ? null
+                : "etcd holds a cluster of this name with another topology: use its topology file, or another cluster name";
+        }
+
+        return head.Cluster != State.Cluster
+                ? $"etcd holds cluster {head.Cluster} under this name, but this node belongs to {State.Cluster}: check etcd_prefix and the data directory"
+            : head.LastIndex.Value < read.From.Value || head.Serial < read.Known?.Serial || entries.Any(Contradicts)
+                ? $"etcd lacks changes that this node has committed (up to entry {read.From}), as after a restore: {Reimport}"
+            : null;
+    }
+
+    /// <summary>Records the cluster id and the term.</summary>
+    public void Adopt(StoreHead head)
+    {
+        var state = head.Term.Value > State.Term.Value ? State with { Term = head.Term, Vote = null } : State;
+        if (state != State || State.Cluster.IsNone)
+        {
+            State = state with { Cluster = head.Cluster };
+            outlet.WriteHardState(State);
+            NoteWrite();
+        }
+    }
+
+    public void Append(EquatableArray<Entry> entries)
+    {
+        DropTail();
+        foreach (var entry in entries)
+        {
+            Log.Append(entry);
+            outlet.WriteAppend(entry);
+        }
+
+        NoteWrite();
+    }
+
+    public void Install(Snapshot snapshot)
+    {
+        DropTail();
+        Log.Install(snapshot);
+        outlet.WriteSnapshot(snapshot);
+        snapshotWritten = outlet.Latest;
+    }
+
+    public void Compact(Func<Entry, bool> isRetained)
+    {
+        var snapshot = new Snapshot(Log.LastIndex, Log.LastTerm, [.. Log.UpTo(Log.LastIndex).Where(isRetained)]);
+        Log.Install(snapshot);
+        outlet.WriteSnapshot(snapshot);
+    }
+
+    public void OnPersisted(Ticket ticket)
+    {
+        while (unwritten.TryPeek(out var first) && first.Value <= ticket.Value)
+        {
+            unwritten.Dequeue();
+        }
+    }
+
+    private void NoteWrite() => unwritten.Enqueue(outlet.Latest);
+
+    private bool Contradicts(Entry entry) =>
+        Log.TermAt(entry.Index) is { } term
+        && (term != entry.Term || (entry.Index != Log.SnapshotIndex && Log[entry.Index].UnixMs != entry.UnixMs));
+
+    private void DropTail()
+    {
+        if (hasUnconfirmedTail)
+        {
+            hasUnconfirmedTail = false;
+            outlet.WriteTruncate(Log.LastIndex.Next);
+        }
+    }
+}

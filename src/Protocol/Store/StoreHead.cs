@@ -1,0 +1,42 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The one value in an external store that every change of the log or the master must compare and swap.</summary>
+/// <param name="Serial">Counts the changes.</param>
+public sealed record StoreHead(ClusterId Cluster, long Serial, Term Term, LogIndex LastIndex)
+{
+    /// <summary>Null after a migration.</summary>
+    public NodeId? Master { get; init; }
+
+    /// <summary>Tells the master's process from earlier and later ones on its node.</summary>
+    public ulong Process { get; init; }
+
+    /// <summary>The node that the master asks to take over.</summary>
+    public NodeId? Successor { get; init; }
+
+    /// <summary>The digest of the master's topology; empty after a migration.</summary>
+    public string Topology { get; init; } = "";
+
+    /// <summary>What replaces the start of the log.</summary>
+    public StoreSnapshot Snapshot { get; init; }
+}
+
+/// <summary>Names a snapshot in the store. Default: none.</summary>
+/// <param name="Hash">Of its bytes.</param>
+public readonly record struct StoreSnapshot(LogIndex LastIndex, UInt128 Hash);
+
+/// <summary>A node's sign of life in the store. Written only when somebody is missed on the links.</summary>
+/// <param name="Asks">The nodes that should answer with a signal.</param>
+/// <param name="Reach">How many nodes it has two-way contact with, itself included.</param>
+/// <param name="Revision">Its position among the store's writes; 0 until it is written.</param>
+public sealed record StoreSignal(NodeId Node, EquatableArray<NodeId> Asks, int Reach, long Revision = 0);
+
+/// <summary>How one node stands with the external store.</summary>
+/// <param name="Problem">Why it cannot use the store; null: it can.</param>
+public sealed record StoreStatus(string? Problem)
+{
+    /// <summary>The answer to a quorum recovery.</summary>
+    public const string NoRecovery =
+        "this cluster runs on etcd: it has no voters to recover, and any node that reaches etcd can be master";
+}

@@ -1,0 +1,118 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>One term as master on an external store: the uncommitted entries, snapshot uploads and handover.</summary>
+internal sealed class StoreLeader(
+    NodeId self,
+    LogIndex firstIndex,
+    ProtocolOptions options,
+    Outlet outlet,
+    StoreSession session,
+    StoreCandidates candidates
+)
+{
+    private readonly List<Entry> uncommitted = [];
+    private Instant progressAt;
+    private (NodeId Node, Instant Until)? transfer;
+    private (Instant Since, Instant Last)? outreached;
+
+    public LogIndex FirstIndex => firstIndex;
+
+    public IReadOnlyList<Entry> Uncommitted => uncommitted;
+
+    /// <summary>The newest snapshot that was stored in this term.</summary>
+    public StoreSnapshot Uploaded { get; set; }
+
+    /// <summary>The upload in flight is of this term. Another master may have deleted parts of an earlier one.</summary>
+    public bool HasSentUpload { get; private set; }
+
+    public NodeId? Successor => transfer is var (node, until) && outlet.Now < until ? node : null;
+
+    /// <summary>How long the store has been failing, or has committed none of the waiting entries.</summary>
+    public TimeSpan StalledFor =>
+        outlet.Now - Instant.Min(session.FailingSince ?? outlet.Now, uncommitted.Count > 0 ? progressAt : outlet.Now);
+
+    /// <summary>A handover blocks proposals, so one that failed is not repeated at once.</summary>
+    public bool MayRetryTransfer =>
+        transfer is not var (_, until) || outlet.Now >= until + (options.ElectionTimeoutMax * 2);
+
+    public void Append(Entry entry)
+    {
+        progressAt = uncommitted.Count == 0 ? outlet.Now : progressAt;
+        uncommitted.Add(entry);
+    }
+
+    public void OnCommitted(int count)
+    {
+        uncommitted.RemoveRange(0, count);
+        progressAt = outlet.Now;
+    }
+
+    public void OnPaused(TimeSpan pause) => progressAt = Instant.Min(progressAt + pause, outlet.Now);
+
+    public bool TransferAway(NodeId? wished)
+    {
+        var fit = candidates
+            .InOrder.Where(node => node != self && (wished ?? node) == node && candidates.Obstacle(node) is null)
+            .ToList();
+        if (Successor is not null || fit.Count == 0)
+        {
+            return false;
+        }
+
+        // The node that was tried last may have no access to the store.
+        TransferTo(fit[(fit.FindIndex(node => node == transfer?.Node) + 1) % fit.Count]);
+        return true;
+    }
+
+    /// <summary>Reports travel on the links, so a master that is cut off from most nodes yields to the larger partition.</summary>
+    public void OnSignal(StoreSignal signal)
+    {
+        if (signal.Node == self || !candidates.IsOutreachedBy(signal))
+        {
+            return;
+        }
+
+        // The two sides notice a cut at different times.
+        var since =
+            outreached is var (first, last) && outlet.Now - last <= options.SilentAfter * 3 ? first : outlet.Now;
+        outreached = (since, outlet.Now);
+        if (outlet.Now - since >= options.SilentAfter && MayRetryTransfer)
+        {
+            TransferTo(signal.Node);
+        }
+    }
+
+    /// <summary>Sends what the store lacks. A repeat expects the same head as the failed attempt, so at most one is applied.</summary>
+    public void Flush(StoreHead head, Snapshot? snapshot, string topology)
+    {
+        var stored = Uploaded.LastIndex.Value > head.Snapshot.LastIndex.Value ? Uploaded : head.Snapshot;
+
+        // One at a time: the swap that names a snapshot deletes all others.
+        var needsUpload = stored == head.Snapshot && snapshot?.LastIndex.Value > stored.LastIndex.Value;
+        if (session.ShouldSend(StoreOperation.Upload, needsUpload))
+        {
+            HasSentUpload = true;
+            session.Send(new StoreRequest.Upload(snapshot!));
+        }
+
+        var count = Math.Min(uncommitted.Count, options.EntriesPerAppendMax);
+        var successor = count == 0 ? Successor : null;
+        var differs = count > 0 || (successor, stored, topology) != (head.Successor, head.Snapshot, head.Topology);
+        if (session.ShouldSend(StoreOperation.Swap, differs))
+        {
+            var next = head with
+            {
+                Serial = head.Serial + 1,
+                LastIndex = new LogIndex(head.LastIndex.Value + count),
+                Successor = successor,
+                Snapshot = stored,
+                Topology = topology,
+            };
+            session.Send(new StoreRequest.Swap(head, next, [.. uncommitted.Take(count)]));
+        }
+    }
+
+    private void TransferTo(NodeId node) => transfer = (node, outlet.Now + options.ElectionTimeoutMin);
+}

@@ -1,0 +1,459 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>Election and log on an external store with compare-and-swap (docs/etcd.md).</summary>
+/// <remarks>Commits and elections follow only from heads that the store has shown, never from a request's failure or a timer.
+/// Timers and the master's heartbeats decide only when a node tries to take over.</remarks>
+internal sealed class StoreLog : ILogReplica
+{
+    private static readonly TimeSpan ReadEvery = TimeSpan.FromSeconds(2);
+
+    private readonly NodeId self;
+    private readonly DiskId disk;
+    private readonly MapInForce map;
+    private readonly ProtocolOptions options;
+    private readonly Outlet outlet;
+    private readonly ulong process;
+    private readonly ClusterId newCluster;
+    private readonly StoreSession session;
+    private readonly StoreCopy copy;
+    private readonly RollCall rollCall;
+    private EquatableArray<NodeId> peers;
+    private (Topology? Of, string Text) digest = (null, "");
+    private StoreLeader? leader;
+    private Term ledIn;
+
+    // Null until a read has matched this node's copy.
+    private StoreHead? head;
+    private (StoreRequest.Read Request, Instant At)? read;
+    private Instant readDue;
+    private Instant? confirmedAt;
+    private Instant? missedAt;
+    private Instant? pausedAt;
+    private Instant heardAt;
+
+    // The master's last sign of life or the start of the term, not counting this process's pauses.
+    private Instant waitingSince;
+    private Instant nextBeat;
+    private Message.AppendEntries? lastBeat;
+
+    public StoreLog(NodeId self, StoredState stored, MapInForce map, ProtocolOptions options, Prng prng, Outlet outlet)
+    {
+        (this.self, disk, this.map, this.options, this.outlet) = (self, stored.Disk, map, options, outlet);
+        process = prng.NextBits() | 1;
+        newCluster = ClusterId.New(prng.NextWide(), isOrdered: false);
+        session = new StoreSession(options, outlet);
+        copy = new StoreCopy(stored, options, outlet);
+        rollCall = new RollCall(self, options, outlet, session);
+        Term = copy.Log.LastTerm;
+        missedAt = waitingSince = outlet.Now;
+    }
+
+    public required StoreCandidates Candidates { get; init; }
+
+    /// <inheritdoc cref="RaftMachine.EntryTime"/>
+    public required Func<long?> EntryTime { get; init; }
+
+    /// <inheritdoc cref="RaftMachine.Appended"/>
+    public required Action<Entry> Appended { get; init; }
+
+    /// <inheritdoc cref="RaftMachine.Committed"/>
+    public required Action<EquatableArray<Entry>> Committed { get; init; }
+
+    /// <inheritdoc cref="RaftMachine.Restored"/>
+    public required Action<Snapshot> Restored { get; init; }
+
+    /// <inheritdoc cref="RaftMachine.LeadershipChanged"/>
+    public required Action<bool> LeadershipChanged { get; init; }
+
+    public Term Term { get; private set; }
+    public NodeId? Leader { get; private set; }
+    public StoreStatus Status => new(session.Problem);
+    public ClusterId Cluster => copy.State.Cluster;
+    public RaftRole Role => IsLeader ? RaftRole.Leader : RaftRole.Follower;
+    public bool IsLeader => leader is not null;
+    public bool IsReady => CommitIndex.Value >= leader?.FirstIndex.Value;
+    public bool MayBeReplaced => IsStalled || (pausedAt is { } at && !(confirmedAt >= at));
+    public bool AwaitsSuccessor => false;
+    public LogIndex CommitIndex => copy.Log.LastIndex;
+    public LogIndex LastIndex => new(CommitIndex.Value + (leader?.Uncommitted.Count ?? 0));
+    public int CommittedInMemory => copy.Log.Count;
+    public EquatableArray<Entry> Uncommitted => [.. leader?.Uncommitted ?? []];
+    public EquatableArray<Voter> Voters => [];
+    public EquatableArray<Voter> CommittedVoters => [];
+
+    /// <summary>No embedded cluster has this one, so the two back ends ignore each other's masters.</summary>
+    public Lineage Lineage => new(2);
+
+    public Instant? LeaderHeardAt =>
+        IsLeader ? outlet.Now
+        : Leader is null ? null
+        : heardAt;
+
+    public Instant NextWake =>
+        IsLeader ? nextBeat : Instant.Max(waitingSince + MissedBeats, outlet.Now + (options.BeatEvery / 4));
+
+    private TimeSpan MissedBeats => options.BeatEvery * 1.5;
+
+    /// <summary>Long enough for a master to outlast an election within the store.</summary>
+    private TimeSpan GiveUpAfter => options.ElectionTimeoutMax + TimeSpan.FromSeconds(3);
+
+    private bool IsStalled => leader?.StalledFor > options.ElectionTimeoutMax;
+
+    private bool MayLead => Candidates.MayLead && !copy.IsBacklogged;
+
+    private string Digest =>
+        (digest = ReferenceEquals(digest.Of, map.Topology) ? digest : (map.Topology, map.Digest)).Text;
+
+    public IEnumerable<Entry> EntriesUpTo(LogIndex last) => copy.Log.UpTo(last);
+
+    public void Compact(Func<Entry, bool> isRetained) => copy.Compact(isRetained);
+
+    public void OnPersisted(Ticket ticket) => copy.OnPersisted(ticket);
+
+    public void Follow(EquatableArray<NodeId> others) => peers = others;
+
+    /// <summary>Nothing to prepare: a successor reads the log from the store.</summary>
+    public void AwaitSuccessor() { }
+
+    public bool TransferAway(NodeId? wished = null) => leader?.TransferAway(wished) ?? false;
+
+    public IEnumerable<(NodeId Node, string? Obstacle)> Successors(bool isBegun) =>
+        Candidates.InOrder.Select(node => (node, Candidates.Obstacle(node)));
+
+    /// <summary>On the master: a node that was last heard then does not answer through the store either.</summary>
+    /// <remarks>After an outage of the store, nodes first get time to reconnect.</remarks>
+    public bool IsAbsent(NodeId node, Instant lastHeardAt) =>
+        !(outlet.Now - session.FailedAt < StoreSession.BackOffMax * 3)
+        && rollCall.IsAbsent(node, lastHeardAt, options.SilentAfter);
+
+    public bool Propose(EntryPayload payload)
+    {
+        if (leader is not { Successor: null } || leader.Uncommitted.Count > options.UnpersistedMax)
+        {
+            return false;
+        }
+
+        var entry = new Entry(LastIndex.Next, Term, payload) { UnixMs = EntryTime() };
+        leader.Append(entry);
+        Appended(entry);
+        return true;
+    }
+
+    public bool HasLedAt(Instant then)
+    {
+        readDue = confirmedAt >= then ? readDue : outlet.Now;
+        return IsReady && confirmedAt >= then;
+    }
+
+    public void OnPaused(TimeSpan pause)
+    {
+        waitingSince = Instant.Min(waitingSince + pause, outlet.Now);
+        leader?.OnPaused(pause);
+        if (pause >= options.BeatEvery)
+        {
+            pausedAt = readDue = outlet.Now;
+        }
+    }
+
+    /// <summary>The master's heartbeat. With it even a node that cannot reach the store knows where to send reports.</summary>
+    public void OnMessage(NodeId from, Message message)
+    {
+        if (message is not Message.AppendEntries beat || beat.Term.Value < Term.Value || session.Mismatch is not null)
+        {
+            return;
+        }
+
+        if (beat.Term != Term || lastBeat?.CommitIndex.Value > CommitIndex.Value)
+        {
+            readDue = outlet.Now;
+        }
+
+        EnterTerm(beat.Term);
+        if (!IsLeader && beat.Held < options.ElectionTimeoutMin)
+        {
+            lastBeat = beat;
+            Hear(from);
+        }
+    }
+
+    public void OnEvent(StoreEvent news)
+    {
+        switch (news)
+        {
+            case StoreEvent.Changed changed when changed.Head.Cluster == Cluster && changed.Head.Serial <= head?.Serial:
+                break;
+            case StoreEvent.Changed changed
+                when changed.Head.Cluster == Cluster && changed.Head.Serial == head?.Serial + 1:
+                Advance(changed.Head, changed.Entries);
+                break;
+            case StoreEvent.Changed or StoreEvent.Missed:
+                missedAt = outlet.Now;
+                break;
+            case StoreEvent.Loaded loaded when read is var (request, sentAt):
+                OnLoaded(request, sentAt, loaded);
+                break;
+            case StoreEvent.Signalled { Signal: var signal }:
+                rollCall.OnSignal(signal);
+                leader?.OnSignal(signal);
+                if (signal.Node == head?.Master)
+                {
+                    HearMasterOf(head);
+                }
+
+                break;
+            case StoreEvent.Uploaded uploaded when leader is { HasSentUpload: true }:
+                leader.Uploaded = uploaded.Snapshot;
+                break;
+            case StoreEvent.Finished finished:
+                session.OnFinished(finished);
+                readDue = finished.Problem is null ? readDue : outlet.Now;
+                if (finished is { Operation: StoreOperation.Signal, Problem: not null })
+                {
+                    rollCall.OnSignalFailed();
+                }
+
+                break;
+            default:
+                break;
+        }
+    }
+
+    public void Wake(bool isHeartbeat)
+    {
+        if (leader is null)
+        {
+            SetLeader(outlet.Now - waitingSince > GiveUpAfter ? null : Leader);
+            return;
+        }
+
+        if (Candidates.IsLeaving(self) && leader.MayRetryTransfer)
+        {
+            leader.TransferAway(null);
+        }
+
+        if (leader.StalledFor > GiveUpAfter || (!MayLead && leader.Successor is null))
+        {
+            StepDown();
+        }
+        else if (isHeartbeat || outlet.Now >= nextBeat)
+        {
+            nextBeat = outlet.Now + options.BeatEvery;
+            var beat = new Message.AppendEntries(Term, disk, CommitIndex, copy.Log.LastTerm, CommitIndex, 0, []);
+
+            // Without heartbeats, a node that can still write to the store takes over.
+            foreach (var peer in IsStalled ? [] : peers)
+            {
+                outlet.Send(peer, beat);
+            }
+        }
+    }
+
+    public void Replicate()
+    {
+        if (leader is null)
+        {
+            _ = session.ShouldSend(StoreOperation.Upload, isNeeded: false);
+            if (session.ShouldSend(StoreOperation.Swap, ShouldCampaign()) && missedAt is null)
+            {
+                Campaign();
+            }
+        }
+        else if (missedAt is null)
+        {
+            leader.Flush(head!, copy.Log.Snapshot, Digest);
+        }
+
+        // A signal from the head's master means that it still leads.
+        rollCall.Flush(maySignal: head is not null && (IsLeader || head.Master != self), Candidates);
+        var endsRollCall = outlet.Now >= rollCall.ReadAt;
+        if (
+            (endsRollCall || missedAt is not null || outlet.Now >= readDue)
+            && !copy.IsBacklogged
+            && session.CanSend(StoreOperation.Read)
+        )
+        {
+            read = (new StoreRequest.Read(head, CommitIndex, endsRollCall), outlet.Now);
+            readDue = outlet.Now + ReadEvery;
+            session.Send(read.Value.Request);
+        }
+
+        session.NoteProblem();
+    }
+
+    private bool ShouldCampaign()
+    {
+        var waited = outlet.Now - waitingSince;
+        var isInvited = head?.Successor == self;
+        if (!MayLead || (waited < MissedBeats && !isInvited))
+        {
+            return false;
+        }
+
+        if (head is null)
+        {
+            // A wiped node must hear its peers first, or it would bootstrap an emptied store.
+            return Cluster.IsNone
+                && session.Mismatch is null
+                && waited >= options.SilentAfter + (options.SeatDelay * Candidates.Rank(null))
+                && !Candidates.PeerHasCluster();
+        }
+
+        if (isInvited || head.Master is not { } master || master == self)
+        {
+            return true;
+        }
+
+        waited -= options.SeatDelay * Candidates.Rank(master);
+        return lastBeat?.Term == head.Term && Candidates.IsReported(master)
+            ? waited >= MissedBeats
+            : waited >= options.ElectionTimeoutMin / 2 && rollCall.IsAbsent(master, waitingSince, TimeSpan.Zero);
+    }
+
+    private void Campaign()
+    {
+        var term = new Term(Math.Max(Term.Value, copy.State.Term.Value) + 1);
+        var first = new LogIndex(1);
+        var next = (head ?? new StoreHead(newCluster, 0, term, first)) with
+        {
+            Serial = (head?.Serial ?? 0) + 1,
+            Term = term,
+            Master = self,
+            Process = process,
+            Successor = null,
+            Topology = Digest,
+        };
+        EquatableArray<Entry> entries = head is null
+            ? [new(first, term, new EntryPayload.Founded(newCluster, []))]
+            : [];
+        session.Send(new StoreRequest.Swap(head, next, entries));
+    }
+
+    private void OnLoaded(StoreRequest.Read request, Instant sentAt, StoreEvent.Loaded loaded)
+    {
+        missedAt = missedAt > sentAt ? missedAt : null;
+        session.Mismatch = copy.Mismatch(request, loaded, Digest);
+        if (session.Mismatch is not null)
+        {
+            StepDown();
+            (head, Term) = (null, copy.Log.LastTerm);
+            return;
+        }
+
+        if (loaded.Head is { } found && loaded.Snapshot is { } snapshot && snapshot.LastIndex.Value > CommitIndex.Value)
+        {
+            // The entries after it come with the next read: a step writes only one snapshot, and they may cause another.
+            StepDown();
+            Adopt(found);
+            copy.Install(snapshot);
+            Restored(snapshot);
+            (head, missedAt) = (null, outlet.Now);
+        }
+        else if (loaded.Head is { } newer && !(newer.Serial <= head?.Serial))
+        {
+            Advance(newer, loaded.Entries);
+        }
+
+        confirmedAt = sentAt;
+        rollCall.OnRead(sentAt, loaded.Signals);
+    }
+
+    private void Advance(StoreHead next, EquatableArray<Entry> entries)
+    {
+        EnterTerm(next.Term);
+        EquatableArray<Entry> fresh = [.. entries.Where(entry => entry.Index.Value > CommitIndex.Value)];
+        if (copy.IsBacklogged || CommitIndex.Value + fresh.Count != next.LastIndex.Value)
+        {
+            missedAt = outlet.Now;
+            return;
+        }
+
+        var isRecent = head is not null;
+        Adopt(head = next);
+        if (fresh.Count > 0)
+        {
+            copy.Append(fresh);
+            leader?.OnCommitted(fresh.Count);
+            if (isRecent)
+            {
+                HearMasterOf(next);
+            }
+
+            Committed(fresh);
+        }
+
+        // Never twice in a term: a write from before a step-down may still be applied.
+        if (next.Process == process && next.Term == Term && Term.Value > ledIn.Value)
+        {
+            ledIn = Term;
+            leader = new StoreLeader(self, CommitIndex.Next, options, outlet, session, Candidates);
+            nextBeat = outlet.Now;
+            SetLeader(self);
+            outlet.Note(new Fact.RoleChanged(Role, Term));
+            Propose(new EntryPayload.NoOp());
+            LeadershipChanged(true);
+        }
+    }
+
+    private void Adopt(StoreHead found)
+    {
+        if (Cluster.IsNone)
+        {
+            outlet.Note(
+                found.Cluster == newCluster
+                    ? new Fact.ClusterFounded(newCluster)
+                    : new Fact.ClusterAdopted(found.Cluster)
+            );
+        }
+
+        copy.Adopt(found);
+    }
+
+    private void EnterTerm(Term term)
+    {
+        if (term.Value > Term.Value)
+        {
+            Term = term;
+            StepDown();
+        }
+    }
+
+    /// <summary>Drops the uncommitted entries. Those that the store has taken after all come back like any other master's.</summary>
+    private void StepDown()
+    {
+        var wasLeader = IsLeader;
+        (leader, waitingSince) = (null, outlet.Now);
+        rollCall.Cancel();
+        SetLeader(null);
+        if (wasLeader)
+        {
+            outlet.Note(new Fact.RoleChanged(Role, Term));
+            LeadershipChanged(false);
+        }
+    }
+
+    private void HearMasterOf(StoreHead current)
+    {
+        if (current.Term == Term && current.Master is { } master && master != self)
+        {
+            Hear(master);
+        }
+    }
+
+    private void Hear(NodeId master)
+    {
+        heardAt = waitingSince = outlet.Now;
+        rollCall.Cancel();
+        SetLeader(master);
+    }
+
+    private void SetLeader(NodeId? node)
+    {
+        if (Leader != node)
+        {
+            Leader = node;
+            outlet.Note(new Fact.MasterChanged(node, Term));
+        }
+    }
+}

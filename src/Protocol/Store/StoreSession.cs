@@ -1,0 +1,69 @@
+namespace ClusterRas.Protocol;
+
+/// <summary>Tracks the requests in flight to the store, their failures and the back-off after them.</summary>
+internal sealed class StoreSession(ProtocolOptions options, Outlet outlet)
+{
+    public static readonly TimeSpan BackOffMax = TimeSpan.FromSeconds(1);
+
+    private static readonly TimeSpan LogEvery = TimeSpan.FromSeconds(10);
+
+    private readonly (bool IsBusy, Instant RetryAt, string? Problem)[] slots = new (bool, Instant, string?)[
+        (int)StoreOperation.Upload + 1
+    ];
+    private (string? Problem, Instant At) logged;
+
+    /// <summary>Why the store's log cannot be this node's; null: it is.</summary>
+    public string? Mismatch { get; set; }
+
+    public string? Problem => Array.Find(slots, static slot => slot.Problem is not null).Problem ?? Mismatch;
+
+    /// <summary>Null: there is no problem.</summary>
+    public Instant? FailingSince { get; private set; }
+
+    /// <summary>When a request last failed.</summary>
+    public Instant? FailedAt { get; private set; }
+
+    public bool CanSend(StoreOperation operation) =>
+        slots[(int)operation] is { IsBusy: false } slot && outlet.Now >= slot.RetryAt;
+
+    /// <summary>Whether to send a write now. The failure of one that is no longer needed is forgotten.</summary>
+    public bool ShouldSend(StoreOperation operation, bool isNeeded)
+    {
+        if (!isNeeded && !slots[(int)operation].IsBusy)
+        {
+            slots[(int)operation] = default;
+        }
+
+        return isNeeded && CanSend(operation);
+    }
+
+    public void Send(StoreRequest request)
+    {
+        slots[(int)request.Operation].IsBusy = true;
+        outlet.Emit(new Effect.ToStore(request));
+    }
+
+    public void OnFinished(StoreEvent.Finished finished)
+    {
+        var failingFor = outlet.Now - (FailingSince ?? outlet.Now);
+        var backOff = new TimeSpan(Math.Min(BackOffMax.Ticks, Math.Max(options.BeatEvery.Ticks, failingFor.Ticks / 8)));
+        var isGood = (finished.Problem ?? Mismatch) is null;
+        slots[(int)finished.Operation] = isGood ? default : (false, outlet.Now + backOff, finished.Problem);
+        FailedAt = isGood ? FailedAt : outlet.Now;
+    }
+
+    /// <summary>Logs the start and end of a problem, and now and then a changed reason.</summary>
+    public void NoteProblem()
+    {
+        var problem = Problem;
+        FailingSince = problem is null ? null : FailingSince ?? outlet.Now;
+        if (
+            problem != logged.Problem
+            && (problem is null || logged.Problem is null || outlet.Now - logged.At >= LogEvery)
+        )
+        {
+            logged = (problem, outlet.Now);
+            outlet.Note(new Fact.StoreProblem(problem));
+        }
+    }
+}
