@@ -489,6 +489,11 @@ case $verb in
             build ClusterRas.Node ClusterRas.Ctl && exec tests/schedulers/run "${@:2}"
             exit
         fi
+        if [ "$1" = etcd ]; then
+            find_sqlite
+            build ClusterRas.EtcdE2e ClusterRas.Chaos ClusterRas.Node ClusterRas.Ctl && compile_ahead && exec tests/etcd/run "${@:2}"
+            exit
+        fi
         if [ "$1" = upgrade ]; then
             scope=upgrade
             build_and_test Daemon

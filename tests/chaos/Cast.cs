@@ -28,7 +28,7 @@ internal sealed class Cast
             picture.Master is not { } master
             || fit.Count < dying + 5
             || voters.Any(v => !fit.Contains(fleet[v]))
-            || voters.Count < 5
+            || (fleet.Etcd is null && voters.Count < 5)
         )
         {
             return null;

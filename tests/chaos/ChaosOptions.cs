@@ -19,6 +19,9 @@ internal sealed record ChaosOptions
     /// <summary>Which fault of our own; null: none.</summary>
     public string? Planted { get; private init; }
 
+    /// <summary>The nodes keep their log in three etcd members on the switch.</summary>
+    public bool OnEtcd { get; private init; }
+
     public string Out { get; private init; } = "";
 
     public string Home { get; private init; } = "";
@@ -53,6 +56,7 @@ internal sealed record ChaosOptions
                 {
                     Seed = ulong.Parse(Value(), NumberStyles.None, CultureInfo.InvariantCulture),
                 },
+                "--etcd" => options with { OnEtcd = true },
                 "--plant" => options with { Planted = Value() },
                 "--out" => options with { Out = Value() },
                 "--home" => options with { Home = Value() },

@@ -24,6 +24,9 @@ internal sealed class Fleet : IDisposable
 
     public IReadOnlyList<Machine> Machines { get; }
 
+    /// <summary>Null: the embedded Raft. Nodes on etcd cannot be recorded.</summary>
+    public EtcdCluster? Etcd { get; set; }
+
     /// <summary>Lives that were started so far.</summary>
     public int Lives => boots.Values.Sum();
 
@@ -32,7 +35,7 @@ internal sealed class Fleet : IDisposable
         [
             .. Machines.SelectMany(m =>
                 Enumerable
-                    .Range(1, boots.GetValueOrDefault(m.Number))
+                    .Range(1, Etcd is null ? boots.GetValueOrDefault(m.Number) : 0)
                     .Select(life => ($"{m.Name} life {life}", RecordingOf(m, life)))
             ),
         ];
@@ -53,7 +56,7 @@ internal sealed class Fleet : IDisposable
     public void Boot(Machine machine)
     {
         var life = boots[machine.Number] = boots.GetValueOrDefault(machine.Number) + 1;
-        machine.MoreOptions = ["--record", RecordingOf(machine, life)];
+        machine.MoreOptions = Etcd is null ? ["--record", RecordingOf(machine, life)] : ["--etcd", Etcd.Endpoints];
         machine.Boot();
     }
 

@@ -183,7 +183,7 @@ internal sealed class Play(Fleet fleet, Switch @switch, Scenario scenario, Trial
     {
         int[] live = [.. fleet.Machines.Where(m => m.IsMeantToRun && Runs(m.Number)).Select(m => m.Number)];
         var reached = @switch.Roads.ReachableFrom(witness.Number, live);
-        var voters = Cast.Picture.Voters;
+        var voters = fleet.Etcd is null ? Cast.Picture.Voters : live;
         return voters.Count(reached.Contains) > voters.Count / 2;
     }
 

@@ -68,7 +68,9 @@ int? CountOf(Scenario scenario) =>
     );
 
 var again =
-    string.Join(' ', names.Select(n => $"--scenario {n} ")) + (options.Count is { } count ? $"--count {count} " : "");
+    string.Join(' ', names.Select(n => $"--scenario {n} "))
+    + (options.Count is { } count ? $"--count {count} " : "")
+    + (options.OnEtcd ? "--etcd " : "");
 Console.WriteLine($"chaos: seed={options.Seed} commit={options.Commit}; again: ./x chaos {again}--seed {options.Seed}");
 var bed = new NamespaceBed(options.Home, null);
 if (!bed.HasIPv6)
@@ -79,6 +81,10 @@ if (!bed.HasIPv6)
 
 var site = new Site(options.Home, options.Rasd, bed);
 using var fleet = await Fleet.OpenAsync(site, stop.Token);
+using var etcd = fleet.Etcd = options.OnEtcd
+    ? new EtcdCluster(options.Home) { Address = System.Net.IPAddress.Parse(bed.SwitchAddress(0)) }
+    : null;
+await (etcd?.StartAsync() ?? Task.CompletedTask);
 var director = new Director(options, fleet, new Switch(bed, site), new HeartbeatTap(), new PauseWatch(), stop.Token);
 string? failure = null;
 try
