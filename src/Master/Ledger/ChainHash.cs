@@ -10,6 +10,9 @@ namespace ClusterRas.Master;
 /// <see cref="HighWaterMark"/>.</remarks>
 internal readonly record struct ChainHash(UInt128 High, UInt128 Low)
 {
+    [ThreadStatic]
+    private static IncrementalHash? hasher;
+
     internal const int Length = 32;
 
     /// <summary>Before the first entry.</summary>
@@ -23,7 +26,7 @@ internal readonly record struct ChainHash(UInt128 High, UInt128 Low)
         BinaryPrimitives.WriteInt64BigEndian(head[Length..], index.Value);
         BinaryPrimitives.WriteInt64BigEndian(head[(Length + 8)..], term.Value);
 
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var hash = hasher ??= IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         hash.AppendData(head);
         hash.AppendData(payload);
         Span<byte> result = stackalloc byte[Length];

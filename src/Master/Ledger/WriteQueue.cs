@@ -7,6 +7,8 @@ namespace ClusterRas.Master;
 /// <remarks>Work keeps its order, except that the log writes of an ack may overtake updates of the incident tables.</remarks>
 internal sealed class WriteQueue(LedgerOptions options)
 {
+    private const int TableBatch = 8;
+
     /// <summary>A report is sent before it is stored. Its log entry usually arrives within this time, and shares the fsync.</summary>
     private static readonly TimeSpan OutboxDelay = TimeSpan.FromMilliseconds(2);
 
@@ -51,9 +53,19 @@ internal sealed class WriteQueue(LedgerOptions options)
     /// <param name="takesAll">Also table updates that are not due.</param>
     public void Fill(List<LedgerWork> group, int weightMax, bool takesAll)
     {
-        if (takesAll || tablesDue <= Now)
+        if (takesAll || tablesDue <= Now - options.ShowWithin)
         {
             AppendTables();
+        }
+        else if (orderedDue > Now)
+        {
+            // A few at a time, and only between log writes, unless those leave no gap.
+            for (var count = 0; count < TableBatch && tables.TryDequeue(out var work); count++)
+            {
+                ordered.Enqueue(work);
+            }
+
+            (orderedDue, tablesDue) = (Now, tables.Count == 0 ? TimeSpan.MaxValue : tablesDue);
         }
 
         var weight = 0;
