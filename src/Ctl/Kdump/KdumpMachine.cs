@@ -24,9 +24,7 @@ internal sealed class KdumpMachine(string? image)
 
     public bool RunsSystemd => image is null && Directory.Exists("/run/systemd/system");
 
-    public bool HasCrashMemory =>
-        Exists("/sys/kernel/kexec_crash_size")
-        && File.ReadAllText(Resolve("/sys/kernel/kexec_crash_size")).Trim() != "0";
+    public bool HasCrashMemory => IsNonZero("/sys/kernel/kexec_crash_size");
 
     public bool Exists(string path) => Path.Exists(Resolve(path));
 
@@ -110,6 +108,8 @@ internal sealed class KdumpMachine(string? image)
         }
     }
 
+    private bool IsNonZero(string path) => Exists(path) && File.ReadAllText(Resolve(path)).Trim() != "0";
+
     private void Activate(string verb, bool hasChanged)
     {
         if (!RunsSystemd || (!hasChanged && verb != "restart"))
@@ -122,6 +122,11 @@ internal sealed class KdumpMachine(string? image)
             // A pattern, because it may match nothing. Starting kdump starts them again if they still exist.
             SystemTool.Run(["systemctl", "stop", $"{CrashNotifierFiles.RefreshUnit}.*"]);
             SystemTool.Run(["systemctl", "daemon-reload"]);
+            if (HasTools && IsNonZero("/sys/kernel/kexec_crash_loaded"))
+            {
+                // Back at USE_KDUMP=0, the unit would leave a crash kernel loaded that neither dumps nor reboots.
+                SystemTool.Run(["/usr/sbin/kdump-config", "unload"]);
+            }
         }
 
         if (HasCrashMemory)
