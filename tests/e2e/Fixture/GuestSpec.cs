@@ -6,6 +6,9 @@ internal sealed record GuestSpec(string Kernel = "6.1", string Nic = "virtio-net
     /// <summary>Boot Debian with systemd instead of staying in the BusyBox initramfs.</summary>
     public bool Systemd { get; init; }
 
+    /// <summary>The root disk for systemd: debian or debian-kdump.</summary>
+    public string Disk { get; init; } = "debian";
+
     /// <summary>Boot the persistent root.img, without rasd, and mount data.img on /mnt.</summary>
     public bool Clean { get; init; }
 
@@ -44,7 +47,7 @@ internal sealed record GuestSpec(string Kernel = "6.1", string Nic = "virtio-net
     public string[] Images =>
         [
             Kernel,
-            .. Systemd ? ["debian"] : Array.Empty<string>(),
+            .. Systemd ? [Disk] : Array.Empty<string>(),
             .. Drivers.Select(name => $"driver:{name}"),
             .. HostPackages.Select(name => $"package:{name}"),
             .. Files.Select(path => $"file:{path}"),

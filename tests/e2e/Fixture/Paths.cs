@@ -10,7 +10,13 @@ internal static class Paths
     public static string ConsoleUrl => Variable("E2E_CONSOLE");
 
     /// <summary>Prefix that runs a command of the host inside the test network.</summary>
-    public static string Enter => $"nsenter -t {Variable("CLUSTERRAS_BED_PID")} -U -n --preserve-credentials";
+    public static string Enter =>
+        $"nsenter -t {Variable("CLUSTERRAS_BED_PID")} -n"
+        + (
+            File.ReadAllText("/proc/self/uid_map").Contains($"{uint.MaxValue}", StringComparison.Ordinal)
+                ? ""
+                : " -U --preserve-credentials"
+        );
 
     private static string Variable(string name) =>
         Environment.GetEnvironmentVariable(name) ?? throw new InvalidOperationException($"{name} is not set");
