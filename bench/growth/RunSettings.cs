@@ -1,0 +1,3 @@
+namespace ClusterRas.GrowthBench;
+
+internal sealed record RunSettings(string Rasd, string Data, bool Keep, CancellationToken Stop);
