@@ -38,6 +38,13 @@ internal sealed partial class Corosync(NamespaceBed bed, string home, bool isTun
     }
 
     /// <inheritdoc />
+    public override async Task StartInAsync(PanicGuest guest)
+    {
+        await guest.CopyAsync(Path.Combine(Home, "corosync.conf"));
+        await guest.StartAsync("mkdir -p /var/lib/corosync /var/run /dev/shm; exec corosync -f -c /etc/corosync.conf");
+    }
+
+    /// <inheritdoc />
     protected override void Read(int observer, string line)
     {
         if (Membership().Match(line) is { Success: true } found)

@@ -6,11 +6,13 @@ namespace ClusterRas.PeersBench;
 /// <summary>A peer whose every process says in its log who is there and who is gone.</summary>
 internal abstract class Gossip(NamespaceBed bed, string home) : Contender
 {
-    private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(120);
+    protected static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(120);
     private readonly List<Agent> agents = [];
 
     /// <inheritdoc />
-    public override int NodeCount => 16;
+    public override int NodeCount => Size;
+
+    public int Size { get; init; } = 16;
 
     /// <inheritdoc />
     public override IReadOnlyList<int> ProcessIds => [.. agents.Select(a => a.ProcessId).OfType<int>()];
@@ -34,17 +36,41 @@ internal abstract class Gossip(NamespaceBed bed, string home) : Contender
     /// <inheritdoc />
     public override async Task StartAsync(CancellationToken stop)
     {
+        StartAgents(NodeCount);
+        await WholeAsync(agents, stop);
+    }
+
+    public void StartAgents(int count)
+    {
         Directory.CreateDirectory(Home);
-        for (var number = 1; number <= NodeCount; number++)
+        for (var number = 1; number <= count; number++)
         {
             var observer = number;
             var (file, arguments) = CommandOf(number);
             agents.Add(new Agent(bed, number, file, arguments, line => Read(observer, line)));
             agents[^1].Start();
         }
-
-        await WholeAsync(agents, stop);
     }
+
+    /// <summary>Starts the last node in a guest.</summary>
+    public abstract Task StartInAsync(PanicGuest guest);
+
+    public virtual Task GuestJoinedAsync(CancellationToken stop) =>
+        UntilAsync(
+            "all nodes see each other and the guest",
+            StartWithin,
+            () =>
+            {
+                ThrowIfAgentEnded();
+                return Task.FromResult(
+                    Enumerable.Range(1, NodeCount).All(node => Sightings.AllHave(agents.Select(a => a.Number), node))
+                );
+            },
+            stop
+        );
+
+    public Task<Detection?> GuestMissedAsync(long since, CancellationToken stop) =>
+        Sightings.AwaitAsync(agents.ConvertAll(a => a.Number), NodeCount, since, KnownWithin, stop);
 
     /// <inheritdoc />
     public override async Task<Detection?> DetectAsync(Kill kill, Prng prng, CancellationToken stop)
@@ -67,18 +93,27 @@ internal abstract class Gossip(NamespaceBed bed, string home) : Contender
         return ValueTask.CompletedTask;
     }
 
+    protected void ThrowIfAgentEnded()
+    {
+        if (agents.Find(a => a.ProcessId is null) is { } ended)
+        {
+            throw new BedFailedException($"{Name} on n{ended.Number:00} has ended by itself:\n{ended.Tail}");
+        }
+    }
+
     // All see those who are new, and they see all.
     private Task WholeAsync(IReadOnlyList<Agent> fresh, CancellationToken stop) =>
         UntilAsync(
             $"{Name} whole",
             StartWithin,
             () =>
-                agents.Find(a => a.ProcessId is null) is { } ended
-                    ? throw new BedFailedException($"{Name} on n{ended.Number:00} has ended by itself:\n{ended.Tail}")
-                    : Task.FromResult(
-                        fresh.All(f => Sightings.AllHave(agents.Select(a => a.Number), f.Number))
-                            && agents.TrueForAll(a => Sightings.AllHave(fresh.Select(f => f.Number), a.Number))
-                    ),
+            {
+                ThrowIfAgentEnded();
+                return Task.FromResult(
+                    fresh.All(f => Sightings.AllHave(agents.Select(a => a.Number), f.Number))
+                        && agents.TrueForAll(a => Sightings.AllHave(fresh.Select(f => f.Number), a.Number))
+                );
+            },
             stop
         );
 }

@@ -9,7 +9,7 @@ string[] known = ["rasd", "serf", "corosync", "etcd"];
 string[] profiles = [.. TimingProfile.All.Except([TimingProfile.Default]).Select(profile => profile.Name)];
 string[] kinds = ["defaults", "tuned", "both", .. profiles];
 
-var trials = Whole("--trials", 30, "Trials per fault; at most 10 for corosync at its defaults.", 1);
+var trials = Whole("--trials", 30, "Trials per fault. Without --panic, at most 10 for corosync at its defaults.", 1);
 var idle = Whole("--idle", 60, "Seconds to measure idle cost; 0 skips it.", 0);
 var load = Whole("--load", 120, "Seconds to count false alarms under full CPU load; 0 skips it.", 0);
 var seed = Whole("--seed", Random.Shared.Next(1, 1_000_000), "Seed for victims and fault times. Default: random.", 0);
@@ -26,6 +26,11 @@ var settings = new Option<string>("--settings")
 settings.AcceptOnlyFromAmong(kinds);
 var kills = new Option<Kill[]>("--kill") { Description = "How a node is stopped. May be repeated. Default: all." };
 kills.AcceptOnlyFromAmong(Enum.GetNames<Kill>());
+var panic = new Option<bool>("--panic")
+{
+    Description = "Instead, time a QEMU guest's kernel panic, at default settings.",
+};
+var nodes = Whole("--nodes", 16, "With --panic: the cluster size, including the guest.", 3, Limits.NodeCountMax);
 var without = new Option<string[]>("--without") { Hidden = true };
 var home = new Option<string>("--home") { Hidden = true, Required = true };
 var rasd = new Option<string>("--rasd") { Hidden = true, Required = true };
@@ -39,10 +44,26 @@ var root = new RootCommand("Compare rasd with Serf, corosync and etcd under the 
     only,
     settings,
     kills,
+    panic,
+    nodes,
     without,
     home,
     rasd,
 };
+root.Validators.Add(found =>
+{
+    var isPanic = found.GetValue(panic);
+    Option[] unused = isPanic ? [idle, load, settings, kills] : [nodes];
+    foreach (var option in unused.Where(option => found.GetResult(option) is { Implicit: false }))
+    {
+        found.AddError($"{option.Name} does not apply {(isPanic ? "with" : "without")} --panic");
+    }
+
+    if (isPanic && found.GetResult(only)?.Tokens.Any(token => token.Value == "etcd") == true)
+    {
+        found.AddError("--panic compares rasd, serf and corosync; etcd reports no node failures");
+    }
+});
 root.SetAction(
     async (parsed, stop) =>
     {
@@ -58,7 +79,7 @@ root.SetAction(
             parsed.GetValue(home)!,
             parsed.GetValue(rasd)!
         );
-        return await RunAsync(options, stop);
+        return await RunAsync(options, parsed.GetValue(panic) ? parsed.GetValue(nodes) : null, stop);
     }
 );
 var reading = root.Parse(args);
@@ -69,7 +90,7 @@ foreach (var error in reading.Errors)
 
 return reading.Errors.Count > 0 ? 2 : await reading.InvokeAsync();
 
-static async Task<int> RunAsync(PeersOptions options, CancellationToken asked)
+static async Task<int> RunAsync(PeersOptions options, int? panicNodes, CancellationToken asked)
 {
     // Our caller holds the other end of this pipe and writes nothing: the end of it is the end of our caller.
     using var stop = CancellationTokenSource.CreateLinkedTokenSource(asked);
@@ -88,6 +109,18 @@ static async Task<int> RunAsync(PeersOptions options, CancellationToken asked)
     {
         Console.WriteLine("peers: this kernel has no IPv6; nothing is measured");
         return Failed;
+    }
+
+    if (panicNodes is { } count)
+    {
+        try
+        {
+            return await PanicComparison.RunAsync(bed, options, count, stop.Token) ? 0 : Failed;
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            return Interrupted;
+        }
     }
 
     await bed.OpenAsync(16, stop.Token);
@@ -134,14 +167,19 @@ static Contender Make(string name, bool isTuned, NamespaceBed bed, PeersOptions 
     };
 }
 
-static Option<int> Whole(string name, int value, string what, int min)
+static Option<int> Whole(string name, int value, string what, int min, int max = int.MaxValue)
 {
     var option = new Option<int>(name) { Description = what, DefaultValueFactory = _ => value };
     option.Validators.Add(found =>
     {
-        if (found.GetValueOrDefault<int>() < min)
+        if (
+            found.Tokens is [var token]
+            && (
+                !int.TryParse(token.Value, CultureInfo.InvariantCulture, out var number) || number < min || number > max
+            )
+        )
         {
-            found.AddError($"{name} takes {min} or more");
+            found.AddError(max == int.MaxValue ? $"{name} takes {min} or more" : $"{name} takes {min} to {max}");
         }
     });
     return option;

@@ -35,6 +35,10 @@ internal sealed partial class Serf(NamespaceBed bed, string home, bool isTuned) 
         );
 
     /// <inheritdoc />
+    public override Task StartInAsync(PanicGuest guest) =>
+        guest.StartAsync($"exec serf {string.Join(' ', CommandOf(NodeCount).Arguments)}");
+
+    /// <inheritdoc />
     protected override void Read(int observer, string line)
     {
         if (Event().Match(line) is { Success: true } found)
