@@ -154,20 +154,7 @@ internal sealed class LogTables(SqliteConnection connection, LedgerCodec codec)
             throw new LedgerException($"The snapshot would go back from {known} to {snapshot.LastIndex}.");
         }
 
-        connection.Execute("DELETE FROM snapshot_entries");
-        var content = ChainHash.Start;
-        foreach (var entry in snapshot.Entries)
-        {
-            var payload = codec.Write(entry);
-            content = content.Then(entry.Index, entry.Term, payload);
-            connection
-                .Statement("INSERT INTO snapshot_entries VALUES(?1, ?2, ?3, ?4)")
-                .Bind(1, entry.Index.Value)
-                .Bind(2, entry.Term.Value)
-                .Bind(3, entry.Payload.GetType().Name)
-                .Bind(4, payload)
-                .Run();
-        }
+        var content = SnapshotRows.Replace(connection, codec, snapshot.Entries);
 
         // Our own log goes on after the snapshot only if it holds the snapshot's last entry itself; otherwise what we
         // have is another history, and a new chain starts with what the snapshot says.
