@@ -8,8 +8,8 @@ public static class IncidentMatch
 {
     /// <summary>A node's panic, reboot and silent incidents, newest first and without drills.</summary>
     public static IEnumerable<Incident> Failures(IncidentBook book, NodeId node) =>
-        book
-            .Incidents.Values.Where(incident => incident.Victim == node && incident.Kind.IsFatal() && !incident.IsDrill)
+        book.OutagesOf(node)
+            .Where(static incident => incident.Kind.IsFatal() && !incident.IsDrill)
             .OrderByDescending(static incident => incident.Id.Index);
 
     /// <summary>The failure that the node has not come back from; null: none.</summary>

@@ -65,11 +65,11 @@ public sealed partial class NodeMachine
     private void Compact()
     {
         var (kept, retained) = book.Retain(options.ClosedIncidentsMax);
-        master.Forget(book, [.. book.Incidents.Values.Where(incident => !kept.Incidents.ContainsKey(incident.Id))]);
+        var keptIds = kept.Incidents.Keys.ToHashSet();
+        master.Forget(book, [.. book.Incidents.Values.Where(incident => !keptIds.Contains(incident.Id))]);
         book = kept;
         raft.Compact(entry =>
-            retained.Contains(entry.Index)
-            || (IncidentBook.IncidentOf(entry) is { } id && kept.Incidents.ContainsKey(id))
+            (IncidentBook.IncidentOf(entry) is { } id && keptIds.Contains(id)) || retained.Contains(entry.Index)
         );
     }
 

@@ -60,18 +60,17 @@ public static class ClusterPicture
     /// <summary>The incidents that a page is told, oldest first: all open ones, and the newest that are closed.</summary>
     public static IEnumerable<Incident> Shown(NodeStatus status)
     {
-        var all = status.Book.Incidents;
-        var cut = all.Count - IncidentsMax;
-        return cut <= 0 ? all.Values : all.Values.Where((incident, at) => at >= cut || incident.IsOpen);
+        var book = status.Book;
+        var open = book.Open.Values.SelectMany(ids => ids, (_, id) => book.Incidents[id]);
+        return book.NewestFirst()
+            .Take(IncidentsMax)
+            .UnionBy(open, incident => incident.Id)
+            .OrderBy(incident => incident.Id);
     }
 
     /// <summary>The next closed ones before an incident, oldest first; open ones are told anyway.</summary>
     public static IReadOnlyList<Incident> Older(NodeStatus status, long before) =>
-        [
-            .. status
-                .Book.Incidents.Values.Where(incident => !incident.IsOpen && incident.Id.Index.Value < before)
-                .TakeLast(OlderMax),
-        ];
+        [.. status.Book.NewestFirst(before).Where(incident => !incident.IsOpen).Take(OlderMax).Reverse()];
 
     /// <summary>The map.</summary>
     public static TopologyView Topology(NodeStatus status)
@@ -250,13 +249,9 @@ public static class ClusterPicture
             return false;
         }
 
-        foreach (var incident in status.Book.Incidents.Values)
+        foreach (var incident in status.Book.OutagesOf(node))
         {
-            if (
-                incident.Victim == node
-                && incident.Closed == CloseReason.Rebooted
-                && incident.ClosedAt == lives.CurrentIndex
-            )
+            if (incident.Closed == CloseReason.Rebooted && incident.ClosedAt == lives.CurrentIndex)
             {
                 return true;
             }

@@ -102,11 +102,10 @@ public static class HistoryPicture
     private static string Why(NodeStatus status, NodeId before, long beforeTerm, long unixMs)
     {
         var name = status.Of(before);
-        foreach (var incident in status.Book.Incidents.Values.Reverse())
+        foreach (var incident in status.Book.OutagesOf(before).Reverse())
         {
             if (
-                incident.Victim == before
-                && incident.Kind.IsFatal()
+                incident.Kind.IsFatal()
                 && !incident.IsDrill
                 && incident.OpenedUnixMs is { } opened
                 && Math.Abs(opened - unixMs) < NearMs

@@ -48,7 +48,7 @@ public sealed class DumpStore(
     internal async Task PollAsync(CancellationToken stop)
     {
         var status = await sink.ReadAsync(stop).ConfigureAwait(false);
-        if (status.Book.Incidents.Values.Any(incident => incident.IsOpen && incident.Kind.IsFatal()))
+        if (status.Book.Open.Values.SelectMany(ids => ids).Any(id => status.Book.Incidents[id].Kind.IsFatal()))
         {
             busyUntil = Now + FullScanEvery;
         }

@@ -69,7 +69,7 @@ public sealed class LogFollower(
                 log.Refresh(book);
             }
 
-            foreach (var incident in book.Incidents.Values.Where(IsNewFailure))
+            foreach (var incident in book.ChangedSince(seen ?? IncidentBook.Empty).Where(IsNewFailure))
             {
                 // One update can bring both a new boot and its failure.
                 if (HasRebooted(incident.Victim, book) && incident.Life == book.Lives[incident.Victim].Current)

@@ -53,14 +53,12 @@ internal sealed class ClusterService(
         }
 
         var matching = status
-            .Book.Incidents.Values.Reverse()
+            .Book.NewestFirst(request.Before is 0 or > long.MaxValue ? long.MaxValue : (long)request.Before)
             .Where(incident =>
                 (!request.HasState || incident.IsOpen == (request.State == V1.IncidentState.Open))
                 && (victim is null || incident.Victim == victim)
-                && (request.Before == 0 || (ulong)incident.Id.Index.Value < request.Before)
                 && (kinds.Count == 0 || kinds.Contains(incident.Kind))
-            )
-            .ToList();
+            );
         var wanted = matching
             .Where(incident =>
                 !byTime || (incident.OpenedUnixMs is { } at && (ulong)at >= request.SinceUnixMs && (ulong)at <= until)

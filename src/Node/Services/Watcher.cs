@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using ClusterRas.Protocol;
 using V1 = ClusterRas.Wire.V1;
 
@@ -12,7 +11,7 @@ internal sealed class Watcher(StatusView view, int closedIncidents)
     private readonly Dictionary<string, V1.HandlerView> handlers = [];
 
     // The book's own: what it forgets is forgotten here.
-    private ImmutableSortedDictionary<IncidentId, Incident> incidents = IncidentBook.Empty.Incidents;
+    private IncidentBook? book;
     private V1.MasterView? master;
     private V1.Status? own;
     private ulong sequence;
@@ -31,15 +30,12 @@ internal sealed class Watcher(StatusView view, int closedIncidents)
         }
 
         Compare(now, updates);
-        foreach (var (id, incident) in status.Book.Incidents)
+        foreach (var incident in status.Book.ChangedSince(book ?? status.Book))
         {
-            if (!incidents.TryGetValue(id, out var told) || told != incident)
-            {
-                updates.Add(new V1.WatchUpdate { Incident = view.Of(incident) });
-            }
+            updates.Add(new V1.WatchUpdate { Incident = view.Of(incident) });
         }
 
-        incidents = status.Book.Incidents;
+        book = status.Book;
         if (isFirst)
         {
             // All of it was in the state.
@@ -57,7 +53,7 @@ internal sealed class Watcher(StatusView view, int closedIncidents)
     private IEnumerable<Incident> FirstIncidents(NodeStatus status) =>
         status
             .Book.Incidents.Values.Where(incident => incident.IsOpen)
-            .Concat(status.Book.Incidents.Values.Reverse().Where(incident => !incident.IsOpen).Take(closedIncidents))
+            .Concat(status.Book.NewestFirst().Where(incident => !incident.IsOpen).Take(closedIncidents))
             .OrderBy(incident => incident.Id);
 
     private void Compare(V1.Status now, List<V1.WatchUpdate> updates)

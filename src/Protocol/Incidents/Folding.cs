@@ -142,9 +142,8 @@ internal static class Folding
     // A full incident does not store the word, but how it ended. Its witness may have booted since, and know its age no more.
     private static Incident? EndedIn(IncidentBook book, NodeId victim, Words words) =>
         words.Kind.IsFatal()
-            ? book.Incidents.Values.FirstOrDefault(known =>
-                known.Victim == victim && known.IsFull && known.Releases.Exists(ended => ended.Report == words.Id)
-            )
+            ? book.OutagesOf(victim)
+                .FirstOrDefault(known => known.IsFull && known.Releases.Exists(ended => ended.Report == words.Id))
             : null;
 
     // Who says of itself that it reboots lives on for a moment.
@@ -259,14 +258,9 @@ internal static class Folding
     private static Incident? LastClaim(IncidentBook book, NodeId victim, Life life, Func<Incident, bool> which)
     {
         Incident? last = null;
-        foreach (var incident in book.Incidents.Values)
+        foreach (var incident in book.OutagesOf(victim))
         {
-            if (
-                incident.Victim == victim
-                && incident.Kind.IsFatal()
-                && SameLife(incident.Life, life)
-                && which(incident)
-            )
+            if (incident.Kind.IsFatal() && SameLife(incident.Life, life) && which(incident))
             {
                 last = incident;
             }

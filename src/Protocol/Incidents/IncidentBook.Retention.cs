@@ -25,7 +25,7 @@ public sealed partial record IncidentBook
 
         // The registration that closed an incident is part of its story, however old it is.
         retained.UnionWith(
-            book.Incidents.Values.Where(incident => incident.ClosedAt is not null)
+            book.Incidents.Values.Where(incident => incident.ClosedAt is { } at && at != incident.Id.Index)
                 .Select(incident => incident.ClosedAt!.Value)
         );
         retained.UnionWith(book.Incidents.Values.SelectMany(incident => incident.StandsOn));

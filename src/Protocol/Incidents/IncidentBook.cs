@@ -37,8 +37,11 @@ public sealed partial record IncidentBook
         ImmutableSortedDictionary<NodeId, NodeLives>.Empty;
 
     /// <summary>All incidents that are retained, by id.</summary>
-    public ImmutableSortedDictionary<IncidentId, Incident> Incidents { get; init; } =
-        ImmutableSortedDictionary<IncidentId, Incident>.Empty;
+    public ImmutableSortedDictionary<IncidentId, Incident> Incidents
+    {
+        get => Index.All;
+        init => Index = value.Values.Aggregate(IncidentIndex.Empty, static (index, one) => index.With(one));
+    }
 
     /// <summary>The open ones of <see cref="Incidents"/>, by victim; a victim that has none is not in it.</summary>
     public ImmutableSortedDictionary<NodeId, ImmutableSortedSet<IncidentId>> Open { get; private init; } =
@@ -51,6 +54,26 @@ public sealed partial record IncidentBook
     /// <summary>The declared handlers, by name, each with its entry.</summary>
     public ImmutableSortedDictionary<string, (HandlerDeclaration Handler, LogIndex Index)> Handlers { get; init; } =
         ImmutableSortedDictionary.Create<string, (HandlerDeclaration, LogIndex)>(StringComparer.Ordinal);
+
+    private IncidentIndex Index { get; init; } = IncidentIndex.Empty;
+
+    /// <summary>The incidents that have a <see cref="Incident.DismissedAt"/>, oldest first.</summary>
+    internal IEnumerable<Incident> Dismissed() => Index.Dismissed.Select(id => Incidents[id]);
+
+    /// <summary>A node's panic, reboot, silent and power-off incidents, open or closed, oldest first.</summary>
+    public IEnumerable<Incident> OutagesOf(NodeId victim) => Index.OutagesOf(victim).Values;
+
+    /// <summary>The incidents with an id below <paramref name="before"/>. Lazy: a page costs only its own length.</summary>
+    public IEnumerable<Incident> NewestFirst(long before = long.MaxValue) =>
+        Index.Below(before).Select(id => Incidents[id]);
+
+    /// <summary>The incidents that are new or different since an earlier book, oldest first.</summary>
+    public IEnumerable<Incident> ChangedSince(IncidentBook earlier) =>
+        Index
+            .WrittenSince(earlier.Index)
+            .Select(Incidents.GetValueOrDefault)
+            .OfType<Incident>()
+            .Where(incident => incident != earlier.Incidents.GetValueOrDefault(incident.Id));
 
     /// <summary>The book after one more entry, seen by this process at <paramref name="now"/>.</summary>
     public IncidentBook Apply(Entry entry, Instant now)
@@ -268,7 +291,7 @@ public sealed partial record IncidentBook
             {
                 book = book with
                 {
-                    Incidents = book.Incidents.Remove(id),
+                    Index = book.Index.Without(incident),
                     // A follower's copy of what was appended may not know yet that it is closed.
                     Open = book.OpenAfter(incident, isOpen: false),
                     // A word that was said again after others had forgotten this incident stands in a later one.
@@ -441,7 +464,7 @@ public sealed partial record IncidentBook
     private IncidentBook With(Incident incident) =>
         this with
         {
-            Incidents = Incidents.SetItem(incident.Id, incident),
+            Index = Index.With(incident),
             Open = OpenAfter(incident, incident.IsOpen),
         };
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
@@ -9,9 +8,6 @@ internal sealed partial class MasterMachine
     private static readonly TimeSpan ContradictedAfterReboot = TimeSpan.FromSeconds(60);
 
     private Instant nextReview;
-
-    // A book has thousands of incidents, and is mostly the same as at the last review.
-    private (ImmutableSortedDictionary<IncidentId, Incident>? Among, Incident[] All) dismissed = (null, []);
 
     /// <summary>Whether nobody on our side hears a node; set by the node machine.</summary>
     public required Func<NodeId, SilenceVerdict> Silence { get; init; }
@@ -72,12 +68,7 @@ internal sealed partial class MasterMachine
             }
         }
 
-        if (dismissed.Among != appended.Incidents)
-        {
-            dismissed = (appended.Incidents, [.. appended.Incidents.Values.Where(one => one.DismissedAt is not null)]);
-        }
-
-        foreach (var incident in dismissed.All)
+        foreach (var incident in appended.Dismissed())
         {
             ReviewDismissed(incident);
         }
@@ -153,7 +144,8 @@ internal sealed partial class MasterMachine
         // Whatever life it was about: one that was too short to register is none that the log has.
         // By when they were closed: a power-off may stay open through a silence that ends, and fall silent itself after it.
         var last = appended
-            .Incidents.Values.Where(incident => incident.Victim == node && incident.FellSilent)
+            .OutagesOf(node)
+            .Where(static incident => incident.FellSilent)
             .MaxBy(static incident => incident.ClosedAt?.Value);
         // The log knows of a later life, also where this process has started since and heard nothing of it.
         return last?.DismissedAt is { } at
@@ -238,9 +230,9 @@ internal sealed partial class MasterMachine
     {
         // By the last one's number: those before it may be forgotten.
         var claims = 0;
-        foreach (var incident in appended.Incidents.Values)
+        foreach (var incident in appended.OutagesOf(node))
         {
-            if (incident.Victim == node && incident.Life == life && incident.Kind.IsFatal())
+            if (incident.Life == life && incident.Kind.IsFatal())
             {
                 claims = Math.Max(claims, incident.Claim + 1);
             }

@@ -12,8 +12,7 @@ internal static class ReplayCheck
     /// <summary>The event belongs to an earlier boot, or the ledger shows that its kernel has stopped waiting.</summary>
     /// <param name="lastHeard">The boot in the victim's last heartbeat.</param>
     public static bool IsStale(KernelEventId id, NodeStatus status, BootId? lastHeard) =>
-        !IsCurrentBoot(id, status, lastHeard)
-        || status.Book.Incidents.Values.Any(incident => incident.Victim == id.Node && IsOver(id, incident));
+        !IsCurrentBoot(id, status, lastHeard) || status.Book.OutagesOf(id.Node).Any(incident => IsOver(id, incident));
 
     private static bool IsCurrentBoot(KernelEventId id, NodeStatus status, BootId? lastHeard)
     {

@@ -1,0 +1,86 @@
+using System.Collections.Immutable;
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The retained incidents with secondary indexes, so that frequent queries need not scan them all.</summary>
+internal sealed record IncidentIndex(
+    ImmutableSortedDictionary<IncidentId, Incident> All,
+    ImmutableSortedSet<IncidentId> Ids,
+    ImmutableSortedSet<IncidentId> Dismissed,
+    ImmutableSortedDictionary<NodeId, ImmutableSortedDictionary<IncidentId, Incident>> Outages,
+    IncidentIndex.Change? LastChange
+)
+{
+    internal const int MaxChanges = 2048;
+
+    public static readonly IncidentIndex Empty = new(
+        ImmutableSortedDictionary<IncidentId, Incident>.Empty,
+        [],
+        [],
+        ImmutableSortedDictionary<NodeId, ImmutableSortedDictionary<IncidentId, Incident>>.Empty,
+        null
+    );
+
+    public ImmutableSortedDictionary<IncidentId, Incident> OutagesOf(NodeId victim) =>
+        Outages.GetValueOrDefault(victim) ?? ImmutableSortedDictionary<IncidentId, Incident>.Empty;
+
+    public IncidentIndex With(Incident incident) =>
+        new(
+            All.SetItem(incident.Id, incident),
+            Ids.Add(incident.Id),
+            incident.DismissedAt is null ? Dismissed.Remove(incident.Id) : Dismissed.Add(incident.Id),
+            incident.Kind.IsOnlyNoted()
+                ? Outages
+                : Outages.SetItem(incident.Victim, OutagesOf(incident.Victim).SetItem(incident.Id, incident)),
+            new Change(incident.Id, LastChange?.Count < MaxChanges ? LastChange : null)
+        );
+
+    public IncidentIndex Without(Incident incident) =>
+        new(
+            All.Remove(incident.Id),
+            Ids.Remove(incident.Id),
+            Dismissed.Remove(incident.Id),
+            incident.Kind.IsOnlyNoted()
+                ? Outages
+                : Outages.SetItem(incident.Victim, OutagesOf(incident.Victim).Remove(incident.Id)),
+            LastChange
+        );
+
+    /// <summary>The ids below a log index, descending.</summary>
+    public IEnumerable<IncidentId> Below(long index)
+    {
+        var found = Ids.IndexOf(new IncidentId(new LogIndex(index)));
+        for (var at = (found < 0 ? ~found : found) - 1; at >= 0; at--)
+        {
+            yield return Ids[at];
+        }
+    }
+
+    /// <summary>The ids written since an earlier version, ascending. All ids if the list of changes does not reach it.</summary>
+    public IEnumerable<IncidentId> WrittenSince(IncidentIndex earlier)
+    {
+        var ids = new SortedSet<IncidentId>();
+        for (var change = LastChange; change is not null; change = change.Previous)
+        {
+            if (change == earlier.LastChange)
+            {
+                return ids;
+            }
+
+            ids.Add(change.Id);
+        }
+
+        return Ids;
+    }
+
+    /// <summary>A list of writes, newest first, that starts over after <see cref="MaxChanges"/>. Compared by reference.</summary>
+    internal sealed class Change(IncidentId id, Change? previous)
+    {
+        public IncidentId Id { get; } = id;
+
+        public Change? Previous { get; } = previous;
+
+        public int Count { get; } = (previous?.Count ?? 0) + 1;
+    }
+}

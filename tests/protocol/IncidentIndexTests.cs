@@ -1,0 +1,91 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol.Tests;
+
+public sealed class IncidentIndexTests
+{
+    private static readonly EventKind[] Kinds =
+    [
+        EventKind.Panic,
+        EventKind.Silent,
+        EventKind.PowerOff,
+        EventKind.MemoryFault,
+    ];
+
+    private IncidentBook book = IncidentBook.Empty;
+    private long index;
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Queries_AgreeWithAScan_ThroughCompactionsAndReplacements(ulong seed)
+    {
+        var prng = new Prng(seed);
+        List<IncidentBook> history = [book];
+        var dismissed = 0;
+        for (var step = 1; step <= 600; step++)
+        {
+            var node = new NodeId((int)prng.Below(3));
+            var id = new IncidentId(new LogIndex(index - prng.Below(10)));
+            Apply(
+                prng.Below(8) switch
+                {
+                    0 => new EntryPayload.Joined(node, new Life(new BootId((uint)step), step), new DiskId(1)),
+                    1 => new EntryPayload.Closed(id, CloseReason.Operator, "anna"),
+                    2 => new EntryPayload.Closed(id, CloseReason.HeardAgain, ""),
+                    3 => new EntryPayload.FellSilent(id, default),
+                    _ => Opened(node, Kinds[prng.Below(Kinds.Length)]),
+                }
+            );
+            book = step % 50 == 0 ? book.Retain(10).Book : book;
+            book =
+                step % 170 == 0
+                    ? book with
+                    {
+                        Incidents = book.Incidents.Remove(
+                            book.Incidents.Keys.First(key => !book.Incidents[key].IsOpen)
+                        ),
+                    }
+                    : book;
+
+            var all = book.Incidents.Values;
+            var earlier = history[(int)prng.Below(history.Count)];
+            book.OutagesOf(node).ShouldBe(all.Where(one => one.Victim == node && !one.Kind.IsOnlyNoted()));
+            book.Dismissed().ShouldBe(all.Where(one => one.DismissedAt is not null));
+            book.NewestFirst().ShouldBe(all.Reverse());
+            book.NewestFirst(id.Index.Value).ShouldBe(all.Where(one => one.Id.CompareTo(id) < 0).Reverse());
+            book.ChangedSince(earlier).ShouldBe(all.Except(earlier.Incidents.Values));
+            earlier.ChangedSince(book).ShouldBe(earlier.Incidents.Values.Except(all));
+            dismissed += book.Dismissed().Count();
+            history.Add(book);
+        }
+
+        dismissed.ShouldBePositive();
+    }
+
+    [Fact]
+    public void ChangeList_IsBounded_AndNeedsOneScanEachTimeItStartsOver()
+    {
+        Apply(Opened(new NodeId(0), EventKind.MemoryFault));
+        var sample = book.Incidents.Values.Single();
+        var current = IncidentIndex.Empty;
+        var scans = 0;
+        for (var number = 1; number <= 3 * IncidentIndex.MaxChanges; number++)
+        {
+            var (earlier, id) = (current, new IncidentId(new LogIndex(number)));
+            current = current.With(sample with { Id = id });
+            var written = current.WrittenSince(earlier).ToList();
+            written.ShouldContain(id);
+            scans += written.Count > 1 ? 1 : 0;
+        }
+
+        scans.ShouldBe(2);
+        current.LastChange!.Count.ShouldBe(IncidentIndex.MaxChanges);
+    }
+
+    private EntryPayload.Opened Opened(NodeId node, EventKind kind) =>
+        new(node, book.Lives.GetValueOrDefault(node)?.Current ?? default, 0, kind, null, 0, null, []);
+
+    private void Apply(EntryPayload payload) =>
+        book = book.Apply(new Entry(new LogIndex(++index), new Term(1), payload) { UnixMs = index }, Instant.Zero);
+}
