@@ -62,6 +62,9 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                 each rail. LIFE is the node's boot counter.
                 """
             ),
+            "rasctl fleet" or "rasctl fleet status" or "rasctl fleet events" or "rasctl fleet forget" => Commands
+                .FleetCommands
+                .Help,
             "rasctl health" => (
                 [
                     ("rasctl health", "as a Nagios or Icinga check"),

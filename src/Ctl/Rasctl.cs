@@ -62,6 +62,7 @@ internal static class Rasctl
         root.Add(StatusCommand.Create(asking, surroundings));
         root.Add(HealthCommand.Create(asking, surroundings));
         root.Add(new Doctor.DoctorCommand(asking, surroundings).Create());
+        root.Add(new FleetCommands(asking, surroundings).Create());
         root.Add(TopCommand.Create(asking, surroundings));
         root.Add(
             new Command("events", "List, watch and close incidents.")

@@ -69,6 +69,7 @@ internal static class Daemon
             .AddAttachments()
             .AddWebConsole()
             .AddDoctor()
+            .AddFleet(options)
             .AddHandlers(options)
             .AddNotifications(options)
             .AddSystemdWatchdog()

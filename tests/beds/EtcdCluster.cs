@@ -12,6 +12,11 @@ public sealed class EtcdCluster(string home, int size = 3) : IDisposable
     private readonly int[] ports = FreePorts(size * 2);
     private readonly Process?[] members = new Process?[size];
 
+    public static bool IsInstalled =>
+        (Environment.GetEnvironmentVariable("PATH") ?? "")
+            .Split(':')
+            .Any(folder => File.Exists($"{folder}/etcd") && File.Exists($"{folder}/etcdctl"));
+
     /// <summary>The local address that clients connect to.</summary>
     public IPAddress Address { get; init; } = IPAddress.Loopback;
 

@@ -1,6 +1,7 @@
 import { h, render } from "./preact.js";
 import { byMaster, changed, connect, onChange, state, watchSession } from "./store.js";
 import { Overview } from "./overview.js";
+import { Fleet, hasFleet } from "./fleet.js";
 import { Links } from "./links.js";
 import { Incident, Incidents } from "./incidents.js";
 import { Readiness } from "./readiness.js";
@@ -16,6 +17,7 @@ const pages = [
   ["elections", "Elections", Elections, "elections"],
   ["topology", "Topology", Topology, "topology"],
   ["audit", "Audit", Audit, "audit"],
+  ["fleet", "Fleet", Fleet, "overview"],
 ];
 
 // Older than this is said loudly: the stream tells its age every second.
@@ -77,7 +79,7 @@ function Page() {
       h(
         "nav",
         { "aria-label": "Pages" },
-        pages.map(([path, title]) =>
+        pages.filter(([path]) => path !== "fleet" || hasFleet()).map(([path, title]) =>
           h(
             "a",
             { key: path, href: `#/${path}`, "aria-current": path === found[0] ? "page" : null },

@@ -430,6 +430,7 @@ internal static partial class LogBook
         .. HostLogNames.All,
         .. AttachmentLogNames.All,
         .. SecurityLogNames.All,
+        .. FleetLogNames.All,
         .. Told,
         .. Asked,
     ];

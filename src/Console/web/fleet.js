@@ -1,0 +1,168 @@
+// All clusters that share this cluster's etcd. The page polls only while it is shown.
+import { h } from "./preact.js";
+import { changed, get, state } from "./store.js";
+import { badge, dateTime, empty, table } from "./words.js";
+
+/**
+ * @typedef {{ name: string, health: "ok" | "warning" | "stale" | "invalid", master: string?, release: string?, nodes: number?,
+ *   nodes_up: number?, open_incidents: number?, seen_unix_ms: number?, problems: string[] }} Cluster
+ * @typedef {{ signature: string, count: number, nodes: number, clusters: string[], last_unix_ms: number?, cause: string,
+ *   known_issue: string }} Crash
+ * @typedef {{ id: number, victim: string, kind: string, open: boolean, drill: boolean, opened_unix_ms: number?, cause: string }} Incident
+ * @typedef {{ clusters: Cluster[], crashes: Crash[], omitted_crashes: number }} Status
+ * @typedef {{ events: { cluster: string, stale: boolean, incident: Incident }[], more: boolean, omitted_incidents: number }} Events
+ */
+
+const pollMs = 3000;
+const crashesShown = 20;
+const namesShown = 6;
+const levels = { ok: "Good", warning: "Weak", stale: "Bad", invalid: "Bad" };
+
+/** @type {boolean?} */
+let enabled = null;
+/** @type {{ status: Status, events: Events, signature: string, readAt: number }?} */
+let shown = null;
+let signature = "";
+let trouble = "";
+let isLoading = false;
+let nextLoad = 0;
+
+/** @param {string} path */
+async function read(path) {
+  const answer = await get(state.source, `fleet/${path}`);
+  if (!answer.ok) throw new Error(answer.status === 503 ? (await answer.text()).trim() : `HTTP ${answer.status}`);
+  return answer.json();
+}
+
+async function load() {
+  if (isLoading || !state.connected || performance.now() < nextLoad) return;
+  isLoading = true;
+  nextLoad = performance.now() + pollMs;
+  try {
+    if (enabled === null) {
+      enabled = await read("enabled");
+      nextLoad = 0;
+    } else {
+      const asked = signature;
+      const [status, events] = await Promise.all([read("status"), read(`events?signature=${encodeURIComponent(asked)}`)]);
+      shown = { status, events, signature: asked, readAt: Date.now() };
+    }
+    trouble = "";
+  } catch (error) {
+    trouble = error instanceof Error ? error.message : String(error);
+  }
+  isLoading = false;
+  changed();
+}
+
+/** Whether the cluster runs on etcd. False until the node has said so. */
+export function hasFleet() {
+  if (enabled === null) load();
+  return enabled === true;
+}
+
+/** @param {string} wanted */
+function filter(wanted) {
+  signature = wanted;
+  nextLoad = 0;
+  changed();
+}
+
+/** @param {import("./preact.js").ComponentChildren[]} cells The last one holds free text. */
+const row = (...cells) => h("tr", null, cells.map((cell, at) => h("td", { class: at < cells.length - 1 ? "number" : null }, cell ?? "–")));
+
+/** @param {string} text */
+const excerpt = (text) => h("span", { class: "excerpt", title: text }, text || "–");
+
+/** @param {Cluster[]} clusters Those that need attention come first. */
+function headline(clusters) {
+  if (!clusters.length) return empty("No cluster has published a summary yet.");
+  const counts = Object.keys(levels).flatMap((health) => {
+    const count = clusters.filter((cluster) => cluster.health === health).length;
+    return count ? [`${count} ${health}`] : [];
+  });
+  const total = clusters.length === 1 ? "1 cluster" : `${clusters.length} clusters`;
+  return h("p", { class: `headline ${levels[clusters[0].health].toLowerCase()}` }, `${total}: ${counts.join(", ")}`);
+}
+
+/** @param {Cluster[]} clusters */
+const clusterTable = (clusters) =>
+  table(
+    "Clusters",
+    ["Cluster", "Health", "Nodes up", "Open incidents", "Master", "Version", "Updated", "Problems"],
+    clusters.map((one) =>
+      row(
+        h("strong", null, one.name),
+        badge(levels[one.health], one.health),
+        one.nodes && `${one.nodes_up} of ${one.nodes}`,
+        one.open_incidents,
+        one.master,
+        one.release,
+        dateTime(one.seen_unix_ms) || null,
+        one.problems.join("; ") || null,
+      ),
+    ),
+  );
+
+/** @param {Status} status */
+function crashTable({ crashes, omitted_crashes: omitted }) {
+  if (!crashes.length) return empty("No incident has a crash signature.");
+  const rows = crashes.slice(0, crashesShown).map((crash) => {
+    const isChosen = crash.signature === signature;
+    const rest = crash.clusters.length - namesShown;
+    return row(
+      h(
+        "button",
+        { type: "button", title: "Show its incidents", "aria-pressed": isChosen, onClick: () => filter(isChosen ? "" : crash.signature) },
+        h("code", null, crash.signature),
+      ),
+      crash.count,
+      crash.nodes,
+      dateTime(crash.last_unix_ms) || null,
+      [excerpt(crash.cause), crash.known_issue && excerpt(`Known issue: ${crash.known_issue}`)],
+      h("span", { title: crash.clusters.join(", ") }, crash.clusters.slice(0, namesShown).join(", "), rest > 0 && ` and ${rest} more`),
+    );
+  });
+  return [
+    table("Crash signatures", ["Signature", "Crashes", "Nodes", "Last seen", "Cause", "Clusters"], rows),
+    (omitted > 0 || crashes.length > crashesShown) && h("p", { class: "lead" }, "Rarer and older signatures are not shown."),
+  ];
+}
+
+/** @param {Events} events */
+function incidentTable({ events, more, omitted_incidents: omitted }) {
+  const rows = events.map(({ cluster, stale, incident }) =>
+    row(
+      cluster,
+      incident.id,
+      dateTime(incident.opened_unix_ms) || null,
+      incident.victim,
+      incident.kind + (incident.drill ? " (drill)" : ""),
+      incident.open ? badge("Bad", stale ? "open (stale)" : "open") : "closed",
+      excerpt(incident.cause),
+    ),
+  );
+  return [
+    rows.length ? table("Incidents", ["Cluster", "ID", "Opened", "Node", "Kind", "State", "Cause"], rows) : empty("No incidents."),
+    (more || omitted > 0) && h("p", { class: "lead" }, "Each cluster's own console lists its older incidents."),
+  ];
+}
+
+export function Fleet() {
+  const title = h("h1", null, "Fleet");
+  if (enabled === false) return [title, empty("The fleet page needs the etcd back end.")];
+  if (!document.hidden) load();
+  const age = shown ? ` Showing the state of ${dateTime(shown.readAt)}.` : "";
+  const alert = trouble && h("p", { class: "headline bad", role: "alert" }, `Cannot read the fleet: ${trouble}.${age}`);
+  if (!shown) return [title, alert || h("p", { class: "wait" }, "Loading…")];
+  return [
+    title,
+    alert || headline(shown.status.clusters),
+    clusterTable(shown.status.clusters),
+    h("h2", null, "Crash signatures"),
+    crashTable(shown.status),
+    h("h2", null, shown.signature ? `Incidents with signature ${shown.signature}` : "Open and recent incidents"),
+    shown.signature && h("p", null, h("button", { type: "button", onClick: () => filter("") }, "Show all")),
+    incidentTable(shown.events),
+  ];
+}

@@ -1,0 +1,135 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Etcd.Fleet;
+
+/// <summary>Condenses a master's state. It walks the incidents only when they have changed.</summary>
+public sealed class Summarizer(string release)
+{
+    private (object? Incidents, object? Topology) source;
+    private ClusterSummary summary = new(ClusterSummary.CurrentVersion, "", 0, release, [], 0, [], 0, [], 0);
+
+    /// <summary>The summary of this state.</summary>
+    public ClusterSummary Of(NodeStatus status)
+    {
+        var (incidents, topology) = (status.Book.Incidents, status.Map.Topology);
+        string Name(Fabric.NodeId node) => FormerNode.NameOf(node, topology, status.Map.Former);
+        if (!ReferenceEquals(source.Incidents, incidents) || !ReferenceEquals(source.Topology, topology))
+        {
+            source = (incidents, topology);
+            summary = WithIncidents(summary, [.. incidents.Values.Reverse()], Name);
+        }
+
+        return summary with
+        {
+            Master = Name(status.Node),
+            Term = status.Term.Value,
+            Nodes = [.. topology.Nodes.Select((node, at) => Of(status, node, status.Health[at]))],
+        };
+    }
+
+    /// <summary>Fills in the incidents and crashes. A flood of minor events displaces neither open incidents nor node failures.</summary>
+    public static ClusterSummary WithIncidents(
+        ClusterSummary summary,
+        IReadOnlyList<Incident> newestFirst,
+        Func<Fabric.NodeId, string> name
+    )
+    {
+        var crashes = newestFirst
+            .Where(incident => incident.Attachments.Count > 0 && !incident.IsDrill)
+            .GroupBy(incident => Diagnosis.Of(incident).Signature)
+            .Where(same => same.Key.Length > 0)
+            .ToList();
+        return summary with
+        {
+            OpenIncidents = newestFirst.Count(incident => incident.IsOpen && !incident.IsDrill),
+            Incidents =
+            [
+                .. newestFirst
+                    .OrderBy(Rank)
+                    .Take(ClusterSummary.MaxIncidents)
+                    .Select(incident => Of(incident, name(incident.Victim))),
+            ],
+            OmittedIncidents = Math.Max(0, newestFirst.Count - ClusterSummary.MaxIncidents),
+            Crashes = [.. crashes.Take(ClusterSummary.MaxCrashes).Select(CrashOf)],
+            OmittedCrashes = Math.Max(0, crashes.Count - ClusterSummary.MaxCrashes),
+        };
+    }
+
+    private static int Rank(Incident incident) =>
+        incident.IsDrill ? 2
+        : incident.IsOpen ? 0
+        : incident.Kind is EventKind.Panic or EventKind.KernelReboot or EventKind.Silent ? 1
+        : 2;
+
+    private static NodeSummary Of(NodeStatus status, Fabric.TopologyNode node, NodeHealth health)
+    {
+        var failure = status.Book.OpenFatal(node.Id);
+        var problem = health switch
+        {
+            _ when failure is not null => KindOf(failure),
+            NodeHealth.AgentDown => "agent down",
+            NodeHealth.Degraded => "degraded",
+            not NodeHealth.Up => "unreachable",
+            _ when node.Id == status.Node && status.StorageStalled is not null => "storage stalled",
+            _ => status.PanicReporting.Of(node.Id)
+                is PanicReportingState.Armed
+                    or PanicReportingState.Disabled
+                    or PanicReportingState.Unknown
+                ? ""
+                : "panic reporting impaired",
+        };
+        return new(node.Name, failure is null && health is NodeHealth.Up or NodeHealth.Degraded, problem);
+    }
+
+    private static FleetIncident Of(Incident incident, string victim)
+    {
+        var diagnosis = Diagnosis.Of(incident);
+        return new(
+            incident.Id.Index.Value,
+            victim,
+            KindOf(incident),
+            incident.IsOpen,
+            incident.IsDrill,
+            TimeOf(incident),
+            Cut(diagnosis.Cause),
+            Cut(diagnosis.Signature)
+        );
+    }
+
+    private static CrashSummary CrashOf(IGrouping<string, Incident> same)
+    {
+        var last = Diagnosis.Of(same.First());
+        return new(
+            Cut(same.Key),
+            same.Count(),
+            same.DistinctBy(incident => incident.Victim).Count(),
+            TimeOf(same.First()),
+            Cut(last.Cause),
+            Cut(last.Note)
+        );
+    }
+
+    private static long? TimeOf(Incident incident) =>
+        ClusterSummary.IsTime(incident.OpenedUnixMs) ? incident.OpenedUnixMs : null;
+
+    private static string Cut(string text)
+    {
+        const int Kept = ClusterSummary.MaxTextLength - 3;
+        return text.Length <= ClusterSummary.MaxTextLength
+            ? text
+            : text[..(char.IsLowSurrogate(text[Kept]) ? Kept - 1 : Kept)] + "...";
+    }
+
+    private static string KindOf(Incident incident) =>
+        incident.Kind switch
+        {
+            EventKind.Silent => "silent",
+            EventKind.PowerOff => "poweroff",
+            EventKind.KernelReboot => "reboot",
+            EventKind.Panic => "panic",
+            EventKind.OutOfMemory => "oom",
+            EventKind.MemoryFault => "memory",
+            EventKind.LinkChange => "link",
+            _ => "unknown",
+        };
+}

@@ -1,0 +1,84 @@
+using ClusterRas.Console;
+using ClusterRas.Etcd;
+using ClusterRas.Etcd.Fleet;
+using ClusterRas.Options;
+using Microsoft.AspNetCore.Builder;
+
+namespace ClusterRas.Node;
+
+internal static partial class FleetRegistration
+{
+    /// <summary>With etcd: publishes this cluster's summary while this node is master, and serves the console's fleet page.</summary>
+    public static IServiceCollection AddFleet(this IServiceCollection services, NodeOptions options)
+    {
+        var enabled = options.Etcd is null ? "false" : "true";
+        services.AddSingleton(
+            new ConsoleRoutes(routes =>
+                routes.MapGet("/api/fleet/enabled", context => FleetRoutes.WriteJsonAsync(context, enabled))
+            )
+        );
+        return options.Etcd is not { } settings
+            ? services
+            : services
+                .AddSingleton(_ => new FleetRoutes(settings))
+                .AddSingleton(provider => new ConsoleRoutes(provider.GetRequiredService<FleetRoutes>().Map))
+                .AddWorker(
+                    (provider, stop) =>
+                        PublishAsync(
+                            settings,
+                            provider.GetRequiredService<StatusFeed>(),
+                            provider.Logger("fleet"),
+                            stop
+                        )
+                );
+    }
+
+    private static async Task PublishAsync(EtcdSettings settings, StatusFeed feed, ILogger log, CancellationToken stop)
+    {
+        using var etcd = new EtcdConnection(settings);
+        using var timer = new PeriodicTimer(FleetPublisher.Interval);
+        var summarizer = new Summarizer(Daemon.Version);
+        FleetPublisher? publisher = null;
+        var isFailing = false;
+        while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+        {
+            var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+            if (!status.IsReady)
+            {
+                continue;
+            }
+
+            try
+            {
+                publisher ??= new(etcd, status.Map.Topology.Cluster, TimeProvider.System);
+                if (await publisher.PublishAsync(summarizer.Of(status), stop).ConfigureAwait(false) && isFailing)
+                {
+                    isFailing = false;
+                    PublishResumed(log);
+                }
+            }
+            catch (EtcdException error)
+            {
+                if (!isFailing)
+                {
+                    isFailing = true;
+                    PublishFailed(log, error.Message);
+                }
+            }
+        }
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        EventName = "fleet.publish_failed",
+        Message = "Cannot publish the fleet summary: {Reason}"
+    )]
+    private static partial void PublishFailed(ILogger log, string reason);
+
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        EventName = "fleet.publish_resumed",
+        Message = "Publishing the fleet summary again"
+    )]
+    private static partial void PublishResumed(ILogger log);
+}
