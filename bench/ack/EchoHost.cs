@@ -5,7 +5,6 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 
 namespace ClusterRas.AckBench;
 
@@ -15,8 +14,9 @@ internal static class EchoHost
     /// <summary>Listens until standard input ends; says "ready" when it does.</summary>
     public static async Task<int> RunAsync(string at, string? next)
     {
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
+        // Any other builder watches the current directory, and so wakes up for every ledger write.
+        var builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrelCore();
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.Limits.SetForLinks();

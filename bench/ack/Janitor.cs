@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 
 namespace ClusterRas.AckBench;
 
@@ -10,7 +9,7 @@ internal sealed class Janitor : IDisposable
     private const string Script = """
         trap '' INT TERM HUP
         list=
-        while read -r pid; do list="$list $pid"; done
+        while read -r pids; do list=$pids; done
         [ -z "$list" ] || kill -KILL $list 2>/dev/null
         """;
 
@@ -30,9 +29,20 @@ internal sealed class Janitor : IDisposable
         start.Environment["DOTNET_EnableDiagnostics"] = "0";
         var process = Process.Start(start) ?? throw new BenchFailedException($"{start.FileName} does not start");
         charges.Add(process);
-        shell.StandardInput.WriteLine(process.Id.ToString(CultureInfo.InvariantCulture));
+        SendList();
         return process;
     }
+
+    /// <summary>Kills one program and takes it off the list, because its id may be reused.</summary>
+    public void Kill(Process process)
+    {
+        process.Kill();
+        process.WaitForExit();
+        SendList();
+    }
+
+    private void SendList() =>
+        shell.StandardInput.WriteLine(string.Join(' ', charges.Where(one => !one.HasExited).Select(one => one.Id)));
 
     /// <summary>Kills all that is left.</summary>
     public void Dispose()

@@ -16,6 +16,7 @@ internal sealed class Machine : IDisposable
     private readonly GrpcChannel channel;
     private readonly Cluster.ClusterClient cluster;
     private Process? process;
+    private (Janitor Janitor, string Rasd, string Topology) started;
 
     public Machine(TopologyNode node, string home, Func<TopologyNode, string, List<string>, GrpcChannel>? secure)
     {
@@ -52,7 +53,7 @@ internal sealed class Machine : IDisposable
         string[] arguments =
         [
             "-c",
-            "log=$1; shift; exec \"$@\" >\"$log\" 2>&1 </dev/null",
+            "log=$1; shift; exec \"$@\" >>\"$log\" 2>&1 </dev/null",
             "sh",
             LogPath,
             rasd,
@@ -71,6 +72,18 @@ internal sealed class Machine : IDisposable
             .. Options,
         ];
         process = janitor.Start(new ProcessStartInfo("/bin/sh", arguments));
+        started = (janitor, rasd, topology);
+    }
+
+    public int ProcessId => process!.Id;
+
+    public void Kill() => started.Janitor.Kill(process!);
+
+    /// <summary>Kills its rasd and starts it with a new boot id.</summary>
+    public void Reboot()
+    {
+        Kill();
+        Start(started.Janitor, started.Rasd, started.Topology);
     }
 
     /// <summary>Processor time of its rasd so far, in ms.</summary>

@@ -5,7 +5,7 @@ internal sealed class Testbed(string home, string rasd, BenchTls? tls) : IDispos
 {
     private readonly List<IDisposable> started = [];
 
-    public Janitor Janitor { get; } = new();
+    private Janitor Janitor { get; } = new();
 
     /// <summary>Leave the data and logs when disposed.</summary>
     public bool Keeps { get; set; }
