@@ -26,6 +26,18 @@ public sealed class LineLogTests
     }
 
     [Fact]
+    public void OutsideText_CannotForgeALineOrSteerATerminal()
+    {
+        using var output = new StringWriter();
+        using (var log = new LineLog(output, verbose: false))
+        {
+            Say(log.CreateLogger("test"), "a\nb\e[2J\u202eü");
+        }
+
+        output.ToString().ShouldEndWith(" INFO test: a b [2J ü\n");
+    }
+
+    [Fact]
     public void Log_NamesNodes_AndLeavesOperatorTextAlone()
     {
         using var output = new StringWriter();

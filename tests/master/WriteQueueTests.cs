@@ -1,0 +1,80 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Master.Tests;
+
+public sealed class WriteQueueTests
+{
+    private static readonly Entry Opened = new(new(1), new(1), new EntryPayload.Opened(default, default, 0, EventKind.Silent, null, 0, null, []));
+    private static readonly Entry Other = new(new(2), new(1), new EntryPayload.NoOp());
+
+    private readonly WriteQueue queue = new(new LedgerOptions { Folder = "", ShowWithin = TimeSpan.FromHours(1) });
+
+    [Fact]
+    public void TheLogWriteOfAnAck_OvertakesTableUpdates_WhichAreNotLost()
+    {
+        var (update, write) = (new LedgerWork.Committed([Opened]), Append(Opened));
+        queue.Add(update);
+        queue.DueIn.ShouldBeGreaterThan(TimeSpan.Zero);
+        queue.Add(write).ShouldBeTrue();
+
+        Take().ShouldBe([write]);
+        Take(all: true).ShouldBe([update]);
+        Take(all: true).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void AllOtherWork_KeepsItsOrder()
+    {
+        var snapshot = new Snapshot(new(2), new(1), []);
+        LedgerWork[] barriers =
+        [
+            Append(Other),
+            new LedgerWork.Committed([Other]),
+            new LedgerWork.Restored(snapshot),
+            new LedgerWork.Write(default, new(null, new LogIndex(2), [], null, [], [])),
+            new LedgerWork.Write(default, new(null, null, [], snapshot, [], [])),
+        ];
+        foreach (var barrier in barriers)
+        {
+            List<LedgerWork> work = [Append(Opened), new LedgerWork.Committed([Opened]), barrier, Append(Opened)];
+            work.ForEach(one => queue.Add(one));
+
+            Take().ShouldBe(work);
+        }
+    }
+
+    [Fact]
+    public void Wakeup_IsNeverLost()
+    {
+        Wakeup[] wakeups = [new(), new()];
+        var turn = 0;
+        var players = Enumerable.Range(0, 2).Select(self => new Thread(() => Play(self)) { IsBackground = true }).ToList();
+
+        players.ForEach(player => player.Start());
+
+        players.ShouldAllBe(player => player.Join(TimeSpan.FromMinutes(1)));
+
+        void Play(int self)
+        {
+            for (var mine = self; mine < 4000; mine += 2)
+            {
+                while (Volatile.Read(ref turn) != mine)
+                {
+                    wakeups[self].Wait(TimeSpan.MaxValue);
+                }
+
+                Interlocked.Increment(ref turn);
+                wakeups[1 - self].Set();
+            }
+        }
+    }
+
+    private static LedgerWork.Write Append(Entry entry) => new(default, new(null, null, [entry], null, [], []));
+
+    private List<LedgerWork> Take(bool all = false)
+    {
+        List<LedgerWork> group = [];
+        queue.Fill(group, 100, all);
+        return group;
+    }
+}
