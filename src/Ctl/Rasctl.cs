@@ -87,10 +87,13 @@ internal static class Rasctl
         root.Add(
             new Command("console", "Use and configure serial consoles.")
             {
+                new Serial.ConsoleTailCommand(asking, surroundings).Create(),
+                new Serial.ConsoleAttachCommand(asking, surroundings).Create(),
                 new ConmanSetup.ConsolePlanCommand(asking, surroundings).Create(),
                 new ConmanSetup.ConsoleCheckCommand(asking, surroundings).Create(),
             }
         );
+        root.Add(Serial.SysRqCommand.Create(asking, surroundings));
         root.Add(NotifyCommand.Create(asking, surroundings));
         root.Add(MuteCommands.Create(asking, surroundings));
         root.Add(MuteCommands.Maintenance(asking, surroundings));

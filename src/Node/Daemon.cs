@@ -4,6 +4,7 @@ using ClusterRas.Node.Attachments;
 using ClusterRas.Node.Collectors.Dumps;
 using ClusterRas.Node.Collectors.KernelLogs;
 using ClusterRas.Node.Collectors.Machines;
+using ClusterRas.Node.Collectors.Serial;
 using ClusterRas.Node.Security;
 using ClusterRas.Node.Services;
 using ClusterRas.Node.Sources;
@@ -70,6 +71,7 @@ internal static class Daemon
             .AddWebConsole()
             .AddDoctor()
             .AddFleet(options)
+            .AddSerialConsoles(options.Serial)
             .AddHandlers(options)
             .AddNotifications(options)
             .AddSystemdWatchdog()

@@ -239,6 +239,7 @@ public sealed record NodeOption(
             "a master that lacks a channel logs this and does not notify it"
         ),
         .. MachineOptions.Declarations,
+        .. SerialConsoleOptions.All,
         new(
             "wires",
             "--wires TRANSPORTS",

@@ -71,6 +71,11 @@ public sealed class NodeStartRule
             );
         }
 
+        _ = SerialConsoleOptions.Read(
+            name => Values(name).Select(one => one.Value),
+            (name, fault, expected) =>
+                problems.Add(Values(name)[0].At, Option, $"{name} {fault}", expected, "see docs/serial-consoles.md")
+        );
         foreach (
             var host in Values("console_hosts").Where(host => Uri.CheckHostName(host.Value) == UriHostNameType.Unknown)
         )

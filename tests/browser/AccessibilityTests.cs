@@ -104,6 +104,7 @@ public sealed class AccessibilityTests(Browser browser) : PageBed(browser)
             "#/links",
             "#/incidents",
             $"#/incidents/{incident.Id}",
+            "#/serial",
             "#/elections",
             "#/topology",
             "#/audit",

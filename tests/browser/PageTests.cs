@@ -183,7 +183,7 @@ public sealed class PageTests(Browser browser) : PageBed(browser)
     {
         var nodes = await StartAsync(3);
         await using var tab = await OpenAsync(Address(nodes[1]), width: 390);
-        foreach (var title in new[] { "Overview", "Links", "Incidents", "Elections", "Topology", "Audit" })
+        foreach (var title in new[] { "Overview", "Links", "Incidents", "Serial", "Elections", "Topology", "Audit" })
         {
             await tab.Page.GetByRole(AriaRole.Navigation).GetByRole(AriaRole.Link, new() { Name = title }).ClickAsync();
             await tab.Page.GetByRole(AriaRole.Heading, new() { Name = title, Exact = true }).WaitForAsync();

@@ -14,15 +14,24 @@ public sealed partial class AccessControlTests : IDisposable
     /// <summary>The documented roles. Any other RPC needs admin.</summary>
     private static readonly Dictionary<AccessRole, string> Needs = new()
     {
-        [AccessRole.Node] = "Open Bulk StoreText",
+        [AccessRole.Node] = "Open Bulk StoreText FindConsole RelayRead RelaySysRq RelayAttach",
         [AccessRole.Viewer] =
-            "Watch GetStatus ListIncidents GetIncident ListMutes ListActs GetText GetTopology GetSettings CheckNode CheckCluster Check List ServerReflectionInfo",
+            "Watch GetStatus ListIncidents GetIncident ListMutes ListActs GetText GetTopology GetSettings ReadConsole CheckNode CheckCluster Check List ServerReflectionInfo",
         [AccessRole.Reporter] = "Report Subscribe Complete",
-        [AccessRole.Operator] = "CloseIncident Drill Transfer Drain Mute Unmute VerifyLedger Test AttachLog",
+        [AccessRole.Operator] = "CloseIncident Drill Transfer Drain Mute Unmute VerifyLedger Test SendSysRq AttachLog",
     };
 
     /// <summary>RPCs that any node may call on another.</summary>
-    private static readonly string[] BetweenNodes = ["CheckNode", "GetText", "StoreText"];
+    private static readonly string[] BetweenNodes =
+    [
+        "CheckNode",
+        "GetText",
+        "StoreText",
+        "FindConsole",
+        "RelayRead",
+        "RelaySysRq",
+        "RelayAttach",
+    ];
 
     private readonly RealCluster cluster = new(nodeCount: 3, control: 1);
     private TlsFiles files = null!;

@@ -4,6 +4,7 @@ using ClusterRas.E2e.Install;
 using ClusterRas.E2e.Kdump;
 using ClusterRas.E2e.Panic;
 using ClusterRas.E2e.Sentry;
+using ClusterRas.E2e.Serial;
 
 if (args is ["forward"])
 {
@@ -24,6 +25,7 @@ try
 
     scenarios = options.Suite switch
     {
+        "console" => options.Select(ConsoleSuite.All),
         "panic" => options.Panics > 0 ? PanicSuite.Campaign(options) : options.Select(PanicSuite.All),
         "kdump" => options.Select(KdumpSuite.All),
         "demo" => [],

@@ -6,6 +6,7 @@ import { Links } from "./links.js";
 import { Incident, Incidents } from "./incidents.js";
 import { Readiness } from "./readiness.js";
 import { Audit, Elections, Topology } from "./records.js";
+import { Serial } from "./serial.js";
 import { sessionControls } from "./session.js";
 import { time, duration } from "./words.js";
 
@@ -14,6 +15,7 @@ const pages = [
   ["readiness", "Readiness", Readiness, "overview"],
   ["links", "Links", Links, "links"],
   ["incidents", "Incidents", Incidents, "overview"],
+  ["serial", "Serial", Serial, "overview"],
   ["elections", "Elections", Elections, "elections"],
   ["topology", "Topology", Topology, "topology"],
   ["audit", "Audit", Audit, "audit"],

@@ -7,5 +7,9 @@ namespace ClusterRas.Ctl.Kdump;
 internal static class KdumpCommands
 {
     public static Command Create(AskingOptions asking, Surroundings surroundings) =>
-        new("kdump", "Manage kernel crash dumps.") { new KdumpSetupCommand(asking, surroundings).Create() };
+        new("kdump", "Manage kernel crash dumps.")
+        {
+            new KdumpSetupCommand(asking, surroundings).Create(),
+            new Serial.KdumpTestCommand(asking, surroundings).Create(),
+        };
 }

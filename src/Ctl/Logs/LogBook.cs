@@ -427,6 +427,7 @@ internal static partial class LogBook
         .. KdumpLogNames.All,
         .. KernelLogNames.All,
         .. EtcdLogNames.All,
+        .. SerialLogNames.All,
         .. HostLogNames.All,
         .. AttachmentLogNames.All,
         .. SecurityLogNames.All,

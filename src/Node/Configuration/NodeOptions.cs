@@ -105,6 +105,9 @@ internal sealed record NodeOptions
     /// <summary>The file of liburma; null: as distributions install it.</summary>
     public string? UrmaLibrary { get; init; }
 
+    /// <summary>Serial consoles and the hang policy.</summary>
+    public ClusterRas.Options.SerialConsoleOptions Serial { get; init; } = ClusterRas.Options.SerialConsoleOptions.None;
+
     /// <summary>The file of libcras_uvb; null: where the loader looks.</summary>
     public string? UvbLibrary { get; init; }
 

@@ -60,6 +60,10 @@ internal sealed class NodeOptionsReader
                     $"{raw.NameOf("console_hosts")} {Spelling.Shown(host)}: expected a host name without scheme or port"
                 )
         );
+        var serial = SerialConsoleOptions.Read(
+            name => raw.List(name),
+            (name, fault, expected) => problems.Add($"{raw.NameOf(name)} {fault}; expected {expected}")
+        );
         var handlers = raw.File is { Handlers.IsEmpty: false } file
             ? HandlerOptionsReader.Of(file.Handlers, problems)
             : HandlerOptionsReader.Read(raw.List("handlers"), problems);
@@ -131,6 +135,7 @@ internal sealed class NodeOptionsReader
                 Handlers = handlers,
                 Channels = channels,
                 KernelLogs = kernelLogs,
+                Serial = serial,
                 Boot = boot,
                 TagPath = BootTag.PathOf(bootIdPath, topology.Cluster, node.Name),
                 Protocol = TunedProtocol.Of(topology),

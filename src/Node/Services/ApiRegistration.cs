@@ -58,6 +58,8 @@ internal static class ApiRegistration
         routes.MapGrpcService<NotificationsService>();
         routes.MapGrpcService<Sources.SentryDriversService>();
         routes.MapGrpcService<LinkService>();
+        routes.MapGrpcService<Collectors.Serial.SerialConsolesService>();
+        routes.MapGrpcService<Collectors.Serial.LocalConsoles>();
         routes.MapGrpcService<HealthService>();
         routes.MapGrpcService<ReflectionServiceImpl>();
         routes.MapGrpcService<ReflectionV1ServiceImpl>();
@@ -73,6 +75,8 @@ internal static class ApiRegistration
             Wire.V1.Readiness.Descriptor,
             Wire.V1.Notifications.Descriptor,
             Wire.V1.SentryDrivers.Descriptor,
+            Wire.V1.SerialConsoles.Descriptor,
+            Wire.V1.SerialRelay.Descriptor,
             Grpc.Health.V1.Health.Descriptor,
         ];
 }

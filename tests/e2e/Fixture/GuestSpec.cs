@@ -25,6 +25,9 @@ internal sealed record GuestSpec(string Kernel = "6.1", string Nic = "virtio-net
     /// <summary>More QEMU arguments, separated by spaces. Paths are relative to the cluster's directory.</summary>
     public string QemuOptions { get; init; } = "";
 
+    /// <summary>Also offer the serial console by telnet on this loopback port. SysRq then obeys kernel.sysrq.</summary>
+    public int? SerialPort { get; init; }
+
     /// <summary>Appended to the kernel command line.</summary>
     public string KernelOptions { get; init; } = "";
 

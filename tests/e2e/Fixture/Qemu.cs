@@ -8,14 +8,15 @@ internal static class Qemu
     {
         // With panic=-1 and -no-reboot, QEMU exits exactly when the kernel gets past its notifiers.
         var kernelOptions =
-            "console=ttyS0 quiet panic=-1 no_timer_check sysrq_always_enabled "
+            "console=ttyS0 quiet panic=-1 no_timer_check "
+            + (spec.SerialPort is null ? "sysrq_always_enabled " : "")
             + "mitigations=off cryptomgr.notests norandmaps init_on_alloc=0 tsc=reliable " // faster emulation
             + (spec.Clean ? "e2e_clean=1 " : "")
             + (spec.CrashMemory is null ? "" : $"crashkernel={spec.CrashMemory} ")
             + $"e2e_nic={spec.Nic.Replace('-', '_')} {spec.KernelOptions}";
         var options = $"""
             -accel tcg,thread=multi,tb-size=256 -cpu Westmere,+rdrand -smp {spec.Cpus} -m 768
-            -nodefaults -display none -no-reboot -serial stdio -qmp unix:qmp
+            -nodefaults -display none -no-reboot {Serial(spec)} -qmp unix:qmp
             -kernel ../linux-{spec.Kernel}/vmlinux -initrd ../linux-{spec.Kernel}/initramfs
             -device virtio-serial-pci,max_ports=3
             -chardev socket,id=agent,path=agent -device virtconsole,chardev=agent
@@ -36,6 +37,11 @@ internal static class Qemu
             .. options.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries),
         ];
     }
+
+    private static string Serial(GuestSpec spec) =>
+        spec.SerialPort is { } port
+            ? $"-serial chardev:tty -chardev socket,id=tty,host=127.0.0.1,port={port},telnet=on,server=on,wait=off,logfile=/dev/stdout"
+            : "-serial stdio";
 
     private static string Nic(GuestSpec spec, int rail)
     {

@@ -9,6 +9,10 @@ static bool oops;
 module_param(oops, bool, 0);
 MODULE_PARM_DESC(oops, "Dereference NULL in a hard interrupt");
 
+static bool lockup;
+module_param(lockup, bool, 0);
+MODULE_PARM_DESC(lockup, "Never schedule on this CPU again, but take interrupts");
+
 static bool no_netpoll;
 module_param(no_netpoll, bool, 0);
 MODULE_PARM_DESC(no_netpoll, "Mark all interfaces as not supporting netpoll, until unloaded");
@@ -80,6 +84,11 @@ static int __init fault_init(void)
 		pr_emerg("e2e: halting\n");
 		for (;;)
 			asm volatile("cli; hlt");
+	}
+	if (lockup) {
+		preempt_disable();
+		for (;;)
+			asm volatile("hlt");
 	}
 	if (in_poll)
 		dev_add_pack(&tap);

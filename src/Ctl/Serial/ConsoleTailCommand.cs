@@ -1,0 +1,106 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Json;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Wire.V1;
+
+namespace ClusterRas.Ctl.Serial;
+
+/// <summary><c>rasctl console tail NODE</c>.</summary>
+internal sealed class ConsoleTailCommand(AskingOptions asking, Surroundings surroundings)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(2);
+
+    private readonly Argument<string> node = new("NODE") { Description = "The node whose console to read" };
+    private readonly Option<bool> follow = new("--follow", "-f") { Description = "Keep printing new lines" };
+    private readonly Option<int?> lines = WholeNumber.Option("--lines", "N", 0, 100_000);
+    private string problem = "";
+
+    public Command Create()
+    {
+        lines.Description = "Start with the last N lines, of at most 32 KiB. Default: 40";
+        var command = new Command("tail", "Print the newest lines of a node's serial console.") { node, lines, follow };
+        command.SetAction(RunAsync);
+        return command;
+    }
+
+    private async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
+    {
+        var request = new ReadConsoleRequest { NodeName = parsed.GetRequiredValue(node) };
+        var plan = asking.Plan(parsed, surroundings);
+        while (true)
+        {
+            try
+            {
+                using var asked = await SerialCalls
+                    .ReachAsync(plan, request.NodeName, surroundings, stop)
+                    .ConfigureAwait(false);
+                await ReadAsync(asked, request, parsed, stop).ConfigureAwait(false);
+                return ExitCode.Done;
+            }
+            catch (RefusedException failure) when (request.Cursor != 0)
+            {
+                Report(failure.Message);
+                await Task.Delay(RetryInterval, stop).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task ReadAsync(
+        ReachedNode asked,
+        ReadConsoleRequest request,
+        ParseResult parsed,
+        CancellationToken stop
+    )
+    {
+        var client = new SerialConsoles.SerialConsolesClient(asked.Channel);
+        while (true)
+        {
+            var reply = await asked
+                .CallAsync(
+                    (_, options) => client.ReadConsoleAsync(request, options),
+                    TimeSpan.FromSeconds(30),
+                    SerialCalls.Advice,
+                    stop
+                )
+                .ConfigureAwait(false);
+            Report(Printable.Of(reply.Problem));
+            if (reply.Gap)
+            {
+                surroundings.Note("the output was interrupted here; lines may be missing or repeated");
+            }
+
+            foreach (
+                var line in SerialCalls
+                    .Lines(reply.Text)
+                    .TakeLast(request.Cursor == 0 ? parsed.GetValue(lines) ?? 40 : int.MaxValue)
+            )
+            {
+                surroundings.Out.WriteLine(
+                    asking.IsJson(parsed)
+                        ? JsonLine.Of(json => json.WriteString("line", line))
+                        : SerialCalls.Shown(line)
+                );
+            }
+
+            if (!parsed.GetValue(follow))
+            {
+                return;
+            }
+
+            request.Cursor = reply.Cursor;
+            await surroundings.Out.FlushAsync(stop).ConfigureAwait(false);
+            await Task.Delay(problem.Length > 0 ? RetryInterval : Interval, stop).ConfigureAwait(false);
+        }
+    }
+
+    private void Report(string current)
+    {
+        if (current != problem)
+        {
+            problem = current;
+            surroundings.Note(current.Length > 0 ? current : "the console is live again");
+        }
+    }
+}

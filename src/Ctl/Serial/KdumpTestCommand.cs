@@ -1,0 +1,179 @@
+using System.CommandLine;
+using System.Diagnostics;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Json;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Evidence.SysRq;
+using ClusterRas.Wire.V1;
+using AttachmentStates = ClusterRas.Protocol.AttachmentStates;
+using AttachmentTypes = ClusterRas.Protocol.AttachmentTypes;
+
+namespace ClusterRas.Ctl.Serial;
+
+/// <summary><c>rasctl kdump test NODE</c>.</summary>
+internal sealed class KdumpTestCommand(AskingOptions asking, Surroundings surroundings)
+{
+    private const string NoDump = "run rasctl doctor for the node, and check that a node follows its dump directory";
+
+    // A dump on the node's own disk is found only after the reboot.
+    private static readonly TimeSpan AfterRejoin = TimeSpan.FromMinutes(2);
+
+    private readonly Argument<string> node = new("NODE") { Description = "The node to crash" };
+    private readonly Option<TimeSpan> wait = SpanArgument.Option("--wait", TimeSpan.FromDays(1));
+    private readonly SysRqOptions options = new(surroundings);
+    private readonly Dictionary<string, TimeSpan> stages = [];
+    private readonly Stopwatch clock = new();
+    private bool isJson;
+
+    public Command Create()
+    {
+        wait.Description = "Time allowed for the dump and the reboot. Default: 30m";
+        var command = new Command("test", "Crash a node on purpose, and follow it to its dump and its return.")
+        {
+            node,
+            wait,
+        };
+        options.AddTo(command);
+        command.SetAction(RunAsync);
+        return command;
+    }
+
+    private static string? Objection(Status status, MemberView target)
+    {
+        var voters = status.Members.Where(member => member.Voter).ToList();
+        return status.NodeName == target.NodeName ? "it cannot watch its own crash; ask another node"
+            : !IsUp(target) || target.HasOpenIncident || target.Life is null ? "it is not up, or has an open incident"
+            : target.Voter && (voters.Count(IsUp) - 1) * 2 <= voters.Count ? "the cluster would lose its quorum"
+            : null;
+
+        static bool IsUp(MemberView member) => member.Health is Health.Up or Health.Degraded;
+    }
+
+    private async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
+    {
+        var (name, key) = (parsed.GetRequiredValue(node), SysRqKey.Parse("c")!);
+        using var asked = await SerialCalls
+            .ReachAsync(asking.Plan(parsed, surroundings), name, surroundings, stop)
+            .ConfigureAwait(false);
+        var target = SerialCalls.MemberOf(asked.Status, name);
+        if (Objection(asked.Status, target) is { } objection)
+        {
+            throw RefusedException.No($"{name} was not crashed: {objection}");
+        }
+
+        await options.ConfirmAsync(parsed, name, key, stop).ConfigureAwait(false);
+        isJson = asking.IsJson(parsed);
+        clock.Start();
+        var reply = await options.SendAsync(parsed, asked, name, key, stop).ConfigureAwait(false);
+        if (reply.Status != SysRqStatus.Confirmed)
+        {
+            throw Failed("sysrq", reply.Summary);
+        }
+
+        Report("sysrq", $"{reply.Summary} via {reply.Via}");
+        var limit = parsed.GetValue(wait) is { Ticks: > 0 } given ? given : TimeSpan.FromMinutes(30);
+        while (true)
+        {
+            if (await FindIncidentAsync(asked, target, stop).ConfigureAwait(false) is { } incident)
+            {
+                Observe(incident);
+            }
+
+            if (stages.ContainsKey("dump") && stages.ContainsKey("rejoin"))
+            {
+                return ExitCode.Done;
+            }
+
+            if (clock.Elapsed > limit || (stages.TryGetValue("rejoin", out var at) && clock.Elapsed - at > AfterRejoin))
+            {
+                throw !stages.ContainsKey("incident") ? Failed("incident", "none has opened; see rasctl status")
+                : !stages.ContainsKey("dump") ? Failed("dump", $"no complete dump has appeared; {NoDump}")
+                : Failed("rejoin", $"the node has not come back; see rasctl console tail {name}");
+            }
+
+            await Task.Delay(TimeSpan.FromSeconds(1), stop).ConfigureAwait(false);
+        }
+    }
+
+    private static async Task<Incident?> FindIncidentAsync(ReachedNode asked, MemberView target, CancellationToken stop)
+    {
+        var request = new ListIncidentsRequest
+        {
+            VictimNodeName = target.NodeName,
+            Kinds = { EventKind.Panic, EventKind.Silent },
+        };
+        var list = await asked
+            .CallAsync(
+                (client, call) => client.ListIncidentsAsync(request, call),
+                TimeSpan.FromSeconds(30),
+                "the node has crashed; follow it with rasctl events watch",
+                stop
+            )
+            .ConfigureAwait(false);
+        return
+            list.Incidents.FirstOrDefault(one =>
+                one.Id > asked.Status.CommitIndex && !one.Drill && one.Life?.Boot == target.Life.Boot
+            )
+                is { } found
+            ? await asked.IncidentAsync(found.Id, stop).ConfigureAwait(false)
+            : null;
+    }
+
+    private void Observe(Incident incident)
+    {
+        Report("incident", $"rasctl events show {incident.Id}");
+        if (
+            incident.Reports.Any(report => report.Door == ReportDoor.CrashKernel)
+            || incident.Attachments.Any(one => one.Type == AttachmentTypes.CrashKernel)
+        )
+        {
+            Report("crash-kernel", "the crash kernel has booted");
+        }
+
+        if (incident.Attachments.LastOrDefault(one => one.Type == AttachmentTypes.Dump) is { } dump)
+        {
+            Report("dump-started", dump.Location);
+            if (dump.State == AttachmentStates.Failed)
+            {
+                throw Failed("dump", $"{dump.Summary}; run rasctl doctor for the node");
+            }
+
+            if (dump.State == AttachmentStates.Complete)
+            {
+                Report("dump", $"{dump.Location} is complete, {dump.Size} bytes");
+            }
+        }
+
+        if (incident.CloseReason == CloseReason.Rebooted)
+        {
+            Report("rejoin", "the node is back");
+        }
+    }
+
+    private RefusedException Failed(string stage, string detail)
+    {
+        Report(stage, detail, isOk: false);
+        return RefusedException.No($"the test failed at the stage {stage}");
+    }
+
+    private void Report(string stage, string detail, bool isOk = true)
+    {
+        if (!stages.TryAdd(stage, clock.Elapsed))
+        {
+            return;
+        }
+
+        surroundings.Out.WriteLine(
+            isJson
+                ? JsonLine.Of(json =>
+                {
+                    json.WriteString("stage", stage);
+                    json.WriteBoolean("ok", isOk);
+                    json.WriteNumber("elapsed_ms", clock.ElapsedMilliseconds);
+                    json.WriteString("detail", detail);
+                })
+                : $"{clock.ElapsedMilliseconds / 1000, 4} s  {(isOk ? "ok" : "FAIL"), -4}  {stage, -12}  {Printable.Of(detail)}"
+        );
+        surroundings.Out.Flush();
+    }
+}

@@ -1,0 +1,142 @@
+using System.Diagnostics;
+using ClusterRas.Evidence.Consoles;
+using ClusterRas.Evidence.KernelLogs;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Evidence.SysRq;
+
+/// <summary>Picks the silent incidents to examine. It runs where the consoles are, whichever node is master.</summary>
+/// <param name="delay">How long an incident must be free of objections first.</param>
+/// <param name="crashes">False: only collect.</param>
+/// <param name="log">Called with each new decision.</param>
+public sealed class HangPolicy(
+    IEvidenceSink sink,
+    ConsolePorts ports,
+    KernelLogClassifier classifier,
+    TimeSpan delay,
+    bool crashes,
+    Action<Incident, string> log
+)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private readonly Dictionary<IncidentId, Candidate> candidates = [];
+
+    /// <summary>Runs until cancelled.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            var status = await sink.ReadAsync(stop).ConfigureAwait(false);
+            var open = status.Book.Open.Values.SelectMany(static ids => ids).Order().ToList();
+            candidates.Keys.Except(open).ToList().ForEach(id => candidates.Remove(id));
+            foreach (var incident in open.Select(id => status.Book.Incidents[id]))
+            {
+                if (await ConsiderAsync(status, incident, stop).ConfigureAwait(false))
+                {
+                    break;
+                }
+            }
+
+            await Task.Delay(Interval, stop).ConfigureAwait(false);
+        }
+    }
+
+    /// <returns>Whether it acted, which outdates the status.</returns>
+    private async Task<bool> ConsiderAsync(NodeStatus status, Incident incident, CancellationToken stop)
+    {
+        var candidate = candidates[incident.Id] = candidates.GetValueOrDefault(incident.Id) ?? new();
+        if (HangRules.Step(incident, HangRules.Start) is { } start)
+        {
+            if (
+                start.Attachment.Collector == status.Node
+                && !candidate.IsDone
+                && HangRules.Step(incident, HangRules.Result) is null
+            )
+            {
+                await FinishAsync(incident, (false, "interrupted by a restart of rasd"), stop).ConfigureAwait(false);
+            }
+
+            return false;
+        }
+
+        if (incident.Kind != EventKind.Silent || status.Map.Topology.FindNode(incident.Victim) is not { } node)
+        {
+            return false;
+        }
+
+        if (HangRun.Objection(status, incident) is { } objection)
+        {
+            return Postpone(incident, objection);
+        }
+
+        if (HangRules.Blocker(status.Book.Incidents.Values, incident) is { } blocker)
+        {
+            Note(incident, $"waiting for incident {blocker.Id}: one node at a time");
+            return false;
+        }
+
+        if (candidate.Eligible.Elapsed < delay || !ports.TryReserve(node.Id))
+        {
+            return false;
+        }
+
+        try
+        {
+            if (await ports.FindAsync(node, "", stop).ConfigureAwait(false) is not { } port)
+            {
+                return Postpone(incident, "this node does not have its console");
+            }
+
+            var claim = HangRun.Step(HangRules.Start, $"examining the node through {port.Location}");
+            if (!await sink.ClaimAsync(incident.Id, claim, stop).ConfigureAwait(false))
+            {
+                return Postpone(incident, "another node has started, or the incident takes no attachment");
+            }
+
+            Note(incident, "started");
+            var run = new HangRun(sink, classifier, port, incident, crashes);
+            await FinishAsync(incident, await run.RunAsync(stop).ConfigureAwait(false), stop).ConfigureAwait(false);
+            return true;
+        }
+        catch (IOException error)
+        {
+            return Postpone(incident, error.Message);
+        }
+        finally
+        {
+            ports.Release(node.Id);
+        }
+    }
+
+    private async Task FinishAsync(Incident incident, (bool IsComplete, string Summary) result, CancellationToken stop)
+    {
+        candidates[incident.Id].IsDone = true;
+        var state = result.IsComplete ? AttachmentStates.Complete : AttachmentStates.Failed;
+        await sink.ClaimAsync(incident.Id, HangRun.Step(HangRules.Result, result.Summary) with { State = state }, stop)
+            .ConfigureAwait(false);
+        Note(incident, result.Summary);
+    }
+
+    private bool Postpone(Incident incident, string reason)
+    {
+        candidates[incident.Id].Eligible.Restart();
+        Note(incident, $"not started: {reason}");
+        return false;
+    }
+
+    private void Note(Incident incident, string decision)
+    {
+        if (candidates[incident.Id].Decision != decision)
+        {
+            log(incident, candidates[incident.Id].Decision = decision);
+        }
+    }
+
+    private sealed class Candidate
+    {
+        public Stopwatch Eligible { get; } = Stopwatch.StartNew();
+        public string Decision { get; set; } = "";
+        public bool IsDone { get; set; }
+    }
+}

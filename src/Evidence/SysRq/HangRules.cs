@@ -1,0 +1,47 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Evidence.SysRq;
+
+/// <summary>When the hang policy may act. Its progress is three write-once attachments, so all nodes and masters agree on it.</summary>
+internal static class HangRules
+{
+    public const string Start = "start";
+    public const string Crash = "crash";
+    public const string Result = "result";
+
+    public static AttachmentRecord? Step(Incident incident, string name) =>
+        incident.Attachments.FirstOrDefault(record =>
+            record.Attachment.Key == (AttachmentTypes.Action, AttachmentSources.Policy, name)
+        );
+
+    /// <summary>Why the incident's node must be left alone; null: no reason.</summary>
+    public static string? Objection(Incident incident, NodeHealth health, NoticeRules mutes, long nowUnixMs) =>
+        !incident.IsOpen ? "the incident is closed"
+        : incident.IsDrill ? "it is a drill"
+        : Has(incident, AttachmentTypes.CrashKernel, AttachmentTypes.Dump) ? "the node has started a dump"
+        : incident.Kind != EventKind.Silent || incident.Reports.Count > 0 ? "the node has reported its failure"
+        : Has(incident, AttachmentTypes.Watchdog, AttachmentTypes.Hypervisor, AttachmentTypes.Boot)
+            ? "the node has already crashed or been reset"
+        : health == NodeHealth.AgentDown ? "the node's kernel refuses connections, so only rasd is down"
+        : health is NodeHealth.Up or NodeHealth.Degraded ? "the node is sending heartbeats"
+        : mutes.Mutes.Values.Any(mute =>
+            mute.IsMaintenance && mute.UntilUnixMs > nowUnixMs && (mute.Node ?? incident.Victim) == incident.Victim
+        )
+            ? "the node is in maintenance"
+        : null;
+
+    /// <summary>An open incident that the policy started earlier, and is still examining or has crashed; null: none.</summary>
+    /// <remarks>Whoever sees its own start in the log also sees every earlier one, so two nodes never both get null.</remarks>
+    public static Incident? Blocker(IEnumerable<Incident> all, Incident incident)
+    {
+        var own = Step(incident, Start)?.Index.Value ?? long.MaxValue;
+        return all.FirstOrDefault(other =>
+            other.IsOpen
+            && Step(other, Start)?.Index.Value < own
+            && (Step(other, Result) is null || Step(other, Crash) is not null)
+        );
+    }
+
+    private static bool Has(Incident incident, params string[] types) =>
+        incident.Attachments.Any(record => types.Contains(record.Attachment.Type));
+}

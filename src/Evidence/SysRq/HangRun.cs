@@ -1,0 +1,132 @@
+using ClusterRas.Evidence.Consoles;
+using ClusterRas.Evidence.KernelLogs;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Evidence.SysRq;
+
+/// <summary>The hang policy's steps for one incident that this node has claimed. Any doubt ends them without a crash.</summary>
+internal sealed class HangRun(
+    IEvidenceSink sink,
+    KernelLogClassifier classifier,
+    ConsolePort port,
+    Incident incident,
+    bool crashes
+)
+{
+    private readonly HangProbe probe = new();
+
+    private static long Now => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+
+    public static Attachment Step(string name, string summary) =>
+        new(AttachmentTypes.Action, AttachmentSources.Policy, Now, $"Hang policy: {summary}") { Name = name };
+
+    public static string? Objection(NodeStatus status, Incident incident) =>
+        status.Map.Topology is var topology && topology.FindNode(incident.Victim) is { } node
+            ? HangRules.Objection(incident, status.Health[topology.Nodes.IndexOf(node)], status.Book.NoticeRules, Now)
+            : "the node has left the topology";
+
+    public async Task<(bool IsComplete, string Summary)> RunAsync(CancellationToken stop)
+    {
+        try
+        {
+            var objection =
+                await CheckTypingAsync(stop).ConfigureAwait(false)
+                ?? await SendAsync('7', stop).ConfigureAwait(false)
+                ?? await SendAsync('t', stop).ConfigureAwait(false)
+                ?? await SendAsync('m', stop).ConfigureAwait(false);
+            if (objection is null && !crashes)
+            {
+                return (true, "collected tasks and memory");
+            }
+
+            // The task list may have taken minutes, and only now is the console known to work.
+            objection ??= probe.Objection ?? await CheckTypingAsync(stop).ConfigureAwait(false);
+            return objection is null ? await CrashAsync(stop).ConfigureAwait(false) : (false, $"no crash: {objection}");
+        }
+        catch (IOException error)
+        {
+            return (false, $"failed: {error.Message}");
+        }
+    }
+
+    private async Task<string?> CheckTypingAsync(CancellationToken stop) =>
+        await CheckAsync(HangRules.Start, stop).ConfigureAwait(false)
+        ?? (
+            await HangProbe.AnswersTypingAsync(port, stop).ConfigureAwait(false)
+                ? "the console answers typing, so the kernel is not hung"
+                : null
+        );
+
+    private async Task<string?> SendAsync(char key, CancellationToken stop)
+    {
+        if (await CheckAsync(HangRules.Start, stop).ConfigureAwait(false) is { } objection)
+        {
+            return objection;
+        }
+
+        var result = await SysRqSender
+            .SendAsync(port, SysRqKey.Of(key), key == 't' ? probe.ReadTask : null, stop)
+            .ConfigureAwait(false);
+        if (key == '7')
+        {
+            // A kernel booted with "quiet" hides the output of t and m. If this key is disabled, the level may still suffice.
+            return result.Outcome == SysRqOutcome.NoEcho ? result.Summary : null;
+        }
+
+        await result.AttachAsync(sink, classifier, incident.Id, port, stop).ConfigureAwait(false);
+        return result.Outcome == SysRqOutcome.Confirmed ? null : result.Summary;
+    }
+
+    private async Task<(bool, string)> CrashAsync(CancellationToken stop)
+    {
+        // Connecting can take seconds, so it comes before the last check.
+        var session = await port.OpenAsync(stop).ConfigureAwait(false);
+        await using (session.ConfigureAwait(false))
+        {
+            var warrant = new Warrant("hang policy", $"incident {incident.Id}", Now);
+            var objection =
+                await CheckAsync(HangRules.Start, stop).ConfigureAwait(false)
+                ?? await sink.AuditAsync("sysrq", incident.Victim, "c", warrant, stop).ConfigureAwait(false)
+                ?? (
+                    await sink.ClaimAsync(incident.Id, Step(HangRules.Crash, "forcing a dump"), stop)
+                        .ConfigureAwait(false)
+                        ? await CheckAsync(HangRules.Crash, stop).ConfigureAwait(false)
+                        : "the step could not be recorded"
+                );
+            if (objection is not null)
+            {
+                return (false, $"no crash: {objection}");
+            }
+
+            var result = await SysRqSender.SendOnceAsync(session, SysRqKey.Of('c'), stop).ConfigureAwait(false);
+            await result.AttachAsync(sink, classifier, incident.Id, port, stop).ConfigureAwait(false);
+            return (result.Outcome == SysRqOutcome.Confirmed, result.Summary);
+        }
+    }
+
+    /// <summary>Waits until this node's log has the claimed step and it is this incident's turn, or until there is an objection.</summary>
+    private async Task<string?> CheckAsync(string step, CancellationToken stop)
+    {
+        await foreach (var status in sink.WatchAsync(stop).ConfigureAwait(false))
+        {
+            if (!status.Book.Incidents.TryGetValue(incident.Id, out var current))
+            {
+                break;
+            }
+
+            var objection = Objection(status, current);
+            if (
+                objection is not null
+                || (
+                    HangRules.Step(current, step) is not null
+                    && HangRules.Blocker(status.Book.Incidents.Values, current) is null
+                )
+            )
+            {
+                return objection;
+            }
+        }
+
+        return "the incident has expired";
+    }
+}

@@ -1,0 +1,215 @@
+using ClusterRas.Evidence;
+using ClusterRas.Evidence.Consoles;
+using ClusterRas.Evidence.SysRq;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+using Google.Protobuf;
+using Grpc.Core;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Node.Collectors.Serial;
+
+/// <summary>Serves the consoles that this node has.</summary>
+internal sealed class LocalConsoles(
+    NodeOptions options,
+    CurrentMap map,
+    ConsolePorts ports,
+    IEvidenceSink sink,
+    SysRqAttacher attacher,
+    ILoggerFactory logs,
+    ConsoleOutput? output = null
+) : V1.SerialRelay.SerialRelayBase
+{
+    private static readonly TimeSpan AuditTimeout = TimeSpan.FromSeconds(15);
+
+    private readonly ILogger log = logs.CreateLogger("serial");
+
+    public static SysRqKey KeyOf(V1.SysRqRequest request) =>
+        SysRqKey.Parse(request.Key)
+        ?? throw new RpcException(
+            new(
+                StatusCode.InvalidArgument,
+                $"the key must be one of {string.Concat(SysRqKey.All.Select(key => key.Key))}"
+            )
+        );
+
+    public TopologyNode NodeOf(string name) =>
+        map.Topology.FindNode(name)
+        ?? throw new RpcException(new(StatusCode.NotFound, $"the topology has no node {Spelling.Shown(name)}"));
+
+    public override Task<V1.FindConsoleReply> FindConsole(V1.FindConsoleRequest request, ServerCallContext context) =>
+        FindAsync(request, context.CancellationToken);
+
+    public async Task<V1.FindConsoleReply> FindAsync(V1.FindConsoleRequest request, CancellationToken stop)
+    {
+        var node = NodeOf(request.NodeName);
+        if (request.Via.Length == 0)
+        {
+            return output?.Find(node.Id) is { } buffer ? new() { Found = true, Problem = buffer.Problem } : new();
+        }
+
+        try
+        {
+            return new() { Found = await ports.FindAsync(node, request.Via, stop).ConfigureAwait(false) is not null };
+        }
+        catch (IOException error)
+        {
+            return new() { Problem = error.Message };
+        }
+    }
+
+    public override Task<V1.ConsoleText> RelayRead(V1.ReadConsoleRequest request, ServerCallContext context) =>
+        Task.FromResult(Read(request));
+
+    public V1.ConsoleText Read(V1.ReadConsoleRequest request)
+    {
+        var node = NodeOf(request.NodeName);
+        var buffer = output?.Find(node.Id) ?? throw NotHere(node);
+        var reply = new V1.ConsoleText
+        {
+            Location = $"{buffer.Location}, read by {options.Node.Name}",
+            Problem = buffer.Problem,
+        };
+        (reply.Text, reply.Cursor, reply.Gap) = buffer.Read(request.Cursor);
+        return reply;
+    }
+
+    public override async Task<V1.SysRqReply> RelaySysRq(V1.SysRqRequest request, ServerCallContext context)
+    {
+        var (node, key, stop) = (NodeOf(request.NodeName), KeyOf(request), context.CancellationToken);
+        if (!ports.TryReserve(node.Id))
+        {
+            throw Refusal($"another operator or the hang policy is sending SysRq to {node.Name}; try again later");
+        }
+
+        try
+        {
+            var port = await ports.FindAsync(node, request.Via, stop).ConfigureAwait(false) ?? throw NotHere(node);
+            if (key.IsDestructive)
+            {
+                await AuditAsync("sysrq", request.Key, node, request.By, request.Why, stop).ConfigureAwait(false);
+            }
+
+            var before = await sink.ReadAsync(stop).ConfigureAwait(false);
+            var result = await SysRqSender.SendAsync(port, key, null, stop).ConfigureAwait(false);
+            var reply = new V1.SysRqReply
+            {
+                Status = StatusOf(result.Outcome),
+                Summary = result.Summary,
+                Output = result.Output,
+                Via = port.Source,
+            };
+            SerialLog.Sent(log, node.Name, reply.Summary, request.By);
+            if (
+                await attacher.AttachAsync(node.Id, before.Book, port, result, stop).ConfigureAwait(false) is
+                { } incident
+            )
+            {
+                reply.Incident = (ulong)incident.Index.Value;
+            }
+
+            return reply;
+        }
+        catch (IOException error)
+        {
+            throw Refusal(error.Message);
+        }
+        finally
+        {
+            ports.Release(node.Id);
+        }
+    }
+
+    public override async Task RelayAttach(
+        IAsyncStreamReader<V1.ConsoleInput> requestStream,
+        IServerStreamWriter<V1.ConsoleBytes> responseStream,
+        ServerCallContext context
+    )
+    {
+        if (await requestStream.MoveNext(context.CancellationToken).ConfigureAwait(false))
+        {
+            await AttachAsync(requestStream, responseStream, context.CancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <param name="input">Positioned at its first message.</param>
+    public async Task AttachAsync(
+        IAsyncStreamReader<V1.ConsoleInput> input,
+        IServerStreamWriter<V1.ConsoleBytes> replies,
+        CancellationToken stop
+    )
+    {
+        var (node, buffer) = (NodeOf(input.Current.NodeName), new byte[4096]);
+        try
+        {
+            var port =
+                await ports.FindAsync(node, AttachmentSources.Conman, stop).ConfigureAwait(false)
+                ?? throw NotHere(node);
+            await AuditAsync("console", "attach", node, input.Current.By, input.Current.Why, stop)
+                .ConfigureAwait(false);
+            var session = await port.OpenAsync(stop).ConfigureAwait(false);
+            await using (session.ConfigureAwait(false))
+            {
+                await replies.WriteAsync(new(), stop).ConfigureAwait(false);
+                await TerminalPump
+                    .RunAsync(
+                        input,
+                        (typed, token) => session.WriteAsync(typed.Data.Memory, afterBreak: false, token).AsTask(),
+                        async token =>
+                            await session.ReadAsync(buffer, token).ConfigureAwait(false) is > 0 and var count
+                                ? new V1.ConsoleBytes { Data = ByteString.CopyFrom(buffer, 0, count) }
+                                : throw Refusal($"{port.Location} closed the connection"),
+                        replies,
+                        stop
+                    )
+                    .ConfigureAwait(false);
+            }
+        }
+        catch (IOException error)
+        {
+            throw Refusal(error.Message);
+        }
+    }
+
+    private static V1.SysRqStatus StatusOf(SysRqOutcome outcome) =>
+        outcome switch
+        {
+            SysRqOutcome.Confirmed => V1.SysRqStatus.Confirmed,
+            SysRqOutcome.Disabled => V1.SysRqStatus.Disabled,
+            SysRqOutcome.Unsupported => V1.SysRqStatus.Unsupported,
+            _ => V1.SysRqStatus.NoEcho,
+        };
+
+    private static RpcException Refusal(string reason) => new(new(StatusCode.FailedPrecondition, reason));
+
+    private RpcException NotHere(TopologyNode node) =>
+        new(new(StatusCode.NotFound, $"{options.Node.Name} does not have the serial console of {node.Name}"));
+
+    private async Task AuditAsync(
+        string action,
+        string detail,
+        TopologyNode node,
+        string by,
+        string why,
+        CancellationToken stop
+    )
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        timeout.CancelAfter(AuditTimeout);
+        string? refusal;
+        try
+        {
+            var warrant = new Warrant(by, why, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+            refusal = await sink.AuditAsync(action, node.Id, detail, warrant, timeout.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            refusal = "no master answered; use conman or ipmitool directly";
+        }
+
+        if (refusal is not null)
+        {
+            throw Refusal($"nothing was sent, because it could not be audited: {refusal}");
+        }
+    }
+}

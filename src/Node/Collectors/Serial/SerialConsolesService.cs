@@ -1,0 +1,113 @@
+using System.Collections.Concurrent;
+using ClusterRas.Node.Services;
+using ClusterRas.Protocol;
+using Grpc.Core;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Node.Collectors.Serial;
+
+/// <summary>Takes operators' requests to the node that has the console.</summary>
+internal sealed class SerialConsolesService(LocalConsoles local, ConsoleLocator locator)
+    : V1.SerialConsoles.SerialConsolesBase
+{
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
+
+    // So that a polling reader does not search the cluster each time.
+    private readonly ConcurrentDictionary<string, V1.SerialRelay.SerialRelayClient> readFrom = new();
+
+    public override Task<V1.ConsoleText> ReadConsole(V1.ReadConsoleRequest request, ServerCallContext context) =>
+        ReadAsync(request, context.CancellationToken);
+
+    public async Task<V1.ConsoleText> ReadAsync(V1.ReadConsoleRequest request, CancellationToken stop)
+    {
+        var peer =
+            readFrom.GetValueOrDefault(request.NodeName)
+            ?? (await locator.FindAsync(request.NodeName, [""], stop).ConfigureAwait(false)).Peer;
+        if (peer is null)
+        {
+            return local.Read(request);
+        }
+
+        V1.ConsoleText? reply = null;
+        try
+        {
+            return reply = await peer.RelayReadAsync(
+                    request,
+                    deadline: DateTime.UtcNow + ReadTimeout,
+                    cancellationToken: stop
+                )
+                .ConfigureAwait(false);
+        }
+        catch (RpcException error) when (error.StatusCode != StatusCode.NotFound)
+        {
+            throw new RpcException(new(StatusCode.Unavailable, "the node that follows this console does not answer"));
+        }
+        finally
+        {
+            _ = reply is { Problem: "" }
+                ? readFrom.TryAdd(request.NodeName, peer)
+                : readFrom.TryRemove(request.NodeName, out _);
+        }
+    }
+
+    public override Task<V1.SysRqReply> SendSysRq(V1.SysRqRequest request, ServerCallContext context) =>
+        LocalConsoles.KeyOf(request).IsDestructive
+            ? throw new RpcException(
+                new(StatusCode.InvalidArgument, $"the key {request.Key} is destructive; use SendDestructiveSysRq")
+            )
+            : SendDestructiveSysRq(request, context);
+
+    public override async Task<V1.SysRqReply> SendDestructiveSysRq(V1.SysRqRequest request, ServerCallContext context)
+    {
+        _ = LocalConsoles.KeyOf(request);
+        string[] ways = request.Via switch
+        {
+            "" => [AttachmentSources.Conman, AttachmentSources.Ipmi],
+            AttachmentSources.Conman or AttachmentSources.Ipmi => [request.Via],
+            _ => throw new RpcException(new(StatusCode.InvalidArgument, "via must be conman, ipmi or empty")),
+        };
+        (request.By, request.Why, _) = ClusterService.Signed(request.By, request.Why);
+        (var peer, request.Via) = await locator
+            .FindAsync(request.NodeName, ways, context.CancellationToken)
+            .ConfigureAwait(false);
+        return peer is null
+            ? await local.RelaySysRq(request, context).ConfigureAwait(false)
+            : await peer.RelaySysRqAsync(request, cancellationToken: context.CancellationToken).ConfigureAwait(false);
+    }
+
+    public override async Task AttachConsole(
+        IAsyncStreamReader<V1.ConsoleInput> requestStream,
+        IServerStreamWriter<V1.ConsoleBytes> responseStream,
+        ServerCallContext context
+    )
+    {
+        var stop = context.CancellationToken;
+        if (!await requestStream.MoveNext(stop).ConfigureAwait(false))
+        {
+            return;
+        }
+
+        var first = requestStream.Current;
+        (first.By, first.Why, _) = ClusterService.Signed(first.By, first.Why);
+        var (peer, _) = await locator.FindAsync(first.NodeName, [AttachmentSources.Conman], stop).ConfigureAwait(false);
+        if (peer is null)
+        {
+            await local.AttachAsync(requestStream, responseStream, stop).ConfigureAwait(false);
+            return;
+        }
+
+        using var call = peer.RelayAttach(cancellationToken: stop);
+        await TerminalPump
+            .RunAsync(
+                requestStream,
+                call.RequestStream.WriteAsync,
+                async token =>
+                    await call.ResponseStream.MoveNext(token).ConfigureAwait(false)
+                        ? call.ResponseStream.Current
+                        : null,
+                responseStream,
+                stop
+            )
+            .ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,92 @@
+using ClusterRas.Console;
+using ClusterRas.Evidence;
+using ClusterRas.Evidence.Consoles;
+using ClusterRas.Evidence.KernelLogs;
+using ClusterRas.Evidence.SysRq;
+using ClusterRas.Fabric;
+using ClusterRas.Options;
+using Microsoft.AspNetCore.Builder;
+
+namespace ClusterRas.Node.Collectors.Serial;
+
+internal static class SerialRegistration
+{
+    /// <summary>The serial console API on every node; followers and the hang policy where configured.</summary>
+    public static IServiceCollection AddSerialConsoles(this IServiceCollection services, SerialConsoleOptions options)
+    {
+        services
+            .AddSingleton(_ => new ConsolePorts(options.Servers, options.SolFiles, options.PasswordFile))
+            .AddSingleton<LocalConsoles>()
+            .AddSingleton<SysRqAttacher>()
+            .AddSingleton<ConsoleLocator>()
+            .AddSingleton<SerialConsolesService>()
+            .AddSingleton(provider => new ConsoleRoutes(routes =>
+                routes.MapGet(
+                    "/api/serial/{node}",
+                    http => SerialEndpoint.GetAsync(http, provider.GetRequiredService<SerialConsolesService>())
+                )
+            ));
+        if (options.Servers.Length + options.Logs.Length > 0)
+        {
+            services
+                .AddSingleton<ConsoleOutput>()
+                .AddWorker((provider, stop) => provider.GetRequiredService<ConsoleOutput>().RunAsync(stop));
+        }
+
+        foreach (var pattern in options.Logs)
+        {
+            services.AddWorker((provider, stop) => FollowLogsAsync(provider, pattern, stop));
+        }
+
+        foreach (var server in options.Logs.IsEmpty ? options.Servers : [])
+        {
+            services.AddWorker((provider, stop) => FollowServerAsync(provider, server, stop));
+        }
+
+        return options.HangPolicy == "off"
+            ? services
+            : services.AddWorker((provider, stop) => RunPolicyAsync(provider, options, stop));
+    }
+
+    private static Task FollowLogsAsync(IServiceProvider provider, string pattern, CancellationToken stop)
+    {
+        var (map, log) = (provider.GetRequiredService<CurrentMap>(), provider.Logger("serial"));
+        return new ConsoleLogPoller(
+            pattern,
+            () => map.Topology.Nodes,
+            provider.GetRequiredService<ConsoleOutput>(),
+            provider.GetRequiredService<EvidenceCounters>(),
+            count => SerialLog.Following(log, pattern, count),
+            problem => SerialLog.Unavailable(log, problem)
+        ).RunAsync(stop);
+    }
+
+    private static Task FollowServerAsync(IServiceProvider provider, HostPort server, CancellationToken stop)
+    {
+        var (map, log, location) = (
+            provider.GetRequiredService<CurrentMap>(),
+            provider.Logger("serial"),
+            server.ToString()
+        );
+        return new ConmanFollower(
+            server,
+            () => map.Topology,
+            provider.GetRequiredService<ConsoleOutput>(),
+            count => SerialLog.Following(log, location, count),
+            problem => SerialLog.Unavailable(log, problem)
+        ).RunAsync(stop);
+    }
+
+    private static Task RunPolicyAsync(IServiceProvider provider, SerialConsoleOptions options, CancellationToken stop)
+    {
+        var (map, log) = (provider.GetRequiredService<CurrentMap>(), provider.Logger("serial"));
+        return new HangPolicy(
+            provider.GetRequiredService<IEvidenceSink>(),
+            provider.GetRequiredService<ConsolePorts>(),
+            provider.GetRequiredService<KernelLogClassifier>(),
+            options.HangDelay,
+            crashes: options.HangPolicy == "crash",
+            (incident, decision) => SerialLog.Policy(log, map.Name(incident.Victim), incident.Id, decision)
+        ).RunAsync(stop);
+    }
+}
