@@ -50,8 +50,11 @@ public sealed class FleetTests(Browser browser) : PageBed(browser)
         (await EventsAsync("--since", "2999-01-01")).ShouldBeEmpty();
         (await FleetAsync(1, "events", "--cluster", "south")).ShouldContain("no cluster \"south\"");
         (await FleetAsync(2, "events", "--node=n1")).ShouldContain("reads etcd");
+        (await EventsAsync("--etcd-prefix", "/other")).ShouldBeEmpty();
 
-        await tab.ShowsAsync("3 clusters: 1 warning, 1 stale, 1 invalid", withinMs: 60_000);
+        // Saves waiting for the lease; PublisherTests covers its expiry.
+        await etcd.CtlAsync("del", "/clusterras/fleet/west/live");
+        await tab.ShowsAsync("3 clusters: 1 warning, 1 stale, 1 invalid");
         await tab.ShowsAsync("open (stale)");
         await CheckLayoutAsync(tab);
         await tab.Page.GetByRole(AriaRole.Button, new() { Name = signature }).ClickAsync();

@@ -69,7 +69,8 @@ function filter(wanted) {
 }
 
 /** @param {import("./preact.js").ComponentChildren[]} cells The last one holds free text. */
-const row = (...cells) => h("tr", null, cells.map((cell, at) => h("td", { class: at < cells.length - 1 ? "number" : null }, cell ?? "–")));
+const row = (...cells) =>
+  h("tr", null, cells.map((cell, at) => h("td", at < cells.length - 1 ? { class: "number" } : { style: { minWidth: "32ch" } }, cell ?? "–")));
 
 /** @param {string} text */
 const excerpt = (text) => h("span", { class: "excerpt", title: text }, text || "–");

@@ -22,6 +22,7 @@ internal sealed class EtcdFlags
             HelpName = option.CommandLine.Split(' ')[1],
             Description = char.ToUpperInvariant(option.What[0]) + option.What.Split(';')[0][1..],
             Arity = option.Kind == NodeOptionKind.Texts ? ArgumentArity.OneOrMore : ArgumentArity.ExactlyOne,
+            CustomParser = result => [.. result.Tokens.Select(token => token.Value)],
         }
     );
 

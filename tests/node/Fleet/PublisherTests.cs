@@ -120,6 +120,32 @@ public sealed class PublisherTests : IAsyncLifetime
         (await StatusAsync()).Clusters.ShouldHaveSingleItem().Master.ShouldBe("n2");
     }
 
+    [Fact]
+    public async Task TheManualsRole_CanPublishItsOwnSummaryOnly()
+    {
+        var password = Path.Combine(home.FullName, "password");
+        await File.WriteAllTextAsync(password, "secret", Stop);
+        await server.CtlAsync("user", "add", "root:secret");
+        await server.CtlAsync("user", "add", "a:secret");
+        await server.CtlAsync("role", "add", "a");
+        await server.CtlAsync("role", "grant-permission", "a", "--prefix", "readwrite", "/clusterras/fleet/a/");
+        await server.CtlAsync("role", "grant-permission", "a", "--prefix", "read", "/clusterras/fleet/");
+        await server.CtlAsync("user", "grant-role", "a", "a");
+        await server.CtlAsync("auth", "enable");
+        using var user = new EtcdConnection(etcd.Settings with { User = "a", PasswordFile = password })
+        {
+            Timeout = etcd.Timeout,
+        };
+
+        await new FleetPublisher(user, "a", new Clock()).PublishAsync(summary, Stop);
+        var refused = await Should.ThrowAsync<EtcdException>(
+            new FleetPublisher(user, "ab", new Clock()).PublishAsync(summary, Stop)
+        );
+
+        refused.Message.ShouldContain("permission denied");
+        (await new FleetDirectory(user).ReadAsync(Stop)).Select(one => (one.Name, one.IsLive)).ShouldBe([("a", true)]);
+    }
+
     private async Task<FleetStatus> StatusAsync() => FleetStatus.Of(await new FleetDirectory(etcd).ReadAsync(Stop));
 
     private sealed class Clock(int days = 0) : TimeProvider

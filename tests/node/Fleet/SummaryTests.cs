@@ -38,7 +38,7 @@ public sealed class SummaryTests
             .Clusters.ShouldHaveSingleItem();
 
         (row.Health, row.NodesUp, row.OpenIncidents).ShouldBe(("warning", 2, 1));
-        row.Problems.ShouldBe(["agent down: n2, n3", "degraded: n4", "panic: n5"]);
+        row.Problems.ShouldBe(["agent down: n02, n03", "degraded: n04", "panic: n05"]);
     }
 
     [Fact]
