@@ -36,6 +36,16 @@ public sealed class DoctorTests : IDisposable
         var report = JsonNode.Parse(one.Out)!["nodes"]!.AsArray().ShouldHaveSingleItem()!;
         $"{report["node"]} {report["status"]}".ShouldBe("n2 fail");
         (await Rasctl.RunAsync(topology, "doctor", "--node", "n3")).Status.ShouldBe(3);
+
+        cluster[2].Kill();
+        await cluster.UntilAsync(
+            "CR01 fails",
+            async () =>
+                (await Rasctl.RunAsync(topology, "doctor", "--cluster")).Out.Contains(
+                    "no master to ack",
+                    StringComparison.Ordinal
+                )
+        );
     }
 
     [Fact]

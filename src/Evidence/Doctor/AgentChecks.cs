@@ -20,7 +20,9 @@ internal static class AgentChecks
         try
         {
             var state =
-                machine.Options.Agent is { } running ? Ok($"running as {running.Node} in cluster {running.Cluster}")
+                machine.Options.Agent is { HasMaster: false }
+                    ? Fail("running, but there is no master to ack a report", "see rasctl health")
+                : machine.Options.Agent is { } running ? Ok($"running as {running.Node} in cluster {running.Cluster}")
                 : machine.Agent is null
                     ? Unknown(
                         $"{NodeFile.PathDefault} is missing or names no topology, so default windows are assumed",

@@ -14,6 +14,9 @@ public sealed record AgentSettings(
     string? TlsDirectory
 )
 {
+    /// <summary>The running rasd knows a master.</summary>
+    public bool HasMaster { get; init; }
+
     /// <summary>How many cluster keys the running rasd has loaded.</summary>
     public int KeyCount { get; init; }
 

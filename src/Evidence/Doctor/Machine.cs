@@ -64,7 +64,7 @@ internal sealed partial class Machine
     public bool IsArm64 =>
         Files.Text("/proc/sys/kernel/arch") is { } arch ? arch == "aarch64"
         : IsLive ? RuntimeInformation.OSArchitecture == Architecture.Arm64
-        : Release.Contains("aarch64", StringComparison.Ordinal) || Release.Contains("arm64", StringComparison.Ordinal);
+        : Arm64Release().IsMatch(Files.Text("/proc/sys/kernel/osrelease") ?? "");
 
     /// <summary>The hook that rasctl kdump setup installs; null if there is none.</summary>
     public string? NotifierHook =>
@@ -126,6 +126,9 @@ internal sealed partial class Machine
     public static string Size(long bytes) => bytes >= 10L << 30 ? $"{bytes >> 30} GiB" : $"{bytes >> 20} MiB";
 
     private static string SysctlPath(string name) => "/proc/sys/" + name.Replace('.', '/');
+
+    [GeneratedRegex("aarch64|arm64")]
+    private static partial Regex Arm64Release();
 
     [GeneratedRegex("""(?:[^\s"]|"[^"]*")+""")]
     private static partial Regex Parameter();

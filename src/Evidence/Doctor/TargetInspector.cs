@@ -103,7 +103,7 @@ internal sealed class TargetInspector(Machine machine)
         var files = machine.Files;
         if (!machine.IsLive)
         {
-            return new(Ok($"local directory {path}"))
+            return new(Info($"local directory {path}"))
             {
                 Gap = Machine.NeedsLive($"testing {path}"),
                 Exists = files.Exists(path) ? true : null,

@@ -32,6 +32,7 @@ internal sealed class LocalDoctor(NodeOptions options, StatusFeed feed, IHostApp
             options.Tls?.Directory
         )
         {
+            HasMaster = status.Master is not null,
             KeyCount = options.ClusterKeys.Length,
             Skip = options.DoctorSkip,
             Arming = new(
