@@ -44,10 +44,9 @@ internal static class OutageScenarios
     public static async Task UnknownOutcomeAsync(Lab lab)
     {
         // Long timeouts keep the master in place, so that it has to find out by itself.
-        await lab.StartAsync(
-            3,
-            new([new(ClusterOption.ElectionMinMs, 4000), new(ClusterOption.ElectionMaxMs, 12_000)])
-        );
+        await lab.CreateAsync(3, TimingProfile.Calm.Tuning);
+        await lab.Etcd.StartAsync();
+        await lab.BootAllAsync();
         var (master, victim) = (lab.Master, lab.Followers[0]);
         var before = (await lab.StatusAsync(master)).Master;
         victim.Kill();
