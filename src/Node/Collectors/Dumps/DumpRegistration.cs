@@ -52,7 +52,7 @@ internal static partial class DumpRegistration
         return new DumpStore(
             options,
             provider.GetRequiredService<IEvidenceSink>(),
-            provider.GetService<KernelLogClassifier>() ?? KernelLogClassifier.BuiltIn,
+            provider.GetRequiredService<KernelLogClassifier>(),
             host => hosts.Of(host, MonotonicClock.Now),
             Report,
             TimeProvider.System
