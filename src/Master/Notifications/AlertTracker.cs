@@ -16,6 +16,8 @@ internal sealed class AlertTracker(
     private const int BatchSize = 64;
 
     private readonly Dictionary<IncidentId, Alert> alerts = [];
+    private IncidentBook seen = IncidentBook.Empty;
+    private bool hasEvicted;
     private List<(Alert Alert, Notification Update)> inFlight = [];
     private long? postedAt;
 
@@ -26,6 +28,7 @@ internal sealed class AlertTracker(
     public void Reset()
     {
         alerts.Clear();
+        seen = IncidentBook.Empty;
         postedAt = null;
     }
 
@@ -33,7 +36,11 @@ internal sealed class AlertTracker(
     public void Update(NodeStatus status)
     {
         CollectOutcome();
-        foreach (var incident in status.Book.Incidents.Values)
+        var changed = status.Book.ChangedSince(seen).ToList();
+        var added = changed.Count(incident => !seen.Incidents.ContainsKey(incident.Id));
+        hasEvicted |= status.Book.Incidents.Count < seen.Incidents.Count + added;
+        seen = status.Book;
+        foreach (var incident in changed)
         {
             if (
                 incident.FindNotice(channel.Name, NoticeMoment.Opened)
@@ -64,6 +71,11 @@ internal sealed class AlertTracker(
             }
         }
 
+        if (!hasEvicted)
+        {
+            return;
+        }
+
         foreach (var (id, alert) in alerts)
         {
             alert.IsEvicted = !status.Book.Incidents.ContainsKey(id);
@@ -72,6 +84,8 @@ internal sealed class AlertTracker(
                 alerts.Remove(id);
             }
         }
+
+        hasEvicted = alerts.Values.Any(static alert => alert.IsEvicted);
     }
 
     /// <summary>Delays a resolution until the alert has fired long enough and no resend can overtake it.</summary>
