@@ -114,6 +114,7 @@ internal sealed class Soak(LocalCluster cluster, TimeSpan duration, Cancellation
         (string Name, Func<Daemon, double> Read)[] gauges =
         [
             ("PSS, MiB", node => node.Usage.PssMiB),
+            ("Anonymous memory, MiB", node => node.Usage.AnonymousMiB),
             ("Descriptors", node => node.Usage.Descriptors),
             ("Threads", node => node.Usage.Threads),
             ("Ledger, MiB", node => node.LedgerMiB),
