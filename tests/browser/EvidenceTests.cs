@@ -21,7 +21,6 @@ public sealed class EvidenceTests(Browser browser) : PageBed(browser)
         (await tab.Page.Locator(".diagnosis").InnerTextAsync()).ShouldContain("NULL pointer dereference");
         (await tab.Page.Locator(".attachment pre").First.InnerTextAsync()).ShouldContain(SampleCrash.Markup);
         (await tab.Page.Locator(".lacking").InnerTextAsync()).ShouldNotContain("stack trace");
-        await tab.Page.ScreenshotAsync(new() { Path = "/tmp/evidence.png", FullPage = true });
         await tab.Page.Locator(".attachment summary", new() { HasText = "kernel log" }).ClickAsync();
         await tab.ShowsAsync("app[22]");
         await tab.Page.SetViewportSizeAsync(375, 700);
@@ -37,5 +36,30 @@ public sealed class EvidenceTests(Browser browser) : PageBed(browser)
             var run = await Rasctl.RunAsync(nodes.TopologyPath, "events", "attach", id, SampleCrash.Save(nodes, pid));
             run.Status.ShouldBe(0, run.Error);
         }
+    }
+
+    [Fact]
+    public async Task ADump_IsFollowedFromIncompleteToComplete()
+    {
+        var nodes = Create(3);
+        var store = Directory.CreateDirectory(Path.Combine(nodes.Folder, "crash"));
+        nodes[1].Options.AddRange(["--dump-dir", store.FullName]);
+        await nodes.StartAsync();
+        var id = await SampleCrash.PanicAsync(nodes, nodes[3]);
+        nodes[3].Freeze();
+        await using var tab = await OpenAsync($"{Address(nodes[2])}#/incidents/{id}");
+        await tab.ShowsAsync("No dump:");
+
+        var dump = store.CreateSubdirectory($"n3-{DateTime.UtcNow:yyyy-MM-dd-HH:mm:ss}").FullName;
+        File.WriteAllText($"{dump}/vmcore-dmesg.txt", SampleCrash.Log(pid: 11));
+        File.WriteAllBytes($"{dump}/vmcore-incomplete", new byte[3 << 20]);
+        await tab.ShowsAsync("A reset now would lose the dump", withinMs: 60_000);
+        await tab.ShowsAsync("example_poll+0x114");
+        File.Move($"{dump}/vmcore-incomplete", $"{dump}/vmcore");
+
+        await tab.Page.GetByText($"{dump}/vmcore", new() { Exact = true }).WaitForAsync();
+        (await tab.Page.Locator(".attachments tbody").InnerTextAsync()).ShouldMatch(@"\bcomplete\s+3\.0 MiB");
+        (await tab.Page.Locator(".diagnosis").InnerTextAsync()).ShouldNotContain("Dumping");
+        tab.Errors.ShouldBeEmpty();
     }
 }

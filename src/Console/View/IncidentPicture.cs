@@ -36,7 +36,7 @@ public static class IncidentPicture
                 + (incident.FellSilent ? 1 : 0)
                 + (incident.Silence is null ? 0 : 1)
                 + (incident.IsOpen ? 0 : 1)
-                + (int)(incident.Attachments.LastOrDefault()?.Index.Value - incident.Id.Index.Value ?? 0)
+                + (incident.Attachments is [.., var newest] ? (int)(newest.Index.Value - incident.Id.Index.Value) : 0)
         )
         {
             Message = incident.Message,

@@ -325,7 +325,7 @@ export function Incident({ id }) {
       ? h(
           "p",
           { class: "note" },
-          `Copies that ${state.overview.node} received since its rasd started, including resends. Its own reports do not cross the network.`,
+          `Copies that ${state.overview.node} received since its rasd started, including resends. Its own reports do not cross the network, and most others go only to the master.`,
         )
       : empty("No reports."),
     h("h2", null, "Raw reports"),
