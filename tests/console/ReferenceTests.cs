@@ -15,6 +15,7 @@ public sealed class ReferenceTests
         var none = PanicReportingStatus.None;
         var status = known.Status() with
         {
+            EvidenceCounts = [("netconsole", "received", 1)],
             CertificateExpiresUnixSeconds = 1,
             PanicReporting = none with { Datagrams = none.Datagrams.Add("accepted", 1) },
         };

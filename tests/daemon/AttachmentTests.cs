@@ -66,6 +66,45 @@ public sealed class AttachmentTests : IDisposable
             tls.RunAsync([.. arguments, "--credentials", tls.Admin, "--node", node.Name]);
     }
 
+    [Fact]
+    public async Task AHandlerOnAnotherNode_ReceivesTheCause_AndThatTheNodeIsDumping()
+    {
+        var store = Directory.CreateDirectory(Path.Combine(cluster.Folder, "crash"));
+        var (script, note) = (Path.Combine(cluster.Folder, "handler"), Path.Combine(cluster.Folder, "note"));
+        File.WriteAllText(script, $"echo \"$CLUSTERRAS_DUMPING $CLUSTERRAS_SIGNATURE $CLUSTERRAS_CAUSE\" >{note}");
+        cluster[4].Options.AddRange(["--dump-dir", store.FullName, "--handler", $"note:panic:20000=/bin/sh {script}"]);
+        await cluster.StartAsync();
+        await cluster.UntilAsync(
+            "the handler is declared",
+            async () => await cluster[4].StatusAsync() is { Handlers.Count: 1, FeatureLevel.Level: >= 4 }
+        );
+        cluster[5].Freeze();
+        await cluster.SameOnAllAsync("the silence", all => all.Any(one => one.VictimNodeName == "n5"));
+        var dump = store.CreateSubdirectory($"n5-{DateTime.UtcNow:yyyy-MM-dd-HH:mm:ss}").FullName;
+        File.WriteAllText($"{dump}/vmcore-dmesg.txt", SampleCrash.Log(pid: 11));
+        File.WriteAllText($"{dump}/vmcore-incomplete", "KDUMP");
+        await cluster.SameOnAllAsync(
+            "the dump",
+            all => all.Any(one => one is { Dumping: true, Signature.Length: > 0 })
+        );
+
+        await cluster[2]
+            .Programs.ReportAsync(
+                new ReportRequest
+                {
+                    NodeName = "n5",
+                    Kind = EventKind.Panic,
+                    WindowMs = 35_000,
+                }
+            );
+
+        await cluster.UntilAsync(
+            "the handler has run",
+            () => Task.FromResult(new FileInfo(note) is { Exists: true, Length: > 0 })
+        );
+        File.ReadAllText(note).ShouldMatch("^1 [0-9a-f]{16} BUG: kernel NULL pointer dereference");
+    }
+
     [Theory]
     [InlineData("/dev/null", "it is empty")]
     [InlineData("/dev/zero", "larger than 16 MiB")]

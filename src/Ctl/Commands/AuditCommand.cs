@@ -68,7 +68,10 @@ internal static class AuditCommand
                     to.Number("until_unix_ms", act.UntilUnixMs > 0 ? act.UntilUnixMs : null);
                     to.Number("mute", act.Mute > 0 ? act.Mute : null);
                     to.Number("said_unix_ms", act.HasSaidUnixMs ? act.SaidUnixMs : null);
-                    to.Word("detail", act.Detail);
+                    if (act.Kind == ActKind.NodeAction)
+                    {
+                        to.Word("detail", act.Detail);
+                    }
                 }
             );
         });
