@@ -94,7 +94,7 @@ internal static class Program
         Section("Load on etcd");
         var etcd = await testbed.StartEtcdAsync(3, stop);
         var load = new EtcdLoad(etcd);
-        await load.MeasureEmptyAsync(window / 3, stop);
+        await load.MeasureEmptyAsync(window, stop);
         var nodes = await testbed.StartRasdAsync(isQuick ? 3 : 16, ["--etcd", string.Join(',', etcd.Urls)], stop);
         var baseline = Contender.Of(etcd);
         var ours = Contender.Of(nodes, baseline);
