@@ -66,41 +66,45 @@ internal static class ClassifyCommand
         CancellationToken stop
     )
     {
-        using var input = await InBackground(path, () => Open(path)).WaitAsync(stop).ConfigureAwait(false);
         var lines = new LineSplitter(output.Add);
-        var buffer = new byte[1024 * 1024];
-        for (var isFirst = true; ; isFirst = false)
+        var gate = new Lock();
+        var lastInputAt = Environment.TickCount64;
+
+        // A pipe or terminal can block for ever, and Ctrl-C must still work.
+        var reading = Task.Run(
+            () =>
+                ReadAll(
+                    path,
+                    bytes =>
+                    {
+                        lock (gate)
+                        {
+                            stop.ThrowIfCancellationRequested();
+                            lines.Write(bytes);
+                            output.Flush();
+                            surroundings.Out.Flush();
+                            lastInputAt = Environment.TickCount64;
+                        }
+                    }
+                ),
+            stop
+        );
+        while (!reading.IsCompleted)
         {
-            // Shows what it has when a live stream pauses.
-            var reading = InBackground(path, () => input.Read(buffer));
-            await ((Task)reading)
+            await reading
                 .WaitAsync(TimeSpan.FromMilliseconds(IdleMs), stop)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!reading.IsCompleted)
+            lock (gate)
             {
-                output.Pause();
+                stop.ThrowIfCancellationRequested();
+                if (Environment.TickCount64 - lastInputAt >= IdleMs)
+                {
+                    output.Pause();
+                }
             }
-
-            stop.ThrowIfCancellationRequested();
-            var count = await reading.WaitAsync(stop).ConfigureAwait(false);
-            if (count == 0)
-            {
-                break;
-            }
-
-            if (
-                isFirst && buffer is [0x1f, 0x8b, 8, ..] or [0xfd, 0x37, 0x7a, 0x58, ..] or [0x28, 0xb5, 0x2f, 0xfd, ..]
-            )
-            {
-                throw RefusedException.Usage(
-                    $"{Printable.Of(path)} is compressed; pipe it through zcat, xzcat or zstdcat into rasctl classify -"
-                );
-            }
-
-            lines.Write(buffer.AsSpan(0, count));
-            await surroundings.Out.FlushAsync(stop).ConfigureAwait(false);
         }
 
+        await reading.ConfigureAwait(false);
         lines.Flush();
         output.Finish();
         if (lines.LongLines + lines.NoisyLines > 0)
@@ -112,27 +116,42 @@ internal static class ClassifyCommand
         }
     }
 
+    private static void ReadAll(string path, Action<ReadOnlySpan<byte>> onBytes)
+    {
+        using var input = Reading(path, () => Open(path));
+        var buffer = new byte[64 * 1024];
+        for (var isFirst = true; Reading(path, () => input.Read(buffer)) is > 0 and var count; isFirst = false)
+        {
+            if (
+                isFirst && buffer is [0x1f, 0x8b, 8, ..] or [0xfd, 0x37, 0x7a, 0x58, ..] or [0x28, 0xb5, 0x2f, 0xfd, ..]
+            )
+            {
+                throw RefusedException.Usage(
+                    $"{Printable.Of(path)} is compressed; pipe it through zcat, xzcat or zstdcat into rasctl classify -"
+                );
+            }
+
+            onBytes(buffer.AsSpan(0, count));
+        }
+    }
+
     private static Stream Open(string path) =>
         path == "-" ? System.Console.OpenStandardInput()
         : Directory.Exists(path) ? throw new IOException("it is a directory")
         : !Path.Exists(path) ? throw new IOException("no such file")
         : new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
 
-    // A pipe or terminal can block for ever, and Ctrl-C must still work.
-    private static Task<T> InBackground<T>(string path, Func<T> read) =>
-        Task.Run(() =>
+    private static T Reading<T>(string path, Func<T> read)
+    {
+        try
         {
-            try
-            {
-                return read();
-            }
-            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-            {
-                throw RefusedException.Usage(
-                    Printable.Of(
-                        $"cannot read \"{path}\": {error.Message}; expected a log file, or - for standard input"
-                    )
-                );
-            }
-        });
+            return read();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw RefusedException.Usage(
+                Printable.Of($"cannot read \"{path}\": {error.Message}; expected a log file, or - for standard input")
+            );
+        }
+    }
 }

@@ -5,6 +5,9 @@ internal interface IClassifyOutput
 {
     void Add(ReadOnlySpan<char> text);
 
+    /// <summary>Writes what is buffered.</summary>
+    void Flush() { }
+
     /// <summary>No more input for now.</summary>
     void Pause() { }
 

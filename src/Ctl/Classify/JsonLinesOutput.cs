@@ -12,14 +12,14 @@ internal sealed class JsonLinesOutput : IClassifyOutput, IDisposable
 {
     private const int MaxDictionaryLines = 256;
     private const int BufferBytes = 64 * 1024;
-    private const int BufferMs = 200;
 
     private static readonly JsonEncodedText Kind = JsonEncodedText.Encode("kind");
     private static readonly JsonEncodedText Severity = JsonEncodedText.Encode("severity");
     private static readonly JsonEncodedText Time = JsonEncodedText.Encode("time");
     private static readonly JsonEncodedText Message = JsonEncodedText.Encode("text");
-    private static readonly JsonEncodedText Unclassified = JsonEncodedText.Encode(ClassifiedLine.Unclassified);
-    private static readonly JsonEncodedText Info = JsonEncodedText.Encode("info");
+    private static readonly SearchValues<char> Unescaped = SearchValues.Create([
+        .. Enumerable.Range(' ', 95).Select(code => (char)code).Except("\"\\"),
+    ]);
 
     private readonly ArrayBufferWriter<byte> buffer = new();
     private readonly List<string> dictionary = [];
@@ -29,7 +29,6 @@ internal sealed class JsonLinesOutput : IClassifyOutput, IDisposable
 
     /// <summary>The object of an extended record stays open for the KEY=value lines that may follow it.</summary>
     private bool isOpen;
-    private long flushAt;
 
     public JsonLinesOutput(KernelLogClassifier classifier, TextWriter output)
     {
@@ -47,6 +46,11 @@ internal sealed class JsonLinesOutput : IClassifyOutput, IDisposable
 
         CloseRecord();
         var line = classifier.Classify(text);
+        if (line is { Kind: ClassifiedLine.Unclassified, Prefix.Priority: null } && TryWritePlain(line.Prefix, text))
+        {
+            return;
+        }
+
         Begin(line.Kind, line.Severity);
         WritePrefix(line, text);
         if (line.Fields.Count > 0)
@@ -78,19 +82,51 @@ internal sealed class JsonLinesOutput : IClassifyOutput, IDisposable
 
     public void Dispose() => json.Dispose();
 
+    // Formatting a double would take longer than classifying the line. The point replaces the leading 1 of the fraction.
+    private static int FormatTime(long microseconds, Span<byte> digits)
+    {
+        Utf8Formatter.TryFormat(microseconds / 1_000_000, digits, out var whole);
+        Utf8Formatter.TryFormat(1_000_000 + microseconds % 1_000_000, digits[whole..], out var fraction);
+        digits[whole] = (byte)'.';
+        return whole + fraction;
+    }
+
+    private static int Copy(ReadOnlySpan<byte> text, Span<byte> target)
+    {
+        text.CopyTo(target);
+        return text.Length;
+    }
+
+    // Nearly all lines are unclassified and need no escapes. The JSON writer would double their cost.
+    private bool TryWritePlain(in LinePrefix prefix, ReadOnlySpan<char> text)
+    {
+        var message = text[prefix.Length..];
+        if (!text[prefix.Caller].IsEmpty || message.ContainsAnyExcept(Unescaped))
+        {
+            return false;
+        }
+
+        var target = buffer.GetSpan(message.Length + 128);
+        var at = Copy("{\"kind\":\"unclassified\",\"severity\":\"info\""u8, target);
+        if (prefix.Microseconds is { } time)
+        {
+            at += Copy(",\"time\":"u8, target[at..]);
+            at += FormatTime(time, target[at..]);
+        }
+
+        at += Copy(",\"text\":\""u8, target[at..]);
+        Ascii.FromUtf16(message, target[at..], out var length);
+        at += length;
+        buffer.Advance(at + Copy("\"}\n"u8, target[at..]));
+        FlushIfFull();
+        return true;
+    }
+
     private void Begin(string kind, string severity)
     {
         json.WriteStartObject();
-        if (kind == ClassifiedLine.Unclassified)
-        {
-            json.WriteString(Kind, Unclassified);
-            json.WriteString(Severity, Info);
-        }
-        else
-        {
-            json.WriteString(Kind, kind);
-            json.WriteString(Severity, severity);
-        }
+        json.WriteString(Kind, kind);
+        json.WriteString(Severity, severity);
     }
 
     // Where the message has a level or release of its own, that one wins.
@@ -99,7 +135,9 @@ internal sealed class JsonLinesOutput : IClassifyOutput, IDisposable
         var prefix = line.Prefix;
         if (prefix.Microseconds is { } time)
         {
-            WriteTime(time);
+            Span<byte> digits = stackalloc byte[32];
+            json.WritePropertyName(Time);
+            json.WriteRawValue(digits[..FormatTime(time, digits)], skipInputValidation: true);
         }
 
         if (prefix.Priority is { } priority)
@@ -126,17 +164,6 @@ internal sealed class JsonLinesOutput : IClassifyOutput, IDisposable
         {
             json.WriteString("release"u8, text[prefix.Release]);
         }
-    }
-
-    // Formatting a double would take longer than classifying the line. The point replaces the leading 1 of the fraction.
-    private void WriteTime(long microseconds)
-    {
-        Span<byte> digits = stackalloc byte[32];
-        Utf8Formatter.TryFormat(microseconds / 1_000_000, digits, out var whole);
-        Utf8Formatter.TryFormat(1_000_000 + microseconds % 1_000_000, digits[whole..], out var fraction);
-        digits[whole] = (byte)'.';
-        json.WritePropertyName(Time);
-        json.WriteRawValue(digits[..(whole + fraction)], skipInputValidation: true);
     }
 
     private void WriteFields(IReadOnlyDictionary<string, object> fields)
@@ -194,13 +221,18 @@ internal sealed class JsonLinesOutput : IClassifyOutput, IDisposable
         json.Flush();
         json.Reset();
         buffer.Write("\n"u8);
-        if (buffer.WrittenCount >= BufferBytes || Environment.TickCount64 >= flushAt)
+        FlushIfFull();
+    }
+
+    private void FlushIfFull()
+    {
+        if (buffer.WrittenCount >= BufferBytes)
         {
             Flush();
         }
     }
 
-    private void Flush()
+    public void Flush()
     {
         // The writer would encode the bytes again, and write them a kilobyte at a time.
         if (output is StreamWriter writer)
@@ -213,6 +245,5 @@ internal sealed class JsonLinesOutput : IClassifyOutput, IDisposable
         }
 
         buffer.ResetWrittenCount();
-        flushAt = Environment.TickCount64 + BufferMs;
     }
 }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Collections.Immutable;
 using System.Collections.ObjectModel;
 using System.Text;
@@ -14,10 +13,7 @@ public sealed class KernelLogClassifier(ImmutableArray<SiteRule> siteRules)
 
     private const int DaemonFacility = 3;
 
-    private static readonly SearchValues<string> Keywords = SearchValues.Create(
-        [.. BuiltInRules.All.Select(static rule => rule.Keyword).Distinct()],
-        StringComparison.Ordinal
-    );
+    private static readonly KeywordIndex Keywords = new([.. BuiltInRules.All.Select(static rule => rule.Keyword)]);
 
     /// <summary>The classifier without site rules.</summary>
     public static KernelLogClassifier BuiltIn { get; } = new([]);
@@ -26,10 +22,13 @@ public sealed class KernelLogClassifier(ImmutableArray<SiteRule> siteRules)
     public ClassifiedLine Classify(ReadOnlySpan<char> line)
     {
         var prefix = LinePrefix.Parse(line);
+        if (prefix.Priority is null or < 8)
+        {
+            return Match(prefix, line[prefix.Length..]);
+        }
+
         var result = Match(prefix, line[prefix.Length..]);
-        var facility = prefix.Priority >> 3 ?? 0;
-        return
-            facility == 0 || (facility == DaemonFacility && result.Kind.StartsWith("kdump-", StringComparison.Ordinal))
+        return prefix.Priority >> 3 == DaemonFacility && result.Kind.StartsWith("kdump-", StringComparison.Ordinal)
             ? result
             : new(prefix, ClassifiedLine.UserInjected, "info", ReadOnlyDictionary<string, object>.Empty, null);
     }
@@ -51,19 +50,17 @@ public sealed class KernelLogClassifier(ImmutableArray<SiteRule> siteRules)
     {
         message = message[..Math.Min(message.Length, MaxMessageLength)].TrimEnd();
         var site = FindSiteRule(message);
-        if (message.ContainsAny(Keywords))
+        for (var rules = Keywords.Find(message); rules != 0; rules &= rules - 1)
         {
-            foreach (var rule in BuiltInRules.All)
+            var rule = BuiltInRules.All[(int)UInt128.TrailingZeroCount(rules)];
+            if (rule.Match(message) is { } fields)
             {
-                if (message.IndexOf(rule.Keyword) >= 0 && rule.Match(message) is { } fields)
+                if (rule.Kind is "panic" or "panic-end")
                 {
-                    if (rule.Kind is "panic" or "panic-end")
-                    {
-                        fields["cause"] = PanicCauses.Of((string)fields["reason"]);
-                    }
-
-                    return new(prefix, rule.Kind, rule.Severity, fields, site);
+                    fields["cause"] = PanicCauses.Of((string)fields["reason"]);
                 }
+
+                return new(prefix, rule.Kind, rule.Severity, fields, site);
             }
         }
 

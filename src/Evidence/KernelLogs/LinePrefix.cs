@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace ClusterRas.Evidence.KernelLogs;
 
 /// <summary>What precedes the message in a line from a console, dmesg, pstore, /dev/kmsg or netconsole.</summary>
@@ -72,10 +70,21 @@ public record struct LinePrefix
         return prefix;
     }
 
-    internal static long? Number(ReadOnlySpan<char> digits) =>
-        !digits.IsEmpty && long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            ? number
-            : null;
+    internal static long? Number(ReadOnlySpan<char> digits)
+    {
+        ulong number = 0;
+        foreach (var digit in digits)
+        {
+            if (!char.IsAsciiDigit(digit))
+            {
+                return null;
+            }
+
+            number = number * 10 + digit - '0';
+        }
+
+        return digits.Length is > 0 and < 20 && number <= long.MaxValue ? (long)number : null;
+    }
 
     private static ReadOnlySpan<char> Enclosed(ReadOnlySpan<char> text, char open, char close) =>
         text.StartsWith(open) && text.IndexOf(close) is > 0 and var end ? text[1..end] : default;

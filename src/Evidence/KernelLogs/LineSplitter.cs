@@ -13,7 +13,7 @@ public sealed partial class LineSplitter(Action<ReadOnlySpan<char>> onLine)
 
     private static readonly SearchValues<byte> Plain = SearchValues.Create([
         (byte)'\t',
-        .. Enumerable.Range(' ', 95).Select(static code => (byte)code),
+        .. Enumerable.Range(' ', 95).Except(['^']).Select(static code => (byte)code),
     ]);
 
     private byte[] pending = [];
@@ -81,7 +81,7 @@ public sealed partial class LineSplitter(Action<ReadOnlySpan<char>> onLine)
         LongLines += isCut ? 1 : 0;
         (length, isCut) = (0, false);
         var line = decoded.AsSpan(0, Encoding.UTF8.GetChars(bytes, decoded));
-        onLine(bytes.ContainsAnyExcept(Plain) || bytes.Contains((byte)'^') ? Clean(line) : line);
+        onLine(bytes.ContainsAnyExcept(Plain) ? Clean(line) : line);
     }
 
     private ReadOnlySpan<char> Clean(ReadOnlySpan<char> line)
