@@ -543,6 +543,7 @@ case $verb in
         shift
         find_sqlite
         build && compile_ahead "${ahead[@]}" || exit
+        [ "$bench" != evidence ] || compile_ahead Ctl rasctl || exit
         [ "$bench" != fleet ] || compile_ahead Ctl rasctl || exit
         [ ! -x "bench/$bench/run" ] || exec "bench/$bench/run" "$@"
         exec "$(program "$name")" "$@" ;;

@@ -27,6 +27,7 @@ internal static class Targets
             "packets" => Packets,
             "json" => Json,
             "text" => Text,
+            "kernel-log" => KernelLogTarget.Run,
             _ => throw new ArgumentException($"unknown target {name}", nameof(name)),
         };
 
@@ -88,6 +89,7 @@ internal static class Targets
     {
         CheckTopology(TopologyFile.Read(bytes, "input"));
         _ = NodeFileReader.Read(bytes, "input");
+        _ = SiteRuleFile.Read(bytes, "input");
         _ = NotificationFileReader.Read(bytes, "input");
     }
 
