@@ -49,6 +49,22 @@ internal sealed class KdumpTestCommand(AskingOptions asking, Surroundings surrou
         static bool IsUp(MemberView member) => member.Health is Health.Up or Health.Degraded;
     }
 
+    private static async Task<string?> AskDoctorAsync(ReachedNode asked, string name, CancellationToken stop)
+    {
+        var client = new Readiness.ReadinessClient(asked.Channel);
+        var reply = await asked
+            .CallAsync(
+                (_, call) => client.CheckClusterAsync(new() { Node = name }, call),
+                TimeSpan.FromSeconds(20),
+                $"{name} was not crashed",
+                stop
+            )
+            .ConfigureAwait(false);
+        return reply.Nodes.SelectMany(one => one.Checks).Any(check => check is { Id: "KD05", Status: "fail" })
+            ? "it has no crash kernel loaded; run rasctl doctor for the node"
+            : null;
+    }
+
     private async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
     {
         var (name, key) = (parsed.GetRequiredValue(node), SysRqKey.Parse("c")!);
@@ -56,7 +72,10 @@ internal sealed class KdumpTestCommand(AskingOptions asking, Surroundings surrou
             .ReachAsync(asking.Plan(parsed, surroundings), name, surroundings, stop)
             .ConfigureAwait(false);
         var target = SerialCalls.MemberOf(asked.Status, name);
-        if (Objection(asked.Status, target) is { } objection)
+        if (
+            (Objection(asked.Status, target) ?? await AskDoctorAsync(asked, name, stop).ConfigureAwait(false)) is
+            { } objection
+        )
         {
             throw RefusedException.No($"{name} was not crashed: {objection}");
         }

@@ -126,6 +126,7 @@ internal static class ConsoleSuite
         Matches(session, "got typed.*exit 0");
         Lacks(session, "^[");
 
+        await cluster.ExpectAsync("sysrq n3 c", "confirm with --yes", exitCode: 2);
         var incident = await SendKeysAsync(cluster, "conman");
         await cluster.ExpectSoonAsync($"events cat {incident.Id} console", "<script>.*sysrq_handle_crash");
         return incident;
