@@ -76,6 +76,12 @@ public sealed class SerialConsoleTests
             }
         );
 
+        foreach (var rack in racks)
+        {
+            // As voters, they and the master would take the quorum with them.
+            await cluster[1].Operator.DrainAsync(new() { NodeName = rack.Victim }, RealNode.Soon);
+        }
+
         cluster[4].Freeze();
         cluster[5].Freeze();
         await cluster.UntilAsync(
@@ -109,7 +115,7 @@ public sealed class SerialConsoleTests
     public async Task HangPolicy_LeavesMaintenanceAndAKilledAgentAlone()
     {
         using var conmand = new SimulatedConmand("n2");
-        using var cluster = new RealCluster(2, control: 1);
+        using var cluster = new RealCluster(3);
         cluster[1].Options.AddRange([conmand.Option, "--hang-policy=crash", "--hang-delay=1s"]);
         await cluster.StartAsync();
         (await Rasctl.RunAsync(cluster.TopologyPath, "maintenance", "n2", "--for", "1h")).Status.ShouldBe(0);

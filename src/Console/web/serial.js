@@ -69,7 +69,7 @@ export function Serial() {
   const node = location.hash.split("/")[2];
   return [
     h("h1", null, node ? `Serial console of ${node}` : "Serial consoles"),
-    h("p", { class: "lead" }, "Read-only and unauthenticated: a program on the node can print anything here."),
+    h("p", { class: "lead" }, "Read-only. Programs on the node can print here too, so a line may not be from the kernel."),
     h(
       "nav",
       { class: "serial-nodes", "aria-label": "Nodes" },

@@ -27,7 +27,11 @@ internal sealed class SolSession(Process process) : IConsoleSession
         }
         catch (Exception error) when (error is IOException or Win32Exception or OperationCanceledException)
         {
-            await (session?.DisposeAsync() ?? default).ConfigureAwait(false);
+            if (session is not null)
+            {
+                await session.DisposeAsync().ConfigureAwait(false);
+            }
+
             stop.ThrowIfCancellationRequested();
             throw new IOException(
                 $"BMC {bmc}: {(error is OperationCanceledException ? "no answer" : error.Message)}",
@@ -41,8 +45,10 @@ internal sealed class SolSession(Process process) : IConsoleSession
         new(
             "/bin/sh",
             [
-                .. new[] { "-c", "exec ipmitool \"$@\" 2>&1", "sh", "-I", "lanplus", "-E" },
-                .. new[] { "-H", bmc.Host, "-p", $"{bmc.Port}", "-U", login.User },
+                "-c",
+                "exec ipmitool \"$@\" 2>&1",
+                "sh",
+                .. new[] { "-I", "lanplus", "-E", "-H", bmc.Host, "-p", $"{bmc.Port}", "-U", login.User },
                 .. login.Cipher.Length > 0 ? ["-C", login.Cipher] : Array.Empty<string>(),
                 .. login.Key.Length > 0 ? ["-K"] : Array.Empty<string>(),
                 "sol",

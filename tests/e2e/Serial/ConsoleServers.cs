@@ -6,7 +6,7 @@ namespace ClusterRas.E2e.Serial;
 internal static class ConsoleServers
 {
     public const int SerialPort = 9103;
-    public const string BmcPassword = "s3cret $(x)";
+    public const string BmcPassword = "s3cret;&pw";
 
     public static string Address => Network.Address(Network.Router, 0);
 
