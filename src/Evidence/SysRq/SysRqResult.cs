@@ -40,7 +40,7 @@ public sealed record SysRqResult(SysRqKey Key, SysRqOutcome Outcome, string Outp
             _ when Output.Contains("is currently disconnected", StringComparison.Ordinal) =>
                 "got no echo: conmand is not connected to the console",
             _ =>
-                "got no echo: SysRq is disabled (kernel.sysrq=0), the kernel takes no interrupts, or the console carries no break",
+                "got no echo: SysRq is disabled (kernel.sysrq=0), no getty has the port open, the kernel takes no interrupts, or the console carries no break",
         };
 
     /// <summary>Adds the output to an incident; after a crash, with its stack trace.</summary>

@@ -29,6 +29,7 @@ internal static class CrashTestScenarios
     private static async Task<Outcome> RunAsync(Cluster cluster)
     {
         await ConsoleServers.StartConmandAsync(cluster);
+        await cluster.HoldPortAsync();
         await cluster.MakeMasterAsync("n1");
         await cluster.ExpectAsync("kdump test n3 --yes", "not crashed: it has no crash kernel loaded", exitCode: 1);
         await cluster.Guest.RunAsync(

@@ -43,6 +43,10 @@ internal static class ConsoleSteps
         });
     }
 
+    /// <summary>Keeps the port open without an echo. A closed port takes no input, not even a break.</summary>
+    public static Task HoldPortAsync(this Cluster cluster) =>
+        cluster.Guest.RunAsync("exec 3</dev/ttyS0; stty -echo <&3; sleep 9999 >/dev/null 2>&1 &");
+
     public static Task ExpectCauseAsync(this Cluster cluster, Incident incident, string cause) =>
         cluster.ExpectSoonAsync(
             $"events show {incident.Id} --json",

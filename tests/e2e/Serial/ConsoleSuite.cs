@@ -134,6 +134,7 @@ internal static class ConsoleSuite
 
     private static async Task<Incident> IpmiAsync(Cluster cluster)
     {
+        await cluster.StartGettyAsync();
         await ConsoleServers.StorePasswordAsync(cluster, "wrong");
         await cluster.ExpectAsync("sysrq n3 h", "check the address, user, password", exitCode: 1);
         await ConsoleServers.StorePasswordAsync(cluster, ConsoleServers.BmcPassword);
@@ -236,8 +237,11 @@ internal static class ConsoleSuite
         await Network.HealAsync();
         await WaitClosedAsync();
 
-        // Without a getty, only the task list protects the node.
-        await cluster.Guest.RunAsync("kill -KILL $(cat /run/getty.pid); kill -STOP $(cat /run/rasd.pid)");
+        // Without an echo, only the task list protects the node.
+        await cluster.Guest.RunAsync("kill -KILL $(cat /run/getty.pid)");
+        await cluster.Guest.RunAsync("while readlink /proc/$(cat /run/getty.pid)/exe; do sleep 0.2; done");
+        await cluster.HoldPortAsync();
+        await cluster.Guest.RunAsync("kill -STOP $(cat /run/rasd.pid)");
         await ExpectNoCrashAsync("rasd is stopped");
         await cluster.Guest.RunAsync("kill -CONT $(cat /run/rasd.pid)");
         await WaitClosedAsync();
