@@ -67,13 +67,14 @@ class Output extends Component {
 
 export function Serial() {
   const node = location.hash.split("/")[2];
+  const overview = /** @type {{ members: { name: string }[] } | null} */ (state.overview);
   return [
     h("h1", null, node ? `Serial console of ${node}` : "Serial consoles"),
     h("p", { class: "lead" }, "Read-only. Programs on the node can print here too, so a line may not be from the kernel."),
     h(
       "nav",
       { class: "serial-nodes", "aria-label": "Nodes" },
-      state.overview.members.map(({ name }) =>
+      overview?.members.map(({ name }) =>
         h("a", { key: name, href: `#/serial/${name}`, "aria-current": name === node ? "page" : null }, name),
       ),
     ),
