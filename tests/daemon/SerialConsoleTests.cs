@@ -98,7 +98,11 @@ public sealed class SerialConsoleTests
         var master = await cluster.MasterAsync();
         loser.Conmand.KeysOf(loser.Victim).ShouldBeEmpty("the crashed node has not come back");
 
-        var crashed = (await master.IncidentsAsync())!.Single(one => one.VictimNodeName == winner.Victim);
+        var crashed = (
+            await master.Operator.ListIncidentsAsync(
+                new() { VictimNodeName = winner.Victim, State = IncidentState.Open }
+            )
+        ).Incidents.Single();
         await master.Operator.CloseIncidentAsync(new() { Id = crashed.Id });
         await cluster.UntilAsync(
             "the next node's turn",
