@@ -15,9 +15,6 @@ internal sealed class LineLog : ILoggerProvider
 
     private static readonly TimeSpan TellHeldEvery = TimeSpan.FromSeconds(1);
 
-    // The lines of one event are written together, after its ack.
-    private static readonly TimeSpan Gather = TimeSpan.FromMilliseconds(10);
-
     private readonly Lock gate = new();
     private readonly Master.Wakeup wakeup = new();
     private readonly LineRates rates = new();
@@ -207,7 +204,6 @@ internal sealed class LineLog : ILoggerProvider
         }
 
         wakeup.Wait(timeout);
-        Thread.Sleep(Gather);
     }
 
     // All processes of one machine share the monotonic clock, which nobody sets: their lines can be subtracted.
