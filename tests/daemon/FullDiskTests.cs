@@ -24,7 +24,7 @@ public sealed class FullDiskTests : IDisposable
         SmallDisk.Free(poor);
         await cluster.SameOnAllAsync("the incident", list => list is [{ AckedCount: 1 }]);
         await cluster.UntilAsync("its disk is sound", async () => await IsSoundAsync(poor));
-        poor.HasSaid("storage.resumed").ShouldBeTrue();
+        await cluster.SaidAsync(poor, "storage.resumed");
     }
 
     [Fact]

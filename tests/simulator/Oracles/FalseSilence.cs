@@ -17,6 +17,9 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
     // A process is heard only after its hello: what comes before that, the network has held of the one before.
     private readonly Dictionary<(NodeId Hearer, NodeId Peer), TimeSpan> greetedAt = [];
 
+    // The first hello of each of a peer's processes.
+    private readonly Dictionary<(NodeId Hearer, NodeId Peer), List<TimeSpan>> processesMet = [];
+
     public string Name => "S9";
 
     public IReadOnlyList<IRegister> Reads { get; } = [hearing];
@@ -75,6 +78,7 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
                 startedAt[sighting.Node] = sighting.At;
                 break;
             case Sighting.Took { Input: Input.Arrived arrived, Hello: not null }:
+                NoteProcess((sighting.Node, arrived.Link.Peer), sighting.At);
                 greetedAt[(sighting.Node, arrived.Link.Peer)] = sighting.At;
                 // It opens a link, too: the refusal is not the last that is known of it.
                 lost[sighting.Node, arrived.Link] = null;
@@ -124,6 +128,11 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
                 && greetedAt.GetValueOrDefault((hearer, other)) > started
                 && said.TakenAt > started + Hearing.Blur
                 && at - started < options.SilentAfter - Hearing.Blur
+                && !IsInRestartLoop(
+                    (hearer, other),
+                    here.Told.TryGetValue(victim, out var last) ? last.TakenAt : default,
+                    at
+                )
             )
             {
                 return Say(
@@ -134,6 +143,20 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
 
         return null;
     }
+
+    private void NoteProcess((NodeId Hearer, NodeId Peer) pair, TimeSpan at)
+    {
+        if (greetedAt.GetValueOrDefault(pair) <= startedAt.GetValueOrDefault(pair.Peer))
+        {
+            processesMet.TryAdd(pair, []);
+            processesMet[pair].Add(at);
+        }
+    }
+
+    // A peer that has run three processes over three timeouts since the victim's last heartbeat is not waited for (protocol.md 10).
+    private bool IsInRestartLoop((NodeId Hearer, NodeId Peer) pair, TimeSpan victimHeardAt, TimeSpan at) =>
+        processesMet.GetValueOrDefault(pair)?.FindAll(met => met > victimHeardAt) is [var first, _, _, ..]
+        && at - first > (options.SilentAfter * 3) - Hearing.Blur;
 
     private string? WhoRefuses(NodeId master, NodeId victim, Chronicle chronicle)
     {
