@@ -79,13 +79,16 @@ public sealed class AttachmentTests : IDisposable
             async () => await cluster[4].StatusAsync() is { Handlers.Count: 1, FeatureLevel.Level: >= 4 }
         );
         cluster[5].Freeze();
-        await cluster.SameOnAllAsync("the silence", all => all.Any(one => one.VictimNodeName == "n5"));
+        await cluster.SaidAsync(cluster[4], "Silent of n5");
         var dump = store.CreateSubdirectory($"n5-{DateTime.UtcNow:yyyy-MM-dd-HH:mm:ss}").FullName;
         File.WriteAllText($"{dump}/vmcore-dmesg.txt", SampleCrash.Log(pid: 11));
         File.WriteAllText($"{dump}/vmcore-incomplete", "KDUMP");
-        await cluster.SameOnAllAsync(
-            "the dump",
-            all => all.Any(one => one is { Dumping: true, Signature.Length: > 0 })
+        await cluster.UntilAsync(
+            "the dump is attached",
+            async () =>
+                (await cluster[4].Operator.ListIncidentsAsync(new(), RealNode.Soon)).Incidents.Any(one =>
+                    one is { Dumping: true, Signature.Length: > 0 }
+                )
         );
 
         await cluster[2]

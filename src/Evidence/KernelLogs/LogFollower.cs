@@ -39,7 +39,11 @@ public sealed class LogFollower(
             log.Tail.Add(
                 line,
                 isBacklog ? null : clock.GetTimestamp(),
-                Math.Min(LogTail.MaxBytes, AllTailsBytes / nodes.Count)
+                // In steps, because each new limit reallocates every tail.
+                Math.Min(
+                    LogTail.MaxBytes,
+                    AllTailsBytes / (int)System.Numerics.BitOperations.RoundUpToPowerOf2((uint)nodes.Count)
+                )
             );
             log.Incidents.FindLast(static followed => followed.Incident.IsOpen)?.Add(line, isBacklog);
         }
