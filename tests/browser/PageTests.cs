@@ -186,7 +186,7 @@ public sealed class PageTests(Browser browser) : PageBed(browser)
         foreach (var title in new[] { "Overview", "Links", "Incidents", "Serial", "Elections", "Topology", "Audit" })
         {
             await tab.Page.GetByRole(AriaRole.Navigation).GetByRole(AriaRole.Link, new() { Name = title }).ClickAsync();
-            await tab.Page.GetByRole(AriaRole.Heading, new() { Name = title, Exact = true }).WaitForAsync();
+            await tab.Page.GetByRole(AriaRole.Heading, new() { Name = title, Level = 1 }).WaitForAsync();
             var overhang = await tab.Page.EvaluateAsync<int>(
                 "document.documentElement.scrollWidth - document.documentElement.clientWidth"
             );
