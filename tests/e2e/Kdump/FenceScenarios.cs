@@ -41,7 +41,6 @@ internal static class FenceScenarios
                 Cluster = Listening,
                 Guest = Crashing with { Module = false, Sources = "kmsg" },
                 EndsCluster = true,
-                Quick = true,
             },
             new("fence-agent", "fence_clusterras accepts a signed panic, until the node returns", SignedAsync)
             {

@@ -45,9 +45,7 @@ internal static class ConsoleSuite
                 HangAsync,
                 (_, _) => [Conman, .. Policy]
             ) with
-            {
-                Quick = true,
-            },
+            { },
             WithBmc(
                 Define(
                     "policy-ipmi",

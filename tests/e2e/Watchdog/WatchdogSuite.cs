@@ -34,9 +34,7 @@ internal static class WatchdogSuite
                 Ib700,
                 cluster => ResetAsync(cluster, Ib700, "qmp/watchdog", "qmp/hypervisor")
             ) with
-            {
-                Quick = true,
-            },
+            { },
             Of(
                 "bootstatus",
                 "without QMP, as on real hardware, the next boot gives the cause",
