@@ -44,8 +44,7 @@ internal static class ConsoleSuite
                 "two nodes run the policy and the master changes; the hung guest is crashed once",
                 HangAsync,
                 (_, _) => [Conman, .. Policy]
-            ) with
-            { },
+            ),
             WithBmc(
                 Define(
                     "policy-ipmi",

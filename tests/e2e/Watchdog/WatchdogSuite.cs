@@ -33,8 +33,7 @@ internal static class WatchdogSuite
                 "QMP reports a reset by a watchdog that has no boot status",
                 Ib700,
                 cluster => ResetAsync(cluster, Ib700, "qmp/watchdog", "qmp/hypervisor")
-            ) with
-            { },
+            ),
             Of(
                 "bootstatus",
                 "without QMP, as on real hardware, the next boot gives the cause",
