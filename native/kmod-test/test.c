@@ -62,7 +62,7 @@ void sha256(const u8 *data, unsigned int len, u8 *out)
 static void test_datagrams(void)
 {
 	struct cras_config config = { .node = 3, .boot_counter = 7 };
-	struct cras_event event = { &config, CRAS_PANIC, true, { 0 }, 5, 35000, 34900, "test" };
+	struct cras_event event = { &config, CRAS_PANIC, true, false, { 0 }, 5, 35000, 34900, "test" };
 	u8 expected[CRAS_DATAGRAM_MAX], bytes[CRAS_DATAGRAM_MAX];
 	struct cras_ack ack;
 	bool taken = false;
