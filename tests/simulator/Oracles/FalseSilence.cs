@@ -44,7 +44,7 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
                 SilentBy(entry, chronicle) is { } victim
                 && (
                     WhoHears(here, victim, chronicle)
-                    ?? WhoIsUnasked(here, victim, sighting.Node, entry.Index, chronicle)
+                    ?? WhoIsUnasked(here, victim, sighting.Node, entry.Index, sighting.At, chronicle)
                     ?? WhoHasJustStarted(sighting.Node, here, victim, sighting.At, chronicle)
                     ?? WhoRefuses(sighting.Node, victim, chronicle)
                     ?? WhoLeft(sighting.Node, entry, victim, chronicle)
@@ -128,11 +128,7 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
                 && greetedAt.GetValueOrDefault((hearer, other)) > started
                 && said.TakenAt > started + Hearing.Blur
                 && at - started < options.SilentAfter - Hearing.Blur
-                && !IsInRestartLoop(
-                    (hearer, other),
-                    here.Told.TryGetValue(victim, out var last) ? last.TakenAt : default,
-                    at
-                )
+                && !IsInRestartLoop((hearer, other), here, victim, at)
             )
             {
                 return Say(
@@ -154,8 +150,11 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
     }
 
     // A peer that has run three processes over three timeouts since the victim's last heartbeat is not waited for (protocol.md 10).
-    private bool IsInRestartLoop((NodeId Hearer, NodeId Peer) pair, TimeSpan victimHeardAt, TimeSpan at) =>
-        processesMet.GetValueOrDefault(pair)?.FindAll(met => met > victimHeardAt) is [var first, _, _, ..]
+    private bool IsInRestartLoop((NodeId Hearer, NodeId Peer) pair, Hearing.Ears here, NodeId victim, TimeSpan at) =>
+        processesMet
+            .GetValueOrDefault(pair)
+            ?.FindAll(met => !here.Told.TryGetValue(victim, out var last) || met > last.TakenAt)
+            is [var first, _, _, ..]
         && at - first > (options.SilentAfter * 3) - Hearing.Blur;
 
     private string? WhoRefuses(NodeId master, NodeId victim, Chronicle chronicle)
@@ -217,7 +216,14 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
     }
 
     // Whoever is heard may hear it, and a majority has to say that it does not.
-    private string? WhoIsUnasked(Hearing.Ears here, NodeId victim, NodeId master, LogIndex index, Chronicle chronicle)
+    private string? WhoIsUnasked(
+        Hearing.Ears here,
+        NodeId victim,
+        NodeId master,
+        LogIndex index,
+        TimeSpan now,
+        Chronicle chronicle
+    )
     {
         foreach (var (other, (at, _)) in here.Told.All)
         {
@@ -228,6 +234,7 @@ internal sealed class FalseSilence(ProtocolOptions options, Hearing hearing) : I
                 && !chronicle.Maps.IsOut(other)
                 && ago > (options.HeartbeatEvery * 2) + Hearing.Blur
                 && ago < options.SilentAfter - Hearing.Blur
+                && !IsInRestartLoop((master, other), here, victim, now)
             )
             {
                 return Say($"has not known for {ago.TotalMilliseconds:0} ms what {other} hears");
