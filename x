@@ -425,7 +425,8 @@ words() {
     for host in $("$DOTNET" nuget list source 2>/dev/null | grep -o '://[^/: ]*'); do
         [[ $host == *nuget.org ]] || pattern+="|${host#://}"
     done
-    git rev-parse --git-dir >/dev/null && ! git grep -nIE "$pattern"
+    # kdump's default SSH key has the same path on every machine.
+    git rev-parse --git-dir >/dev/null && ! git grep -nIE -e "$pattern" --and --not -e '\.ssh/kdump_id_rsa'
 }
 
 lint() {

@@ -46,9 +46,9 @@ public sealed class KdumpSetupTests : IDisposable
     {
         Write(file, "\uFEFF" + text.TrimEnd().ReplaceLineEndings("\r\n"));
 
-        await SetupAsync("--ssh", "dump@[fd00::1]:/d", "--ssh-key", "/root/k", "--apply");
+        await SetupAsync("--ssh", "dump@[fd00::1]:/d", "--ssh-key", "/etc/k", "--apply");
         Parse(file).Target.ShouldBe(new(KdumpTargetKind.Ssh, "dump@fd00::1", "/d"));
-        Parse(file).SshKey.ShouldBe("/root/k");
+        Parse(file).SshKey.ShouldBe("/etc/k");
         Parse(file).Collector.ShouldContain("-F");
         await SetupAsync("--nfs", "[fd00::1]:/d", "--apply");
         (Parse(file).Target.Host, Parse(file).Target.Export).ShouldBe(("fd00::1", "/d"));

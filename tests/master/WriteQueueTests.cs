@@ -4,7 +4,11 @@ namespace ClusterRas.Master.Tests;
 
 public sealed class WriteQueueTests
 {
-    private static readonly Entry Opened = new(new(1), new(1), new EntryPayload.Opened(default, default, 0, EventKind.Silent, null, 0, null, []));
+    private static readonly Entry Opened = new(
+        new(1),
+        new(1),
+        new EntryPayload.Opened(default, default, 0, EventKind.Silent, null, 0, null, [])
+    );
     private static readonly Entry Other = new(new(2), new(1), new EntryPayload.NoOp());
 
     private readonly WriteQueue queue = new(new LedgerOptions { Folder = "", ShowWithin = TimeSpan.FromHours(1) });
@@ -48,7 +52,10 @@ public sealed class WriteQueueTests
     {
         Wakeup[] wakeups = [new(), new()];
         var turn = 0;
-        var players = Enumerable.Range(0, 2).Select(self => new Thread(() => Play(self)) { IsBackground = true }).ToList();
+        var players = Enumerable
+            .Range(0, 2)
+            .Select(self => new Thread(() => Play(self)) { IsBackground = true })
+            .ToList();
 
         players.ForEach(player => player.Start());
 

@@ -5,7 +5,9 @@ public sealed class EtcdSettingsTests
     [Fact]
     public void Endpoints_MayBeRepeatedOrCommaSeparated()
     {
-        var (settings, problems) = Read("etcd=https://a:443, https://[::1]:2379/;etcd=https://a:443;etcd_prefix=/site/");
+        var (settings, problems) = Read(
+            "etcd=https://a:443, https://[::1]:2379/;etcd=https://a:443;etcd_prefix=/site/"
+        );
         problems.ShouldBeEmpty();
         settings.ShouldNotBeNull().Endpoints.ShouldBe([new Uri("https://a"), new Uri("https://[::1]:2379")]);
         settings.Prefix.ShouldBe("/site");

@@ -80,7 +80,13 @@ internal sealed class DumpFixture : TimeProvider, IEvidenceSink, IDisposable
             Closed = rebooted is null ? null : CloseReason.Rebooted,
             ClosedUnixMs = now.ToUnixTimeMilliseconds() + (rebooted * 1000),
         };
-        book = book with { Incidents = book.Incidents.Add(incident.Id, incident) };
+        if (incident.IsOpen)
+        {
+            var entry = new EntryPayload.Opened(incident.Victim, incident.Life, 0, incident.Kind, null, 0, null, []);
+            book = book.Apply(new Entry(incident.Id.Index, default, entry), default);
+        }
+
+        book = book with { Incidents = book.Incidents.SetItem(incident.Id, incident) };
         return incident.Id;
     }
 
