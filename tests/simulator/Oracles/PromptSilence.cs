@@ -12,6 +12,7 @@ internal sealed class PromptSilence(TimeSpan within) : IOracle
     private readonly DeathWatch watch = new(within, TimeSpan.FromSeconds(1));
     private readonly Dictionary<NodeId, (Life Life, LogIndex At)> joined = [];
     private readonly HashSet<IncidentId> silent = [];
+    private readonly Dictionary<NodeId, TimeSpan> refusedAt = [];
 
     // With each map all listen anew (M6), so the master's time begins anew.
     private TimeSpan mappedAt;
@@ -23,10 +24,15 @@ internal sealed class PromptSilence(TimeSpan within) : IOracle
 
     public string Name => "S9";
 
-    public Topic Sees => Topic.Commit | Topic.LeadSent;
+    public Topic Sees => Topic.Commit | Topic.LeadSent | Topic.InputTaken;
 
     public string? See(Sighting sighting, Chronicle chronicle)
     {
+        if (sighting is Sighting.Took { Input: Input.LinkClosed { Loss: LinkLoss.Refused } closed })
+        {
+            refusedAt[closed.Link.Peer] = sighting.At;
+        }
+
         if (sighting is Sighting.Decided { Effect: Effect.Committed })
         {
             foreach (var entry in chronicle.Log.Fresh)
@@ -75,6 +81,8 @@ internal sealed class PromptSilence(TimeSpan within) : IOracle
             if (
                 from < since
                 && node != master
+                // "Agent down" lasts through one more dial and two silence timeouts (protocol.md 10).
+                && !(refusedAt.TryGetValue(node, out var refused) && now - refused < within * 2.5)
                 && joined.GetValueOrDefault(node) is var (registered, index)
                 && registered == life
                 && !chronicle.Log.Incidents.Any(story =>
