@@ -69,13 +69,12 @@ internal sealed class Daemon(TopologyNode node, string home, string rasd, Cancel
     public async Task<Status?> StatusAsync()
     {
         _ = RunningId();
-        var isNew = channel is null;
         channel ??= Wire.DirectChannel.ForAddress($"http://{node.Dies[0].Grpc}");
         try
         {
             return await Cluster.GetStatusAsync(new(), Call);
         }
-        catch (RpcException) when (isNew && !stop.IsCancellationRequested)
+        catch (RpcException) when (!stop.IsCancellationRequested)
         {
             // The channel's reconnect backoff would count as start time.
             channel.Dispose();

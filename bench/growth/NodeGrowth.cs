@@ -19,6 +19,8 @@ internal static class NodeGrowth
             Add("Idle anonymous memory, MiB", node => node.Usage.AnonymousMiB);
             Add("Descriptors", node => node.Usage.Descriptors);
 
+            // Also replaces client connections that have ended meanwhile.
+            await cluster.SettleAsync();
             var (times, cpu) = await cluster.MeasureAsync(events, follower.ReportAsync);
             var ack = Quantiles.Of(times);
             cpu -= idle.Values.Sum() / 100 * times.Average() / 1e6;
