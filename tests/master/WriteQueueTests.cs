@@ -27,6 +27,24 @@ public sealed class WriteQueueTests
     }
 
     [Fact]
+    public void ACopyOfTheLog_BatchesEvents_ButNotOtherEntries()
+    {
+        var copy = new WriteQueue(
+            new LedgerOptions
+            {
+                Folder = "",
+                ShowWithin = TimeSpan.FromHours(1),
+                IsCopy = true,
+            }
+        );
+
+        copy.Add(Append(Opened));
+        copy.DueIn.ShouldBeGreaterThan(TimeSpan.Zero);
+        copy.Add(Append(Other));
+        copy.DueIn.ShouldBeLessThanOrEqualTo(TimeSpan.Zero);
+    }
+
+    [Fact]
     public void AllOtherWork_KeepsItsOrder()
     {
         var snapshot = new Snapshot(new(2), new(1), []);

@@ -13,6 +13,9 @@ public sealed record LedgerOptions
     /// <summary>Give the ledger a new disk id when it opens. Its log, term, vote and outbox are kept.</summary>
     public bool RenewDiskId { get; init; }
 
+    /// <summary>The log is committed elsewhere, so no ack waits for this copy, and events are written in batches.</summary>
+    public bool IsCopy { get; init; }
+
     /// <summary>A write that the disk refused is tried again this often. Default 500 ms.</summary>
     public TimeSpan RetryEvery { get; init; } = TimeSpan.FromMilliseconds(500);
 

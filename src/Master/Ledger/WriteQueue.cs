@@ -83,8 +83,8 @@ internal sealed class WriteQueue(LedgerOptions options)
 
     private static TimeSpan Min(TimeSpan left, TimeSpan right) => left < right ? left : right;
 
-    private static TimeSpan DelayOf(DiskWrite write) =>
-        write.Append.Count > 0 ? TimeSpan.Zero
+    private TimeSpan DelayOf(DiskWrite write) =>
+        write.Append.Count > 0 && !options.IsCopy ? TimeSpan.Zero
         : write.OutboxPut.Count > 0 ? OutboxDelay
         : TimeSpan.MaxValue;
 

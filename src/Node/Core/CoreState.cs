@@ -25,7 +25,12 @@ internal sealed record CoreState(
     {
         EtcdMarker.Check(options);
         var opening = Ledger.Open(
-            new LedgerOptions { Folder = options.DataFolder, RenewDiskId = renewDiskId },
+            new LedgerOptions
+            {
+                IsCopy = options.Etcd is not null,
+                Folder = options.DataFolder,
+                RenewDiskId = renewDiskId,
+            },
             LedgerWire.Codec
         );
         log.LedgerOpened(opening);
