@@ -112,7 +112,7 @@ public sealed class SerialConsoleTests
         loser.Host.Start();
         await cluster.SaidAsync(loser.Host, "interrupted by a restart");
         loser.Conmand.KeysOf(loser.Victim).ShouldBe(",,,");
-        winner.Conmand.KeysOf(winner.Victim).ShouldBe(",,,7tm,,,c");
+        winner.Conmand.KeysOf(winner.Victim).ShouldBe(",,,7tm,,,hc");
     }
 
     [Fact]

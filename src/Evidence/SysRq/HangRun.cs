@@ -79,6 +79,9 @@ internal sealed class HangRun(
 
     private async Task<(bool, string)> CrashAsync(CancellationToken stop)
     {
+        // Over IPMI the first key after the typing probe can be lost. This one is retried; c is not.
+        await SysRqSender.SendAsync(port, SysRqKey.Of('h'), null, stop).ConfigureAwait(false);
+
         // Connecting can take seconds, so it comes before the last check.
         var session = await port.OpenAsync(stop).ConfigureAwait(false);
         await using (session.ConfigureAwait(false))
