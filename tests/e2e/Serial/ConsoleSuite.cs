@@ -214,8 +214,8 @@ internal static class ConsoleSuite
         await cluster.Guest.WaitStoppedAsync();
 
         Check.Equal(
-            "Emergency Sync, Changing Loglevel, Show State, Show Memory, Trigger a crash",
-            KeysSeen(cluster),
+            "Emergency Sync, Changing Loglevel, Show State, Show Memory, HELP, Trigger a crash",
+            Regex.Replace(KeysSeen(cluster), "HELP :[^,]*", "HELP"),
             "keys"
         );
         Check.Equal(1, Regex.Count(await cluster.RasctlAsync("audit"), "sysrq +n3 c"), "audit records");
