@@ -68,7 +68,7 @@ public sealed class ApplyTests : IDisposable
                 );
             }
         );
-        n3.HasSaid("map.file_outdated").ShouldBeTrue();
+        await cluster.SaidAsync(n3, "map.file_outdated");
         stay.Select(node => (node.ProcessId, StartOf(node))).ShouldBe(processes);
 
         // The removed one is not let in again with its old file, and says why.
@@ -109,7 +109,7 @@ public sealed class ApplyTests : IDisposable
                 await cluster[3].StatusAsync() is { MapVersion: 2 } status
                 && status.Members.All(member => member.Node == status.Node || member.Health == Health.Up)
         );
-        cluster[3].HasSaid("map.place_missing").ShouldBeTrue();
+        await cluster.SaidAsync(cluster[3], "map.place_missing");
     }
 
     [Fact]

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace ClusterRas.Daemon.Tests;
 
 public sealed class LedgerBackupTests : IDisposable
@@ -41,6 +43,34 @@ public sealed class LedgerBackupTests : IDisposable
             "the restored panic",
             all => all is [{ AckedCount: > 0 } one] && one.Id == known[0].Id
         );
+    }
+
+    [Fact]
+    public async Task Backup_RightAfterAnAck_HoldsItsIncident()
+    {
+        await cluster.StartAsync();
+        var node = cluster[3];
+
+        // The first call may be slow enough for the ledger's batch to be written anyway.
+        await DownloadAsync(node, "before.db");
+        await cluster.AckedAsync(node.Kernel.Tell(RealCluster.Panic(1)));
+        var shown = (await node.StatusAsync())!.CommitIndex;
+        var backup = await DownloadAsync(node, "after.db");
+
+        var verified = await Rasctl.RunAsync(cluster.TopologyPath, ["ledger", "verify", backup, "--json"]);
+        JsonNode.Parse(verified.Out)!["commit_index"]!.GetValue<ulong>().ShouldBeGreaterThanOrEqualTo(shown);
+    }
+
+    private async Task<string> DownloadAsync(RealNode node, string name)
+    {
+        using var call = node.Operator.BackupLedger(new());
+        using var file = File.Create(Path.Combine(cluster.Folder, name));
+        while (await call.ResponseStream.MoveNext(CancellationToken.None))
+        {
+            await file.WriteAsync(call.ResponseStream.Current.Data.Memory);
+        }
+
+        return file.Name;
     }
 
     private static void Overwrite(string path)

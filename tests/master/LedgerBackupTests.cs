@@ -1,3 +1,4 @@
+using ClusterRas.Protocol;
 using static ClusterRas.Master.Tests.Samples;
 
 namespace ClusterRas.Master.Tests;
@@ -39,6 +40,26 @@ public sealed class LedgerBackupTests : IDisposable
 
         Directory.GetFiles(directory).ShouldBe([Backup]);
         Directory.GetFiles(source.Options.Folder, "*backup*").ShouldBeEmpty();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Backup_AfterAFlush_HoldsTheBatchedWrites(bool isCopy)
+    {
+        var options = source.Options with { ShowWithin = TimeSpan.FromHours(1), IsCopy = isCopy };
+        using var ledger = Ledger.Open(options, WireCodec.Instance).Ledger;
+        ledger.Start(new Told().Signals);
+        var opened = new Entry(new(3), new(1), Opened(new(2), EventKind.Panic, 1));
+        ledger.Enqueue(new(1), Append(opened));
+        ledger.Enqueue(new Effect.Committed([Text(1, 1, "a"), Text(2, 1, "b")], new(2)));
+        ledger.Enqueue(new Effect.Committed([opened], new(3)));
+
+        var stop = TestContext.Current.CancellationToken;
+        (await ledger.FlushAsync(stop).WaitAsync(Told.Patience, stop)).ShouldBeTrue();
+
+        var saved = await SaveAsync();
+        (saved.CommitIndex, saved.LastIndex).ShouldBe((3, 3));
     }
 
     [Fact]

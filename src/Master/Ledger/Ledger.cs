@@ -146,6 +146,23 @@ public sealed class Ledger : IDisposable
     /// <returns>As <see cref="Enqueue(Ticket, DiskWrite)"/>.</returns>
     public bool Enqueue(Effect.Restored restored) => Enqueue(new LedgerWork.Restored(restored.Snapshot));
 
+    /// <summary>Completes when other connections can read everything that was enqueued before. Waits as long as the disk refuses writes.</summary>
+    /// <returns>False: the ledger had failed or was closing.</returns>
+    public Task<bool> FlushAsync(CancellationToken stop)
+    {
+        lock (gate)
+        {
+            // An empty transaction would wait for an operator's lock, and report a stall.
+            if (queued == 0 && !closing)
+            {
+                return Task.FromResult(true);
+            }
+        }
+
+        var flush = new LedgerWork.Flush(new(TaskCreationOptions.RunContinuationsAsynchronously));
+        return Enqueue(flush) ? flush.Done.Task.WaitAsync(stop) : Task.FromResult(false);
+    }
+
     /// <summary>Writes what waits, unless the disk takes no writes, and closes. What was not told as persisted may be
     /// lost.</summary>
     public void Dispose() => Close(tidies: true);
@@ -258,7 +275,12 @@ public sealed class Ledger : IDisposable
 
     private void EndGroup()
     {
-        queued -= group.Sum(work => work.Weight);
+        foreach (var work in group)
+        {
+            queued -= work.Weight;
+            (work as LedgerWork.Flush)?.Done.SetResult(true);
+        }
+
         group.Clear();
     }
 

@@ -34,6 +34,12 @@ internal abstract record LedgerWork
         internal override int Weight => IsRecalled ? 1 : 1 + Entries.Count;
     }
 
+    /// <summary>Makes all earlier work due, and completes when that is in the database.</summary>
+    internal sealed record Flush(TaskCompletionSource<bool> Done) : LedgerWork
+    {
+        internal override int Weight => 0;
+    }
+
     /// <summary>The incident tables are to catch up with a snapshot.</summary>
     internal sealed record Restored(Snapshot Snapshot) : LedgerWork
     {

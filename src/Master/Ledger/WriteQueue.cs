@@ -43,7 +43,7 @@ internal sealed class WriteQueue(LedgerOptions options)
         else
         {
             AppendTables();
-            Append(work, work.IsDurable ? TimeSpan.Zero : options.ShowWithin);
+            Append(work, work.IsDurable || work is LedgerWork.Flush ? TimeSpan.Zero : options.ShowWithin);
         }
 
         return Due < before;

@@ -144,6 +144,9 @@ internal sealed class CoreInstance : IAsyncDisposable
         logStarted();
     }
 
+    /// <inheritdoc cref="Ledger.FlushAsync"/>
+    public Task<bool> FlushLedgerAsync(CancellationToken stop) => ledger.FlushAsync(stop);
+
     /// <summary>Writes what still waits of the recording, if the disk takes it soon: the last step says most.</summary>
     public async Task EndRecordingAsync()
     {

@@ -20,7 +20,7 @@ internal static class CoreRegistration
             .AddSingleton(new Witness(options.Node.Id, state.Life))
             .AddSingleton(new WordDesk(options.Node.Id, state.Life, callers, gateway.Post))
             .AddSingleton<IHostReporter, HostReporter>()
-            .AddSingleton(new LedgerRpcs(options.DataFolder))
+            .AddSingleton(provider => new LedgerRpcs(options.DataFolder, provider.GetRequiredService<CoreService>()))
             .AddSingleton<StatusFeed>()
             .AddSingleton<WishDesk>()
             .AddSingleton<Handover>()

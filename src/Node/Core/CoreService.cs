@@ -27,6 +27,10 @@ internal sealed class CoreService(
     /// <summary>Creates a core without starting it.</summary>
     public void Prepare(CoreState state) => current = new CoreInstance(state, sources, services);
 
+    /// <inheritdoc cref="Ledger.FlushAsync"/>
+    public Task<bool> FlushLedgerAsync(CancellationToken stop) =>
+        current?.FlushLedgerAsync(stop) ?? Task.FromResult(false);
+
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

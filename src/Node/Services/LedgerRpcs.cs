@@ -6,12 +6,14 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Services;
 
 /// <summary>Backs up and verifies this node's ledger, one request at a time. Needs no master.</summary>
-internal sealed class LedgerRpcs(string directory)
+internal sealed class LedgerRpcs(string directory, CoreService core)
 {
     private const int ChunkBytes = 64 * 1024;
 
     /// <summary>A client that stops reading must not block later backups.</summary>
     private static readonly TimeSpan ChunkTimeout = TimeSpan.FromSeconds(60);
+
+    private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(10);
 
     private bool isBusy;
 
@@ -34,6 +36,7 @@ internal sealed class LedgerRpcs(string directory)
         try
         {
             await OnOwnThreadAsync(Verify).ConfigureAwait(false);
+            await FlushAsync(stop).ConfigureAwait(false);
             using var backup = await OnOwnThreadAsync(() => LedgerBackup.Create(directory)).ConfigureAwait(false);
             using var stalled = CancellationTokenSource.CreateLinkedTokenSource(stop);
             var buffer = new byte[ChunkBytes];
@@ -63,6 +66,27 @@ internal sealed class LedgerRpcs(string directory)
         catch (LedgerException error)
         {
             throw new RpcException(new Status(StatusCode.FailedPrecondition, error.Message));
+        }
+    }
+
+    /// <summary>The ledger batches writes that no ack waits for, so the file can lack incidents that this node already shows.</summary>
+    private async Task FlushAsync(CancellationToken stop)
+    {
+        try
+        {
+            if (!await core.FlushLedgerAsync(stop).WaitAsync(FlushTimeout, stop).ConfigureAwait(false))
+            {
+                throw new RpcException(new Status(StatusCode.Unavailable, "the ledger is closing; try again"));
+            }
+        }
+        catch (TimeoutException)
+        {
+            throw new RpcException(
+                new Status(
+                    StatusCode.FailedPrecondition,
+                    "the ledger cannot write its latest changes; check this node's disk, or back up another node"
+                )
+            );
         }
     }
 
