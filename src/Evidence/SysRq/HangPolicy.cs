@@ -28,9 +28,9 @@ public sealed class HangPolicy(
         while (true)
         {
             var status = await sink.ReadAsync(stop).ConfigureAwait(false);
-            var open = status.Book.Open.Values.SelectMany(static ids => ids).Order().ToList();
-            candidates.Keys.Except(open).ToList().ForEach(id => candidates.Remove(id));
-            foreach (var incident in open.Select(id => status.Book.Incidents[id]))
+            var open = HangRules.OpenIncidents(status.Book).ToList();
+            candidates.Keys.Except(open.Select(incident => incident.Id)).ToList().ForEach(id => candidates.Remove(id));
+            foreach (var incident in open)
             {
                 if (await ConsiderAsync(status, incident, stop).ConfigureAwait(false))
                 {
@@ -70,7 +70,7 @@ public sealed class HangPolicy(
             return Postpone(incident, objection);
         }
 
-        if (HangRules.Blocker(status.Book.Incidents.Values, incident) is { } blocker)
+        if (HangRules.Blocker(HangRules.OpenIncidents(status.Book), incident) is { } blocker)
         {
             Note(incident, $"waiting for incident {blocker.Id}: one node at a time");
             return false;

@@ -14,6 +14,10 @@ internal static class HangRules
             record.Attachment.Key == (AttachmentTypes.Action, AttachmentSources.Policy, name)
         );
 
+    /// <summary>Oldest first.</summary>
+    public static IEnumerable<Incident> OpenIncidents(IncidentBook book) =>
+        book.Open.Values.SelectMany(static ids => ids).Order().Select(id => book.Incidents[id]);
+
     /// <summary>Why the incident's node must be left alone; null: no reason.</summary>
     public static string? Objection(Incident incident, NodeHealth health, NoticeRules mutes, long nowUnixMs) =>
         !incident.IsOpen ? "the incident is closed"

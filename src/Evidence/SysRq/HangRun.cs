@@ -122,7 +122,7 @@ internal sealed class HangRun(
                 objection is not null
                 || (
                     HangRules.Step(current, step) is not null
-                    && HangRules.Blocker(status.Book.Incidents.Values, current) is null
+                    && HangRules.Blocker(HangRules.OpenIncidents(status.Book), current) is null
                 )
             )
             {
