@@ -116,7 +116,7 @@ public sealed class TopologyTests : IDisposable
         File.ReadAllText(map).ShouldBe("mine");
         (await Run.OfAsync([.. import, "--force"])).ExitCode.ShouldBe(0);
         File.ReadAllText(map).ShouldBe(again.Out);
-        Directory.GetFiles(folder, "*.new").ShouldBeEmpty();
+        Directory.GetFiles(folder, ".*").ShouldBeEmpty();
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Text;
 using ClusterRas.Evidence.Store;
+using ClusterRas.Files;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Evidence.Tests;
@@ -34,7 +35,7 @@ public sealed class TextStoreTests : IDisposable
         var store = new TextStore(directory);
         store.Write(Text);
         store.Write([1]);
-        File.WriteAllText(Path.Combine(directory, $"{Digest}.unfinished"), "");
+        using var unfinished = new AtomicFile(Path.Combine(directory, Digest), Text);
         File.WriteAllText(Path.Combine(directory, "notes"), "");
 
         store.Expire(new HashSet<string>(), DateTime.UtcNow);

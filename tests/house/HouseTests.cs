@@ -15,6 +15,7 @@ public partial class HouseTests
     private static readonly Dictionary<string, int> Levels = new()
     {
         ["Fabric"] = 0,
+        ["Files"] = 0,
         ["Wire"] = 0,
         ["Protocol"] = 1,
         ["Sentry"] = 1,

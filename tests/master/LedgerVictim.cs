@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
+using ClusterRas.Files;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Master.Tests;
@@ -20,7 +21,7 @@ internal static class LedgerVictim
         if (Environment.GetEnvironmentVariable("LD_PRELOAD") is { } faults)
         {
             NativeLibrary.SetDllImportResolver(
-                typeof(Ledger).Assembly,
+                typeof(DiskSync).Assembly,
                 (name, _, _) => name == "libc" ? NativeLibrary.Load(faults) : 0
             );
         }

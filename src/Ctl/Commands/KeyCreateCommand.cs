@@ -4,6 +4,7 @@ using System.Text;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
+using ClusterRas.Files;
 using ClusterRas.Options;
 
 namespace ClusterRas.Ctl.Commands;
@@ -47,23 +48,16 @@ internal static class KeyCreateCommand
             throw Failure(path, "its directory does not exist; create that first");
         }
 
-        var draft = Path.Combine(folder, $".key-{Guid.NewGuid():N}");
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
         try
         {
-            using (var stream = new FileStream(draft, options))
-            {
-                stream.Write(Encoding.ASCII.GetBytes(ClusterKeyFile.Generate()));
-                stream.Flush(flushToDisk: true);
-            }
+            using var key = new AtomicFile(
+                path,
+                Encoding.ASCII.GetBytes(ClusterKeyFile.Generate()),
+                AtomicFile.OwnerOnly
+            );
 
             // Unlike a check followed by a rename, link(2) cannot replace a key that appears in between.
-            if (Link(Encoding.UTF8.GetBytes(draft + '\0'), Encoding.UTF8.GetBytes(path + '\0')) != 0)
+            if (Link(Encoding.UTF8.GetBytes(key.DraftPath + '\0'), Encoding.UTF8.GetBytes(path + '\0')) != 0)
             {
                 throw Failure(
                     path,
@@ -75,14 +69,7 @@ internal static class KeyCreateCommand
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw Failure(path, error.Message.Replace(draft, path, StringComparison.Ordinal));
-        }
-        finally
-        {
-            if (File.Exists(draft))
-            {
-                File.Delete(draft);
-            }
+            throw Failure(path, error.Message);
         }
     }
 

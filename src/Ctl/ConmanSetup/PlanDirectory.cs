@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Evidence.ConmanFiles;
+using ClusterRas.Files;
 
 namespace ClusterRas.Ctl.ConmanSetup;
 
@@ -51,31 +52,23 @@ internal sealed partial class PlanDirectory
         }
 
         Directory.CreateDirectory(path);
-        var drafts = files.Except(Files).ToDictionary(file => file.Key, file => In($".{file.Key}-{Guid.NewGuid():N}"));
+        List<AtomicFile> drafts = [];
         try
         {
-            foreach (var (name, draft) in drafts)
+            foreach (var (name, text) in files.Except(Files))
             {
-                var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-                if (Path.GetExtension(name) is ".conf" or ".pswd" && !OperatingSystem.IsWindows())
-                {
-                    options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-                }
-
-                using var stream = new FileStream(draft, options);
-                stream.Write(Encoding.UTF8.GetBytes(files[name]));
+                var isSecret = Path.GetExtension(name) is ".conf" or ".pswd";
+                drafts.Add(
+                    new AtomicFile(In(name), Encoding.UTF8.GetBytes(text), isSecret ? AtomicFile.OwnerOnly : null)
+                );
             }
 
-            foreach (var (name, draft) in drafts)
-            {
-                File.Move(draft, In(name), overwrite: true);
-            }
-
+            drafts.ForEach(draft => draft.Commit());
             Files.Keys.Except(files.Keys).Select(In).ToList().ForEach(File.Delete);
         }
         finally
         {
-            drafts.Values.ToList().ForEach(File.Delete);
+            drafts.ForEach(draft => draft.Dispose());
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Text;
 using ClusterRas.Evidence.Kdump;
+using ClusterRas.Files;
 
 namespace ClusterRas.Ctl.Kdump;
 
@@ -70,7 +71,7 @@ internal sealed record FileChange(string Path, string? Before, string? After, Un
         if (text is not null)
         {
             Directory.CreateDirectory(directory);
-            DurableFile.Replace(Path, Strict.GetBytes(text), Mode);
+            AtomicFile.Write(Path, Strict.GetBytes(text), Mode);
             return;
         }
 

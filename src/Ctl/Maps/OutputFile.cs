@@ -1,3 +1,5 @@
+using ClusterRas.Files;
+
 namespace ClusterRas.Ctl.Maps;
 
 /// <summary>Writes a result to a file, whole or not at all.</summary>
@@ -30,7 +32,6 @@ internal static class OutputFile
             throw RefusedException.Usage($"{path} cannot be written: there is no directory {folder}");
         }
 
-        string? draft = null;
         try
         {
             var named = new FileInfo(path);
@@ -50,23 +51,16 @@ internal static class OutputFile
                 );
             }
 
-            // A name that no file of the operator has.
-            draft = $"{target}.{Guid.NewGuid():N}";
-            File.WriteAllBytes(draft, content);
+            using var file = new AtomicFile(target, content, isThere ? AtomicFile.OwnerOnly : null);
             if (isThere && !OperatingSystem.IsWindows())
             {
-                File.SetUnixFileMode(draft, File.GetUnixFileMode(target));
+                File.SetUnixFileMode(file.DraftPath, File.GetUnixFileMode(target));
             }
 
-            File.Move(draft, target, overwrite: mayReplace);
+            file.Commit(overwrite: mayReplace);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            if (draft is not null && File.Exists(draft))
-            {
-                File.Delete(draft);
-            }
-
             throw RefusedException.Usage($"{path} cannot be written: {failure.Message}\n  nothing was changed");
         }
     }

@@ -1,4 +1,5 @@
 using System.Text;
+using ClusterRas.Files;
 using ClusterRas.Security;
 
 namespace ClusterRas.Ctl.Setup;
@@ -6,33 +7,15 @@ namespace ClusterRas.Ctl.Setup;
 /// <summary>Writes bundle files and directories so that each appears whole or not at all.</summary>
 internal static class SetupFiles
 {
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-
     /// <summary>Creates or replaces a file. Those named *.key get mode 0600.</summary>
     public static void Write(string directory, string name, string text)
     {
         Directory.CreateDirectory(directory);
-        var draft = Path.Combine(directory, $".{name}-{Guid.NewGuid():N}");
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (Path.GetExtension(name) == ".key" && !OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = OwnerOnly;
-        }
-
-        try
-        {
-            using (var stream = new FileStream(draft, options))
-            {
-                stream.Write(Encoding.UTF8.GetBytes(text));
-                stream.Flush(flushToDisk: true);
-            }
-
-            File.Move(draft, Path.Combine(directory, name), overwrite: true);
-        }
-        finally
-        {
-            File.Delete(draft);
-        }
+        AtomicFile.Write(
+            Path.Combine(directory, name),
+            Encoding.UTF8.GetBytes(text),
+            Path.GetExtension(name) == ".key" ? AtomicFile.OwnerOnly : null
+        );
     }
 
     /// <summary>Fills a new or empty directory, and leaves it as it was if that fails.</summary>

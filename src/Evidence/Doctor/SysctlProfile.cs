@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Text;
+using ClusterRas.Files;
 
 namespace ClusterRas.Evidence.Doctor;
 
@@ -33,17 +35,8 @@ public static class SysctlProfile
         }
 
         Directory.CreateDirectory(directory);
-        var temporary = $"{path}.{Guid.NewGuid():N}";
-        try
-        {
-            File.WriteAllText(temporary, Text(name));
-            File.Move(temporary, path, overwrite: true);
-            return path;
-        }
-        finally
-        {
-            File.Delete(temporary);
-        }
+        AtomicFile.Write(path, Encoding.UTF8.GetBytes(Text(name)));
+        return path;
     }
 
     internal static string Of(Machine machine) =>

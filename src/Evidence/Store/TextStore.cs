@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using ClusterRas.Files;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Evidence.Store;
@@ -73,14 +74,7 @@ public sealed class TextStore(string directory, long reserveBytes = 32 << 20)
             throw new IOException($"{directory} has less than {reserveBytes >> 20} MiB free");
         }
 
-        var draft = $"{path}.{Guid.NewGuid():N}";
-        using (var file = File.OpenHandle(draft, FileMode.CreateNew, FileAccess.Write))
-        {
-            RandomAccess.Write(file, text, 0);
-            RandomAccess.FlushToDisk(file);
-        }
-
-        File.Move(draft, path, overwrite: true);
+        AtomicFile.Write(path, text);
     }
 
     /// <summary>Deletes the texts that are not retained, and unfinished writes, once they are older than <see cref="Grace"/>.</summary>
@@ -90,7 +84,7 @@ public sealed class TextStore(string directory, long reserveBytes = 32 << 20)
         {
             if (
                 !retained.Contains(file.Name)
-                && IsDigest(Path.GetFileNameWithoutExtension(file.Name))
+                && (IsDigest(file.Name) || file.Name.StartsWith(AtomicFile.DraftPrefix, StringComparison.Ordinal))
                 && (nowUtc - file.LastWriteTimeUtc).Duration() > Grace
             )
             {

@@ -1,3 +1,4 @@
+using ClusterRas.Files;
 using ClusterRas.Master.Sqlite;
 
 namespace ClusterRas.Master;

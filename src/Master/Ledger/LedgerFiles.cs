@@ -1,4 +1,5 @@
 using System.Globalization;
+using ClusterRas.Files;
 
 namespace ClusterRas.Master;
 

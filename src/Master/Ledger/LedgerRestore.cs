@@ -1,3 +1,4 @@
+using ClusterRas.Files;
 using ClusterRas.Master.Sqlite;
 using ClusterRas.Protocol;
 

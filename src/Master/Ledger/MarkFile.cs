@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using ClusterRas.Files;
 using Microsoft.Win32.SafeHandles;
 
 namespace ClusterRas.Master;

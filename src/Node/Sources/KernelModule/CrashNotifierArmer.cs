@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using ClusterRas.Evidence.Kdump;
+using ClusterRas.Files;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Sources.KernelModule;
@@ -57,7 +58,7 @@ internal sealed partial class CrashNotifierArmer(
     {
         if (!File.Exists(path) || File.ReadAllText(path) != text)
         {
-            DurableFile.Replace(path, Encoding.ASCII.GetBytes(text), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            AtomicFile.Write(path, Encoding.ASCII.GetBytes(text), AtomicFile.OwnerOnly);
         }
     }
 

@@ -51,7 +51,7 @@ public sealed class DriverArmerTests : IDisposable
     [Fact]
     public void Set_ThatCannotBeSaved_IsUndone()
     {
-        Directory.CreateDirectory(scratch.Path("saved.new"));
+        Directory.CreateDirectory(scratch.Path("saved"));
         Refusal("sentry_urma_comm --heartbeat=on").ShouldContain("cannot save");
         drivers.Files[DriverFile.Heartbeat].ShouldBe("off");
     }

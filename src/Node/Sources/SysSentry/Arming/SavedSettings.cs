@@ -1,4 +1,5 @@
 using System.Text;
+using ClusterRas.Files;
 using ClusterRas.Sentry.Settings;
 
 namespace ClusterRas.Node.Sources;
@@ -43,21 +44,10 @@ internal sealed class SavedSettings(string path)
     {
         try
         {
-            using (var file = File.Create(path + ".new"))
-            {
-                file.Write(
-                    Encoding.UTF8.GetBytes(string.Concat(values.Select(one => $"{one.Key.Path}={one.Value}\n")))
-                );
-                file.Flush(flushToDisk: true);
-            }
-
-            File.Move(path + ".new", path, overwrite: true);
-            using var directory = LibC.Open(Path.GetDirectoryName(Path.GetFullPath(path))!, LibC.CloseOnExec, out _);
-            if (directory is not null)
-            {
-                RandomAccess.FlushToDisk(directory);
-            }
-
+            AtomicFile.Write(
+                path,
+                Encoding.UTF8.GetBytes(string.Concat(values.Select(one => $"{one.Key.Path}={one.Value}\n")))
+            );
             return null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

@@ -1,21 +1,21 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace ClusterRas.Master;
+namespace ClusterRas.Files;
 
 /// <summary>Fsync that tells when it fails.</summary>
 /// <remarks>.NET's own (RandomAccess.FlushToDisk, FileStream.Flush(true)) returns as if nothing had happened, whatever
 /// the errno: seen in 10.0 with strace -e inject=fsync:error=EIO. It also cannot open folders, and a file's own fsync
 /// does not cover the entry that names it.</remarks>
-internal static partial class DiskSync
+public static partial class DiskSync
 {
-    private const int ReadOnly = 0;
+    private const int ReadOnlyCloseOnExec = 0x80000;
 
     /// <summary>Makes the file's content and length durable. Not its times: those alone would cost a journal
     /// commit.</summary>
     /// <exception cref="IOException">It is not known what is on disk. Carries no errno on purpose: whatever it was, a
     /// failed fsync is never tried again (B7).</exception>
-    internal static void Flush(SafeFileHandle file, string path)
+    public static void Flush(SafeFileHandle file, string path)
     {
         if (Fdatasync(file) != 0)
         {
@@ -25,9 +25,9 @@ internal static partial class DiskSync
 
     /// <summary>Makes the names in a folder durable.</summary>
     /// <exception cref="IOException">As for a file.</exception>
-    internal static void FlushFolder(string folder)
+    public static void FlushFolder(string folder)
     {
-        var descriptor = Open(folder, ReadOnly);
+        var descriptor = Open(folder, ReadOnlyCloseOnExec);
         if (descriptor < 0)
         {
             throw Error(folder);
