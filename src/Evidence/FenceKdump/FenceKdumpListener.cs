@@ -12,7 +12,7 @@ public sealed class FenceKdumpListener(IEvidenceSink sink, PendingEvidence pendi
 {
     private const int PacketsPerSecond = 1000;
 
-    private readonly SenderAddresses senders = new();
+    private readonly SenderAddresses senders = new(Dns.GetHostAddresses);
 
     /// <summary>The magic number and version 1, in the sender's byte order.</summary>
     public static bool IsPacket(ReadOnlySpan<byte> datagram) =>

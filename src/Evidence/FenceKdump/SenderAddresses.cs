@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using ClusterRas.Fabric;
@@ -5,8 +6,10 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Evidence.FenceKdump;
 
 /// <summary>Finds a node by one of its topology addresses. Host names are resolved at most once a minute.</summary>
-internal sealed class SenderAddresses
+/// <param name="resolve">May block. While it fails, a name keeps its last addresses.</param>
+internal sealed class SenderAddresses(Func<string, IPAddress[]> resolve)
 {
+    private readonly ConcurrentDictionary<string, IPAddress[]> lastKnown = new();
     private Topology? resolved;
     private long expires;
     private (NodeId Node, IPAddress[] Addresses)[] entries = [];
@@ -36,7 +39,7 @@ internal sealed class SenderAddresses
             : null;
     }
 
-    private static async Task<(NodeId, IPAddress[])> ResolveAsync(NodeId node, string host, CancellationToken stop)
+    private async Task<(NodeId, IPAddress[])> ResolveAsync(NodeId node, string host, CancellationToken stop)
     {
         if (IPAddress.TryParse(host, out var address))
         {
@@ -47,7 +50,7 @@ internal sealed class SenderAddresses
         {
             // On Linux the asynchronous lookup blocks a pool thread.
             var lookup = Task.Factory.StartNew(
-                () => Dns.GetHostAddresses(host),
+                () => lastKnown[host] = resolve(host),
                 stop,
                 TaskCreationOptions.LongRunning,
                 TaskScheduler.Default
@@ -56,7 +59,7 @@ internal sealed class SenderAddresses
         }
         catch (Exception error) when (error is SocketException or TimeoutException)
         {
-            return (node, []);
+            return (node, lastKnown.GetValueOrDefault(host, []));
         }
     }
 }
