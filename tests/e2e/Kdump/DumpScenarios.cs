@@ -54,6 +54,10 @@ internal static class DumpScenarios
                 "an oops, reported over IPv6; its local dump is attached after the reboot",
                 LocalAsync
             ),
+            Define("dump-ssh", "the doctor finds the unknown host key; then the dump goes over SSH", OverSshAsync) with
+            {
+                Guest = Debian with { HostPackages = [.. Debian.HostPackages, "dropbear-bin", "openssh-sftp-server"] },
+            },
             Define("dump-interrupted", "the NFS server is lost during the dump", InterruptedAsync) with
             {
                 Cluster = WatchedBy([1], "--dump-stall-seconds=10"),
@@ -131,6 +135,25 @@ internal static class DumpScenarios
         return outcome;
     }
 
+    private static async Task<Outcome> OverSshAsync(Cluster cluster)
+    {
+        const string key = "/etc/kdump/ssh-key";
+        var (guest, target) = (cluster.Guest, $"--ssh {SshServer.Target} --ssh-key {key}");
+        var publicKey = await guest.RunAsync($"ssh-keygen -q -t ed25519 -N '' -f {key}; cat {key}.pub");
+        await SshServer.StartAsync(cluster, NfsServer.DirectoryOf(cluster), publicKey);
+        await guest.RunAsync($"SYSTEMCTL_SKIP_SYSV=1 rasctl kdump setup {target} --apply");
+        ExpectCheck((await RunDoctorAsync(guest))["KD14"], "fail", "key");
+
+        await guest.RunAsync($"ssh -n -i {key} -oStrictHostKeyChecking=accept-new {SshServer.Login} true; sync");
+
+        // Nothing fails now. The checks of rasd are unknown, because this guest configures it by flags.
+        ExpectCheck((await RunDoctorAsync(guest, exitCode: 3))["KD14"], "ok", "logged in");
+
+        var outcome = await CrashAsync(cluster, target, Trigger.Sysrq);
+        await ExpectVmcoreAsync(cluster, outcome.Incident);
+        return outcome;
+    }
+
     private static async Task<Outcome> InterruptedAsync(Cluster cluster)
     {
         await NfsServer.CutAfterAsync(4);
@@ -190,16 +213,18 @@ internal static class DumpScenarios
         await guest.SendAsync(Trigger.Sysrq.Command);
         await guest.WaitStoppedAsync();
         return new(await cluster.ExpectIncidentAsync("silent", ""));
-
-        static void ExpectCheck(JsonNode check, string status, string text) =>
-            Check.That(
-                (string?)check["status"] == status && $"{check["seen"]}".Contains(text, StringComparison.Ordinal),
-                $"expected {status} with \"{text}\", got {check.ToJsonString()}"
-            );
     }
 
-    private static async Task<Dictionary<string, JsonNode>> RunDoctorAsync(Guest guest) =>
-        JsonNode.Parse(await guest.RunAsync("rasctl doctor --probe --json || test $? = 2"))!["nodes"]![0]!["checks"]!
+    private static void ExpectCheck(JsonNode check, string status, string text) =>
+        Check.That(
+            (string?)check["status"] == status && $"{check["seen"]}".Contains(text, StringComparison.Ordinal),
+            $"expected {status} with \"{text}\", got {check.ToJsonString()}"
+        );
+
+    private static async Task<Dictionary<string, JsonNode>> RunDoctorAsync(Guest guest, int exitCode = 2) =>
+        JsonNode.Parse(await guest.RunAsync($"rasctl doctor --probe --json || test $? = {exitCode}"))!["nodes"]![0]![
+            "checks"
+        ]!
             .AsArray()
             .ToDictionary(check => (string)check!["id"]!, check => check!);
 
