@@ -1,4 +1,5 @@
 using ClusterRas.Evidence.Kdump;
+using ClusterRas.Files;
 using ClusterRas.Options;
 
 namespace ClusterRas.Ctl.Kdump;
@@ -7,7 +8,6 @@ namespace ClusterRas.Ctl.Kdump;
 /// <param name="image">The image's root directory; null: the running system.</param>
 internal sealed class KdumpMachine(string? image)
 {
-    private const int LinksMax = 40;
     private readonly string root = Path.GetFullPath(image ?? "/");
 
     /// <summary>It has kdump-tools; otherwise kdump.conf.</summary>
@@ -28,30 +28,7 @@ internal sealed class KdumpMachine(string? image)
 
     public bool Exists(string path) => Path.Exists(Resolve(path));
 
-    /// <summary>Follows symbolic links as a chroot would, so that an image's links never lead into the running system.</summary>
-    public string Resolve(string path)
-    {
-        var (done, links) = ("/", 0);
-        var rest = path.Split('/').ToList();
-        while (rest.Count > 0)
-        {
-            var next = Path.GetFullPath(Path.Join(done, rest[0]));
-            rest.RemoveAt(0);
-            if (new FileInfo(Path.Join(root, next)).LinkTarget is not { } link)
-            {
-                done = next;
-                continue;
-            }
-
-            rest.InsertRange(
-                0,
-                ++links <= LinksMax ? link.Split('/') : throw new IOException($"{path}: too many symbolic links")
-            );
-            done = link.StartsWith('/') ? "/" : done;
-        }
-
-        return Path.Join(root, done[1..]);
-    }
+    public string Resolve(string path) => ChrootPath.Resolve(root, path);
 
     public string FindNotifier()
     {

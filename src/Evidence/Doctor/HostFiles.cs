@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using ClusterRas.Fabric;
+using ClusterRas.Files;
 
 namespace ClusterRas.Evidence.Doctor;
 
 /// <summary>Reads a machine's files below a root directory. A missing file is null; an unreadable one throws.</summary>
 internal sealed class HostFiles(string root)
 {
-    private const int LinksMax = 40;
     private const int EntriesMax = 100_000;
 
     private readonly ConcurrentDictionary<int, string> _pending = new();
@@ -16,41 +16,7 @@ internal sealed class HostFiles(string root)
     public IEnumerable<string> Pending => _pending.Values.Distinct().Order(StringComparer.Ordinal);
 
     /// <summary>The real path. Links resolve as after chroot, so that a copied tree never shows this machine's files.</summary>
-    public string Resolve(string path)
-    {
-        if (root == "/")
-        {
-            return Path.Combine(root, path);
-        }
-
-        List<string> done = [root];
-        List<string> rest = [.. path.Split('/')];
-        for (var links = 0; rest.Count > 0; )
-        {
-            var part = rest[0];
-            rest.RemoveAt(0);
-            if (part is "" or "." or "..")
-            {
-                done = part == ".." && done.Count > 1 ? done[..^1] : done;
-            }
-            else if (new FileInfo(Path.Join([.. done, part])).LinkTarget is { } target)
-            {
-                if (++links > LinksMax)
-                {
-                    throw new IOException($"{path}: too many levels of symbolic links");
-                }
-
-                done = target.StartsWith('/') ? [root] : done;
-                rest.InsertRange(0, target.Split('/'));
-            }
-            else
-            {
-                done.Add(part);
-            }
-        }
-
-        return Path.Join([.. done]);
-    }
+    public string Resolve(string path) => root == "/" ? Path.Combine(root, path) : ChrootPath.Resolve(root, path);
 
     public byte[]? Bytes(string path) =>
         !Exists(path)
