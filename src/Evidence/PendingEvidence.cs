@@ -17,8 +17,12 @@ public sealed class PendingEvidence(IEvidenceSink sink, Action<string> count)
     private readonly ConcurrentDictionary<(NodeId, BootId, (string, string, string)), Item> items = new();
     private readonly Channel<bool> wake = Channel.CreateBounded<bool>(1);
 
+    /// <inheritdoc cref="Add(ClusterView, NodeId, Attachment)"/>
+    public void Add(NodeStatus status, NodeId node, Attachment attachment) =>
+        Add(ClusterView.Of(status), node, attachment);
+
     /// <summary>Queues an attachment for the boot that the node has in <paramref name="status"/>. Never blocks.</summary>
-    public void Add(NodeStatus status, NodeId node, Attachment attachment)
+    public void Add(ClusterView status, NodeId node, Attachment attachment)
     {
         if (node != status.Node && status.Book.Lives.GetValueOrDefault(node)?.Current.Boot is { } boot)
         {
@@ -35,7 +39,7 @@ public sealed class PendingEvidence(IEvidenceSink sink, Action<string> count)
             await (items.IsEmpty ? wake.Reader.ReadAsync(stop).AsTask() : Task.Delay(Interval, stop)).ConfigureAwait(
                 false
             );
-            var status = await sink.ReadAsync(stop).ConfigureAwait(false);
+            var status = await sink.ViewAsync(stop).ConfigureAwait(false);
             foreach (var (key, item) in items.ToArray().OrderBy(static pair => pair.Value.At))
             {
                 if (await SettleAsync(item, status, stop).ConfigureAwait(false))
@@ -46,13 +50,9 @@ public sealed class PendingEvidence(IEvidenceSink sink, Action<string> count)
         }
     }
 
-    private async Task<bool> SettleAsync(Item item, NodeStatus status, CancellationToken stop)
+    private async Task<bool> SettleAsync(Item item, ClusterView status, CancellationToken stop)
     {
-        var heardAt =
-            status.At - status.Links.Where(link => link.Link.Peer == item.Node).Min(static link => link.HeardAgo);
-        var isHeard = status
-            .Map.Topology.Nodes.Zip(status.Health)
-            .Any(pair => pair.First.Id == item.Node && pair.Second is NodeHealth.Up or NodeHealth.Degraded);
+        var (heardAt, isHeard) = (status.HeardAt(item.Node), status.IsHeard(item.Node));
         var incident = IncidentMatch.OfBoot(status.Book, item.Node, item.Boot);
         var hasRebooted = incident is { Closed: CloseReason.Rebooted };
         if (!hasRebooted && heardAt > item.At + InFlight)

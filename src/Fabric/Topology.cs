@@ -7,7 +7,7 @@ namespace ClusterRas.Fabric;
 
 /// <summary>The map of all nodes, DIEs and addresses: validated, immutable, never in a wrong state.</summary>
 /// <remarks>Two topologies are equal when they say the same, whatever their files looked like.</remarks>
-public sealed class Topology : IEquatable<Topology>
+public sealed class Topology : IEquatable<Topology>, INodeDirectory
 {
     /// <summary>The version of the file's format that this program reads and writes.</summary>
     public const int FormatVersion = 1;
@@ -54,6 +54,8 @@ public sealed class Topology : IEquatable<Topology>
 
     /// <summary>All nodes, by ascending id; at least one.</summary>
     public ImmutableArray<TopologyNode> Nodes { get; }
+
+    IReadOnlyCollection<TopologyNode> INodeDirectory.Nodes => Nodes;
 
     /// <summary>The first voters, by ascending id: 1, 3 or 5 of the nodes.</summary>
     public ImmutableArray<NodeId> ControlGroup { get; }

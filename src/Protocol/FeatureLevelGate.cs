@@ -17,13 +17,7 @@ public sealed record FeatureLevelStatus(int Supported, EquatableArray<FeatureSup
 }
 
 /// <summary>Raises the cluster's feature level once every node supports it, and keeps out nodes that do not.</summary>
-/// <param name="advertised">The level in a connected peer's hello. Null if it is not connected: it may have been rolled back since.</param>
-internal sealed class FeatureLevelGate(
-    NodeIdentity self,
-    MapInForce map,
-    ILogReplica raft,
-    Func<NodeId, int?> advertised
-)
+internal sealed class FeatureLevelGate(NodeIdentity self, MapInForce map, Backend backend, PeerView peers)
 {
     /// <summary>Covers the topology, and voters that were removed from it but whose votes still count.</summary>
     public FeatureLevelStatus Status() =>
@@ -32,10 +26,10 @@ internal sealed class FeatureLevelGate(
             [
                 .. map
                     .Topology.Nodes.Select(static node => node.Id)
-                    .Union(raft.Voters.Concat(raft.CommittedVoters).Select(static voter => voter.Node))
+                    .Union(backend.RequiredNodes)
                     .Select(node => new FeatureSupport(
                         node,
-                        node == self.Node ? self.SupportedFeatureLevel : advertised(node)
+                        node == self.Node ? self.SupportedFeatureLevel : Advertised(node)
                     )),
             ]
         );
@@ -45,7 +39,11 @@ internal sealed class FeatureLevelGate(
     public void RaiseIfSupported(IncidentBook appended)
     {
         // An uncommitted topology change may add a node.
-        if (!raft.IsReady || appended.FeatureLevel >= self.SupportedFeatureLevel || appended.Map.Version != map.Version)
+        if (
+            !backend.Log.IsReady
+            || appended.FeatureLevel >= self.SupportedFeatureLevel
+            || appended.Map.Version != map.Version
+        )
         {
             return;
         }
@@ -55,7 +53,7 @@ internal sealed class FeatureLevelGate(
         var common = Status().Nodes.Min(node => node.Level ?? least);
         if (common > appended.FeatureLevel)
         {
-            raft.Propose(new EntryPayload.FeatureLevelRaised(common));
+            backend.Log.Propose(new EntryPayload.FeatureLevelRaised(common));
         }
     }
 
@@ -64,4 +62,7 @@ internal sealed class FeatureLevelGate(
         hello.SupportedFeatureLevel < level
             ? $"the cluster is at feature level {level}, but {map.Name(hello.Node)} supports only level {hello.SupportedFeatureLevel}: upgrade rasd on that node"
             : null;
+
+    // A peer that is not connected may have been rolled back since its hello.
+    private int? Advertised(NodeId node) => peers.IsLinked(node) && peers.IsHeard(node) ? peers.LevelOf(node) : null;
 }

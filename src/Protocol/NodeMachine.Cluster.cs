@@ -8,26 +8,32 @@ public sealed partial class NodeMachine
 
     private readonly CallsHere calls = new();
 
-    private void OnCommitted(EquatableArray<Entry> entries)
+    long? ILogListener.EntryTime() =>
+        Book.FeatureLevel >= FeatureLevels.EntryTimes ? entryClock.UnixMs(outlet.Now) : null;
+
+    void ILogListener.OnAppended(Entry entry) => master.OnAppended(entry);
+
+    void ILogListener.OnLeadership(bool leads) => master.OnLeadership(leads);
+
+    void ILogListener.OnCommitted(EquatableArray<Entry> entries)
     {
         foreach (var entry in entries)
         {
-            var before = book;
-            book = book.Apply(entryClock.WithEstimate(entry, raft.Term, raft.IsLeader, outlet.Now), outlet.Now);
+            var before = Book;
+            state.Committed = Book.Apply(
+                entryClock.WithEstimate(entry, raft.Term, raft.IsLeader, outlet.Now),
+                outlet.Now
+            );
             outlet.Note(new Fact.EntryCommitted(entry));
-            foreach (var over in book.ClosedBy(entry, before))
+            foreach (var over in Book.ClosedBy(entry, before))
             {
                 outlet.Note(new Fact.IncidentClosed(over.Id, entry.Term, over.Closed!.Value, over.ClosedBy));
             }
 
+            backend.OnApplied(entry);
             if (entry.Payload is EntryPayload.Released released)
             {
                 reporter.OnCommitted(released);
-            }
-            else if (entry.Payload is EntryPayload.GroupChanged change)
-            {
-                outlet.Note(new Fact.GroupChanged(change));
-                keeper?.OnChanged();
             }
             else if (entry.Payload is EntryPayload.HandlerDeclared or EntryPayload.HandlerDropped)
             {
@@ -46,13 +52,13 @@ public sealed partial class NodeMachine
         }
     }
 
-    private void OnRestored(Snapshot snapshot)
+    void ILogListener.OnRestored(Snapshot snapshot)
     {
-        var before = book;
-        book = IncidentBook.Empty;
+        var before = Book;
+        state.Committed = IncidentBook.Empty;
         foreach (var entry in snapshot.Entries)
         {
-            book = book.Apply(entry, outlet.Now);
+            state.Committed = Book.Apply(entry, outlet.Now);
         }
 
         master.OnRestored(before);
@@ -64,10 +70,10 @@ public sealed partial class NodeMachine
 
     private void Compact()
     {
-        var (kept, retained) = book.Retain(options.ClosedIncidentsMax);
+        var (kept, retained) = Book.Retain(options.ClosedIncidentsMax);
         var keptIds = kept.Incidents.Keys.ToHashSet();
-        master.Forget(book, [.. book.Incidents.Values.Where(incident => !keptIds.Contains(incident.Id))]);
-        book = kept;
+        master.Forget(Book, [.. Book.Incidents.Values.Where(incident => !keptIds.Contains(incident.Id))]);
+        state.Committed = kept;
         raft.Compact(entry =>
             (IncidentBook.IncidentOf(entry) is { } id && keptIds.Contains(id)) || retained.Contains(entry.Index)
         );
@@ -76,7 +82,7 @@ public sealed partial class NodeMachine
     private void OnHandlersPresent(EquatableArray<string> names)
     {
         handlersHere = names;
-        declaredHere.Retain(names, book);
+        declaredHere.Retain(names, Book);
         if (names.Count > HandlerDeclaration.CountMax)
         {
             // A frame with all of them is refused, and then the master knows of none.
@@ -99,7 +105,7 @@ public sealed partial class NodeMachine
     /// <summary>What is done in the rhythm of presence. One that is sent out of turn puts nothing off, or a node with much to tell would never come to it.</summary>
     private void MakeRound()
     {
-        var isJoined = book.Lives.GetValueOrDefault(self)?.Current == identity.Life;
+        var isJoined = Book.Lives.GetValueOrDefault(self)?.Current == identity.Life;
         presenceDue = outlet.Now + (isJoined ? PresenceEvery : options.HeartbeatEvery);
         SendPresence();
         DeclareDropped();
@@ -189,19 +195,6 @@ public sealed partial class NodeMachine
         {
             outlet.Send(leader, answer, Spread.All);
         }
-    }
-
-    private bool IsVoterNow(NodeId node)
-    {
-        foreach (var voter in raft.Voters)
-        {
-            if (voter.Node == node)
-            {
-                return true;
-            }
-        }
-
-        return false;
     }
 
     private void TellHealth()

@@ -4,12 +4,14 @@ namespace ClusterRas.Protocol;
 
 public sealed partial class NodeMachine
 {
-    private readonly Dictionary<NodeId, Message.Hello> peers = [];
     private readonly PeerProcesses processes = new();
-    private readonly PeerRestarts restarts = new();
     private readonly Dictionary<LinkId, string> refusals = [];
     private readonly Dictionary<LinkId, string> refusedBy = [];
     private Instant repeatsFrom;
+    private ClusterId clusterJudged;
+    private Lineage lineageTold;
+    private long retiredTold;
+    private int featureLevelJudged = FeatureLevels.Initial;
 
     private void OnLinkOpened(LinkId id)
     {
@@ -43,7 +45,7 @@ public sealed partial class NodeMachine
             outlet.Note(new Fact.LinkDown(link.Id, closed.Loss));
             links.TakeElsewhere(outlet.Now, link, outlet);
             link.Reset();
-            embedded?.NoteCutOff(link.Id.Peer);
+            backend.OnLinkDown(link.Id.Peer);
         }
 
         TellHealth(link.Id.Peer);
@@ -208,7 +210,7 @@ public sealed partial class NodeMachine
 
     private void Deliver(LinkId link, NodeId from, Message message, Lineage lineage)
     {
-        if (lineage != raft.Lineage)
+        if (lineage != backend.Lineage)
         {
             if (from == link.Peer)
             {
@@ -229,7 +231,7 @@ public sealed partial class NodeMachine
             case Message.Heartbeat heartbeat:
                 NoteMapOf(from, heartbeat.MapVersion);
                 links.NoteVector(outlet.Now, from, heartbeat.Vector);
-                restarts.NoteVector(outlet.Now, from, heartbeat.Vector);
+                peers.Restarts.NoteVector(outlet.Now, from, heartbeat.Vector);
                 if (from == link.Peer)
                 {
                     links.NoteBeat(outlet.Now, link, heartbeat.TakesTurns);
@@ -257,14 +259,11 @@ public sealed partial class NodeMachine
                 }
 
                 break;
-            case Message.Adopt adopt:
-                embedded?.Adopt(adopt.Founding);
-                break;
             case Message.Reporting reporting:
                 frames.Note(reporting.Report.Id, link);
                 deaths.Note(reporting.Report);
                 master.OnReport(reporting.Report);
-                embedded?.ConsiderLastWords();
+                backend.OnMessage(from, message);
                 break;
             case Message.Answering answering:
                 reporter.OnAnswer(answering);
@@ -274,7 +273,7 @@ public sealed partial class NodeMachine
                 break;
             case Message.Presence presence:
                 master.OnPresence(from, presence, outlet.Now - presence.Held);
-                keeper?.OnPresence(from, presence.Disk);
+                backend.OnMessage(from, message);
                 break;
             case Message.Asking asking:
                 OnAsking(from, asking);
@@ -289,19 +288,15 @@ public sealed partial class NodeMachine
                 master.OnHandlerAnswer(from, answer);
                 break;
             case Message.AppendEntries append:
-                raft.OnMessage(from, message);
+                backend.OnMessage(from, message);
                 if (append.Term == raft.Term)
                 {
                     entryClock.NoteMasterCommit(append.CommitIndex, outlet.Now - append.Held);
                 }
 
                 break;
-            case Message.AppendEntriesReply:
-                raft.OnMessage(from, message);
-                keeper?.OnReply();
-                break;
             default:
-                raft.OnMessage(from, message);
+                backend.OnMessage(from, message);
                 break;
         }
     }
@@ -323,7 +318,7 @@ public sealed partial class NodeMachine
         )
         {
             AnswersSentAt = link.PeerHelloSentAt,
-            Recoveries = embedded?.Recoveries ?? [],
+            Recoveries = backend.Recoveries,
             MapKin = map.Kin,
             Version = identity.Version,
             SupportedFeatureLevel = identity.SupportedFeatureLevel,
@@ -337,7 +332,7 @@ public sealed partial class NodeMachine
     {
         if (RefusalOf(link, hello) is { } reason)
         {
-            if (hello.Cluster == raft.Cluster && embedded?.Recoveries.Count > hello.Recoveries.Count)
+            if (hello.Cluster == raft.Cluster && backend.Recoveries.Count > hello.Recoveries.Count)
             {
                 // Whose disk is out shall know by whom, and believes only what answers its own nonce.
                 (link.PeerNonceSeen, link.PeerHelloSentAt) = (hello.Nonce, frame.SentAt);
@@ -365,7 +360,7 @@ public sealed partial class NodeMachine
         if (hello.Answers == nonce && processes.IsLatest(hello))
         {
             // An empty disk belongs to no cluster yet, and believes no recovery before it does: another cluster's may be told, too.
-            if (hello.Cluster == raft.Cluster && embedded?.Learn(hello.Recoveries) is { } whyRetired)
+            if (hello.Cluster == raft.Cluster && backend.Learn(hello) is { } whyRetired)
             {
                 Refuse(link, whyRetired);
                 return;
@@ -383,17 +378,17 @@ public sealed partial class NodeMachine
 
     private void Accept(Link link, Message.Hello hello, Instant? sentAt)
     {
-        if (peers.GetValueOrDefault(hello.Node)?.Nonce != hello.Nonce)
+        var isNewProcess = peers.Hellos.GetValueOrDefault(hello.Node)?.Nonce != hello.Nonce;
+        if (isNewProcess)
         {
             links.NoteListensAnew(hello.Node);
-            embedded?.NoteStartedAnew(hello.Node);
-            restarts.NoteStart(outlet.Now, hello.Node);
+            peers.Restarts.NoteStart(outlet.Now, hello.Node);
         }
 
-        peers[hello.Node] = hello;
+        peers.Hellos[hello.Node] = hello;
         links.NoteRhythm(hello.Node, hello.Rhythm);
         processes.Note(outlet.Now, hello, sentAt);
-        embedded?.NoteDisk(hello.Node, hello.Disk);
+        backend.OnPeerAccepted(hello, isNewProcess);
         if (!link.IsUsable)
         {
             link.State = LinkState.Up;
@@ -407,14 +402,7 @@ public sealed partial class NodeMachine
         link.Measure(outlet.Now, hello, sentAt);
         link.NoteHello(outlet.Now);
         link.IsRefused = false;
-        if (hello.Cluster.IsNone && !raft.Cluster.IsNone && outlet.Now - link.FoundingToldAt >= options.HeartbeatEvery)
-        {
-            // Who stood still answers a minute's hellos at once, and need not be told with each. If this is lost, it asks again.
-            link.FoundingToldAt = outlet.Now;
-            embedded?.TellFounding(hello.Node);
-        }
-
-        TryFound();
+        backend.OnPeerLinked(link, hello);
     }
 
     private string? RefusalOf(Link link, Message.Hello hello)
@@ -435,12 +423,9 @@ public sealed partial class NodeMachine
             return $"{map.Name(self)} was removed from cluster {raft.Cluster}: stop rasd there";
         }
 
-        // Also a disk that belongs to no cluster yet may have been declared lost: it had a seat from the first entry on, and may never have read that.
         return !hello.Cluster.IsNone && !raft.Cluster.IsNone && hello.Cluster != raft.Cluster
             ? $"cluster id mismatch: theirs {hello.Cluster}, ours {raft.Cluster}; check that both nodes use the right data directory"
-            : embedded?.WhyRetired
-                ?? embedded?.WhyApart(hello.Recoveries, new Voter(hello.Node, hello.Disk))
-                ?? features.RefusalOf(hello, book.FeatureLevel);
+            : backend.RefusalOf(hello) ?? features.RefusalOf(hello, Book.FeatureLevel);
     }
 
     private void Refuse(Link link, string reason)
@@ -452,7 +437,7 @@ public sealed partial class NodeMachine
         }
 
         // Who is out answers no hello. It would be heard with each new connection, and a master waits for the vector of whom it hears.
-        link.PeerNonceSeen = RetiredBy == 0 ? link.PeerNonceSeen : 0;
+        link.PeerNonceSeen = backend.RetiredBy == 0 ? link.PeerNonceSeen : 0;
         LinkTable.Emit(outlet.Now, link, new Message.Refused(reason), outlet);
         outlet.Emit(new Effect.CloseLink(link.Id, reason));
         if (link.IsUsable)
@@ -479,4 +464,76 @@ public sealed partial class NodeMachine
             }
         }
     }
+
+    /// <summary>Once at the end of a step in which it changed whom this node belongs to: peers that were let in before are
+    /// judged anew, and told of a recovery.</summary>
+    private void JudgePeers()
+    {
+        if (
+            (raft.Cluster, backend.Lineage, backend.RetiredBy) == (clusterJudged, lineageTold, retiredTold)
+            && Book.FeatureLevel == featureLevelJudged
+        )
+        {
+            return;
+        }
+
+        featureLevelJudged = Book.FeatureLevel;
+        LearnFromPeers();
+        var isRecovery = backend.Lineage != lineageTold;
+        (clusterJudged, lineageTold, retiredTold) = (raft.Cluster, backend.Lineage, backend.RetiredBy);
+        foreach (var link in links.All)
+        {
+            if (!link.IsUsable || !peers.Hellos.TryGetValue(link.Id.Peer, out var hello))
+            {
+                continue;
+            }
+
+            if (isRecovery)
+            {
+                SendHello(link);
+            }
+
+            if (RefusalOf(link, hello) is { } reason)
+            {
+                Refuse(link, reason);
+            }
+        }
+    }
+
+    /// <summary>What was told of recoveries before this node belonged to a cluster counts from now on, if it is of this one.</summary>
+    private void LearnFromPeers()
+    {
+        foreach (var link in links.All)
+        {
+            if (
+                link.IsUsable
+                && peers.Hellos.TryGetValue(link.Id.Peer, out var hello)
+                && RefusalOf(link, hello) is null
+            )
+            {
+                backend.Learn(hello);
+            }
+        }
+    }
+
+    /// <summary>The hello with our recoveries has not come there, or theirs not here: again, with the rhythm of heartbeats.</summary>
+    private void TellRecoveryAgain(LinkId id)
+    {
+        if (links.Find(id) is { IsUsable: true } link && outlet.Now - link.HelloSentAt >= options.HeartbeatEvery)
+        {
+            SendHello(link);
+        }
+    }
+
+    /// <summary>Words are everybody's, and so is whether somebody is there and which cluster this is; all else is said under a
+    /// master's authority.</summary>
+    private static bool IsForAnyLineage(Message message) =>
+        message
+            is Message.Heartbeat
+                or Message.LinkAck
+                or Message.LifeProbe
+                or Message.LifeReply
+                or Message.Relayed
+                or Message.Reporting
+                or Message.Adopt;
 }

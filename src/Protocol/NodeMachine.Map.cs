@@ -34,11 +34,11 @@ public sealed partial class NodeMachine
     private void TakeCommittedMap()
     {
         var before = map.Topology;
-        if (!map.Take(book.Map, out var problem))
+        if (!map.Take(Book.Map, out var problem))
         {
             if (problem is not null)
             {
-                outlet.Note(new Fact.MapUnreadable(book.Map.Version, problem));
+                outlet.Note(new Fact.MapUnreadable(Book.Map.Version, problem));
             }
 
             return;
@@ -68,11 +68,11 @@ public sealed partial class NodeMachine
     {
         var gone = false;
         // Who has left needs nobody's vote, and waits for nothing but a newer map.
-        var hasLeft = !map.HasSelf && selfLeavesAt is null && !HasSeat(self);
+        var hasLeft = !map.HasSelf && selfLeavesAt is null && !IsRequired(self);
         foreach (var (node, until) in leaving.ToArray())
         {
             var mayTell = hasLeft ? mapsHeard.GetValueOrDefault(node) > map.Version : KnowsOurMap(node);
-            if (HasSeat(node) && !hasLeft)
+            if (IsRequired(node) && !hasLeft)
             {
                 // Until it has none its vote may be needed; and then it shall read that it has none.
                 leaving[node] = outlet.Now + LeaveWithin;
@@ -81,11 +81,11 @@ public sealed partial class NodeMachine
             {
                 gone |= leaving.Remove(node);
                 mapsHeard.Remove(node);
-                peers.Remove(node);
+                peers.Hellos.Remove(node);
             }
         }
 
-        if (selfLeavesAt is { } at && outlet.Now >= at && !HasSeat(self))
+        if (selfLeavesAt is { } at && outlet.Now >= at && !IsRequired(self))
         {
             selfLeavesAt = null;
             leaving.Clear();
@@ -138,13 +138,13 @@ public sealed partial class NodeMachine
         }
 
         // An empty disk may have an old file: whoever has the cluster's log can tell it the rest.
-        return (raft.Cluster.IsNone && hello.Cluster.IsNone) || !(map.MayBeBehind(hello) || HasSeat(id.Peer))
+        return (raft.Cluster.IsNone && hello.Cluster.IsNone) || !(map.MayBeBehind(hello) || IsRequired(id.Peer))
             ? $"{map.Name(id.Peer)} is not a peer in topology version {map.Version}: stop rasd there, or add it again (rasctl topology apply) and start it "
                 + "with the new file"
             : null;
     }
 
-    private bool KnowsOurMap(NodeId node) => peers.TryGetValue(node, out var hello) && map.MayBeBehind(hello);
+    private bool KnowsOurMap(NodeId node) => peers.Hellos.TryGetValue(node, out var hello) && map.MayBeBehind(hello);
 
     /// <summary>Who has taken another map listens to some nodes since then only.</summary>
     private void NoteMapOf(NodeId peer, long version)
@@ -157,14 +157,5 @@ public sealed partial class NodeMachine
         mapsHeard[peer] = version;
     }
 
-    private bool HasSeat(NodeId node) =>
-        raft.Voters.Any(voter => voter.Node == node) || raft.CommittedVoters.Any(voter => voter.Node == node);
-
-    private MapDesk NewMapDesk() =>
-        new(map, raft)
-        {
-            Book = () => book,
-            Appended = () => master.AppendedBook,
-            LeastRoundTrip = links.LeastRoundTrip,
-        };
+    private bool IsRequired(NodeId node) => backend.RequiredNodes.Contains(node);
 }

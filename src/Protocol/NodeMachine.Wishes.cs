@@ -25,9 +25,9 @@ public sealed partial class NodeMachine
     }
 
     /// <summary>The committed revocations, as at the last step.</summary>
-    public RevocationRecord Revocations => book.Revocations;
+    public RevocationRecord Revocations => Book.Revocations;
 
-    private IEnumerable<EntryPayload.ChannelDeclared> PendingChannels() =>
+    IEnumerable<EntryPayload.ChannelDeclared> IMasterHost.PendingChannels() =>
         wishes
             .Values.Where(pending => pending.OnlyIn == default || pending.OnlyIn == raft.Term)
             .Select(static pending => pending.Wish)
@@ -83,9 +83,14 @@ public sealed partial class NodeMachine
     }
 
     private string Judge(NodeId from, EntryPayload wish, int revocations) =>
-        Revocations.Outdates(wish, revocations, master.AppendedBook.Audit)
+        Revocations.Outdates(wish, revocations, state.Appended.Audit)
             ? $"{map.Name(from)} had not yet received the latest revocations when it accepted the request; try again"
-            : master.OnWish(wish);
+            : wish switch
+            {
+                EntryPayload.StopPlanned stop => backend.OnDrainRequest(stop),
+                EntryPayload.MapChanged changed => mapDesk.OnWish(changed),
+                _ => master.OnWish(wish),
+            };
 
     private void OnAsking(NodeId from, Message.Asking asking)
     {
@@ -152,7 +157,7 @@ public sealed partial class NodeMachine
                 ((pending.Wish as EntryPayload.Notified)?.Incident ?? (pending.Wish as EntryPayload.Attached)?.Incident)
                     is { } incident
                 && incident.Index.CompareTo(raft.CommitIndex) <= 0
-                && !book.Incidents.ContainsKey(incident)
+                && !Book.Incidents.ContainsKey(incident)
             )
             {
                 // The master may keep it yet, and say nothing more: here nobody will ever read what becomes of it (S12).
@@ -160,8 +165,7 @@ public sealed partial class NodeMachine
             }
         }
 
-        GrantFounding();
-        GrantRecovery();
+        backend.AnswerOrders();
     }
 
     /// <summary>That something is not there says nothing in a book that may not have read of it yet: the master's word counts.</summary>
@@ -171,58 +175,42 @@ public sealed partial class NodeMachine
     private bool IsTrue(EntryPayload wish) =>
         wish switch
         {
-            EntryPayload.Closed closed => book.Incidents.TryGetValue(closed.Incident, out var incident)
+            EntryPayload.Closed closed => Book.Incidents.TryGetValue(closed.Incident, out var incident)
                 && !incident.IsOpen,
-            EntryPayload.HandlerDeclared declared => book.Handlers.TryGetValue(declared.Handler.Name, out var known)
+            EntryPayload.HandlerDeclared declared => Book.Handlers.TryGetValue(declared.Handler.Name, out var known)
                 && known.Handler == declared.Handler,
-            EntryPayload.StopPlanned { IsOff: true } back => book.Audit.Find(back) is not null
-                || (raft.IsReady && IsDrainDone(back)),
+            EntryPayload.StopPlanned { IsOff: true } back => Book.Audit.Find(back) is not null
+                || (raft.IsReady && backend.IsDrainDone(back)),
             // By its own entry: an earlier stop may have been taken back since, which neither this book nor a deposed master need know.
             EntryPayload.StopPlanned stop => raft.Leader is not null
-                && book.Audit.Find(stop) is not null
-                && IsDrainDone(stop),
-            EntryPayload.MapChanged changed => book.Audit.FindMap(changed) is not null,
+                && Book.Audit.Find(stop) is not null
+                && backend.IsDrainDone(stop),
+            EntryPayload.MapChanged changed => Book.Audit.FindMap(changed) is not null,
             // Another term has a master: the asker sees in the status who it is.
             EntryPayload.HandoverAsked asked => raft.Leader is not null
-                && book.Audit.Find(asked) is { } entry
+                && Book.Audit.Find(asked) is { } entry
                 && raft.Term.CompareTo(entry.Term) > 0,
             EntryPayload.HandlerDropped dropped => raft.IsReady && !MayBeDeclared(dropped.Name),
-            EntryPayload.Notified notified => book.Incidents.TryGetValue(notified.Incident, out var told)
+            EntryPayload.Notified notified => Book.Incidents.TryGetValue(notified.Incident, out var told)
                 && told.Notices.Any(notice => notice.IsOf(notified)),
-            EntryPayload.ChannelDeclared declared => book.NoticeRules.Channels.ContainsKey(declared.Name),
-            EntryPayload.Attached or EntryPayload.Audited => AttachmentRules.Holds(book, wish),
+            EntryPayload.ChannelDeclared declared => Book.NoticeRules.Channels.ContainsKey(declared.Name),
+            EntryPayload.Attached or EntryPayload.Audited => AttachmentRules.Holds(Book, wish),
             EntryPayload.Revoked revoked => Revocations.Holds(revoked),
-            EntryPayload.BootDescribed described => book.Boots.Holds(described),
-            EntryPayload.Opened { IsFoundAtBoot: true } ended => UncleanEnd.Find(book, ended.Victim, ended.Life)
+            EntryPayload.BootDescribed described => Book.Boots.Holds(described),
+            EntryPayload.Opened { IsFoundAtBoot: true } ended => UncleanEnd.Find(Book, ended.Victim, ended.Life)
                 is not null,
-            EntryPayload.HoldDecided release => SilenceHold.IsReleased(book, release),
-            EntryPayload.Muted muted => book.Audit.Find(muted) is not null,
+            EntryPayload.HoldDecided release => SilenceHold.IsReleased(Book, release),
+            EntryPayload.Muted muted => Book.Audit.Find(muted) is not null,
             // Whose book ends before the mute has not read it yet.
             EntryPayload.Unmuted unmuted => raft.Leader is not null
                 && unmuted.Mute.CompareTo(raft.CommitIndex) <= 0
-                && !book.NoticeRules.Mutes.ContainsKey(unmuted.Mute),
+                && !Book.NoticeRules.Mutes.ContainsKey(unmuted.Mute),
             _ => false,
         };
 
-    private string OnDrainWish(EntryPayload.StopPlanned wish) =>
-        keeper?.OnWish(wish)
-        ?? DrainRules.OnWish(
-            wish,
-            master.AppendedBook,
-            map,
-            raft,
-            () =>
-                raft.Successors(isBegun: false).Any(other => other.Node != wish.Node && other.Obstacle is null)
-                    ? null
-                    : "no other node can be master; start the nodes that are down first"
-        );
-
-    private bool IsDrainDone(EntryPayload.StopPlanned wish) =>
-        keeper?.IsTrue(wish) ?? (DrainRules.IsCommitted(wish, book, raft) && (wish.IsOff || raft.Leader != wish.Node));
-
     /// <summary>A declaration that is only appended may be committed by the next master, and the drop behind it not.</summary>
     private bool MayBeDeclared(string handler) =>
-        book.Handlers.ContainsKey(handler)
+        Book.Handlers.ContainsKey(handler)
         || raft.Uncommitted.Any(entry =>
             entry.Payload is EntryPayload.HandlerDeclared said && said.Handler.Name == handler
         );
@@ -258,7 +246,7 @@ public sealed partial class NodeMachine
     {
         foreach (var name in handlersHere)
         {
-            if (declaredHere.Dropped(name, book) is { } wish)
+            if (declaredHere.Dropped(name, Book) is { } wish)
             {
                 _ = Ask(nonce + (ulong)outlet.Now.Nanoseconds, new PendingWish(wish));
             }

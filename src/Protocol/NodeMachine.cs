@@ -23,7 +23,7 @@ public sealed record NodeIdentity(NodeId Node, Life Life, ulong Seed)
 
 /// <summary>One node's whole protocol state. Not thread-safe: one loop alone calls <see cref="Step"/>.</summary>
 /// <remarks>This file routes; what is decided is in the reporter, master, consensus and link machines.</remarks>
-public sealed partial class NodeMachine
+public sealed partial class NodeMachine : IBackendHost, IMasterHost
 {
     private static readonly TimeSpan PauseNoticed = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan PauseTold = TimeSpan.FromMilliseconds(500);
@@ -39,24 +39,20 @@ public sealed partial class NodeMachine
     private readonly SelfLink echo;
     private readonly SilenceWatch watch;
     private readonly Outlet outlet;
+    private readonly PeerView peers;
+    private readonly ClusterState state = new();
+    private readonly Backend backend;
     private readonly ILogReplica raft;
-
-    // The same log by its own type; one of the two is null.
-    private readonly RaftMachine? embedded;
-    private readonly StoreLog? store;
     private readonly ReporterMachine reporter;
     private readonly ReportFrames frames = new();
     private readonly EntryClock entryClock = new();
     private readonly MasterMachine master;
     private readonly DeathJudge deaths;
-    private readonly GroupKeeper? keeper;
+    private readonly MapDesk mapDesk;
     private readonly FeatureLevelGate features;
     private readonly LocalReclaim reclaim;
-    private readonly Prng founding;
-    private readonly LogIndex provenMap;
     private readonly SortedList<ulong, PendingWish> wishes = [];
     private readonly Dictionary<NodeId, NodeHealth> healthTold = [];
-    private IncidentBook book = IncidentBook.Empty;
     private EquatableArray<string> handlersHere;
     private Instant presenceDue;
     private (NodeId Master, Term Term)? followed;
@@ -72,14 +68,13 @@ public sealed partial class NodeMachine
         identity = self;
         this.self = self.Node;
         map = new MapInForce(self.Node, topology);
-        provenMap = ProvenMap.In(stored, topology);
         this.options = options;
         disk = stored.Disk;
         steppedAt = now;
         presenceDue = now;
         var prng = new Prng(self.Seed);
         nonce = prng.NextBits() | 1;
-        founding = prng.Fork();
+        var bootstrapPrng = prng.Fork();
         links = new LinkTable(self.Node, topology, options, prng.Fork(), now)
         {
             SayHello = SendHello,
@@ -88,9 +83,11 @@ public sealed partial class NodeMachine
         };
         outlet = new Outlet(links) { Process = ProcessMark.Of(nonce) };
         outlet.Begin(now, []);
-        raft = self.UsesStore ? NewStoreLog(stored, prng.Fork()) : NewRaft(stored, prng.Fork());
-        (embedded, store) = (raft as RaftMachine, raft as StoreLog);
-        outlet.Lineage = () => raft.Lineage;
+        peers = new PeerView(self, disk, links, outlet);
+        var context = new BackendContext(self, disk, map, options, state, peers, outlet, this);
+        backend = Backend.Create(context, stored, prng.Fork(), bootstrapPrng);
+        raft = backend.Log;
+        outlet.Lineage = () => backend.Lineage;
         echo = new SelfLink(self.Node);
         watch = new SilenceWatch(links, echo, options, outlet, nonce)
         {
@@ -99,69 +96,31 @@ public sealed partial class NodeMachine
             TellVector = TellVector,
             BeatToSelf = BeatToSelf,
         };
-        (clusterJudged, lineageTold, retiredTold) = (raft.Cluster, raft.Lineage, RetiredBy);
-        master = new MasterMachine(self.Node, map, options, outlet, raft)
-        {
-            Book = () => book,
-            ProcessOf = ProcessOf,
-            IsThere = IsThere,
-            IsAgentDown = node => links.HealthOf(outlet.Now, node) == NodeHealth.AgentDown,
-            IsLinked = node => node == self.Node || links.IsLinked(node),
-            ToOwnReporter = answer => reporter!.OnAnswer(answer),
-            Silence = SilenceOf,
-            IsHeard = node => node == self.Node || watch.HasSignOf(node),
-            LongestSilence = node => links.LongestSilence(outlet.Now, node),
-            EvidenceOf = EvidenceOf,
-            LivedAt = LivedAt,
-            SpokeAt = SpokeAt,
-            ToldLife = ToldLife,
-            ToldDisk = ToldDisk,
-            PendingChannels = PendingChannels,
-        };
-        deaths = new DeathJudge(self.Node, map, links, raft, master, entryClock, outlet, nonce)
-        {
-            IsOlder = node => peers.GetValueOrDefault(node)?.SupportedFeatureLevel < FeatureLevels.Safeguards,
-        };
-        keeper = embedded is null ? null : NewKeeper(embedded);
-        features = new FeatureLevelGate(
-            self,
-            map,
-            raft,
-            node =>
-                links.IsLinked(node) && links.IsHeard(outlet.Now, node)
-                    ? peers.GetValueOrDefault(node)?.SupportedFeatureLevel
-                    : null
-        );
-        master.OnStopWish = OnDrainWish;
-        master.OnMapWish = NewMapDesk().OnWish;
+        (clusterJudged, lineageTold, retiredTold) = (raft.Cluster, backend.Lineage, backend.RetiredBy);
+        var liveness = new MemberLiveness(context, watch, backend);
+        master = new MasterMachine(self.Node, map, map, liveness, options, outlet, raft, state, this);
+        deaths = new DeathJudge(self.Node, map, peers, raft, state, liveness, entryClock, outlet, nonce);
+        features = new FeatureLevelGate(self, map, backend, peers);
+        mapDesk = new MapDesk(map, raft, state, links);
         reporter = new ReporterMachine(self.Node, self.Life, stored, options, outlet, now)
         {
-            Targets = ReportTargets,
-            Master = () => raft.Leader,
-            ToOwnMaster = report => master.OnReport(report),
-            TellReleasing = TellReleasing,
-            VictimOf = words => Folding.Victim(words, map.Topology),
-            // An incident that the log has had and the book has no more was closed long ago: nobody can write its endings down (S12).
-            IsRecorded = releasing =>
-                book.Incidents.TryGetValue(releasing.Incident, out var incident)
-                    ? MasterMachine.IsRecorded(incident, releasing)
-                    : releasing.Incident.Index.CompareTo(raft.CommitIndex) <= 0,
+            Route = new ReportRoute(backend, master, map, state, outlet),
         };
         reclaim = new LocalReclaim(outlet, now, nonce)
         {
-            Handlers = () => book.Handlers.Values.Select(known => known.Handler),
+            Handlers = () => Book.Handlers.Values.Select(known => known.Handler),
         };
         foreach (var entry in raft.EntriesUpTo(raft.CommitIndex))
         {
-            book = book.Apply(entry, now);
+            state.Committed = Book.Apply(entry, now);
         }
 
         master.NoteLives(raft.EntriesUpTo(raft.CommitIndex));
         var appended = stored.Entries.Where(entry => entry.Index.CompareTo(raft.CommitIndex) > 0);
         FileStanding = map.Begin(
-            book.Map,
+            Book.Map,
             appended.Select(entry => entry.Payload).OfType<EntryPayload.MapChanged>(),
-            HasSeat(self.Node)
+            IsRequired(self.Node)
         );
         BeginLinks(now);
         NextWake = now + TimeSpan.FromMilliseconds(1);
@@ -172,12 +131,14 @@ public sealed partial class NodeMachine
 
     /// <summary>This disk id can never vote again (B5). Restarted with a new one, the node joins like any new non-voter.</summary>
     /// <remarks>Not before its removal is committed: until then a group of two may need its vote. Never after a recovery excluded it: its log may have diverged.</remarks>
-    public bool NeedsNewDiskId =>
-        embedded is not null
-        && book.Group.WasEverLost(new Voter(self, disk))
-        && !HasSeat(self)
-        && RetiredBy == 0
-        && storageStalled is null;
+    public bool NeedsNewDiskId => backend.NeedsNewDiskId;
+
+    string? IBackendHost.StorageStalled => storageStalled;
+
+    private IncidentBook Book => state.Committed;
+
+    /// <summary>What this node says of itself when operators look what a lost majority has left.</summary>
+    public SurvivorState Survivor(Instant now) => backend.Survivor(now);
 
     /// <summary>Takes one input and appends what is to be done, in order.</summary>
     /// <param name="now">Never earlier than at the last step.</param>
@@ -214,56 +175,11 @@ public sealed partial class NodeMachine
         NextWake = Instant.Max(WakeWanted(), Instant.Min(soonest, promised));
     }
 
-    private RaftMachine NewRaft(StoredState stored, Prng prng) =>
-        new(self, stored, options, prng, outlet, outlet.Now)
-        {
-            ReportOn = node => master.ReportOn(node),
-            IsAbout = (report, node) => master.IsAbout(report, node),
-            IsHeard = node => links.IsHeard(outlet.Now, node),
-            IsHeardInTime = node => links.IsHeardInTime(outlet.Now, node),
-            IsLost = voter => book.Group.IsLost(voter),
-            EntryTime = EntryTime,
-            NameOf = Name,
-            IsStopping = node => book.Group.IsStopping(node) || !map.Has(node) || keeper?.IsNonVoter(node) == true,
-            IsDiskStalled = () => storageStalled is not null,
-            Appended = entry => master.OnAppended(entry),
-            Committed = OnCommitted,
-            Restored = OnRestored,
-            LeadershipChanged = leads => master.OnLeadership(leads),
-        };
+    Report? IBackendHost.ReportOn(NodeId node) => master.ReportOn(node);
 
-    private GroupKeeper NewKeeper(RaftMachine group) =>
-        new(self, map, options, outlet, group)
-        {
-            Book = () => book,
-            Appended = () => master.AppendedBook,
-            IsHeard = node => links.IsHeard(outlet.Now, node),
-            IsLinked = links.IsLinked,
-            IsAgentDown = node => links.HealthOf(outlet.Now, node) == NodeHealth.AgentDown,
-            ToldLife = ToldLife,
-            PreferenceOf = node =>
-                node == self ? identity.VotePreference : peers.GetValueOrDefault(node)?.VotePreference ?? default,
-            IsSilentHere = node => links.IsSilentHere(outlet.Now, node),
-            IsSilentAt = (witness, node) => links.IsSilentAt(outlet.Now, witness, node),
-        };
+    bool IBackendHost.IsAbout(Report report, NodeId node) => master.IsAbout(report, node);
 
-    private StoreLog NewStoreLog(StoredState stored, Prng prng) =>
-        new(self, stored, map, options, prng, outlet)
-        {
-            Candidates = new StoreCandidates(identity, map, links, outlet)
-            {
-                Book = () => book,
-                IsReported = node => master.ReportOn(node) is not null,
-                PeerHasCluster = KnowsCluster,
-            },
-            EntryTime = EntryTime,
-            Appended = entry => master.OnAppended(entry),
-            Committed = OnCommitted,
-            Restored = OnRestored,
-            LeadershipChanged = leads => master.OnLeadership(leads),
-        };
-
-    private long? EntryTime() => book.FeatureLevel >= FeatureLevels.EntryTimes ? entryClock.UnixMs(outlet.Now) : null;
+    void IMasterHost.ToOwnReporter(Message.Answering answer) => reporter.OnAnswer(answer);
 
     private void Take(Input input)
     {
@@ -289,7 +205,7 @@ public sealed partial class NodeMachine
                     ? outlet.Now + ReporterMachine.CopyWithin
                     : copiesUntil;
                 OnRaised(raised);
-                embedded?.ConsiderLastWords();
+                backend.OnReportRaised();
                 break;
             case Input.DeviceReopened reopened:
                 copiesUntil = outlet.Now + ReporterMachine.CopyWithin;
@@ -309,7 +225,7 @@ public sealed partial class NodeMachine
                 OnPersisted(persisted.Ticket);
                 break;
             case Input.FromStore from:
-                store?.OnEvent(from.News);
+                backend.OnStoreEvent(from.News);
                 ReviewSuspects();
                 break;
             case Input.StorageStalled stalled:
@@ -326,16 +242,17 @@ public sealed partial class NodeMachine
                 OnAsked(asked);
                 break;
             case Input.FoundingOrdered ordered:
-                OnFoundingOrdered(ordered);
+                backend.OnBootstrapOrdered(ordered);
                 break;
             case Input.RecoveryOrdered ordered:
-                OnRecoveryOrdered(ordered);
+                backend.OnRecoveryOrdered(ordered);
                 break;
             case Input.DeathAsked asked:
                 deaths.OnAsked(asked.Query, raft.Leader);
                 break;
             case Input.Withdrawn withdrawn:
-                OnWithdrawn(withdrawn.Nonce);
+                wishes.Remove(withdrawn.Nonce);
+                backend.OnWithdrawn(withdrawn.Nonce);
                 break;
             case Input.Returned returned:
                 OnReturned(returned.Effect);
@@ -386,17 +303,14 @@ public sealed partial class NodeMachine
 
     private void OnWoke()
     {
-        embedded?.CommitProven(provenMap);
+        backend.CatchUp();
         reporter.Wake();
         master.Wake();
-        keeper?.Wake();
-        features.RaiseIfSupported(master.AppendedBook);
+        backend.ReviewMembers();
+        features.RaiseIfSupported(state.Appended);
         reclaim.Wake();
-        TryFound();
-        TellFirstStart();
-        embedded?.ConsiderLastWords();
         var isHeartbeat = links.BeatsAt <= outlet.Now;
-        raft.Wake(isHeartbeat);
+        backend.Wake(isHeartbeat);
         links.Wake(outlet.Now, outlet);
         WatchSilence();
         if (isHeartbeat)
@@ -471,48 +385,6 @@ public sealed partial class NodeMachine
         else
         {
             master.OnReturned(effect);
-        }
-    }
-
-    /// <summary>The master believed in is first: it is the one that the answer waits for.</summary>
-    private List<NodeId> ReportTargets()
-    {
-        var targets = new List<NodeId>();
-        if (raft.Leader is { } leader)
-        {
-            targets.Add(leader);
-        }
-
-        foreach (var voter in raft.Voters)
-        {
-            if (voter.Node != raft.Leader)
-            {
-                targets.Add(voter.Node);
-            }
-        }
-
-        if (store is not null)
-        {
-            // The witness may be the only survivor.
-            targets.AddRange(store.Candidates.StandbysOf(raft.Leader).Union([self]).Where(node => node != raft.Leader));
-        }
-        else if (raft.Voters.Count == 0)
-        {
-            targets.AddRange(map.Topology.ControlGroup.Where(node => node != raft.Leader));
-        }
-
-        return targets;
-    }
-
-    private void TellReleasing(Message.Releasing releasing)
-    {
-        if (raft.IsLeader)
-        {
-            master.OnReleasing(releasing);
-        }
-        else if (raft.Leader is { } leader)
-        {
-            outlet.Send(leader, releasing, Spread.All);
         }
     }
 

@@ -115,74 +115,81 @@ public sealed record NodeStatus(
     /// <remarks>A link to another node than the witness carried relayed ones.</remarks>
     public ImmutableDictionary<ReportId, ImmutableSortedDictionary<LinkId, int>> Frames { get; init; } =
         ImmutableDictionary<ReportId, ImmutableSortedDictionary<LinkId, int>>.Empty;
+
+    /// <summary>The monitored nodes.</summary>
+    public INodeDirectory Nodes => Map.Topology;
+
+    /// <summary>How a node looks from here.</summary>
+    public NodeHealth HealthOf(NodeId node) =>
+        Map.Topology.FindNode(node) is { } member ? Health[Map.Topology.Nodes.IndexOf(member)] : default;
+
+    /// <summary>Since a node was last heard here, on any rail; null: not by this process.</summary>
+    public TimeSpan? HeardAgo(NodeId node) =>
+        Links.Where(link => link.Link.Peer == node).Min(static link => link.HeardAgo);
 }
 
 public sealed partial class NodeMachine
 {
     /// <summary>What this node knows now. Costs a walk over nodes and links; the book is shared, not copied.</summary>
     public NodeStatus Status(Instant now) =>
-        new(
-            now,
-            self,
-            identity.Life,
-            disk,
-            raft.Cluster,
-            raft.Role,
-            raft.Term,
-            raft.Leader,
-            raft.LeaderHeardAt is { } heard ? now - heard : null,
-            raft.IsReady,
-            raft.CommitIndex,
-            raft.LastIndex,
-            raft.Voters,
-            book,
-            new([.. map.Topology.Nodes.Select(node => links.HealthOf(now, node.Id))]),
-            new([
-                .. links.All.Select(link => new LinkStatus(
-                    link.Id,
-                    link.State,
-                    link.Score.RoundTrip,
-                    link.Score.Jitter,
-                    link.Score.LossPermille,
-                    link.HeardAt is { } at ? now - at : null,
-                    link.IsRefused,
-                    refusals.GetValueOrDefault(link.Id) ?? refusedBy.GetValueOrDefault(link.Id, "")
-                )),
-            ]),
-            new([
-                .. links
-                    .Vectors.OrderBy(said => said.Key)
-                    .Select(said => new PeerSights(said.Key, now - said.Value.At, said.Value.Vector)),
-            ]),
-            handlersHere,
-            reporter.OutboxCount,
-            storageStalled,
-            embedded?.WhyRetired ?? WhyRemoved,
-            new MapStatus(
-                map.Topology,
-                map.Version,
-                map.Former,
-                new([.. mapsHeard.OrderBy(heard => heard.Key).Select(heard => new MapOfPeer(heard.Key, heard.Value))])
-            ),
-            FileStanding
-        )
-        {
-            Programs = new([
-                .. peers.OrderBy(peer => peer.Key).Select(peer => new ProgramOfPeer(peer.Key, peer.Value.Version)),
-            ]),
-            VotersWithReplacedData = new([
-                .. raft
-                    .Voters.Where(voter =>
-                        (voter.Node == self ? disk : peers.GetValueOrDefault(voter.Node)?.Disk ?? voter.Disk)
-                        != voter.Disk
-                    )
-                    .Select(voter => voter.Node),
-            ]),
-            Options = options,
-            QueuedCalls = master.QueuedCalls,
-            Store = store?.Status,
-            Features = features.Status(),
-            FirstStartWaits = firstStart.Reason,
-            Frames = frames.ByReport,
-        };
+        backend.Describe(
+            new(
+                now,
+                self,
+                identity.Life,
+                disk,
+                raft.Cluster,
+                raft.Role,
+                raft.Term,
+                raft.Leader,
+                raft.LeaderHeardAt is { } heard ? now - heard : null,
+                raft.IsReady,
+                raft.CommitIndex,
+                raft.LastIndex,
+                [],
+                Book,
+                new([.. map.Topology.Nodes.Select(node => links.HealthOf(now, node.Id))]),
+                new([
+                    .. links.All.Select(link => new LinkStatus(
+                        link.Id,
+                        link.State,
+                        link.Score.RoundTrip,
+                        link.Score.Jitter,
+                        link.Score.LossPermille,
+                        link.HeardAt is { } at ? now - at : null,
+                        link.IsRefused,
+                        refusals.GetValueOrDefault(link.Id) ?? refusedBy.GetValueOrDefault(link.Id, "")
+                    )),
+                ]),
+                new([
+                    .. links
+                        .Vectors.OrderBy(said => said.Key)
+                        .Select(said => new PeerSights(said.Key, now - said.Value.At, said.Value.Vector)),
+                ]),
+                handlersHere,
+                reporter.OutboxCount,
+                storageStalled,
+                WhyRemoved,
+                new MapStatus(
+                    map.Topology,
+                    map.Version,
+                    map.Former,
+                    new([
+                        .. mapsHeard.OrderBy(heard => heard.Key).Select(heard => new MapOfPeer(heard.Key, heard.Value)),
+                    ])
+                ),
+                FileStanding
+            )
+            {
+                Programs = new([
+                    .. peers
+                        .Hellos.OrderBy(peer => peer.Key)
+                        .Select(peer => new ProgramOfPeer(peer.Key, peer.Value.Version)),
+                ]),
+                Options = options,
+                QueuedCalls = master.QueuedCalls,
+                Features = features.Status(),
+                Frames = frames.ByReport,
+            }
+        );
 }

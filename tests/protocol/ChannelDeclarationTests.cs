@@ -51,7 +51,7 @@ public sealed class ChannelDeclarationTests
                 bed.Master.OnWish(new EntryPayload.ChannelDeclared("pager")).ShouldBe("");
             }
         );
-        bed.Master.AppendedBook.NoticeRules.Channels.ShouldBeEmpty();
+        bed.Appended.NoticeRules.Channels.ShouldBeEmpty();
     }
 
     private static void Configure(MiniCluster cluster)

@@ -3,7 +3,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol.Tests;
 
 /// <summary>One incident's handlers at the master's own desk: who is started, until when, and what is said for whom (H1 to H5).</summary>
-public class HandlerDeskTests
+public class HandlerDeskTests : IHandlerContext
 {
     private static readonly NodeId Self = new(1);
     private static readonly Term Now = new(3);
@@ -30,13 +30,8 @@ public class HandlerDeskTests
 
     public HandlerDeskTests()
     {
-        links = new LinkTable(
-            Self,
-            new MiniCluster(3, 3, dies: 1).Topology,
-            new ProtocolOptions(),
-            new Prng(1),
-            default
-        )
+        var topology = new MiniCluster(3, 3, dies: 1).Topology;
+        links = new LinkTable(Self, topology, new ProtocolOptions(), new Prng(1), default)
         {
             SayHello = static _ => { },
             Heartbeat = static (vector, _) => new Message.Heartbeat(default, vector),
@@ -47,29 +42,28 @@ public class HandlerDeskTests
         }
 
         outlet = new Outlet(links);
-        places = new HandlerPlaces(new ProtocolOptions(), outlet, Self)
-        {
-            IsDying = _ => false,
-            IsAgentDown = _ => false,
-            IsLinked = static _ => true,
-            ProcessOf = _ => null,
-        };
-        desk = new HandlerDesk(new ProtocolOptions(), outlet, Self, places)
-        {
-            Completed = (_, results) =>
-            {
-                completed.Add([.. results]);
-                return isTaken;
-            },
-            Find = id => incident?.Id == id ? incident : null,
-            IsBack = _ => isBack,
-            IsSilent = one => one.FellSilent,
-            LongestSilence = static _ => new ProtocolOptions().SilentAfter,
-            IsCutShort = (_, _) => false,
-            AckBy = (_, after) => ackBy > after ? ackBy : Instant.Never,
-        };
+        var (state, options) = (new ClusterState(), new ProtocolOptions());
+        var liveness = new FakeLiveness(state);
+        places = new HandlerPlaces(options, outlet, Self, topology, liveness, state);
+        desk = new HandlerDesk(options, outlet, Self, places, liveness, this);
         Comes(100);
         places.Note(Self, 7, ["drain", "mail"]);
+    }
+
+    Incident? IHandlerContext.FindCommitted(IncidentId id) => incident?.Id == id ? incident : null;
+
+    bool? IHandlerContext.IsBack(Incident incident) => isBack;
+
+    bool IHandlerContext.IsSilent(Incident incident) => incident.FellSilent;
+
+    bool IHandlerContext.IsCutShort(Incident incident, HandlerDeclaration handler) => false;
+
+    Instant IHandlerContext.AckByOf(Incident incident, Instant after) => ackBy > after ? ackBy : Instant.Never;
+
+    bool IHandlerContext.OnHandlersCompleted(Incident incident, EquatableArray<HandlerResult> results)
+    {
+        completed.Add([.. results]);
+        return isTaken;
     }
 
     private static Instant At(double seconds) => new((long)(seconds * 1_000_000_000));

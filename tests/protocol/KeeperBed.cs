@@ -3,23 +3,13 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol.Tests;
 
 /// <summary>The keeper of an elected master of three voters among seven nodes.</summary>
-internal sealed class KeeperBed
+internal sealed class KeeperBed : IPeerView
 {
     public KeeperBed(ProtocolOptions? options = null)
     {
         Master = new RaftBed(voters: 3, nodes: 7, options: options);
         var map = new MapInForce(new NodeId(0), new MiniCluster(7, 1, dies: 1).Topology);
-        Keeper = new GroupKeeper(new NodeId(0), map, Master.Options, Master.Outlet, Master.Raft)
-        {
-            Book = () => Fold(Master.Committed),
-            Appended = () => Fold([.. Master.Committed, .. Master.Raft.Uncommitted]),
-            IsHeard = node => !Master.Unheard.Contains(node.Value),
-            IsLinked = node => !Unlinked.Contains(node.Value),
-            IsAgentDown = node => AgentsDown.Contains(node.Value),
-            ToldLife = static _ => null,
-            IsSilentHere = node => Silent.Contains(node.Value),
-            IsSilentAt = (_, node) => Silent.Contains(node.Value),
-        };
+        Keeper = new GroupKeeper(new NodeId(0), map, Master.Options, Master.Outlet, Master.Raft, Master.State, this);
         Master.IsElected();
     }
 
@@ -88,4 +78,18 @@ internal sealed class KeeperBed
         Master.Does(0, () => Master.Raft.Propose(stop).ShouldBeTrue());
         return stop;
     }
+
+    bool IPeerView.IsHeard(NodeId node) => !Master.Unheard.Contains(node.Value);
+
+    bool IPeerView.IsLinked(NodeId node) => !Unlinked.Contains(node.Value);
+
+    bool IPeerView.IsAgentDown(NodeId node) => AgentsDown.Contains(node.Value);
+
+    bool IPeerView.IsSilentHere(NodeId node) => Silent.Contains(node.Value);
+
+    bool IPeerView.IsSilentAt(NodeId observer, NodeId node) => Silent.Contains(node.Value);
+
+    Life? IPeerView.ToldLife(NodeId node) => null;
+
+    VotePreference IPeerView.PreferenceOf(NodeId node) => VotePreference.Unknown;
 }

@@ -186,7 +186,7 @@ public class LatePresenceTests
         bed.Joins(node, boot: 1);
         bed.Joins(node, boot: 2);
         bed.Joins(node, boot: 1);
-        bed.Master.AppendedBook.Lives[new NodeId(node)].Current.ShouldBe(MasterBed.LifeOf(node, 2));
+        bed.Appended.Lives[new NodeId(node)].Current.ShouldBe(MasterBed.LifeOf(node, 2));
     }
 
     // The master has no link to the node yet. A word of before is an old death if the new life went on after it, and else may be that one's.
@@ -262,7 +262,7 @@ public class LatePresenceTests
         bed.Joins(node, first);
         Current().ShouldBe(first);
 
-        Life Current() => bed.Master.AppendedBook.Lives[new NodeId(node)].Current;
+        Life Current() => bed.Appended.Lives[new NodeId(node)].Current;
     }
 
     // The next life is there and dies already, and would pass for one that was followed by another.
@@ -274,7 +274,7 @@ public class LatePresenceTests
         bed.Joins(node, boot: 1);
         bed.Told = MasterBed.LifeOf(node, 3);
         bed.Joins(node, boot: 2);
-        bed.Master.AppendedBook.Lives[new NodeId(node)].Current.ShouldBe(MasterBed.LifeOf(node, 1));
+        bed.Appended.Lives[new NodeId(node)].Current.ShouldBe(MasterBed.LifeOf(node, 1));
     }
 
     // The master has heard that life last, over a link that is cut now, and another master has registered the next one.
@@ -290,6 +290,6 @@ public class LatePresenceTests
         bed.SaidLongAgo(node, boot: 3, ms: 10);
         Current().ShouldBe(MasterBed.LifeOf(node, 3));
 
-        Life Current() => bed.Master.AppendedBook.Lives[new NodeId(node)].Current;
+        Life Current() => bed.Appended.Lives[new NodeId(node)].Current;
     }
 }

@@ -19,7 +19,7 @@ public class LongStormTests
         var panic = bed.Word(Victim);
         bed.Hears(panic);
         Storm(bed, from: 2_000, words: 4_200, kind);
-        bed.Master.AppendedBook.FindByReport(panic.Id).ShouldBeNull("the log has no room");
+        bed.Appended.FindByReport(panic.Id).ShouldBeNull("the log has no room");
 
         bed.DiskCatchesUp();
         bed.Book.FindByReport(panic.Id).ShouldNotBeNull();

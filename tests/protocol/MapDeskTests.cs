@@ -12,12 +12,7 @@ public class MapDeskTests
 
     public MapDeskTests()
     {
-        desk = new MapDesk(new MapInForce(new NodeId(0), Nodes.Topology), bed.Raft)
-        {
-            Book = static () => IncidentBook.Empty,
-            Appended = static () => IncidentBook.Empty,
-            LeastRoundTrip = static _ => null,
-        };
+        desk = new MapDesk(new MapInForce(new NodeId(0), Nodes.Topology), bed.Raft, new ClusterState(), bed.Links);
         bed.IsElected();
         bed.Has(1, 6);
         bed.Has(2, 6);

@@ -3,13 +3,15 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol.Tests;
 
 /// <summary>A master alone in its group, to the millisecond: what it appends is committed as soon as its disk has it, which is at once.</summary>
-internal sealed class MasterBed
+internal sealed class MasterBed : ILogListener, IMasterHost
 {
     private static readonly Voter Seat = new(new NodeId(0), new DiskId(100));
 
     private readonly List<Effect> effects = [];
     private readonly Queue<Ticket> writing = new();
     private readonly Outlet outlet;
+    private readonly ClusterState state = new();
+    private readonly FakeLiveness liveness;
 
     /// <param name="appended">What an earlier master has left in the log, and had not committed.</param>
     public MasterBed(params EntryPayload[] appended)
@@ -27,38 +29,10 @@ internal sealed class MasterBed
 
         outlet = new Outlet(links);
         outlet.Begin(Now, effects);
-        Raft = new RaftMachine(Seat.Node, Stored(appended), Options, new Prng(1), outlet, Now)
-        {
-            ReportOn = static _ => null,
-            IsAbout = static (_, _) => false,
-            IsHeard = static _ => true,
-            IsHeardInTime = static _ => true,
-            IsLost = static _ => false,
-            NameOf = static node => $"n{node}",
-            IsStopping = static _ => false,
-            IsDiskStalled = static () => false,
-            Appended = entry => Master!.OnAppended(entry),
-            Committed = OnCommitted,
-            Restored = static _ => { },
-            LeadershipChanged = leads => Master!.OnLeadership(leads),
-        };
-        Master = new MasterMachine(Seat.Node, new MapInForce(Seat.Node, topology), Options, outlet, Raft)
-        {
-            Book = () => Book,
-            ProcessOf = static _ => null,
-            IsThere = node => !Silent.Contains(node.Value),
-            IsAgentDown = static _ => false,
-            IsLinked = static _ => true,
-            ToOwnReporter = static _ => { },
-            Silence = node => Silent.Contains(node.Value) ? SilenceVerdict.Silent : SilenceVerdict.Heard,
-            IsHeard = node => !Silent.Contains(node.Value),
-            EvidenceOf = static (incident, _) => new EntryPayload.SilenceSeen(incident, [], []),
-            LivedAt = (_, _) => LivedAt,
-            SpokeAt = (_, _) => LivedAt,
-            ToldLife = _ => Told,
-            LongestSilence = _ => Options.SilentAfter,
-            ToldDisk = node => Book.Lives.GetValueOrDefault(node)?.Disk ?? default,
-        };
+        Raft = new RaftMachine(Seat.Node, Stored(appended), Options, new Prng(1), outlet, new FakeRaftHost(), this);
+        liveness = new FakeLiveness(state);
+        var map = new MapInForce(Seat.Node, topology);
+        Master = new MasterMachine(Seat.Node, map, map, liveness, Options, outlet, Raft, state, this);
         Does(Options.ElectionTimeoutMax.TotalMilliseconds, () => Raft.Wake(isHeartbeat: false));
         Raft.IsReady.ShouldBeTrue();
     }
@@ -69,18 +43,32 @@ internal sealed class MasterBed
 
     public MasterMachine Master { get; }
 
-    public IncidentBook Book { get; set; } = IncidentBook.Empty;
+    public IncidentBook Book
+    {
+        get => state.Committed;
+        set => state.Committed = value;
+    }
+
+    public IncidentBook Appended => state.Appended;
 
     public Instant Now { get; private set; } = new(100_000_000_000);
 
     /// <summary>Nobody hears them.</summary>
-    public HashSet<int> Silent { get; } = [];
+    public HashSet<int> Silent => liveness.Silent;
 
     /// <summary>The last frame of whomever it asks for.</summary>
-    public Instant? LivedAt { get; set; }
+    public Instant? LivedAt
+    {
+        get => liveness.LastSign;
+        set => liveness.LastSign = value;
+    }
 
     /// <summary>The life that whomever it asks for has told last.</summary>
-    public Life? Told { get; set; }
+    public Life? Told
+    {
+        get => liveness.Told;
+        set => liveness.Told = value;
+    }
 
     /// <summary>Its disk takes what it is given, and has not said so yet.</summary>
     public bool IsDiskSlow { get; set; }
@@ -187,7 +175,19 @@ internal sealed class MasterBed
         return new StoredState(Seat.Disk, hard, null, [.. entries], [], new LogIndex(1));
     }
 
-    private void OnCommitted(EquatableArray<Entry> entries)
+    long? ILogListener.EntryTime() => null;
+
+    void ILogListener.OnAppended(Entry entry) => Master.OnAppended(entry);
+
+    void ILogListener.OnRestored(Snapshot snapshot) { }
+
+    void ILogListener.OnLeadership(bool leads) => Master.OnLeadership(leads);
+
+    IEnumerable<EntryPayload.ChannelDeclared> IMasterHost.PendingChannels() => [];
+
+    void IMasterHost.ToOwnReporter(Message.Answering answer) { }
+
+    void ILogListener.OnCommitted(EquatableArray<Entry> entries)
     {
         foreach (var entry in entries)
         {

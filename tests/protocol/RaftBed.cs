@@ -3,8 +3,9 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol.Tests;
 
 /// <summary>Consensus of one node alone, to the millisecond: whom it hears, what its disk does and what comes is said by the test.</summary>
-internal sealed class RaftBed
+internal sealed class RaftBed : ILogListener
 {
+    private readonly FakeRaftHost host = new();
     private readonly List<Effect> effects = [];
     private readonly LinkTable links;
     private readonly Outlet outlet;
@@ -66,21 +67,7 @@ internal sealed class RaftBed
 
         outlet = new Outlet(links);
         outlet.Begin(Now, effects);
-        Raft = new RaftMachine(new NodeId(self), stored, Options, new Prng(seed), outlet, Now)
-        {
-            ReportOn = node => Told.GetValueOrDefault(node.Value),
-            IsAbout = (report, node) => Told.GetValueOrDefault(node.Value)?.Id == report.Id,
-            IsHeard = node => !Unheard.Contains(node.Value),
-            IsHeardInTime = node => !Unheard.Contains(node.Value),
-            IsLost = Lost.Contains,
-            NameOf = static node => $"n{node}",
-            IsStopping = node => Stopping.Contains(node.Value),
-            IsDiskStalled = () => IsDiskFull,
-            Appended = static _ => { },
-            Committed = entries => Committed.AddRange(entries),
-            Restored = static _ => { },
-            LeadershipChanged = Led.Add,
-        };
+        Raft = new RaftMachine(new NodeId(self), stored, Options, new Prng(seed), outlet, host, this);
         Raft.Follow([.. links.Peers]);
         Ends();
     }
@@ -93,21 +80,29 @@ internal sealed class RaftBed
 
     public RaftMachine Raft { get; }
 
+    public ClusterState State { get; } = new();
+
+    public LinkTable Links => links;
+
     /// <summary>For what decides beside it.</summary>
     public Outlet Outlet => outlet;
 
     public Instant Now { get; private set; } = At(10_000);
 
     /// <summary>Words on the present lives of nodes.</summary>
-    public Dictionary<int, Report> Told { get; } = [];
+    public Dictionary<int, Report> Told => host.Told;
 
-    public HashSet<int> Unheard { get; } = [];
+    public HashSet<int> Unheard => host.Unheard;
 
-    public HashSet<int> Stopping { get; } = [];
+    public HashSet<int> Stopping => host.Stopping;
 
-    public HashSet<Voter> Lost { get; } = [];
+    public HashSet<Voter> Lost => host.Lost;
 
-    public bool IsDiskFull { get; set; }
+    public bool IsDiskFull
+    {
+        get => host.IsDiskStalled;
+        set => host.IsDiskStalled = value;
+    }
 
     /// <summary>The disk takes nothing until this is false again.</summary>
     public bool IsStalled { get; set; }
@@ -314,4 +309,18 @@ internal sealed class RaftBed
             Raft.Replicate();
         }
     }
+
+    long? ILogListener.EntryTime() => null;
+
+    void ILogListener.OnAppended(Entry entry) => State.Appended = KeeperBed.Fold([.. Committed, .. Raft.Uncommitted]);
+
+    void ILogListener.OnCommitted(EquatableArray<Entry> entries)
+    {
+        Committed.AddRange(entries);
+        State.Committed = entries.Aggregate(State.Committed, (book, entry) => book.Apply(entry, default));
+    }
+
+    void ILogListener.OnRestored(Snapshot snapshot) { }
+
+    void ILogListener.OnLeadership(bool leads) => Led.Add(leads);
 }

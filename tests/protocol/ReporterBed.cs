@@ -3,7 +3,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol.Tests;
 
 /// <summary>The reporter of one node alone, whose clock, devices and master are the test.</summary>
-public abstract class ReporterBed
+public abstract class ReporterBed : IReportRoute
 {
     private static readonly NodeId Self = new(1);
     private static readonly Life Life = new(new BootId(5), 5);
@@ -39,13 +39,20 @@ public abstract class ReporterBed
     private protected ReporterMachine Starts(params StoredReport[] outbox) =>
         new(Self, Life, StoredState.Empty(default) with { Outbox = [.. outbox] }, options, outlet, now)
         {
-            VictimOf = words => isKnown ? words.VictimNode : null,
-            Targets = () => [Self],
-            Master = () => hasMaster ? Self : null,
-            ToOwnMaster = said.Add,
-            TellReleasing = told.Add,
-            IsRecorded = _ => isRecorded,
+            Route = this,
         };
+
+    NodeId? IReportRoute.Master => hasMaster ? Self : null;
+
+    IEnumerable<NodeId> IReportRoute.Targets() => [Self];
+
+    NodeId? IReportRoute.VictimOf(Words words) => isKnown ? words.VictimNode : null;
+
+    void IReportRoute.ToOwnMaster(Report report) => said.Add(report);
+
+    void IReportRoute.TellReleasing(Message.Releasing releasing) => told.Add(releasing);
+
+    bool IReportRoute.IsRecorded(Message.Releasing releasing) => isRecorded;
 
     private protected void After(double ms, Action? what = null)
     {

@@ -28,13 +28,8 @@ public sealed record AnalysisTarget(Attachment Dump, Attachment? Earlier)
     }
 
     /// <summary>The live nodes, starting with the one that analyzed it last and the one that found it.</summary>
-    public IEnumerable<NodeId> Candidates(NodeStatus status) =>
+    public IEnumerable<NodeId> Candidates(ClusterView status) =>
         LiveNodes(status).OrderBy(node => (node != Earlier?.Collector, node != Dump.Collector));
 
-    internal static IEnumerable<NodeId> LiveNodes(NodeStatus status) =>
-        status
-            .Map.Topology.Nodes.Where(
-                (node, at) => node.Id == status.Node || status.Health[at] is NodeHealth.Up or NodeHealth.Degraded
-            )
-            .Select(node => node.Id);
+    internal static IEnumerable<NodeId> LiveNodes(ClusterView status) => status.LiveMembers.Select(node => node.Id);
 }

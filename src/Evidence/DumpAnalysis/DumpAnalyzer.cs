@@ -63,7 +63,7 @@ public sealed class DumpAnalyzer(
                 return isQueued ? null : $"{AnalysisQueue.JobsMax} analyses are queued; try again later";
             }
 
-            var status = await sink.ReadAsync(stop).ConfigureAwait(false);
+            var status = await sink.ViewAsync(stop).ConfigureAwait(false);
             var refusal = await sink.AttachAsync(incident, Running(job, status), null, stop).ConfigureAwait(false);
             if (refusal is null)
             {
@@ -116,7 +116,7 @@ public sealed class DumpAnalyzer(
         await starting.WaitAsync(stop).ConfigureAwait(false);
         try
         {
-            var status = await sink.ReadAsync(stop).ConfigureAwait(false);
+            var status = await sink.ViewAsync(stop).ConfigureAwait(false);
             var interrupted =
                 from incident in status.Book.Incidents.Values
                 from record in incident.Attachments
@@ -133,7 +133,7 @@ public sealed class DumpAnalyzer(
                 {
                     State = AttachmentStates.Stalled,
                     Summary =
-                        $"rasd on {status.Map.Topology.NameOf(running.Collector)} stopped during the analysis; repeat it with rasctl events analyze {id}",
+                        $"rasd on {status.Nodes.NameOf(running.Collector)} stopped during the analysis; repeat it with rasctl events analyze {id}",
                 };
                 await sink.AttachAsync(id, stalled, null, stop).ConfigureAwait(false);
             }
@@ -144,7 +144,7 @@ public sealed class DumpAnalyzer(
         }
     }
 
-    private static Attachment? Recorded(NodeStatus status, AnalysisJob job, string type) =>
+    private static Attachment? Recorded(ClusterView status, AnalysisJob job, string type) =>
         status.Book.Incidents.TryGetValue(job.Incident, out var incident)
             ? DumpMatch.Recorded(incident, type, job.Dump.Name)
             : null;
@@ -154,7 +154,7 @@ public sealed class DumpAnalyzer(
         await starting.WaitAsync(stop).ConfigureAwait(false);
         try
         {
-            var status = await sink.ReadAsync(stop).ConfigureAwait(false);
+            var status = await sink.ViewAsync(stop).ConfigureAwait(false);
             foreach (var job in queue.Visible)
             {
                 if (
@@ -178,14 +178,14 @@ public sealed class DumpAnalyzer(
     }
 
     /// <summary>It keeps the text of an earlier analysis.</summary>
-    private Attachment Running(AnalysisJob job, NodeStatus status)
+    private Attachment Running(AnalysisJob job, ClusterView status)
     {
         var earlier = Recorded(status, job, AttachmentTypes.Analysis);
         return new(
             AttachmentTypes.Analysis,
             AttachmentSources.Kdump,
             clock.GetUtcNow().ToUnixTimeMilliseconds(),
-            $"The vmcore analysis is running on {status.Map.Topology.NameOf(status.Node)}"
+            $"The vmcore analysis is running on {status.Nodes.NameOf(status.Node)}"
         )
         {
             Name = job.Dump.Name,
@@ -198,7 +198,7 @@ public sealed class DumpAnalyzer(
 
     private async Task<string?> AttachAsync(AnalysisJob job, AnalysisResult result, CancellationToken stop)
     {
-        var running = Running(job, await sink.ReadAsync(stop).ConfigureAwait(false));
+        var running = Running(job, await sink.ViewAsync(stop).ConfigureAwait(false));
         var keepsEarlier = !result.IsComplete && running.Sha256.Length > 0;
         var ended = running with
         {

@@ -12,9 +12,9 @@ internal static class DumpMatch
     /// <summary>For an incident that a diskless node dates by its next boot, which follows the dump.</summary>
     private const long DumpAndBootMsMax = 3_600_000;
 
-    public static NodeId? NodeOf(Dump dump, NodeStatus status, Func<string, IPAddress[]> resolve)
+    public static NodeId? NodeOf(Dump dump, ClusterView status, Func<string, IPAddress[]> resolve)
     {
-        var topology = status.Map.Topology;
+        var topology = status.Nodes;
         if (dump.Group != "")
         {
             return topology.FindNode(dump.Group)?.Id;

@@ -51,7 +51,7 @@ public sealed class DumpStore(
 
     internal async Task PollAsync(CancellationToken stop)
     {
-        var status = await sink.ReadAsync(stop).ConfigureAwait(false);
+        var status = await sink.ViewAsync(stop).ConfigureAwait(false);
         if (status.Book.Open.Values.SelectMany(ids => ids).Any(id => status.Book.Incidents[id].Kind.IsFatal()))
         {
             busyUntil = Now + FullScanEvery;
@@ -62,11 +62,11 @@ public sealed class DumpStore(
         {
             fullScanDue = isFull ? Now + FullScanEvery : fullScanDue;
             (earlierConditions, conditions) = (conditions, []);
-            await TryAsync(ScanAsync(status.Map.Topology, isFull, stop)).ConfigureAwait(false);
+            await TryAsync(ScanAsync(status.Nodes, isFull, stop)).ConfigureAwait(false);
         }
     }
 
-    private async Task ScanAsync(Topology topology, bool isFull, CancellationToken stop)
+    private async Task ScanAsync(INodeDirectory topology, bool isFull, CancellationToken stop)
     {
         var scan = await OnOwnThreadAsync(() => scanner.Scan(name => topology.FindNode(name) is not null, isFull), stop)
             .ConfigureAwait(false);
@@ -87,7 +87,7 @@ public sealed class DumpStore(
             Report(DumpEvent.LowSpace, root, $" has only {scan.FreeBytes >> 20} MiB free");
         }
 
-        var status = await sink.ReadAsync(stop).ConfigureAwait(false);
+        var status = await sink.ViewAsync(stop).ConfigureAwait(false);
         foreach (var group in dumps.Values.GroupBy(progress => DumpMatch.NodeOf(progress.Dump, status, resolve)))
         {
             if (group.Key is not { } node)
@@ -210,7 +210,7 @@ public sealed class DumpStore(
     }
 
     /// <summary>Only for what this node has recorded: the same path is another directory elsewhere.</summary>
-    private async Task MarkDeletedAsync(NodeStatus status, CancellationToken stop)
+    private async Task MarkDeletedAsync(ClusterView status, CancellationToken stop)
     {
         var missing =
             from incident in status.Book.Incidents.Values
@@ -223,8 +223,7 @@ public sealed class DumpStore(
                         State: not AttachmentStates.Deleted
                     }
             where
-                attachment.Collector == status.Node
-                && IsGone(attachment, status.Map.Topology.FindNode(incident.Victim)?.Name)
+                attachment.Collector == status.Node && IsGone(attachment, status.Nodes.FindNode(incident.Victim)?.Name)
             select (
                 incident.Id,
                 attachment with

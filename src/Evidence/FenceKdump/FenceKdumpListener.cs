@@ -25,7 +25,7 @@ public sealed class FenceKdumpListener(IEvidenceSink sink, PendingEvidence pendi
         var buffer = new byte[16];
         var any = socket.LocalEndPoint!;
         var seen = new HashSet<NodeId>();
-        NodeStatus? status = null;
+        ClusterView? status = null;
         var (secondEnds, packets) = (0L, 0);
         while (true)
         {
@@ -49,10 +49,10 @@ public sealed class FenceKdumpListener(IEvidenceSink sink, PendingEvidence pendi
                 continue;
             }
 
-            status ??= await sink.ReadAsync(stop).ConfigureAwait(false);
+            status ??= await sink.ViewAsync(stop).ConfigureAwait(false);
             var address = ((IPEndPoint)received.RemoteEndPoint).Address;
             address = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
-            var sender = await senders.FindAsync(status.Map.Topology, address, stop).ConfigureAwait(false);
+            var sender = await senders.FindAsync(status.Nodes, address, stop).ConfigureAwait(false);
             count(sender is null ? "unknown_sender" : "received");
             if (sender is { } node && seen.Add(node))
             {

@@ -10,22 +10,20 @@ namespace ClusterRas.Evidence.FenceKdump;
 internal sealed class SenderAddresses(Func<string, IPAddress[]> resolve)
 {
     private readonly ConcurrentDictionary<string, IPAddress[]> lastKnown = new();
-    private Topology? resolved;
+    private INodeDirectory? resolved;
     private long expires;
     private (NodeId Node, IPAddress[] Addresses)[] entries = [];
 
     /// <returns>Null: no node has the address, or several share it.</returns>
-    public async Task<NodeId?> FindAsync(Topology topology, IPAddress address, CancellationToken stop)
+    public async Task<NodeId?> FindAsync(INodeDirectory nodes, IPAddress address, CancellationToken stop)
     {
-        if (!ReferenceEquals(topology, resolved) || Environment.TickCount64 > expires)
+        if (!ReferenceEquals(nodes, resolved) || Environment.TickCount64 > expires)
         {
             entries = await Task.WhenAll(
-                    topology.Nodes.SelectMany(node =>
-                        node.Dies.Select(die => ResolveAsync(node.Id, die.Grpc.Host, stop))
-                    )
+                    nodes.Nodes.SelectMany(node => node.Dies.Select(die => ResolveAsync(node.Id, die.Grpc.Host, stop)))
                 )
                 .ConfigureAwait(false);
-            (resolved, expires) = (topology, Environment.TickCount64 + 60_000);
+            (resolved, expires) = (nodes, Environment.TickCount64 + 60_000);
         }
 
         return

@@ -133,7 +133,7 @@ public sealed class LogFollower(
 
     private async Task WatchAsync(CancellationToken stop)
     {
-        await foreach (var status in sink.WatchAsync(stop).ConfigureAwait(false))
+        await foreach (var status in sink.WatchViewAsync(stop).ConfigureAwait(false))
         {
             Observe(status.Node, status.Book);
         }

@@ -66,7 +66,7 @@ public sealed class QmpCollector(NodeId node, string path, IEvidenceSink sink, P
             return;
         }
 
-        var status = await sink.ReadAsync(stop).ConfigureAwait(false);
+        var status = await sink.ViewAsync(stop).ConfigureAwait(false);
         if (message.RunState.Length == 0)
         {
             EventSeen(evidence.Summary);

@@ -27,7 +27,7 @@ public sealed class HangPolicy(
     {
         while (true)
         {
-            var status = await sink.ReadAsync(stop).ConfigureAwait(false);
+            var status = await sink.ViewAsync(stop).ConfigureAwait(false);
             var open = HangRules.OpenIncidents(status.Book).ToList();
             candidates.Keys.Except(open.Select(incident => incident.Id)).ToList().ForEach(id => candidates.Remove(id));
             foreach (var incident in open)
@@ -43,7 +43,7 @@ public sealed class HangPolicy(
     }
 
     /// <returns>Whether it acted, which outdates the status.</returns>
-    private async Task<bool> ConsiderAsync(NodeStatus status, Incident incident, CancellationToken stop)
+    private async Task<bool> ConsiderAsync(ClusterView status, Incident incident, CancellationToken stop)
     {
         var candidate = candidates[incident.Id] = candidates.GetValueOrDefault(incident.Id) ?? new();
         if (HangRules.Step(incident, HangRules.Start) is { } start)
@@ -60,7 +60,7 @@ public sealed class HangPolicy(
             return false;
         }
 
-        if (incident.Kind != EventKind.Silent || status.Map.Topology.FindNode(incident.Victim) is not { } node)
+        if (incident.Kind != EventKind.Silent || status.Nodes.FindNode(incident.Victim) is not { } node)
         {
             return false;
         }

@@ -20,9 +20,9 @@ internal sealed class HangRun(
     public static Attachment Step(string name, string summary) =>
         new(AttachmentTypes.Action, AttachmentSources.Policy, Now, $"Hang policy: {summary}") { Name = name };
 
-    public static string? Objection(NodeStatus status, Incident incident) =>
-        status.Map.Topology is var topology && topology.FindNode(incident.Victim) is { } node
-            ? HangRules.Objection(incident, status.Health[topology.Nodes.IndexOf(node)], status.Book.NoticeRules, Now)
+    public static string? Objection(ClusterView status, Incident incident) =>
+        status.Nodes.FindNode(incident.Victim) is not null
+            ? HangRules.Objection(incident, status.HealthOf(incident.Victim), status.Book.NoticeRules, Now)
             : "the node has left the topology";
 
     public async Task<(bool IsComplete, string Summary)> RunAsync(CancellationToken stop)
@@ -110,7 +110,7 @@ internal sealed class HangRun(
     /// <summary>Waits until this node's log has the claimed step and it is this incident's turn, or until there is an objection.</summary>
     private async Task<string?> CheckAsync(string step, CancellationToken stop)
     {
-        await foreach (var status in sink.WatchAsync(stop).ConfigureAwait(false))
+        await foreach (var status in sink.WatchViewAsync(stop).ConfigureAwait(false))
         {
             if (!status.Book.Incidents.TryGetValue(incident.Id, out var current))
             {

@@ -38,7 +38,7 @@ public static class WatchdogBootStatus
     /// <summary>Waits until this boot is registered, then attaches the resets to the previous boot's incident, if any.</summary>
     public static async Task AttachAsync(IReadOnlyList<Attachment> resets, IEvidenceSink sink, CancellationToken stop)
     {
-        await foreach (var status in sink.WatchAsync(stop).ConfigureAwait(false))
+        await foreach (var status in sink.WatchViewAsync(stop).ConfigureAwait(false))
         {
             if (
                 status.Book.Lives.GetValueOrDefault(status.Node) is not { } boots

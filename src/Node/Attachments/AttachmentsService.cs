@@ -40,7 +40,7 @@ internal sealed class AttachmentsService(AttachmentTexts texts, IEvidenceSink si
     {
         CheckSize(System.Text.Encoding.UTF8.GetByteCount(request.Text));
         var stop = context.CancellationToken;
-        var status = await sink.ReadAsync(stop).ConfigureAwait(false);
+        var status = await sink.ViewAsync(stop).ConfigureAwait(false);
         if (!status.Book.Incidents.TryGetValue(new(new((long)request.Incident)), out var incident))
         {
             throw Refused(StatusCode.NotFound, $"no incident {request.Incident}");

@@ -9,9 +9,10 @@ namespace ClusterRas.Protocol;
 internal sealed class DeathJudge(
     NodeId self,
     MapInForce map,
-    LinkTable links,
+    PeerView peers,
     IReplicatedLog log,
-    MasterMachine master,
+    ClusterState state,
+    ILiveness liveness,
     EntryClock clock,
     Outlet outlet,
     ulong process
@@ -21,12 +22,9 @@ internal sealed class DeathJudge(
     private const string Changing = "the master is changing";
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
 
-    private readonly LifeSignWatch watch = new(master, outlet);
+    private readonly LifeSignWatch watch = new(liveness, outlet);
     private readonly List<Question> questions = [];
     private ulong number = process;
-
-    /// <summary>The peer's release is known to lack these messages.</summary>
-    public required Func<NodeId, bool> IsOlder { get; init; }
 
     public void Note(Input input) => watch.Note(input);
 
@@ -85,8 +83,8 @@ internal sealed class DeathJudge(
     /// <summary>With each heartbeat: brings this node's signs of life to the log.</summary>
     public void Publish(NodeId? leader)
     {
-        var book = master.Book();
-        foreach (var node in links.Peers)
+        var book = state.Committed;
+        foreach (var node in peers.Links.Peers)
         {
             if (
                 book.OpenFatal(node) is not { } incident
@@ -138,7 +136,7 @@ internal sealed class DeathJudge(
             return;
         }
 
-        var victim = master.Book().Incidents[query.Incident].Victim;
+        var victim = state.Committed.Incidents[query.Incident].Victim;
         questions.Add(new Question(++number, asker, query, victim, log.Term, outlet.Now));
         foreach (var peer in Observers(victim))
         {
@@ -154,9 +152,11 @@ internal sealed class DeathJudge(
             return Changing;
         }
 
-        return DeathRule.LogObjection(master.Book(), query.Incident)
-            ?? DeathRule.LogObjection(master.AppendedBook, query.Incident)
-            ?? (master.IsHeard(master.Book().Incidents[query.Incident].Victim) ? "it still sends heartbeats" : null);
+        return DeathRule.LogObjection(state.Committed, query.Incident)
+            ?? DeathRule.LogObjection(state.Appended, query.Incident)
+            ?? (
+                liveness.IsHeard(state.Committed.Incidents[query.Incident].Victim) ? "it still sends heartbeats" : null
+            );
     }
 
     /// <returns>Null: not yet. Empty: the node is proven dead.</returns>
@@ -171,11 +171,7 @@ internal sealed class DeathJudge(
         var missing = Observers(victim)
             .Where(peer =>
                 !question.Signs.ContainsKey(peer)
-                && (
-                    peer == question.Asker
-                    || links.IsHeard(outlet.Now, peer)
-                    || links.IsHeardBySomebody(outlet.Now, peer)
-                )
+                && (peer == question.Asker || peers.IsHeard(peer) || peers.Links.IsHeardBySomebody(outlet.Now, peer))
             )
             .ToList();
         if (outlet.Now - question.AskedAt > AnswerWithin)
@@ -191,14 +187,13 @@ internal sealed class DeathJudge(
         }
 
         DatedSigns[] all = [Undated(watch.Of(victim)), .. question.Signs.Values];
-        var silence = master.Silence(victim);
+        var silence = liveness.Silence(victim);
         return Record(id, all)
             ?? (silence == SilenceVerdict.Heard ? "the cluster has not declared it unresponsive" : null)
             ?? DeathRule.Doubt(
-                master.Book().Incidents[id],
+                state.Committed.Incidents[id],
                 silence,
-                Answers(victim, all)
-                    || DeathRule.Mark(master.AppendedBook.Incidents[id], DeathRule.Answered) is not null,
+                Answers(victim, all) || DeathRule.Mark(state.Appended.Incidents[id], DeathRule.Answered) is not null,
                 all,
                 question.AskedAt - TimeSpan.FromMilliseconds(question.Query.MaxAgeMs)
             )
@@ -208,7 +203,7 @@ internal sealed class DeathJudge(
     /// <summary>As master, appends what the signs show. Returns why they withdraw the proof.</summary>
     private string? Record(IncidentId id, DatedSigns[] all)
     {
-        var book = master.AppendedBook;
+        var book = state.Appended;
         if (!log.IsReady || DeathRule.LogObjection(book, id) is not null)
         {
             return null;
@@ -250,10 +245,13 @@ internal sealed class DeathJudge(
     // Nodes of older releases tell of refusals only in their heartbeats.
     private bool Answers(NodeId victim, DatedSigns[] all) =>
         Array.Exists(all, static one => one.Signs.AnswersForMs is not null)
-        || master.Silence(victim) == SilenceVerdict.AgentDown;
+        || liveness.Silence(victim) == SilenceVerdict.AgentDown;
+
+    /// <summary>The peer's release is known to lack these messages.</summary>
+    private bool IsOlder(NodeId node) => peers.LevelOf(node) < FeatureLevels.Safeguards;
 
     private IEnumerable<NodeId> Observers(NodeId victim) =>
-        links.Peers.Where(peer => peer != victim && map.Has(peer) && !IsOlder(peer));
+        peers.Links.Peers.Where(peer => peer != victim && map.Has(peer) && !IsOlder(peer));
 
     /// <summary>For signs that are this node's own, or are only compared with each other.</summary>
     private DatedSigns Undated(LifeSigns signs) => new(signs, outlet.Now, outlet.Now);

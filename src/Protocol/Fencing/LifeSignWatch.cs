@@ -4,7 +4,7 @@ namespace ClusterRas.Protocol;
 
 /// <summary>Remembers signs of life that link health forgets. A sign counts until the node is heard after it.</summary>
 /// <remarks>It does not depend on the log: a node can crash and reboot before its incident is committed here.</remarks>
-internal sealed class LifeSignWatch(MasterMachine master, Outlet outlet)
+internal sealed class LifeSignWatch(ILiveness liveness, Outlet outlet)
 {
     // A write to the store is seen later than a heartbeat that left with it.
     private static readonly TimeSpan StoreDelay = TimeSpan.FromSeconds(2);
@@ -41,7 +41,7 @@ internal sealed class LifeSignWatch(MasterMachine master, Outlet outlet)
         if (
             report is { AgeIsAtLeast: false, Words.VictimNode: { } node }
             && DeathRule.IsSignedPanic(report.Words)
-            && report.Words.VictimBoot == master.ToldLife(node)?.Boot
+            && report.Words.VictimBoot == liveness.ToldLife(node)?.Boot
         )
         {
             var (boot, origin) = (report.Words.VictimBoot, report.Id.Door);
@@ -51,7 +51,7 @@ internal sealed class LifeSignWatch(MasterMachine master, Outlet outlet)
 
     public LifeSigns Of(NodeId node)
     {
-        var (boot, heard) = (master.ToldLife(node)?.Boot ?? default, HeardAt(node));
+        var (boot, heard) = (liveness.ToldLife(node)?.Boot ?? default, HeardAt(node));
         var crashKernel = PanicAt(node, boot, ReportDoor.CrashKernel);
         Instant? answers = null;
         foreach (var (link, since) in refusedSince)
@@ -87,7 +87,7 @@ internal sealed class LifeSignWatch(MasterMachine master, Outlet outlet)
     private void MovedOn(NodeId node, Instant at) =>
         movedOnAt[node] = movedOnAt.TryGetValue(node, out var known) ? Instant.Max(known, at) : at;
 
-    private Instant? HeardAt(NodeId node) => master.ToldLife(node) is { } life ? master.SpokeAt(node, life) : null;
+    private Instant? HeardAt(NodeId node) => liveness.ToldLife(node) is { } life ? liveness.SpokeAt(node, life) : null;
 
     private Instant? PanicAt(NodeId node, BootId boot, ReportDoor origin) =>
         panics.TryGetValue((node, origin), out var panic) && panic.Boot == boot ? panic.At : null;

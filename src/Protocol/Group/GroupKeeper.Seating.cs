@@ -72,7 +72,7 @@ internal sealed partial class GroupKeeper
         !raft.Voters.Any(other => other.Node.CompareTo(voter.Node) > 0 && !map.Topology.IsControl(other.Node));
 
     private bool IsSound(Voter voter) =>
-        raft.IsLive(voter) && !IsToLeave(voter.Node) && !HasOpenIncident(Appended(), voter.Node);
+        raft.IsLive(voter) && !IsToLeave(voter.Node) && !HasOpenIncident(state.Appended, voter.Node);
 
     /// <summary>G4; null: the node may not be seated now.</summary>
     private Voter? MaySit(NodeId node)
@@ -81,12 +81,12 @@ internal sealed partial class GroupKeeper
             SeatOf(node) is not null
             || SoundSeat(node) is not { } seat
             || IsDrainedOrRemoved(node)
-            || nonVoters.Bars(PreferenceOf(node))
-            || !IsHeard(node)
+            || nonVoters.Bars(peers.PreferenceOf(node))
+            || !peers.IsHeard(node)
             // Who has come back with the disk of another cluster is refused, and what it has acknowledged is of a disk that is gone.
-            || !IsLinked(node)
-            || HasOpenIncident(Book(), node)
-            || HasOpenIncident(Appended(), node)
+            || !peers.IsLinked(node)
+            || HasOpenIncident(state.Committed, node)
+            || HasOpenIncident(state.Appended, node)
             || !IsCaughtUp(node)
         )
         {
@@ -101,7 +101,7 @@ internal sealed partial class GroupKeeper
     /// <summary>The seat that a follower could have with the disk with which it answers; null: it does not, or nothing can be built on that disk.</summary>
     private Voter? SoundSeat(NodeId node) =>
         raft.AnsweringDisk(node) is { } disk
-        && !Appended().Group.WasEverLost(new Voter(node, disk))
+        && !state.Appended.Group.WasEverLost(new Voter(node, disk))
         && !raft.HasGoneBack(node)
             ? new Voter(node, disk)
             : null;
@@ -126,7 +126,7 @@ internal sealed partial class GroupKeeper
     private bool IsLiveNode(NodeId node) =>
         SeatOf(node) is { } seat
             ? raft.IsLive(seat)
-            : SoundSeat(node) is not null && IsHeard(node) && Appended().OpenFatal(node) is null;
+            : SoundSeat(node) is not null && peers.IsHeard(node) && state.Appended.OpenFatal(node) is null;
 
     private bool HasSuccessor(NodeId node)
     {
@@ -135,7 +135,7 @@ internal sealed partial class GroupKeeper
             other.Id != node
             && SeatOf(other.Id) is null
             && !IsDrainedOrRemoved(other.Id)
-            && !without.Bars(PreferenceOf(other.Id))
+            && !without.Bars(peers.PreferenceOf(other.Id))
             && IsLiveNode(other.Id)
         );
     }
@@ -144,11 +144,11 @@ internal sealed partial class GroupKeeper
     private NonVoters NonVotersWithout(NodeId? drained) =>
         NonVoters.Among(
             map.Topology.Nodes.Select(static node => node.Id).Where(node => node != drained && IsAvailable(node)),
-            PreferenceOf
+            peers.PreferenceOf
         );
 
     private bool IsAvailable(NodeId node) =>
         !IsDrainedOrRemoved(node)
         && IsLiveNode(node)
-        && (SeatOf(node) is { } seat ? !Appended().Group.IsLost(seat) : IsLinked(node) && IsCaughtUp(node));
+        && (SeatOf(node) is { } seat ? !state.Appended.Group.IsLost(seat) : peers.IsLinked(node) && IsCaughtUp(node));
 }

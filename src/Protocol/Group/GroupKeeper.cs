@@ -10,7 +10,9 @@ internal sealed partial class GroupKeeper(
     MapInForce map,
     ProtocolOptions options,
     Outlet outlet,
-    RaftMachine raft
+    RaftMachine raft,
+    ClusterState state,
+    IPeerView peers
 )
 {
     /// <summary>Presence comes each two seconds.</summary>
@@ -28,35 +30,8 @@ internal sealed partial class GroupKeeper(
     private Instant nextAwait;
     private NonVoters nonVoters;
 
-    /// <summary>The committed book.</summary>
-    public required Func<IncidentBook> Book { get; init; }
-
-    /// <summary>The book with what this leader has appended.</summary>
-    public required Func<IncidentBook> Appended { get; init; }
-
-    /// <summary>Heard within the silence time.</summary>
-    public required Func<NodeId, bool> IsHeard { get; init; }
-
-    /// <summary>A link to it is up.</summary>
-    public required Func<NodeId, bool> IsLinked { get; init; }
-
-    /// <summary>Its machine lives, and says that nobody listens there.</summary>
-    public required Func<NodeId, bool> IsAgentDown { get; init; }
-
-    /// <summary>The life that a node itself has told last; null: none.</summary>
-    public required Func<NodeId, Life?> ToldLife { get; init; }
-
-    /// <summary>This node has listened for the whole silence time, and heard nothing of that node.</summary>
-    public required Func<NodeId, bool> IsSilentHere { get; init; }
-
-    /// <summary>The first node has listened for the whole silence time, and heard nothing of the second.</summary>
-    public required Func<NodeId, NodeId, bool> IsSilentAt { get; init; }
-
-    /// <summary>From the node's last hello.</summary>
-    public Func<NodeId, VotePreference> PreferenceOf { get; init; } = static _ => VotePreference.Unknown;
-
     /// <summary>G9: the node is to have no vote, as of the last review.</summary>
-    public bool IsNonVoter(NodeId node) => nonVoters.Removes(PreferenceOf(node));
+    public bool IsNonVoter(NodeId node) => nonVoters.Removes(peers.PreferenceOf(node));
 
     /// <summary>A node tells which disk it has, by itself: no other word of a lost disk counts (B4).</summary>
     public void OnPresence(NodeId node, DiskId disk) => present[node] = (disk, outlet.Now);
@@ -97,7 +72,7 @@ internal sealed partial class GroupKeeper(
     /// <summary>A change is committed. The seat of a lost disk, which has no vote, goes with the next one, and that at once.</summary>
     public void OnChanged()
     {
-        if (raft.Voters.Any(Book().Group.IsLost))
+        if (raft.Voters.Any(state.Committed.Group.IsLost))
         {
             nextReview = outlet.Now;
         }
@@ -108,7 +83,7 @@ internal sealed partial class GroupKeeper(
     public string OnWish(EntryPayload.StopPlanned wish) =>
         DrainRules.OnWish(
             wish,
-            Appended(),
+            state.Appended,
             map,
             raft,
             () =>
@@ -120,7 +95,7 @@ internal sealed partial class GroupKeeper(
     /// <summary>The committed log shows what was wished: whoever is to stop has no seat any more.</summary>
     /// <remarks>And nothing says otherwise that is only appended: the next master may commit that, and never have this wish.</remarks>
     public bool IsTrue(EntryPayload.StopPlanned wish) =>
-        DrainRules.IsCommitted(wish, Book(), raft)
+        DrainRules.IsCommitted(wish, state.Committed, raft)
         && (wish.IsOff || (SeatOf(wish.Node) is null && !raft.CommittedVoters.Any(voter => voter.Node == wish.Node)));
 
     private void Review()
@@ -183,7 +158,7 @@ internal sealed partial class GroupKeeper(
 
     private bool TryRemove(Voter voter)
     {
-        if (Book().Group.IsLost(voter))
+        if (state.Committed.Group.IsLost(voter))
         {
             return Remove(voter, GroupCause.DiskLost, null);
         }
@@ -205,13 +180,13 @@ internal sealed partial class GroupKeeper(
     }
 
     /// <summary>It is to stop, the map has it no more, or it does not vote: in each case it has no seat in the end.</summary>
-    private bool IsLeaving(NodeId node) => Book().Group.IsStopping(node) || !map.Has(node) || IsNonVoter(node);
+    private bool IsLeaving(NodeId node) => state.Committed.Group.IsStopping(node) || !map.Has(node) || IsNonVoter(node);
 
     /// <summary>Its stop is taken back by what this leader has appended. One that has stopped by then goes all the same: of two, only its removal could
     /// commit that.</summary>
     private bool IsToStay(Voter voter) =>
         map.Has(voter.Node)
-        && !Appended().Group.IsStopping(voter.Node)
+        && !state.Appended.Group.IsStopping(voter.Node)
         && !IsNonVoter(voter.Node)
         && raft.IsLive(voter);
 
@@ -219,10 +194,10 @@ internal sealed partial class GroupKeeper(
     private bool IsToLeave(NodeId node) => IsDrainedOrRemoved(node) || IsNonVoter(node);
 
     private bool IsDrainedOrRemoved(NodeId node) =>
-        Book().Group.IsStopping(node)
+        state.Committed.Group.IsStopping(node)
         || !map.Has(node)
-        || Appended().Group.IsStopping(node)
-        || Appended().Map.IsFormer(node);
+        || state.Appended.Group.IsStopping(node)
+        || state.Appended.Map.IsFormer(node);
 
     private bool TryStop(Voter voter)
     {
@@ -233,7 +208,9 @@ internal sealed partial class GroupKeeper(
 
         var isNonVoter = IsNonVoter(voter.Node) && !IsDrainedOrRemoved(voter.Node);
         var cause =
-            isNonVoter && Book().FeatureLevel >= FeatureLevels.Safeguards ? GroupCause.NonVoter : GroupCause.Stopped;
+            isNonVoter && state.Committed.FeatureLevel >= FeatureLevels.Safeguards
+                ? GroupCause.NonVoter
+                : GroupCause.Stopped;
 
         // Add, then remove: while there is somebody to take the seat, it is kept for him.
         return SeatsKept < SeatsWanted || !KnowsFollowers ? Wait(voter.Node, "a replacement voter must be added first")
@@ -262,8 +239,8 @@ internal sealed partial class GroupKeeper(
         raft.Voters.Count(other =>
             other != voter
             && raft.IsLive(other)
-            && !IsAgentDown(other.Node)
-            && !(other.Node == self && Appended().Group.IsLost(other))
+            && !peers.IsAgentDown(other.Node)
+            && !(other.Node == self && state.Appended.Group.IsLost(other))
         )
         >= ((raft.Voters.Count - 1) / 2) + 1;
 
@@ -271,23 +248,23 @@ internal sealed partial class GroupKeeper(
     private Incident? EndOf(NodeId node)
     {
         var isOfTwo = raft.Voters.Count == 2;
-        var book = isOfTwo ? Appended() : Book();
+        var book = isOfTwo ? state.Appended : state.Committed;
         var incident = book.OpenFatal(node) ?? (isOfTwo ? DismissedEndOf(node) : null);
-        return incident is { IsTold: true } && book.IsPresentLife(incident, ToldLife(node)) ? incident : null;
+        return incident is { IsTold: true } && book.IsPresentLife(incident, peers.ToldLife(node)) ? incident : null;
     }
 
     /// <summary>In a group of two appended is enough, since only the removal can commit it. But an operator's closing counts once it is committed:
     /// else the dead one would stay, and nothing ever be.</summary>
     private Incident? DismissedEndOf(NodeId node) =>
-        Book().OpenFatal(node) is { } incident
-        && Appended().Incidents.GetValueOrDefault(incident.Id)?.Closed == CloseReason.Operator
+        state.Committed.OpenFatal(node) is { } incident
+        && state.Appended.Incidents.GetValueOrDefault(incident.Id)?.Closed == CloseReason.Operator
             ? incident
             : null;
 
     /// <summary>(b) of G3: null, or why the node is not known to be silent.</summary>
     private string? NotSilent(NodeId node)
     {
-        if (!IsSilentHere(node))
+        if (!peers.IsSilentHere(node))
         {
             return "the master still receives its heartbeats";
         }
@@ -297,7 +274,7 @@ internal sealed partial class GroupKeeper(
         {
             if (other.Node != self && other.Node != node && raft.IsLive(other))
             {
-                if (IsSilentAt(other.Node, node))
+                if (peers.IsSilentAt(other.Node, node))
                 {
                     return null;
                 }
@@ -314,7 +291,7 @@ internal sealed partial class GroupKeeper(
     {
         foreach (var voter in raft.Voters)
         {
-            if (voter.Node == self || Appended().Group.IsLost(voter))
+            if (voter.Node == self || state.Appended.Group.IsLost(voter))
             {
                 continue;
             }
@@ -339,7 +316,7 @@ internal sealed partial class GroupKeeper(
     /// <summary>Otherwise such a node could not replace a failed voter for the rest of this term.</summary>
     private void DeclareRolledBackNonVoters()
     {
-        if (Book().FeatureLevel < FeatureLevels.DiskRenewal || raft.OpenChange is not null)
+        if (state.Committed.FeatureLevel < FeatureLevels.DiskRenewal || raft.OpenChange is not null)
         {
             return;
         }
@@ -350,7 +327,7 @@ internal sealed partial class GroupKeeper(
                 raft.HasGoneBack(node.Id)
                 && SeatOf(node.Id) is null
                 && raft.AnsweringDisk(node.Id) is { } disk
-                && !Appended().Group.WasEverLost(new Voter(node.Id, disk))
+                && !state.Appended.Group.WasEverLost(new Voter(node.Id, disk))
             )
             {
                 raft.Propose(new EntryPayload.DiskLost(node.Id, disk, disk));

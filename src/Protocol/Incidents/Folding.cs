@@ -34,7 +34,7 @@ internal static class Folding
     public static FoldDecision Decide(
         IncidentBook book,
         Report report,
-        Topology topology,
+        INodeDirectory nodes,
         ProtocolOptions options,
         Func<NodeId, Life, Instant?> livedAt
     )
@@ -45,7 +45,7 @@ internal static class Folding
             return new FoldDecision.Known(known);
         }
 
-        if (Victim(words, topology) is not { } victim)
+        if (Victim(words, nodes) is not { } victim)
         {
             return new FoldDecision.UnknownVictim();
         }
@@ -59,7 +59,7 @@ internal static class Folding
         if (words.Tag != 0 && lives is not null && !NamesLife(words, lives))
         {
             // A tag of another disk cannot be told from the fraction of a timeout. But an old word that is only one more goes where its tag has a claim.
-            var untagged = Decide(book, report with { Words = words with { Tag = 0 } }, topology, options, livedAt);
+            var untagged = Decide(book, report with { Words = words with { Tag = 0 } }, nodes, options, livedAt);
             return
                 untagged is FoldDecision.Into
                 && report.AgeIsAtLeast
@@ -111,19 +111,19 @@ internal static class Folding
     }
 
     /// <summary>The node that the words are about; null: not in this topology.</summary>
-    public static NodeId? Victim(Words words, Topology topology)
+    public static NodeId? Victim(Words words, INodeDirectory nodes)
     {
         if (words.VictimNode is { } node)
         {
-            return topology.FindNode(node)?.Id;
+            return nodes.FindNode(node)?.Id;
         }
 
-        if (words.VictimEid is { } eid && topology.FindDie(eid) is { } die)
+        if (words.VictimEid is { } eid && nodes.FindDie(eid) is { } die)
         {
             return die.Node.Id;
         }
 
-        return words.VictimCna is { } cna ? topology.FindNode(cna)?.Id : null;
+        return words.VictimCna is { } cna ? nodes.FindNode(cna)?.Id : null;
     }
 
     /// <summary>The words say by boot id or tag which life of their victim they are about.</summary>

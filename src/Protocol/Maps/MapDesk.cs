@@ -4,22 +4,13 @@ namespace ClusterRas.Protocol;
 
 /// <summary>Judges as master whether another map may take the place of the present one, and appends it (protocol.md 15).</summary>
 /// <remarks>One change at a time, and none while the control group changes: what is refused changes nothing (S10).</remarks>
-internal sealed class MapDesk(MapInForce map, IReplicatedLog raft)
+internal sealed class MapDesk(MapInForce map, IReplicatedLog raft, ClusterState state, LinkTable links)
 {
-    /// <summary>The committed book.</summary>
-    public required Func<IncidentBook> Book { get; init; }
-
-    /// <summary>The book with what this leader has appended.</summary>
-    public required Func<IncidentBook> Appended { get; init; }
-
-    /// <summary>The shortest round trip to a node that was measured, on any rail; null: none was.</summary>
-    public required Func<NodeId, TimeSpan?> LeastRoundTrip { get; init; }
-
     /// <summary>A wish, for the first time or again. It holds the text, the parent as only ancestor, and the warrant.</summary>
     /// <returns>Why it is refused; empty: appended, or so already.</returns>
     public string OnWish(EntryPayload.MapChanged wish)
     {
-        if (Appended().Audit.FindMap(wish) is not null)
+        if (state.Appended.Audit.FindMap(wish) is not null)
         {
             return "";
         }
@@ -56,9 +47,9 @@ internal sealed class MapDesk(MapInForce map, IReplicatedLog raft)
 
     private string? WhyNotNow(EntryPayload.MapChanged wish)
     {
-        if (Appended().Map.Version != map.Version)
+        if (state.Appended.Map.Version != map.Version)
         {
-            return Book().Map.Version == Appended().Map.Version
+            return state.Committed.Map.Version == state.Appended.Map.Version
                 ? "the master cannot parse the topology in its ledger; upgrade rasd on the master"
                 : "another topology change is in progress; try again in a second";
         }
@@ -91,7 +82,7 @@ internal sealed class MapDesk(MapInForce map, IReplicatedLog raft)
             return "the cluster already uses this topology";
         }
 
-        if (FeatureLevels.NeededBy(next.Tuning) is var level && level > Book().FeatureLevel)
+        if (FeatureLevels.NeededBy(next.Tuning) is var level && level > state.Committed.FeatureLevel)
         {
             return $"silent_nodes_max and handler_calls_max need feature level {level}; upgrade the nodes that rasctl status names";
         }
@@ -111,7 +102,7 @@ internal sealed class MapDesk(MapInForce map, IReplicatedLog raft)
         var timeoutMs = next.Tuning[ClusterOption.ElectionMinMs];
         var far = group
             .Voters.Where(group.IsLive)
-            .Select(voter => (voter.Node, Ms: LeastRoundTrip(voter.Node)?.TotalMilliseconds))
+            .Select(voter => (voter.Node, Ms: links.LeastRoundTrip(voter.Node)?.TotalMilliseconds))
             .Where(voter => voter.Ms * 2 > timeoutMs)
             .ToArray();
         var nearCount = group.Voters.Count(group.IsLive) - far.Length;

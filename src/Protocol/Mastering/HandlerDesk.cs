@@ -3,35 +3,19 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>Starts handlers for committed incidents and gathers their answers (H1 to H5). Only the ready master uses it.</summary>
-internal sealed class HandlerDesk(ProtocolOptions options, Outlet outlet, NodeId self, HandlerPlaces places)
+internal sealed class HandlerDesk(
+    ProtocolOptions options,
+    Outlet outlet,
+    NodeId self,
+    HandlerPlaces places,
+    ILiveness liveness,
+    IHandlerContext context
+)
 {
     private readonly SortedList<IncidentId, List<HandlerRun>> runs = [];
 
     /// <summary>Verdicts that are appended; their runs are kept until the book has them, or they would begin anew.</summary>
     private readonly HashSet<IncidentId> completed = [];
-
-    /// <summary>Told when all that an incident waits for has answered, or cannot any more.</summary>
-    /// <remarks>False: not now, ask again.</remarks>
-    public required Func<Incident, EquatableArray<HandlerResult>, bool> Completed { get; init; }
-
-    /// <summary>The committed incident; null: not (any more) in the book.</summary>
-    public required Func<IncidentId, Incident?> Find { get; init; }
-
-    /// <summary>The victim itself is heard in a later life, or where its silence is all that was said: the log is about to close the incident, if it is open.</summary>
-    /// <remarks>Null: it was, and nobody can say whether it is yet, as after a pause of this process.</remarks>
-    public required Func<Incident, bool?> IsBack { get; init; }
-
-    /// <summary>The log has it that the victim fell silent, and it has not been heard again since in that life.</summary>
-    public required Func<Incident, bool> IsSilent { get; init; }
-
-    /// <summary>The silence time that counts for a victim.</summary>
-    public required Func<NodeId, TimeSpan> LongestSilence { get; init; }
-
-    /// <summary>A handler may have ended just now with the master that it ran for, and is to be started again.</summary>
-    public required Func<Incident, HandlerDeclaration, bool> IsCutShort { get; init; }
-
-    /// <summary>When the next answer of an incident must leave, later than an instant; never: nobody waits for one.</summary>
-    public required Func<Incident, Instant, Instant> AckBy { get; init; }
 
     public HandlerSlots Slots { get; init; } = new(static () => ClusterOption.HandlerCallsMax.Default);
 
@@ -126,13 +110,13 @@ internal sealed class HandlerDesk(ProtocolOptions options, Outlet outlet, NodeId
         incident.CalledAt(handler) is { } calledAt
         && calledAt.CompareTo(firstOfTerm) < 0
         && (incident.FellSilent || !handler.NeedsSilence)
-        && !IsCutShort(incident, handler);
+        && !context.IsCutShort(incident, handler);
 
     /// <summary>A handler's answer.</summary>
     /// <param name="from">Where it ran.</param>
     public void OnAnswer(NodeId from, Message.HandlerAnswer answer, Term term)
     {
-        if (runs.TryGetValue(answer.Incident, out var list) && Find(answer.Incident) is { } incident)
+        if (runs.TryGetValue(answer.Incident, out var list) && context.FindCommitted(answer.Incident) is { } incident)
         {
             var run = list.Find(known => known.Declaration.Name == answer.Result.Handler);
             if (run is { Result: null, StartedAt: not null } && Counts(run, from, answer, term))
@@ -157,7 +141,7 @@ internal sealed class HandlerDesk(ProtocolOptions options, Outlet outlet, NodeId
             {
                 if (
                     run.IsQueued
-                    && Find(runs.GetKeyAtIndex(at)) is { } incident
+                    && context.FindCommitted(runs.GetKeyAtIndex(at)) is { } incident
                     && Slots.IsFree(incident, run.Declaration.Name)
                 )
                 {
@@ -205,7 +189,7 @@ internal sealed class HandlerDesk(ProtocolOptions options, Outlet outlet, NodeId
     {
         foreach (var id in runs.Keys.ToArray())
         {
-            if (Find(id) is { } incident && IsWorkedOn(incident))
+            if (context.FindCommitted(id) is { } incident && IsWorkedOn(incident))
             {
                 Advance(incident, term);
             }
@@ -247,7 +231,7 @@ internal sealed class HandlerDesk(ProtocolOptions options, Outlet outlet, NodeId
             EquatableArray<HandlerResult> results = new([
                 .. list.Where(run => run.Result is not null).Select(run => run.Result!),
             ]);
-            if (Completed(incident, results))
+            if (context.OnHandlersCompleted(incident, results))
             {
                 completed.Add(incident.Id);
             }
@@ -284,7 +268,7 @@ internal sealed class HandlerDesk(ProtocolOptions options, Outlet outlet, NodeId
         }
 
         var calledAt = run.CalledAt ??= outlet.Now;
-        var isBack = IsBack(incident);
+        var isBack = context.IsBack(incident);
         if (incident.IsOver || (!incident.IsOpen && isBack == true))
         {
             run.Result = new HandlerResult(name, HandlerOutcome.Absent, 0, "the incident was over before its start");
@@ -298,11 +282,14 @@ internal sealed class HandlerDesk(ProtocolOptions options, Outlet outlet, NodeId
             return;
         }
 
-        if (run.Declaration.NeedsSilence && !IsSilent(incident))
+        if (run.Declaration.NeedsSilence && !context.IsSilent(incident))
         {
             // Also beyond AckBy: the witness is answered without it by then, and the dead machine is to be fenced all the same.
             // And a quick one is not given up before the silence can be known.
-            run.SilenceKnownBy = Instant.Max(run.SilenceKnownBy, calledAt + (LongestSilence(incident.Victim) * 2));
+            run.SilenceKnownBy = Instant.Max(
+                run.SilenceKnownBy,
+                calledAt + (liveness.LongestSilence(incident.Victim) * 2)
+            );
             run.Due = IsWaitedFor(incident, run)
                 ? Instant.Max(run.SilenceKnownBy, calledAt + run.Declaration.Deadline)
                 : Instant.Never;
@@ -345,7 +332,7 @@ internal sealed class HandlerDesk(ProtocolOptions options, Outlet outlet, NodeId
 
         if (
             node != self
-            && (places.IsDying(node) || !places.IsLinked(node))
+            && (places.IsDying(node) || !liveness.IsLinked(node))
             && outlet.Now < soughtAt + options.HandlerPresentWithin
         )
         {
@@ -387,7 +374,7 @@ internal sealed class HandlerDesk(ProtocolOptions options, Outlet outlet, NodeId
 
     /// <summary>When the next answer that needs this handler must leave. Never: nobody waits for it, or not any more, and its work is still wanted.</summary>
     private Instant AwaitedUntil(Incident incident, HandlerRun run) =>
-        run.Declaration.Required && !incident.IsAnswered ? AckBy(incident, outlet.Now) : Instant.Never;
+        run.Declaration.Required && !incident.IsAnswered ? context.AckByOf(incident, outlet.Now) : Instant.Never;
 
     /// <returns>False: no road leads to its node now.</returns>
     private bool Start(Incident incident, HandlerRun run, NodeId node, Term term)
@@ -469,7 +456,7 @@ internal sealed class HandlerDesk(ProtocolOptions options, Outlet outlet, NodeId
     /// <summary>Where all roads are cut for a moment, the start or its answer is lost. A copy starts nothing, and has the answer said again.</summary>
     private void SayAgain(Incident incident, HandlerRun run)
     {
-        var isBack = incident.IsOver ? true : IsBack(incident);
+        var isBack = incident.IsOver ? true : context.IsBack(incident);
         run.SayAt = outlet.Now + (isBack is null ? options.HeartbeatEvery : options.ResendEvery);
         if (
             isBack is not null
@@ -479,7 +466,7 @@ internal sealed class HandlerDesk(ProtocolOptions options, Outlet outlet, NodeId
         {
             // Without time it starts nothing against who is back, should the first one have been lost, and asks for the answer all the same.
             var left =
-                isBack.Value || (run.Declaration.NeedsSilence && !IsSilent(incident))
+                isBack.Value || (run.Declaration.NeedsSilence && !context.IsSilent(incident))
                     ? TimeSpan.Zero
                     : Instant.Min(run.Due, AwaitedUntil(incident, run)) - outlet.Now;
             outlet.Send(node, said with { Call = said.Call with { Deadline = left }, DecidedAt = outlet.Now });

@@ -3,7 +3,14 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>Where handlers are connected, by what their nodes say of themselves (H1).</summary>
-internal sealed class HandlerPlaces(ProtocolOptions options, Outlet outlet, NodeId self)
+internal sealed class HandlerPlaces(
+    ProtocolOptions options,
+    Outlet outlet,
+    NodeId self,
+    INodeDirectory nodes,
+    ILiveness liveness,
+    ClusterState state
+)
 {
     private static readonly TimeSpan PresenceLasts = TimeSpan.FromSeconds(6);
 
@@ -12,16 +19,8 @@ internal sealed class HandlerPlaces(ProtocolOptions options, Outlet outlet, Node
     private readonly Seen<ulong> replaced = new(256);
 
     /// <summary>The log has it that this node is ending, or has fallen silent; or it is not heard, or in the map no more.</summary>
-    public required Func<NodeId, bool> IsDying { get; init; }
-
-    /// <summary>Its machine lives, and says that nobody listens there.</summary>
-    public required Func<NodeId, bool> IsAgentDown { get; init; }
-
-    /// <summary>A link to that node is up, or it is this one.</summary>
-    public required Func<NodeId, bool> IsLinked { get; init; }
-
-    /// <summary>The process that said hello last for a node that is heard itself; null: it is not.</summary>
-    public required Func<NodeId, ulong?> ProcessOf { get; init; }
+    public bool IsDying(NodeId node) =>
+        state.Committed.OpenFatal(node) is not null || !liveness.IsHeard(node) || nodes.FindNode(node) is null;
 
     /// <summary>A node's process says what is connected to it.</summary>
     /// <param name="held">For how long that was on its way.</param>
@@ -30,12 +29,16 @@ internal sealed class HandlerPlaces(ProtocolOptions options, Outlet outlet, Node
         if (present.TryGetValue(node, out var there) && there.Process != process)
         {
             // Held on a slow rail since before that process ended. Unless it was the other one that came late: that says no more, or no hello.
-            if (replaced.Contains(process) && ProcessOf(node) != process && outlet.Now - there.At <= PresenceLasts)
+            if (
+                replaced.Contains(process)
+                && liveness.ProcessOf(node) != process
+                && outlet.Now - there.At <= PresenceLasts
+            )
             {
                 return;
             }
 
-            if (ProcessOf(node) == there.Process)
+            if (liveness.ProcessOf(node) == there.Process)
             {
                 // The same, of one that this master has never known.
                 return;
@@ -77,7 +80,7 @@ internal sealed class HandlerPlaces(ProtocolOptions options, Outlet outlet, Node
         NodeId? dying = null;
         foreach (var node in present.Keys.OrderByDescending(node => node == self))
         {
-            if (ProcessWith(node, name) is null || IsAgentDown(node) || except?.Contains(node) == true)
+            if (ProcessWith(node, name) is null || liveness.IsAgentDown(node) || except?.Contains(node) == true)
             {
                 continue;
             }
@@ -86,7 +89,7 @@ internal sealed class HandlerPlaces(ProtocolOptions options, Outlet outlet, Node
             {
                 dying ??= node;
             }
-            else if (IsLinked(node))
+            else if (liveness.IsLinked(node))
             {
                 return node;
             }
@@ -104,10 +107,10 @@ internal sealed class HandlerPlaces(ProtocolOptions options, Outlet outlet, Node
     {
         foreach (var (node, there) in present)
         {
-            var isReplaced = ProcessOf(node) is { } process && process != there.Process;
+            var isReplaced = liveness.ProcessOf(node) is { } process && process != there.Process;
             if (
                 outlet.Now - there.At <= PresenceLasts
-                && (isReplaced || IsAgentDown(node))
+                && (isReplaced || liveness.IsAgentDown(node))
                 && there.Names.Contains(name)
             )
             {
@@ -120,7 +123,7 @@ internal sealed class HandlerPlaces(ProtocolOptions options, Outlet outlet, Node
 
     /// <summary>That process of a node has ended, as far as can be told.</summary>
     public bool HasEnded(NodeId node, ulong process) =>
-        IsAgentDown(node) || (ProcessOf(node) is { } now && now != process);
+        liveness.IsAgentDown(node) || (liveness.ProcessOf(node) is { } now && now != process);
 
     /// <summary>The process of a node to which a handler is connected; null: none, as far as is known. One that has ended has none, also where the
     /// next one has said hello and no more.</summary>
@@ -129,7 +132,7 @@ internal sealed class HandlerPlaces(ProtocolOptions options, Outlet outlet, Node
         if (
             !present.TryGetValue(node, out var there)
             || outlet.Now - there.At > PresenceLasts
-            || (ProcessOf(node) is { } process && process != there.Process)
+            || (liveness.ProcessOf(node) is { } process && process != there.Process)
         )
         {
             return null;

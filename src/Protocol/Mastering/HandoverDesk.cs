@@ -9,7 +9,8 @@ internal sealed class HandoverDesk(
     MapInForce map,
     ProtocolOptions options,
     Outlet outlet,
-    IReplicatedLog raft
+    IReplicatedLog raft,
+    ClusterState state
 )
 {
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(20);
@@ -21,16 +22,13 @@ internal sealed class HandoverDesk(
     private bool hasLeft;
     private (EntryPayload.HandoverAsked Wish, string Reason)? failed;
 
-    /// <summary>The book with what this leader has appended.</summary>
-    public required Func<IncidentBook> Appended { get; init; }
-
     public Instant NextWake => running is null ? Instant.Never : Instant.Min(giveUpAt, nextLook);
 
     /// <summary>A wish, for the first time or again.</summary>
     /// <returns>Why it is refused; empty: appended, or so already.</returns>
     public string OnWish(EntryPayload.HandoverAsked wish)
     {
-        if (Appended().Audit.Find(wish) is { } entry)
+        if (state.Appended.Audit.Find(wish) is { } entry)
         {
             // A wish of this term that is over has failed, though only the last one's reason is kept.
             return entry.Term != raft.Term || wish == (running ?? appended) ? ""

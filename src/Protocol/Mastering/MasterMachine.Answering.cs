@@ -68,7 +68,7 @@ internal sealed partial class MasterMachine
                         Offered(
                             fresh.Victim,
                             HandlersFor(report.Words)
-                                .Where(handler => NodeHandler.Serves(handler, map.Topology.FindNode(report.Id.Witness)))
+                                .Where(handler => NodeHandler.Serves(handler, nodes.FindNode(report.Id.Witness)))
                         )
                     )
                 );
@@ -91,7 +91,7 @@ internal sealed partial class MasterMachine
 
     private FoldDecision Decide(Report report)
     {
-        var decision = Fold(appended, report);
+        var decision = Fold(Appended, report);
         if (decision is not FoldDecision.Into { Incident: { IsOpen: true, Kind: EventKind.Silent } silence })
         {
             return decision;
@@ -99,11 +99,11 @@ internal sealed partial class MasterMachine
 
         // A cut ends with the first frames of who was behind it, and these may be his words: what he says now is not why he was silent.
         ReviewClaim(silence);
-        return Fold(appended, report);
+        return Fold(Appended, report);
     }
 
     private FoldDecision Fold(IncidentBook book, Report report) =>
-        Folding.Decide(book, WithItsLife(report, book), map.Topology, options, PresentAt);
+        Folding.Decide(book, WithItsLife(report, book), nodes, options, PresentAt);
 
     /// <summary>Those that are connected where a task waits for memory have been asked there (protocol.md 9).</summary>
     private EquatableArray<HandlerDeclaration> HandlersFor(Words words) =>
@@ -117,7 +117,7 @@ internal sealed partial class MasterMachine
     private EquatableArray<HandlerDeclaration> HandlersFor(EventKind kind)
     {
         var handlers = new List<HandlerDeclaration>();
-        foreach (var (declaration, _) in appended.Handlers.Values)
+        foreach (var (declaration, _) in Appended.Handlers.Values)
         {
             foreach (var wanted in declaration.Kinds)
             {
@@ -141,7 +141,7 @@ internal sealed partial class MasterMachine
             handlers,
             name =>
                 outlet.Now < leadsSince + options.HandlerPresentWithin
-                || (places.Find(name, [victim]) is { } node && !IsDying(node))
+                || (places.Find(name, [victim]) is { } node && !places.IsDying(node))
         );
 
     private void AnswerAll()
@@ -162,14 +162,14 @@ internal sealed partial class MasterMachine
         }
 
         var report = held.Report;
-        var incident = Book().FindByReport(report.Id) ?? CommittedBeyondLimit(report);
+        var incident = Book.FindByReport(report.Id) ?? CommittedBeyondLimit(report);
         if (incident is null)
         {
             // A word that is appended stands, whoever has left the map meanwhile. And no entry says that a victim is unknown: a master
             // that was deposed without knowing it yet must not say so by its old map.
             if (
-                appended.FindByReport(report.Id) is null
-                && Folding.Victim(report.Words, map.Topology) is null
+                Appended.FindByReport(report.Id) is null
+                && Folding.Victim(report.Words, nodes) is null
                 && raft.HasLedAt(held.AskedAt)
             )
             {
@@ -211,7 +211,7 @@ internal sealed partial class MasterMachine
         outlet.Note(new Fact.AnswerSent(held.Report.Id, incident?.Id, verdict));
         if (held.Witness == self)
         {
-            ToOwnReporter(answer);
+            host.ToOwnReporter(answer);
         }
         else
         {
@@ -223,7 +223,7 @@ internal sealed partial class MasterMachine
     /// <remarks>Not for a word that is appended and waits for its own commit.</remarks>
     private Incident? CommittedBeyondLimit(Report report) =>
         beyondLimit.Count > 0
-        && appended.FindByReport(report.Id) is null
+        && Appended.FindByReport(report.Id) is null
         && FullIncident(report) is { } incident
         && beyondLimit.Contains(incident.Id)
             ? incident
@@ -242,7 +242,7 @@ internal sealed partial class MasterMachine
     }
 
     /// <summary>When the first of its witnesses must have an answer, of those who must later than this; never: nobody.</summary>
-    private Instant AckByOf(Incident incident, Instant after)
+    public Instant AckByOf(Incident incident, Instant after)
     {
         var earliest = Instant.Never;
         foreach (var evidence in FindCommitted(incident.Id)?.Reports ?? [])

@@ -12,7 +12,7 @@ internal sealed partial class MasterMachine
     /// <param name="saidAt">When it left the node, as far as this process can tell.</param>
     public void OnPresence(NodeId node, Message.Presence presence, Instant saidAt)
     {
-        var lives = appended.Lives.GetValueOrDefault(node);
+        var lives = Appended.Lives.GetValueOrDefault(node);
         if (!raft.IsLeader || (lives is not null && IsOver(node, presence.Life, saidAt, lives)))
         {
             // Said before it died, and held on its way: a later life has registered meanwhile, and a boot does not come back.
@@ -22,7 +22,7 @@ internal sealed partial class MasterMachine
         presences[node] = (presence.Life, Instant.Max(saidAt, PresentAt(node, presence.Life) ?? saidAt));
         places.Note(node, presence.Process, presence.Handlers, outlet.Now - saidAt);
         // Who is in the map again joins anew, be it in the same life: that ends no claim, and the ledger's tables need not know it.
-        var isBack = appended.IsYetToReturn(node) && !appended.Open.ContainsKey(node);
+        var isBack = Appended.IsYetToReturn(node) && !Appended.Open.ContainsKey(node);
         if (lives?.Current != presence.Life || isBack)
         {
             Register(new EntryPayload.Joined(node, presence.Life, presence.Disk), saidAt);
@@ -35,10 +35,10 @@ internal sealed partial class MasterMachine
     /// unregistered, and then its own death would be no news (ADR 64).</summary>
     private void Register(EntryPayload.Joined joined, Instant saidAt)
     {
-        var hasNewDisk = appended.Lives.TryGetValue(joined.Node, out var lives) && lives.Disk != joined.Disk;
-        foreach (var id in appended.Open.GetValueOrDefault(joined.Node) ?? [])
+        var hasNewDisk = Appended.Lives.TryGetValue(joined.Node, out var lives) && lives.Disk != joined.Disk;
+        foreach (var id in Appended.Open.GetValueOrDefault(joined.Node) ?? [])
         {
-            var claim = appended.Incidents[id];
+            var claim = Appended.Incidents[id];
             if (!hasNewDisk || claim.IsDrill || !claim.Life.IsOnlyTagOf(joined.Life))
             {
                 continue;
@@ -67,7 +67,7 @@ internal sealed partial class MasterMachine
     /// <remarks>A life may be registered by what peers pass on, before any link to it is up: words on the death before must not be taken for its own (F3).</remarks>
     private Instant? PresentAt(NodeId node, Life life)
     {
-        var lived = LivedAt(node, life);
+        var lived = liveness.LivedAt(node, life);
         return presences.TryGetValue(node, out var last) && last.Life == life && !(lived > last.SaidAt)
             ? last.SaidAt
             : lived;
@@ -85,9 +85,9 @@ internal sealed partial class MasterMachine
                     registered.Contains(life)
                     || life == lives.Previous
                     || (
-                        ToldLife(node) is { } told
+                        liveness.ToldLife(node) is { } told
                         && life.IsBefore(told)
-                        && !(saidAt - LivedAt(node, told) > options.SilentAfter)
+                        && !(saidAt - liveness.LivedAt(node, told) > options.SilentAfter)
                     )
                 )
             )
@@ -97,16 +97,16 @@ internal sealed partial class MasterMachine
     /// So is one with the tag of that life: the log may know that tag of an earlier one, on another disk.</summary>
     private Report WithItsLife(Report report, IncidentBook book) =>
         !report.AgeIsAtLeast
-        && Folding.Victim(report.Words, map.Topology) is { } victim
+        && Folding.Victim(report.Words, nodes) is { } victim
         && book.Lives.TryGetValue(victim, out var lives)
-        && ToldLife(victim) is { } told
+        && liveness.ToldLife(victim) is { } told
         && (
             !Folding.NamesLife(report.Words, lives)
             || (report.Words.VictimBoot == default && report.Words.Tag == told.Tag)
         )
         && told != lives.Current
         && !registered.Contains(told)
-        && LivedAt(victim, told) is { } lived
+        && liveness.LivedAt(victim, told) is { } lived
         && !(lived > report.RaisedAt + Folding.Slack)
         // One that never registered may as well lie before the one that has, where this node had no link to that.
         && !(lived < lives.JoinedAt && told.IsBefore(lives.Current))
@@ -122,12 +122,12 @@ internal sealed partial class MasterMachine
     private bool MayBeFollowed(Incident incident) =>
         incident.IsOpen
         && incident.OpenedIn != raft.Term
-        && ToldLife(incident.Victim) is { } told
+        && liveness.ToldLife(incident.Victim) is { } told
         && !incident.Life.Means(told)
-        && Book().Lives.GetValueOrDefault(incident.Victim) is var lives
+        && Book.Lives.GetValueOrDefault(incident.Victim) is var lives
         && told != lives?.Current
         && told != lives?.Previous
-        && outlet.Now - LivedAt(incident.Victim, told) <= LongestSilence(incident.Victim);
+        && outlet.Now - liveness.LivedAt(incident.Victim, told) <= liveness.LongestSilence(incident.Victim);
 
     /// <summary>Committed entries, for the first time in this process.</summary>
     public void NoteLives(IEnumerable<Entry> committed)

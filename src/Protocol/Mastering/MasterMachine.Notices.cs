@@ -2,14 +2,11 @@ namespace ClusterRas.Protocol;
 
 internal sealed partial class MasterMachine
 {
-    /// <summary>The channels that this node has asked to declare and that are not committed yet.</summary>
-    public Func<IEnumerable<EntryPayload.ChannelDeclared>> PendingChannels { get; init; } = static () => [];
-
     /// <summary>Call before opening an incident: a channel covers only incidents that follow its declaration in the log.</summary>
     /// <remarks>A log that refuses the declaration also refuses the incident.</remarks>
     private void DeclarePendingChannels()
     {
-        foreach (var channel in PendingChannels().ToArray())
+        foreach (var channel in host.PendingChannels().ToArray())
         {
             DeclareChannel(channel);
         }
@@ -17,7 +14,7 @@ internal sealed partial class MasterMachine
 
     private void DeclareChannel(EntryPayload.ChannelDeclared channel)
     {
-        if (!appended.NoticeRules.Channels.ContainsKey(channel.Name))
+        if (!Appended.NoticeRules.Channels.ContainsKey(channel.Name))
         {
             raft.Propose(channel);
         }
@@ -26,14 +23,14 @@ internal sealed partial class MasterMachine
     /// <summary>Records of notices, and what operators want no notices of. Whoever comes first in the log has a notice.</summary>
     private string OnNoticeWish(EntryPayload wish)
     {
-        var rules = appended.NoticeRules;
+        var rules = Appended.NoticeRules;
         switch (wish)
         {
             case EntryPayload.Notified { Moment: > NoticeMoment.Closed }
-                when Book().FeatureLevel < FeatureLevels.Safeguards:
+                when Book.FeatureLevel < FeatureLevels.Safeguards:
                 return $"this needs feature level {FeatureLevels.Safeguards}";
             case EntryPayload.Notified notified:
-                if (!appended.Incidents.TryGetValue(notified.Incident, out var incident))
+                if (!Appended.Incidents.TryGetValue(notified.Incident, out var incident))
                 {
                     return $"no incident {notified.Incident}";
                 }
@@ -62,7 +59,7 @@ internal sealed partial class MasterMachine
                 DeclareChannel(declared);
                 return "";
             case EntryPayload.Muted muted:
-                return appended.Audit.Find(muted) is not null ? "" : Take(muted);
+                return Appended.Audit.Find(muted) is not null ? "" : Take(muted);
             case EntryPayload.Unmuted unmuted:
                 return rules.Mutes.ContainsKey(unmuted.Mute) ? Take(unmuted)
                     : unmuted.Mute.CompareTo(raft.LastIndex) > 0 ? $"no mute {unmuted.Mute}"

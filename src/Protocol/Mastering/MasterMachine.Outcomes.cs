@@ -43,7 +43,7 @@ internal sealed partial class MasterMachine
 
     // An incident that is kept no more here may be kept yet by the witness, who waits for the entry (S12).
     private bool IsMissing(Message.Releasing releasing) =>
-        appended.Incidents.TryGetValue(releasing.Incident, out var incident)
+        Appended.Incidents.TryGetValue(releasing.Incident, out var incident)
             ? !IsRecorded(incident, releasing)
             : releasing.Incident.Index.CompareTo(raft.CommitIndex) <= 0;
 
@@ -80,7 +80,7 @@ internal sealed partial class MasterMachine
                 unanswered.Remove(held);
 
                 // It was answered by an incident that has as many words as are stored: the log will never have it.
-                held.IsForgotten |= !Book().ByReport.ContainsKey(released.Report);
+                held.IsForgotten |= !Book.ByReport.ContainsKey(released.Report);
             }
         }
     }

@@ -27,7 +27,7 @@ internal sealed partial class MasterMachine
         }
 
         return
-            (LetGoByOwnEntry(node) ?? Book().OpenFatal(node)) is { Reports.Count: > 0 } incident
+            (LetGoByOwnEntry(node) ?? Book.OpenFatal(node)) is { Reports.Count: > 0 } incident
             && IsPresentLife(incident)
             ? new Report(incident.Reports[0].Words, incident.ToldAt ?? incident.ClaimedAt, incident.WindowEnds)
             : null;
@@ -39,25 +39,25 @@ internal sealed partial class MasterMachine
         if (ToldToDie(report) != node)
         {
             // A request to power off claims it once it was let go, which only the book can tell.
-            return Book().OpenFatal(node) is { } open
-                && open.Id == Book().FindByReport(report.Id)?.Id
+            return Book.OpenFatal(node) is { } open
+                && open.Id == Book.FindByReport(report.Id)?.Id
                 && IsPresentLife(open);
         }
 
         // One of two voters can commit nothing of the other's death before it has removed it: what it has appended must do.
-        if ((Book().FindByReport(report.Id) ?? OwnFinding(report.Id) ?? FullIncident(report)) is { } known)
+        if ((Book.FindByReport(report.Id) ?? OwnFinding(report.Id) ?? FullIncident(report)) is { } known)
         {
             return known.IsOpen && IsPresentLife(known);
         }
 
-        var lives = Book().Lives.GetValueOrDefault(node);
+        var lives = Book.Lives.GetValueOrDefault(node);
         if (lives is null)
         {
             return true;
         }
 
         // What it has told itself may not be in the log yet.
-        var told = ToldLife(node) is { } life && life != lives.Previous ? life : lives.Current;
+        var told = liveness.ToldLife(node) is { } life && life != lives.Previous ? life : lives.Current;
         if (report.Words.VictimBoot != default)
         {
             return report.Words.VictimBoot == lives.Current.Boot || report.Words.VictimBoot == told.Boot;
@@ -71,13 +71,13 @@ internal sealed partial class MasterMachine
 
     /// <summary>A request to power off that was let go by what this leader has appended: the machine may be off before it has that entry.</summary>
     private Incident? LetGoByOwnEntry(NodeId node) =>
-        raft.IsLeader && appended.OpenFatal(node) is { Kind: EventKind.PowerOff } incident ? incident : null;
+        raft.IsLeader && Appended.OpenFatal(node) is { Kind: EventKind.PowerOff } incident ? incident : null;
 
     /// <summary>The incident that this leader has appended the word to; null: none, or it does not lead.</summary>
-    private Incident? OwnFinding(ReportId word) => raft.IsLeader ? appended.FindByReport(word) : null;
+    private Incident? OwnFinding(ReportId word) => raft.IsLeader ? Appended.FindByReport(word) : null;
 
     /// <summary>The incident that the word belongs to, and that stores no more of them; null: none.</summary>
-    private Incident? FullIncident(Report report) => FullIncident(Book(), report);
+    private Incident? FullIncident(Report report) => FullIncident(Book, report);
 
     private Incident? FullIncident(IncidentBook book, Report report) =>
         Fold(book, report) is FoldDecision.Into { Incident: var full } && !full.Stores(report.Words.Kind) ? full : null;
@@ -86,7 +86,7 @@ internal sealed partial class MasterMachine
     /// <remarks>Who has just left the map gets no incident (F5), but may lead and vote still (ADR 53).</remarks>
     private NodeId? ToldToDie(Report report) =>
         report.Words is { Kind: EventKind.Panic or EventKind.KernelReboot, IsDrill: false }
-            ? Folding.Victim(report.Words, map.Topology) ?? map.FormerVictim(report.Words)
+            ? Folding.Victim(report.Words, nodes) ?? map.FormerVictim(report.Words)
             : null;
 
     /// <summary>Words older than this, and those beyond the limit, are not held; their witnesses say them again.</summary>
@@ -153,14 +153,14 @@ internal sealed partial class MasterMachine
     public void Forget(IncidentBook before, EquatableArray<Incident> incidents)
     {
         ForgetBeyondLimit(before, incidents);
-        appended = appended.Without(incidents.Select(incident => incident.Id));
+        state.Appended = Appended.Without(incidents.Select(incident => incident.Id));
         foreach (var incident in incidents)
         {
             transferred.Remove(incident.Id);
             beyondLimit.Remove(incident.Id);
             foreach (var evidence in incident.Reports)
             {
-                var isElsewhere = Book().FindByReport(evidence.Words.Id) is { } other && other.Id != incident.Id;
+                var isElsewhere = Book.FindByReport(evidence.Words.Id) is { } other && other.Id != incident.Id;
                 if (!isElsewhere && pool.TryGetValue(evidence.Words.Id, out var held))
                 {
                     held.IsForgotten = true;
@@ -187,7 +187,7 @@ internal sealed partial class MasterMachine
     /// <summary>The committed book is a snapshot now, whose sender may have dropped what this node has read, and what it has not.</summary>
     public void OnRestored(IncidentBook before)
     {
-        var book = Book();
+        var book = Book;
         Forget(before, [.. before.Incidents.Values.Where(incident => !book.Incidents.ContainsKey(incident.Id))]);
 
         // Whoever sent it had these words long ago, too. One that was never answered is said again; a death is not left to that.
@@ -202,14 +202,14 @@ internal sealed partial class MasterMachine
 
     /// <summary>The log has the word, or nobody is in the map whom it could be about (F5): there is nothing to make of it.</summary>
     private bool IsKnownOrNobodys(Report report) =>
-        Book().ByReport.ContainsKey(report.Id)
-        || Folding.Victim(report.Words, map.Topology) is null
+        Book.ByReport.ContainsKey(report.Id)
+        || Folding.Victim(report.Words, nodes) is null
         || FullIncident(report) is not null;
 
     /// <summary>The log has the word, and this master has yet to say so to its witness: by AckBy at the latest.</summary>
     /// <remarks>A group that had no master for longer than words are kept commits them when they are already old.</remarks>
     private bool OwesAnswer(PooledReport held) =>
-        raft.IsLeader && unanswered.Contains(held) && Book().ByReport.ContainsKey(held.Report.Id);
+        raft.IsLeader && unanswered.Contains(held) && Book.ByReport.ContainsKey(held.Report.Id);
 
     private void Hold(PooledReport held)
     {
@@ -259,7 +259,7 @@ internal sealed partial class MasterMachine
         }
     }
 
-    private bool IsPresentLife(Incident incident) => Book().IsPresentLife(incident, ToldLife(incident.Victim));
+    private bool IsPresentLife(Incident incident) => Book.IsPresentLife(incident, liveness.ToldLife(incident.Victim));
 
     private enum Need
     {

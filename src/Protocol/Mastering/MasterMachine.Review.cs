@@ -9,38 +9,14 @@ internal sealed partial class MasterMachine
 
     private Instant nextReview;
 
-    /// <summary>Whether nobody on our side hears a node; set by the node machine.</summary>
-    public required Func<NodeId, SilenceVerdict> Silence { get; init; }
-
-    /// <summary>A node has given a sign within the silence time; what this process slept is not counted.</summary>
-    public required Func<NodeId, bool> IsHeard { get; init; }
-
-    /// <summary>The longest silence time by which a node, or a witness of its silence, goes.</summary>
-    public required Func<NodeId, TimeSpan> LongestSilence { get; init; }
-
-    /// <summary>When a node last lived, by what has come of it in this life; null: nothing.</summary>
-    public required Func<NodeId, Life, Instant?> LivedAt { get; init; }
-
-    /// <summary>The same, by more than a hello, whose age nobody may know: only this takes back what was said of a node.</summary>
-    public required Func<NodeId, Life, Instant?> SpokeAt { get; init; }
-
-    /// <summary>The life that a node itself has told last; null: none.</summary>
-    public required Func<NodeId, Life?> ToldLife { get; init; }
-
-    /// <summary>The disk that it has told with that life.</summary>
-    public required Func<NodeId, DiskId> ToldDisk { get; init; }
-
-    /// <summary>What the word "silent" stands on.</summary>
-    public required Func<IncidentId, NodeId, EntryPayload.SilenceSeen> EvidenceOf { get; init; }
-
     /// <summary>The log has it that this node is silent, be it told or not.</summary>
     public bool IsKnownSilent(NodeId node) =>
-        appended.OpenFatal(node) is { } claim ? claim.FellSilent : IsDismissed(node);
+        Appended.OpenFatal(node) is { } claim ? claim.FellSilent : IsDismissed(node);
 
     /// <summary>Calls a node silent if it is; the word that was missing may have come.</summary>
     public void ReviewSilence(NodeId node)
     {
-        if (raft.IsReady && appended.Lives.TryGetValue(node, out var lives))
+        if (raft.IsReady && Appended.Lives.TryGetValue(node, out var lives))
         {
             ReviewNode(node, lives);
         }
@@ -51,54 +27,54 @@ internal sealed partial class MasterMachine
     {
         StepAside();
         FoldRefused();
-        foreach (var node in map.Topology.Nodes)
+        foreach (var node in nodes.Nodes)
         {
-            if (appended.Lives.TryGetValue(node.Id, out var lives))
+            if (Appended.Lives.TryGetValue(node.Id, out var lives))
             {
                 ReviewNode(node.Id, lives);
             }
         }
 
-        foreach (var id in appended.Open.Values.SelectMany(open => open).Order().ToArray())
+        foreach (var id in Appended.Open.Values.SelectMany(open => open).Order().ToArray())
         {
             // A power-off too: one that was let go need not happen, and would pass for the cause of any later death.
-            if (appended.Incidents[id] is { IsOpen: true } incident)
+            if (Appended.Incidents[id] is { IsOpen: true } incident)
             {
                 ReviewClaim(incident);
             }
         }
 
-        foreach (var incident in appended.Dismissed())
+        foreach (var incident in Appended.Dismissed())
         {
             ReviewDismissed(incident);
         }
 
-        foreach (var decision in SilenceHold.Decide(appended, SilentNodesMax, outlet.Now, IsSettled))
+        foreach (var decision in SilenceHold.Decide(Appended, SilentNodesMax, outlet.Now, IsSettled))
         {
             raft.Propose(decision);
         }
     }
 
     private int SilentNodesMax =>
-        Book().FeatureLevel < FeatureLevels.Safeguards ? 0 : map.Topology.Tuning[ClusterOption.SilentNodesMax];
+        Book.FeatureLevel < FeatureLevels.Safeguards ? 0 : map.Topology.Tuning[ClusterOption.SilentNodesMax];
 
     // After a pause of this process, it must listen again before it can miss anyone.
     private bool IsSettled(Incident silence) =>
-        outlet.Now >= Instant.Max(silence.ClaimedAt, leadsSince) + (LongestSilence(silence.Victim) * 2)
-        && map.Topology.Nodes.All(node => IsThere(node.Id) is not null);
+        outlet.Now >= Instant.Max(silence.ClaimedAt, leadsSince) + (liveness.LongestSilence(silence.Victim) * 2)
+        && nodes.Nodes.All(node => liveness.IsThere(node.Id) is not null);
 
     private void ReviewNode(NodeId node, NodeLives lives)
     {
-        if (Silence(node) != SilenceVerdict.Silent)
+        if (liveness.Silence(node) != SilenceVerdict.Silent)
         {
             return;
         }
 
-        var claim = appended.OpenFatal(node);
+        var claim = Appended.OpenFatal(node);
 
         // A removal that is appended is not in force yet, and ends the wait for a return.
-        var isOut = !map.Has(node) || appended.Map.IsFormer(node);
-        if (claim is null && (isOut || appended.IsYetToReturn(node) || IsDismissed(node)))
+        var isOut = nodes.FindNode(node) is null || Appended.Map.IsFormer(node);
+        if (claim is null && (isOut || Appended.IsYetToReturn(node) || IsDismissed(node)))
         {
             // Whoever was removed is linked for a while yet, and may be switched off meanwhile: nobody is to be told. Who was added again may
             // be started days later. And an operator who has closed it knows.
@@ -130,10 +106,10 @@ internal sealed partial class MasterMachine
         }
 
         // A reboot and a power-off may both be told of one life, and each has handlers of its own.
-        foreach (var id in appended.Open.GetValueOrDefault(node) ?? [])
+        foreach (var id in Appended.Open.GetValueOrDefault(node) ?? [])
         {
             if (
-                appended.Incidents[id] is { IsTold: true, FellSilent: false, IsDrill: false } other
+                Appended.Incidents[id] is { IsTold: true, FellSilent: false, IsDrill: false } other
                 && other.Life == claim?.Life
                 && other.Handlers.Any(static handler => handler.NeedsSilence)
             )
@@ -143,29 +119,29 @@ internal sealed partial class MasterMachine
         }
 
         // An entry of its own, since older nodes know the ones above in their old bytes only.
-        if (appended.OpenFatal(node) is { FellSilent: true, Silence: null } found)
+        if (Appended.OpenFatal(node) is { FellSilent: true, Silence: null } found)
         {
-            raft.Propose(EvidenceOf(found.Id, node));
+            raft.Propose(liveness.EvidenceOf(found.Id, node));
         }
     }
 
     /// <summary>An operator has closed what was said of its silence, and it has not lived since: that is known, and no news.</summary>
     private bool IsDismissed(NodeId node)
     {
-        if (appended.Lives.GetValueOrDefault(node) is not { } lives)
+        if (Appended.Lives.GetValueOrDefault(node) is not { } lives)
         {
             return false;
         }
 
         // Whatever life it was about: one that was too short to register is none that the log has.
         // By when they were closed: a power-off may stay open through a silence that ends, and fall silent itself after it.
-        var last = appended
+        var last = Appended
             .OutagesOf(node)
             .Where(static incident => incident.FellSilent)
             .MaxBy(static incident => incident.ClosedAt?.Value);
         // The log knows of a later life, also where this process has started since and heard nothing of it.
         return last?.DismissedAt is { } at
-            && !(LivedAt(node, lives.Current) > at)
+            && !(liveness.LivedAt(node, lives.Current) > at)
             && lives.CurrentIndex.CompareTo(last.ClosedAt!.Value) < 0;
     }
 
@@ -173,9 +149,9 @@ internal sealed partial class MasterMachine
     private void ReviewDismissed(Incident incident)
     {
         if (
-            appended.Lives.GetValueOrDefault(incident.Victim) is { } lives
+            Appended.Lives.GetValueOrDefault(incident.Victim) is { } lives
             && lives.CurrentIndex.CompareTo(incident.ClosedAt!.Value) < 0
-            && SpokeAt(incident.Victim, lives.Current) is { } lived
+            && liveness.SpokeAt(incident.Victim, lives.Current) is { } lived
             && outlet.Now - lived <= options.SilentAfter
             && Folding.IsSurvived(incident, lived)
         )
@@ -188,21 +164,22 @@ internal sealed partial class MasterMachine
     /// <summary>A handler that nobody waits for: the log does not say whether it has done its work, and it may do it twice.</summary>
     /// <remarks>Only where this node has heard the victim so lately that it can be at work yet. Else each new master would fence a machine
     /// that stays dead for a week.</remarks>
-    private bool IsCutShort(Incident incident, HandlerDeclaration handler) =>
+    public bool IsCutShort(Incident incident, HandlerDeclaration handler) =>
         incident.IsOpen
         && handler.Idempotent
         && !incident.Results.Any(result => result.Handler == handler.Name)
-        && ToldLife(incident.Victim) is { } told
-        && LivedAt(incident.Victim, told) is { } lived
+        && liveness.ToldLife(incident.Victim) is { } told
+        && liveness.LivedAt(incident.Victim, told) is { } lived
         // Who has not been heard since the word is not back, however short ago that was.
-        && (!IsHeard(incident.Victim) || lived <= incident.DeadBy)
-        && outlet.Now - lived <= LongestSilence(incident.Victim) + handler.Deadline + (options.ElectionTimeoutMax * 2);
+        && (!liveness.IsHeard(incident.Victim) || lived <= incident.DeadBy)
+        && outlet.Now - lived
+            <= liveness.LongestSilence(incident.Victim) + handler.Deadline + (options.ElectionTimeoutMax * 2);
 
     private void ReviewClaim(Incident incident)
     {
         if (
-            appended.Lives.GetValueOrDefault(incident.Victim)?.Current is not { } current
-            || SpokeAt(incident.Victim, current) is not { } lived
+            Appended.Lives.GetValueOrDefault(incident.Victim)?.Current is not { } current
+            || liveness.SpokeAt(incident.Victim, current) is not { } lived
             || outlet.Now - lived > options.SilentAfter
         )
         {
@@ -246,7 +223,7 @@ internal sealed partial class MasterMachine
     {
         // By the last one's number: those before it may be forgotten.
         var claims = 0;
-        foreach (var incident in appended.OutagesOf(node))
+        foreach (var incident in Appended.OutagesOf(node))
         {
             if (incident.Life == life && incident.Kind.IsFatal())
             {

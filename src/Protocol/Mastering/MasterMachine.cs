@@ -3,10 +3,14 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>Words coming in at a control node: held as follower; folded, committed and answered as master (protocol.md 2, 3, 8).</summary>
-internal sealed partial class MasterMachine
+internal sealed partial class MasterMachine : IHandlerContext
 {
     private readonly NodeId self;
     private readonly MapInForce map;
+    private readonly INodeDirectory nodes;
+    private readonly ILiveness liveness;
+    private readonly ClusterState state;
+    private readonly IMasterHost host;
     private readonly ProtocolOptions options;
     private readonly Outlet outlet;
     private readonly IReplicatedLog raft;
@@ -15,66 +19,36 @@ internal sealed partial class MasterMachine
     private readonly HandoverDesk handover;
     private readonly HashSet<IncidentId> transferred = [];
     private readonly HashSet<IncidentId> beyondLimit = [];
-    private IncidentBook appended = IncidentBook.Empty;
     private Instant leadsSince;
 
-    public MasterMachine(NodeId self, MapInForce map, ProtocolOptions options, Outlet outlet, IReplicatedLog raft)
+    public MasterMachine(
+        NodeId self,
+        MapInForce map,
+        INodeDirectory nodes,
+        ILiveness liveness,
+        ProtocolOptions options,
+        Outlet outlet,
+        IReplicatedLog raft,
+        ClusterState state,
+        IMasterHost host
+    )
     {
-        this.self = self;
-        this.map = map;
-        this.options = options;
-        this.outlet = outlet;
-        this.raft = raft;
-        places = new HandlerPlaces(options, outlet, self)
+        (this.self, this.map, this.nodes, this.liveness) = (self, map, nodes, liveness);
+        (this.options, this.outlet, this.raft, this.state, this.host) = (options, outlet, raft, state, host);
+        places = new HandlerPlaces(options, outlet, self, nodes, liveness, state);
+        desk = new HandlerDesk(options, outlet, self, places, liveness, this)
         {
-            IsDying = IsDying,
-            IsAgentDown = node => IsAgentDown!(node),
-            IsLinked = node => IsLinked!(node),
-            ProcessOf = node => ProcessOf!(node),
-        };
-        desk = new HandlerDesk(options, outlet, self, places)
-        {
-            Completed = OnHandlersCompleted,
-            Find = FindCommitted,
-            IsBack = IsBack,
-            IsSilent = IsSilent,
-            LongestSilence = node => LongestSilence!(node),
-            IsCutShort = IsCutShort,
-            AckBy = AckByOf,
             Slots = new HandlerSlots(() => map.Topology.Tuning[ClusterOption.HandlerCallsMax]),
         };
-        handover = new HandoverDesk(self, map, options, outlet, raft) { Appended = () => appended };
+        handover = new HandoverDesk(self, map, options, outlet, raft, state);
     }
 
-    /// <summary>The committed book.</summary>
-    public required Func<IncidentBook> Book { get; init; }
+    private IncidentBook Book => state.Committed;
 
-    /// <summary>The book with what this leader has appended; of worth only on a leader.</summary>
-    public IncidentBook AppendedBook => appended;
+    private IncidentBook Appended => state.Appended;
 
     /// <summary>The handlers that have calls waiting for a slot, and how many.</summary>
     public EquatableArray<(string Handler, int Calls)> QueuedCalls => desk.Queued;
-
-    /// <summary>Judges the wish that a node be stopped: why it is refused; empty: appended. Set by the node machine.</summary>
-    public Func<EntryPayload.StopPlanned, string> OnStopWish { get; set; } = _ => "";
-
-    /// <summary>Judges the wish for another map, as above.</summary>
-    public Func<EntryPayload.MapChanged, string> OnMapWish { get; set; } = _ => "";
-
-    /// <summary>The process that said hello last for a node that is heard itself; null: it is not.</summary>
-    public required Func<NodeId, ulong?> ProcessOf { get; init; }
-
-    /// <summary>A node or its machine answers here or at somebody who is heard; null: this process has yet to listen for the silence time.</summary>
-    public required Func<NodeId, bool?> IsThere { get; init; }
-
-    /// <summary>A node's machine lives, and says that nobody listens there.</summary>
-    public required Func<NodeId, bool> IsAgentDown { get; init; }
-
-    /// <summary>A link to that node is up, or it is this one.</summary>
-    public required Func<NodeId, bool> IsLinked { get; init; }
-
-    /// <summary>Hands an answer to the reporter of this very node.</summary>
-    public required Action<Message.Answering> ToOwnReporter { get; init; }
 
     public Instant NextWake
     {
@@ -173,7 +147,7 @@ internal sealed partial class MasterMachine
         switch (wish)
         {
             case EntryPayload.Closed closed:
-                if (!appended.Incidents.TryGetValue(closed.Incident, out var incident))
+                if (!Appended.Incidents.TryGetValue(closed.Incident, out var incident))
                 {
                     return $"no incident {closed.Incident}";
                 }
@@ -182,45 +156,41 @@ internal sealed partial class MasterMachine
                     ? ""
                     : "the master is handing over or waiting for its disk; try again";
             case EntryPayload.HoldDecided { IsHeld: false } release:
-                return SilenceHold.IsReleased(appended, release) ? "" : Take(release);
+                return SilenceHold.IsReleased(Appended, release) ? "" : Take(release);
             case EntryPayload.HandlerDeclared declared:
                 return OnDeclared(declared);
-            case EntryPayload.StopPlanned stop:
-                return OnStopWish(stop);
-            case EntryPayload.MapChanged changed:
-                return OnMapWish(changed);
             case EntryPayload.HandoverAsked asked:
                 return handover.OnWish(asked);
             case EntryPayload.HandlerDropped dropped:
-                return !appended.Handlers.ContainsKey(dropped.Name) ? ""
+                return !Appended.Handlers.ContainsKey(dropped.Name) ? ""
                     : (places.Find(dropped.Name) ?? places.FindAway(dropped.Name)) is { } holder
-                        ? $"{map.Name(holder)} still has this handler: remove it from that node's configuration and restart rasd there first"
+                        ? $"{nodes.NameOf(holder)} still has this handler: remove it from that node's configuration and restart rasd there first"
                     : raft.Propose(dropped) ? ""
                     : "the master is handing over or waiting for its disk; try again";
             case EntryPayload.Notified or EntryPayload.ChannelDeclared or EntryPayload.Muted or EntryPayload.Unmuted:
                 return OnNoticeWish(wish);
             case EntryPayload.Revoked revoked:
-                return appended.Revocations.Decide(revoked, Book().FeatureLevel, entry => raft.Propose(entry));
+                return Appended.Revocations.Decide(revoked, Book.FeatureLevel, entry => raft.Propose(entry));
             case EntryPayload.BootDescribed described:
-                return BootIndex.Decide(appended, Book().FeatureLevel, described, entry => raft.Propose(entry));
+                return BootIndex.Decide(Appended, Book.FeatureLevel, described, entry => raft.Propose(entry));
             case EntryPayload.Opened { IsFoundAtBoot: true } ended:
                 DeclarePendingChannels();
                 return UncleanEnd.Decide(
-                    appended,
-                    Book().FeatureLevel,
+                    Appended,
+                    Book.FeatureLevel,
                     ended,
                     ClaimsSurvived(ended.Victim, ended.Life),
                     entry => raft.Propose(entry)
                 );
             case EntryPayload.Attached or EntryPayload.Audited:
-                return AttachmentRules.Decide(appended, Book().FeatureLevel, wish, entry => raft.Propose(entry));
+                return AttachmentRules.Decide(Appended, Book.FeatureLevel, wish, entry => raft.Propose(entry));
             default:
                 return $"{wish.GetType().Name} is not a supported request";
         }
     }
 
     /// <summary>This leader appended an entry: later words are folded into what it says.</summary>
-    public void OnAppended(Entry entry) => appended = appended.Apply(entry, outlet.Now);
+    public void OnAppended(Entry entry) => state.Appended = Appended.Apply(entry, outlet.Now);
 
     /// <summary>This node has become leader, or is not any more.</summary>
     public void OnLeadership(bool leads)
@@ -234,10 +204,10 @@ internal sealed partial class MasterMachine
         }
 
         leadsSince = outlet.Now;
-        appended = Book();
+        state.Appended = Book;
         foreach (var entry in raft.Uncommitted)
         {
-            appended = appended.Apply(entry, outlet.Now);
+            state.Appended = Appended.Apply(entry, outlet.Now);
         }
 
         FoldHeld();
@@ -342,31 +312,29 @@ internal sealed partial class MasterMachine
         }
     }
 
-    private Incident? FindCommitted(IncidentId id) => Book().Incidents.GetValueOrDefault(id);
-
-    // Who was taken out of the map is linked as long as it knocks.
-    private bool IsDying(NodeId node) => Book().OpenFatal(node) is not null || !IsHeard(node) || !map.Has(node);
+    public Incident? FindCommitted(IncidentId id) => Book.Incidents.GetValueOrDefault(id);
 
     // After an outage the log has old words of it before its new life. Who has fallen silent since is waited for no longer.
-    private bool? IsBack(Incident incident) =>
+    public bool? IsBack(Incident incident) =>
         raft.MayBeReplaced ? null
         : incident.Kind == EventKind.Silent && !IsSilent(incident) ? true
         // A memory fault outlasts its life, and its handler is not directed against the next one.
         : (incident.IsOpen || incident.Kind == EventKind.PowerOff)
-        && ToldLife(incident.Victim) is { } told
-        && Book().IsFollowed(incident, told, ToldDisk(incident.Victim), LivedAt(incident.Victim, told))
-            ? IsThere(incident.Victim)
+        && liveness.ToldLife(incident.Victim) is { } told
+        && Book.IsFollowed(incident, told, liveness.ToldDisk(incident.Victim), liveness.LivedAt(incident.Victim, told))
+            ? liveness.IsThere(incident.Victim)
         : MayBeFollowed(incident) ? null
         : false;
 
     // Where the disks are slow, or the master has changed, the silence may be over before the log says so.
-    private bool IsSilent(Incident incident) =>
-        incident.FellSilent && !(ToldLife(incident.Victim) == incident.Life && IsHeard(incident.Victim));
+    public bool IsSilent(Incident incident) =>
+        incident.FellSilent
+        && !(liveness.ToldLife(incident.Victim) == incident.Life && liveness.IsHeard(incident.Victim));
 
     private void OnSilent(NodeId node, Life life)
     {
         // Where the disks are slow, the silence may be over long before it is in the log.
-        if (ToldLife(node) != life || !IsHeard(node))
+        if (liveness.ToldLife(node) != life || !liveness.IsHeard(node))
         {
             desk.OnSilent(node);
         }
@@ -376,20 +344,20 @@ internal sealed partial class MasterMachine
 
     private string OnDeclared(EntryPayload.HandlerDeclared declared)
     {
-        if (appended.Handlers.TryGetValue(declared.Handler.Name, out var known))
+        if (Appended.Handlers.TryGetValue(declared.Handler.Name, out var known))
         {
             return known.Handler == declared.Handler ? "" : Take(declared);
         }
 
-        return appended.Handlers.Count < HandlerDeclaration.CountMax
+        return Appended.Handlers.Count < HandlerDeclaration.CountMax
             ? Take(declared)
-            : $"{appended.Handlers.Count} handlers are declared, and the limit is {HandlerDeclaration.CountMax}: "
+            : $"{Appended.Handlers.Count} handlers are declared, and the limit is {HandlerDeclaration.CountMax}: "
                 + "drop unused ones (rasctl handlers drop NAME)";
     }
 
     private void OnReady(LogIndex firstOfTerm)
     {
-        foreach (var incident in Book().Incidents.Values)
+        foreach (var incident in Book.Incidents.Values)
         {
             desk.Begin(incident, raft.Term, firstOfTerm);
         }
@@ -399,7 +367,7 @@ internal sealed partial class MasterMachine
 
     private void AnnounceOpened(IncidentId id, EntryPayload.Opened opened)
     {
-        var incident = Book().Incidents[id];
+        var incident = Book.Incidents[id];
 
         // Once per incident: the master in whose term it was opened tells people, a later one only answers and sees to what is left to start.
         if (incident.OpenedIn == raft.Term)
@@ -418,7 +386,7 @@ internal sealed partial class MasterMachine
     private void StepAside()
     {
         if (
-            Book().OpenFatal(self) is { Reports.Count: > 0 } incident
+            Book.OpenFatal(self) is { Reports.Count: > 0 } incident
             && IsPresentLife(incident)
             && !transferred.Contains(incident.Id)
             && raft.TransferAway()
@@ -428,9 +396,9 @@ internal sealed partial class MasterMachine
         }
     }
 
-    private bool OnHandlersCompleted(Incident incident, EquatableArray<HandlerResult> results)
+    public bool OnHandlersCompleted(Incident incident, EquatableArray<HandlerResult> results)
     {
-        if (appended.Incidents.GetValueOrDefault(incident.Id)?.Kind != incident.Kind)
+        if (Appended.Incidents.GetValueOrDefault(incident.Id)?.Kind != incident.Kind)
         {
             // A word that is not committed yet calls for others, who may be required.
             return false;
@@ -443,7 +411,7 @@ internal sealed partial class MasterMachine
         {
             // Who is not required may fail or be late, and spoils nothing for those who are.
             var counts = !isAnyRequired || incident.Handlers.Any(one => one.Required && one.Name == answer.Handler);
-            if (counts && answer.Outcome != HandlerOutcome.Done && !XalarmHandlers.IsExcused(answer, Book()))
+            if (counts && answer.Outcome != HandlerOutcome.Done && !XalarmHandlers.IsExcused(answer, Book))
             {
                 verdict = Verdict.Failed;
             }

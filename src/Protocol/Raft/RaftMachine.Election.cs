@@ -58,7 +58,7 @@ internal sealed partial class RaftMachine
             return;
         }
 
-        if (Followed is not var (leader, heardAt) || leader == self || ReportOn(leader) is null)
+        if (Followed is not var (leader, heardAt) || leader == self || host.ReportOn(leader) is null)
         {
             // A word for which it stood may be void by now, and is no reason either where this leader is followed by another.
             (lastWordsDeadline, because) = (Instant.Never, null);
@@ -91,7 +91,7 @@ internal sealed partial class RaftMachine
 
     // Having stood in vain: by seat, whoever is heard. Two that do not hear each other have one rank among the live, and would split the
     // votes again and again. Who is told to die itself comes after all others here too.
-    private int RankAmongAll => Voters.Count + Seat + (ReportOn(self) is null ? 0 : Voters.Count);
+    private int RankAmongAll => Voters.Count + Seat + (host.ReportOn(self) is null ? 0 : Voters.Count);
 
     // Longer each time: where two fsyncs take longer than the first wait, every vote would come after the next try.
     private TimeSpan TryTakes =>
@@ -109,13 +109,13 @@ internal sealed partial class RaftMachine
     // more than there are: such words may be false, and on all of them (ADR 53).
     private int RankAmongLive()
     {
-        var (rank, isEarlier, isTold) = (0, true, ReportOn(self) is not null);
+        var (rank, isEarlier, isTold) = (0, true, host.ReportOn(self) is not null);
         foreach (var voter in Voters)
         {
             isEarlier &= voter.Node != self;
-            if (voter.Node != self && IsHeard(voter.Node))
+            if (voter.Node != self && host.IsHeard(voter.Node))
             {
-                var goesFirst = ReportOn(voter.Node) is null
+                var goesFirst = host.ReportOn(voter.Node) is null
                     ? isEarlier || isTold
                     : isEarlier && isTold && !IsToBeFollowed(voter.Node);
                 rank += goesFirst ? 1 : 0;
@@ -125,7 +125,8 @@ internal sealed partial class RaftMachine
         return rank;
     }
 
-    private bool IsToBeFollowed(NodeId node) => node == Followed?.Node || (because is { } word && IsAbout(word, node));
+    private bool IsToBeFollowed(NodeId node) =>
+        node == Followed?.Node || (because is { } word && host.IsAbout(word, node));
 
     private void WakeFollower()
     {
@@ -152,8 +153,8 @@ internal sealed partial class RaftMachine
         {
             asksAgainAt = Instant.Never;
             var reason = Leader is { } leader
-                ? ReportOn(leader)
-                : because ?? (elect is var (node, _) ? ReportOn(node) : null);
+                ? host.ReportOn(leader)
+                : because ?? (elect is var (node, _) ? host.ReportOn(node) : null);
             if (reason is not null && outlet.Now - lastLeaderBeat >= MissedBeats)
             {
                 hasAskedAgain = outlet.Now < lastWordsDeadline;
@@ -271,11 +272,8 @@ internal sealed partial class RaftMachine
         reason is not null
         && Leader is { } leader
         && leader != self
-        && (IsAbout(reason, leader) || lastTerm.CompareTo(term) > 0)
+        && (host.IsAbout(reason, leader) || lastTerm.CompareTo(term) > 0)
         && outlet.Now - lastLeaderBeat >= MissedBeats;
-
-    /// <summary>Whether a report concerns a node's present life; set by the node machine.</summary>
-    public required Func<Report, NodeId, bool> IsAbout { get; init; }
 
     private bool HearsLeader =>
         IsLeader || (Leader is not null && outlet.Now - lastLeaderBeat < options.ElectionTimeoutMin);
@@ -364,14 +362,14 @@ internal sealed partial class RaftMachine
         var grant =
             asked.Term == term
             && !cluster.IsNone
-            && (!IsLost(new Voter(self, disk)) || IsKeptFromLeading(candidate, asked))
+            && (!host.IsLost(new Voter(self, disk)) || IsKeptFromLeading(candidate, asked))
             && log.Epoch >= Epoch
             && (vote is null || vote == candidate)
             && IsUpToDate(asked.LastIndex, asked.LastTerm);
         if (grant && vote is null)
         {
             vote = candidate;
-            elect = failedCandidacies == 0 && ReportOn(from) is null ? (from, outlet.Now) : null;
+            elect = failedCandidacies == 0 && host.ReportOn(from) is null ? (from, outlet.Now) : null;
             Role = RaftRole.Follower;
             WriteHardState();
             ResetElectionDeadline(outlet.Now);
@@ -389,7 +387,7 @@ internal sealed partial class RaftMachine
         {
             // No timer need have run since its log brought the word, and a reason without a turn is never acted on.
             ConsiderLastWords();
-            because ??= ReportOn(leader);
+            because ??= host.ReportOn(leader);
         }
     }
 

@@ -8,15 +8,6 @@ internal sealed partial class RaftMachine
 {
     private Instant? changeLeftAt;
 
-    /// <summary>This disk of a node is lost by the committed log; set by the node machine.</summary>
-    public required Func<Voter, bool> IsLost { get; init; }
-
-    /// <summary>The node is to stop by the committed log; set by the node machine.</summary>
-    public required Func<NodeId, bool> IsStopping { get; init; }
-
-    /// <summary>The own disk says that it takes nothing; set by the node machine.</summary>
-    public required Func<bool> IsDiskStalled { get; init; }
-
     /// <summary>The group as far as it is committed.</summary>
     public EquatableArray<Voter> CommittedVoters => log.VotersAt(CommitIndex);
 
@@ -26,7 +17,7 @@ internal sealed partial class RaftMachine
 
     /// <summary>The own disk does not lag: what must be fsynced before it is sent would hold up all that comes after it.</summary>
     public bool IsDiskPrompt =>
-        !IsDiskStalled() && (stuckSince is not { } since || outlet.Now - since < options.BeatEvery);
+        !host.IsDiskStalled && (stuckSince is not { } since || outlet.Now - since < options.BeatEvery);
 
     /// <summary>The open change has had its time since it could leave, and is to be undone (G2).</summary>
     /// <remarks>Before it is on the own disk nobody has been told of it, and an undo would not be sent either. And for an even group there
@@ -156,7 +147,7 @@ internal sealed partial class RaftMachine
 
     /// <summary>In a group of two nothing can be committed before the other is heard or removed; only a leader can do that.</summary>
     private bool StaysAloneOfTwo =>
-        OtherOfTwo is { } other && (ReportOn(other.Node) is not null || IsLostToBoth(other));
+        OtherOfTwo is { } other && (host.ReportOn(other.Node) is not null || IsLostToBoth(other));
 
     /// <summary>Votes that make a leader. One of two whose other disk is lost needs its own alone: nobody else can ever lead, and take that seat.</summary>
     private int VotesWanted => OtherOfTwo is { } other && IsLostToBoth(other) ? 1 : Majority;
@@ -167,7 +158,7 @@ internal sealed partial class RaftMachine
     private Voter? OtherOfTwo => Voters.Count == 2 ? Voters[Voters[0].Node == self ? 1 : 0] : null;
 
     /// <summary>It knows that itself, and votes for nobody: what two have committed, both have.</summary>
-    private bool IsLostToBoth(Voter other) => OpenChange is null && IsLost(other);
+    private bool IsLostToBoth(Voter other) => OpenChange is null && host.IsLost(other);
 
     private void NoteDurableChange(LogIndex before)
     {

@@ -24,9 +24,6 @@ internal sealed partial class RaftMachine
     /// <summary>Names them all.</summary>
     public Lineage Lineage { get; private set; }
 
-    /// <summary>As people call a node; set by the node machine.</summary>
-    public required Func<NodeId, string> NameOf { get; init; }
-
     /// <summary>Of the newest of them; 0: there was none.</summary>
     public long Epoch => Recoveries.Count > 0 ? Recoveries[^1].Epoch : 0;
 
@@ -37,7 +34,7 @@ internal sealed partial class RaftMachine
     public long RetiredBy { get; private set; }
 
     /// <summary>Its own disk is lost, by whatever word: nothing can be built on it.</summary>
-    public bool IsOut => RetiredBy != 0 || IsLost(new Voter(self, disk));
+    public bool IsOut => RetiredBy != 0 || host.IsLost(new Voter(self, disk));
 
     /// <summary>When there was last somebody whom the leader that is known here could lead; null: no leader is known, or it leads nobody.</summary>
     /// <remarks>One that stays alone of two does so for ever if the other never comes back, and commits nothing: a recovery is its way out.</remarks>
@@ -83,7 +80,7 @@ internal sealed partial class RaftMachine
         {
             if (ours[at] != theirs[at])
             {
-                return $"conflicting recovery {ours[at].Epoch}: theirs continued from {NameOf(theirs[at].Survivor.Node)}, ours from {NameOf(ours[at].Survivor.Node)}; "
+                return $"conflicting recovery {ours[at].Epoch}: theirs continued from {host.NameOf(theirs[at].Survivor.Node)}, ours from {host.NameOf(ours[at].Survivor.Node)}; "
                     + "choose one side to discard, stop its nodes and empty their data directories";
             }
         }
@@ -92,7 +89,7 @@ internal sealed partial class RaftMachine
         {
             if (mark.Lost.Contains(peer))
             {
-                return $"disk {peer.Disk} of {NameOf(peer.Node)} was declared lost by recovery {mark.Epoch}: stop rasd there, empty its data directory and start it again";
+                return $"disk {peer.Disk} of {host.NameOf(peer.Node)} was declared lost by recovery {mark.Epoch}: stop rasd there, empty its data directory and start it again";
             }
         }
 
@@ -125,7 +122,7 @@ internal sealed partial class RaftMachine
     public string? WhyRetired =>
         RetiredBy == 0
             ? null
-            : $"disk {disk} of {NameOf(self)} was excluded by recovery {RetiredBy}, which declared it lost or discarded entries that it had committed: "
+            : $"disk {disk} of {host.NameOf(self)} was excluded by recovery {RetiredBy}, which declared it lost or discarded entries that it had committed: "
                 + "stop rasd here, empty its data directory and start it again";
 
     private void NoteDurableRecovery()

@@ -38,14 +38,14 @@ internal sealed partial class RaftMachine
         nextBeat = outlet.Now + options.BeatEvery;
         AppendAsLeader(new EntryPayload.NoOp());
         allBeatenAt = outlet.Now;
-        LeadershipChanged(true);
+        listener.OnLeadership(true);
     }
 
     private void AppendAsLeader(EntryPayload payload)
     {
-        var entry = new Entry(log.LastIndex.Next, term, payload) { UnixMs = EntryTime() };
+        var entry = new Entry(log.LastIndex.Next, term, payload) { UnixMs = listener.EntryTime() };
         AppendToLog(entry);
-        Appended(entry);
+        listener.OnAppended(entry);
     }
 
     /// <summary>Sends what is new; called once at the end of a step, or of several that come together, so that their
@@ -313,7 +313,7 @@ internal sealed partial class RaftMachine
             announceAt = Instant.Min(announceAt, outlet.Now + AnnounceFailureAfter);
         }
 
-        Committed(entries);
+        listener.OnCommitted(entries);
     }
 
     private void OnAppendEntries(NodeId from, Message.AppendEntries append)
@@ -409,7 +409,7 @@ internal sealed partial class RaftMachine
         var count = 0;
         foreach (var voter in Voters)
         {
-            if (voter.Node == self || (voter.Node != without && IsHeardInTime(voter.Node)))
+            if (voter.Node == self || (voter.Node != without && host.IsHeardInTime(voter.Node)))
             {
                 count++;
             }

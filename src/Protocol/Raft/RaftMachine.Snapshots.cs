@@ -97,7 +97,7 @@ internal sealed partial class RaftMachine
             outlet.WriteSnapshot(snapshot);
             snapshotsUnwritten.Enqueue(outlet.Latest);
             appendsInFlight.Enqueue((outlet.Latest, snapshot.LastIndex));
-            Restored(snapshot);
+            listener.OnRestored(snapshot);
         }
 
         verifiedIndex = LogIndex.Max(verifiedIndex, snapshot.LastIndex);

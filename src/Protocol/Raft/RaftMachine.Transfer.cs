@@ -59,8 +59,8 @@ internal sealed partial class RaftMachine
         progress[voter.Node] is var peer && !peer.Holds(voter)
             ? "it has not responded with the disk id that it votes under"
         : !peer.IsAnswering(outlet.Now, options.BeatEvery * 3) ? "it does not answer the master"
-        : ReportOn(voter.Node) is not null ? "it is reported to be going down"
-        : IsStopping(voter.Node) && !IsLostOfTwo ? "it is being drained or removed"
+        : host.ReportOn(voter.Node) is not null ? "it is reported to be going down"
+        : host.IsStopping(voter.Node) && !IsLostOfTwo ? "it is being drained or removed"
         : IsOut && !CanElectWithoutSelf
             ? "too few voters respond to elect it, and the master cannot vote because its disk was declared lost"
         : !isCaughtUp && peer.Match != log.LastIndex
@@ -69,7 +69,7 @@ internal sealed partial class RaftMachine
 
     /// <summary>The others that answer are enough to elect one of them. Of a group of two, the other one needs its own vote alone (<see cref="VotesWanted"/>).</summary>
     private bool CanElectWithoutSelf =>
-        Voters.Count(voter => voter.Node != self && IsLive(voter) && !IsLost(voter))
+        Voters.Count(voter => voter.Node != self && IsLive(voter) && !host.IsLost(voter))
         >= (Voters.Count == 2 ? 1 : Majority);
 
     /// <summary>Somebody whose disk writes had better lead. With a change in the log that this disk keeps from leaving nothing behind it

@@ -13,6 +13,8 @@ internal sealed partial class RaftMachine : ILogReplica
     private EquatableArray<NodeId> nodes;
     private readonly Prng prng;
     private readonly Outlet outlet;
+    private readonly IRaftHost host;
+    private readonly ILogListener listener;
     private readonly RaftLog log;
     private readonly Queue<(Ticket Ticket, LogIndex UpTo)> appendsInFlight = new();
 
@@ -27,8 +29,17 @@ internal sealed partial class RaftMachine : ILogReplica
     private LogIndex durableIndex;
     private Instant? stuckSince;
 
-    public RaftMachine(NodeId self, StoredState stored, ProtocolOptions options, Prng prng, Outlet outlet, Instant now)
+    public RaftMachine(
+        NodeId self,
+        StoredState stored,
+        ProtocolOptions options,
+        Prng prng,
+        Outlet outlet,
+        IRaftHost host,
+        ILogListener listener
+    )
     {
+        (this.host, this.listener) = (host, listener);
         this.self = self;
         this.options = options;
         this.prng = prng;
@@ -44,7 +55,7 @@ internal sealed partial class RaftMachine : ILogReplica
 
         // What was committed once is committed; the disk may only have kept less of it.
         CommitIndex = LogIndex.Max(log.SnapshotIndex, LogIndex.Min(stored.CommitIndex, log.LastIndex));
-        ResetElectionDeadline(now);
+        ResetElectionDeadline(outlet.Now);
     }
 
     public RaftRole Role { get; private set; } = RaftRole.Follower;
@@ -75,30 +86,6 @@ internal sealed partial class RaftMachine : ILogReplica
     public EquatableArray<Voter> Voters => log.Voters;
 
     public bool IsVoter => SeatOf(new Voter(self, disk)) >= 0 && !IsOut && log.Epoch >= Epoch;
-
-    /// <summary>The words on a node's present life that are known here; set by the node machine.</summary>
-    public required Func<NodeId, Report?> ReportOn { get; init; }
-
-    /// <summary>Heard within the silence time; set by the node machine.</summary>
-    public required Func<NodeId, bool> IsHeard { get; init; }
-
-    /// <summary>Heard within the silence time by what was not held on its way; set by the node machine.</summary>
-    public required Func<NodeId, bool> IsHeardInTime { get; init; }
-
-    /// <summary>The <see cref="Entry.UnixMs"/> of an entry that is appended now.</summary>
-    public Func<long?> EntryTime { get; init; } = static () => null;
-
-    /// <summary>Called when an entry is appended here as leader, in order.</summary>
-    public required Action<Entry> Appended { get; init; }
-
-    /// <summary>Called when entries are committed, in order, once each.</summary>
-    public required Action<EquatableArray<Entry>> Committed { get; init; }
-
-    /// <summary>Called when the log was replaced by a snapshot.</summary>
-    public required Action<Snapshot> Restored { get; init; }
-
-    /// <summary>Called when this node has become leader, after its no-op is appended, and when it is leader no more.</summary>
-    public required Action<bool> LeadershipChanged { get; init; }
 
     /// <summary>Entries from the start to <paramref name="last"/>, as far as they are still held.</summary>
     public IEnumerable<Entry> EntriesUpTo(LogIndex last) => log.UpTo(last);
@@ -387,7 +374,7 @@ internal sealed partial class RaftMachine : ILogReplica
         if (wasLeader)
         {
             ResetElectionDeadline(outlet.Now);
-            LeadershipChanged(false);
+            listener.OnLeadership(false);
         }
     }
 

@@ -14,9 +14,9 @@ internal sealed partial class ReporterMachine
     {
         var words = raised.Report.Words;
         if (
-            Master() is not { } master
+            Route.Master is not { } master
             || !raised.Report.IsWaitedFor
-            || (!words.Kind.IsOnlyNoted() && VictimOf(words) == master)
+            || (!words.Kind.IsOnlyNoted() && Route.VictimOf(words) == master)
         )
         {
             Send(raised);
@@ -31,7 +31,7 @@ internal sealed partial class ReporterMachine
     private void CopyToVoters(ReportCase known)
     {
         known.CopyAt = Instant.Never;
-        foreach (var voter in Targets().Where(target => target != Master()))
+        foreach (var voter in Route.Targets().Where(target => target != Route.Master))
         {
             SendTo(voter, known.Report, Spread.All);
         }
@@ -60,14 +60,14 @@ internal sealed partial class ReporterMachine
     {
         if (ReleasingOf(known) is { } releasing)
         {
-            if (IsRecorded(releasing))
+            if (Route.IsRecorded(releasing))
             {
                 Retire(known);
             }
             else
             {
                 known.SendAt = outlet.Now + ReleasingEvery;
-                TellReleasing(releasing);
+                Route.TellReleasing(releasing);
             }
 
             return;
@@ -84,12 +84,12 @@ internal sealed partial class ReporterMachine
         if (spread == Spread.All)
         {
             known.CopyAt = Instant.Never;
-            foreach (var target in Targets())
+            foreach (var target in Route.Targets())
             {
                 SendTo(target, known.Report, spread);
             }
         }
-        else if (Master() is { } master)
+        else if (Route.Master is { } master)
         {
             SendTo(master, known.Report, spread);
         }
@@ -99,7 +99,7 @@ internal sealed partial class ReporterMachine
     {
         if (target == self)
         {
-            ToOwnMaster(report);
+            Route.ToOwnMaster(report);
         }
         else
         {

@@ -55,23 +55,7 @@ internal sealed partial class ReporterMachine
         }
     }
 
-    /// <summary>The node that a report is about; null: it is not in this topology.</summary>
-    public required Func<Words, NodeId?> VictimOf { get; init; }
-
-    /// <summary>Where words go: the master believed in, and every control node.</summary>
-    public required Func<IEnumerable<NodeId>> Targets { get; init; }
-
-    /// <summary>The master believed in, be it this node; null: none.</summary>
-    public required Func<NodeId?> Master { get; init; }
-
-    /// <summary>Hands a word to the master's room of this very node.</summary>
-    public required Action<Report> ToOwnMaster { get; init; }
-
-    /// <summary>Hands a release to the master believed in; this node included.</summary>
-    public required Action<Message.Releasing> TellReleasing { get; init; }
-
-    /// <summary>The log already says so.</summary>
-    public required Func<Message.Releasing, bool> IsRecorded { get; init; }
+    public required IReportRoute Route { get; init; }
 
     /// <summary>Words that no master has answered yet.</summary>
     public int OutboxCount => open.Values.Count(known => known.Answer is null);
@@ -163,7 +147,7 @@ internal sealed partial class ReporterMachine
             return;
         }
 
-        if (answer.Verdict == Verdict.UnknownVictim && VictimOf(known.Report.Words) is not null)
+        if (answer.Verdict == Verdict.UnknownVictim && Route.VictimOf(known.Report.Words) is not null)
         {
             // Two maps: a master that was cut off may have an older one than we. The word is said again until both agree.
             return;
@@ -212,7 +196,11 @@ internal sealed partial class ReporterMachine
     /// <summary>The log says what became of a word: nobody needs to be told any more, unless its waiter was let go after that was told.</summary>
     public void OnCommitted(EntryPayload.Released released)
     {
-        if (cases.TryGetValue(released.Report, out var known) && ReleasingOf(known) is { } told && IsRecorded(told))
+        if (
+            cases.TryGetValue(released.Report, out var known)
+            && ReleasingOf(known) is { } told
+            && Route.IsRecorded(told)
+        )
         {
             Retire(known);
         }

@@ -3,18 +3,17 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>Who should be master next. With an external store any node can; the order only avoids needless races.</summary>
-internal sealed class StoreCandidates(NodeIdentity self, MapInForce map, LinkTable links, Outlet outlet)
+internal sealed class StoreCandidates(BackendContext context)
 {
     /// <summary>So many nodes hold copies of reports and campaign in turn; the rest campaign together.</summary>
     private const int Standbys = 4;
 
-    public required Func<IncidentBook> Book { get; init; }
-
-    /// <summary>The node is reported to be going down.</summary>
-    public required Func<NodeId, bool> IsReported { get; init; }
+    private readonly NodeIdentity self = context.Identity;
+    private readonly MapInForce map = context.Map;
+    private readonly PeerView peers = context.Peers;
 
     /// <summary>A peer already belongs to a cluster.</summary>
-    public required Func<bool> PeerHasCluster { get; init; }
+    public bool PeerHasCluster => peers.KnowsCluster;
 
     /// <summary>The control nodes first.</summary>
     public IEnumerable<NodeId> InOrder => map.Topology.ControlGroup.Union(map.Topology.Nodes.Select(node => node.Id));
@@ -23,13 +22,16 @@ internal sealed class StoreCandidates(NodeIdentity self, MapInForce map, LinkTab
     public int Reach => map.Topology.Nodes.Count(node => IsReached(node.Id));
 
     /// <summary>This node is in the topology and understands the whole log.</summary>
-    public bool MayLead => !map.IsTakenOut && Book().FeatureLevel <= self.SupportedFeatureLevel;
+    public bool MayLead => !map.IsTakenOut && context.State.Committed.FeatureLevel <= self.SupportedFeatureLevel;
 
-    public bool IsLeaving(NodeId node) => Book().Group.IsStopping(node) || !map.Has(node);
+    /// <summary>The node is reported to be going down.</summary>
+    public bool IsReported(NodeId node) => context.Host.ReportOn(node) is not null;
+
+    public bool IsLeaving(NodeId node) => context.State.Committed.Group.IsStopping(node) || !map.Has(node);
 
     /// <summary>Why a node should not become master; null: it may.</summary>
     public string? Obstacle(NodeId node) =>
-        !IsReached(node) || (node != self.Node && !links.IsLinked(node)) ? "it does not answer the master"
+        !IsReached(node) || (node != self.Node && !peers.IsLinked(node)) ? "it does not answer the master"
         : IsReported(node) ? "it is reported to be going down"
         : IsLeaving(node) ? "it is being drained or removed"
         : null;
@@ -46,5 +48,5 @@ internal sealed class StoreCandidates(NodeIdentity self, MapInForce map, LinkTab
         Reach is var reach && reach * 2 <= map.Topology.Nodes.Length && signal.Reach > reach && !IsLeaving(signal.Node);
 
     private bool IsReached(NodeId node) =>
-        node == self.Node || (links.IsHeard(outlet.Now, node) && !links.IsSilentAt(outlet.Now, node, self.Node));
+        node == self.Node || (peers.IsHeard(node) && !peers.IsSilentAt(node, self.Node));
 }

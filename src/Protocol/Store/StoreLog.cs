@@ -14,6 +14,8 @@ internal sealed class StoreLog : ILogReplica
     private readonly MapInForce map;
     private readonly ProtocolOptions options;
     private readonly Outlet outlet;
+    private readonly ILogListener listener;
+    private readonly StoreCandidates candidates;
     private readonly ulong process;
     private readonly ClusterId newCluster;
     private readonly StoreSession session;
@@ -38,9 +40,10 @@ internal sealed class StoreLog : ILogReplica
     private Instant nextBeat;
     private Message.AppendEntries? lastBeat;
 
-    public StoreLog(NodeId self, StoredState stored, MapInForce map, ProtocolOptions options, Prng prng, Outlet outlet)
+    public StoreLog(BackendContext context, StoredState stored, Prng prng, StoreCandidates candidates)
     {
-        (this.self, disk, this.map, this.options, this.outlet) = (self, stored.Disk, map, options, outlet);
+        (self, disk, map, options) = (context.Self, stored.Disk, context.Map, context.Options);
+        (outlet, listener, this.candidates) = (context.Outlet, context.Host, candidates);
         process = prng.NextBits() | 1;
         newCluster = ClusterId.New(prng.NextWide(), isOrdered: false);
         session = new StoreSession(options, outlet);
@@ -49,23 +52,6 @@ internal sealed class StoreLog : ILogReplica
         Term = copy.Log.LastTerm;
         missedAt = waitingSince = outlet.Now;
     }
-
-    public required StoreCandidates Candidates { get; init; }
-
-    /// <inheritdoc cref="RaftMachine.EntryTime"/>
-    public required Func<long?> EntryTime { get; init; }
-
-    /// <inheritdoc cref="RaftMachine.Appended"/>
-    public required Action<Entry> Appended { get; init; }
-
-    /// <inheritdoc cref="RaftMachine.Committed"/>
-    public required Action<EquatableArray<Entry>> Committed { get; init; }
-
-    /// <inheritdoc cref="RaftMachine.Restored"/>
-    public required Action<Snapshot> Restored { get; init; }
-
-    /// <inheritdoc cref="RaftMachine.LeadershipChanged"/>
-    public required Action<bool> LeadershipChanged { get; init; }
 
     public Term Term { get; private set; }
     public NodeId? Leader { get; private set; }
@@ -80,11 +66,6 @@ internal sealed class StoreLog : ILogReplica
     public LogIndex LastIndex => new(CommitIndex.Value + (leader?.Uncommitted.Count ?? 0));
     public int CommittedInMemory => copy.Log.Count;
     public EquatableArray<Entry> Uncommitted => [.. leader?.Uncommitted ?? []];
-    public EquatableArray<Voter> Voters => [];
-    public EquatableArray<Voter> CommittedVoters => [];
-
-    /// <summary>No embedded cluster has this one, so the two back ends ignore each other's masters.</summary>
-    public Lineage Lineage => new(2);
 
     public Instant? LeaderHeardAt =>
         IsLeader ? outlet.Now
@@ -101,7 +82,7 @@ internal sealed class StoreLog : ILogReplica
 
     private bool IsStalled => leader?.StalledFor > options.ElectionTimeoutMax;
 
-    private bool MayLead => Candidates.MayLead && !copy.IsBacklogged;
+    private bool MayLead => candidates.MayLead && !copy.IsBacklogged;
 
     private string Digest =>
         (digest = ReferenceEquals(digest.Of, map.Topology) ? digest : (map.Topology, map.Digest)).Text;
@@ -120,7 +101,7 @@ internal sealed class StoreLog : ILogReplica
     public bool TransferAway(NodeId? wished = null) => leader?.TransferAway(wished) ?? false;
 
     public IEnumerable<(NodeId Node, string? Obstacle)> Successors(bool isBegun) =>
-        Candidates.InOrder.Select(node => (node, Candidates.Obstacle(node)));
+        candidates.InOrder.Select(node => (node, candidates.Obstacle(node)));
 
     /// <summary>On the master: a node that was last heard then does not answer through the store either.</summary>
     /// <remarks>After an outage of the store, nodes first get time to reconnect.</remarks>
@@ -135,9 +116,9 @@ internal sealed class StoreLog : ILogReplica
             return false;
         }
 
-        var entry = new Entry(LastIndex.Next, Term, payload) { UnixMs = EntryTime() };
+        var entry = new Entry(LastIndex.Next, Term, payload) { UnixMs = listener.EntryTime() };
         leader.Append(entry);
-        Appended(entry);
+        listener.OnAppended(entry);
         return true;
     }
 
@@ -228,7 +209,7 @@ internal sealed class StoreLog : ILogReplica
             return;
         }
 
-        if (Candidates.IsLeaving(self) && leader.MayRetryTransfer)
+        if (candidates.IsLeaving(self) && leader.MayRetryTransfer)
         {
             leader.TransferAway(null);
         }
@@ -266,7 +247,7 @@ internal sealed class StoreLog : ILogReplica
         }
 
         // A signal from the head's master means that it still leads.
-        rollCall.Flush(maySignal: head is not null && (IsLeader || head.Master != self), Candidates);
+        rollCall.Flush(maySignal: head is not null && (IsLeader || head.Master != self), candidates);
         var endsRollCall = outlet.Now >= rollCall.ReadAt;
         if (
             (endsRollCall || missedAt is not null || outlet.Now >= readDue)
@@ -296,8 +277,8 @@ internal sealed class StoreLog : ILogReplica
             // A wiped node must hear its peers first, or it would bootstrap an emptied store.
             return Cluster.IsNone
                 && session.Mismatch is null
-                && waited >= options.SilentAfter + (options.SeatDelay * Candidates.Rank(null))
-                && !Candidates.PeerHasCluster();
+                && waited >= options.SilentAfter + (options.SeatDelay * candidates.Rank(null))
+                && !candidates.PeerHasCluster;
         }
 
         if (isInvited || head.Master is not { } master || master == self)
@@ -305,8 +286,8 @@ internal sealed class StoreLog : ILogReplica
             return true;
         }
 
-        waited -= options.SeatDelay * Candidates.Rank(master);
-        return lastBeat?.Term == head.Term && Candidates.IsReported(master)
+        waited -= options.SeatDelay * candidates.Rank(master);
+        return lastBeat?.Term == head.Term && candidates.IsReported(master)
             ? waited >= MissedBeats
             : waited >= options.ElectionTimeoutMin / 2 && rollCall.IsAbsent(master, waitingSince, TimeSpan.Zero);
     }
@@ -347,7 +328,7 @@ internal sealed class StoreLog : ILogReplica
             StepDown();
             Adopt(found);
             copy.Install(snapshot);
-            Restored(snapshot);
+            listener.OnRestored(snapshot);
             (head, missedAt) = (null, outlet.Now);
         }
         else if (loaded.Head is { } newer && !(newer.Serial <= head?.Serial))
@@ -380,19 +361,19 @@ internal sealed class StoreLog : ILogReplica
                 HearMasterOf(next);
             }
 
-            Committed(fresh);
+            listener.OnCommitted(fresh);
         }
 
         // Never twice in a term: a write from before a step-down may still be applied.
         if (next.Process == process && next.Term == Term && Term.Value > ledIn.Value)
         {
             ledIn = Term;
-            leader = new StoreLeader(self, CommitIndex.Next, options, outlet, session, Candidates);
+            leader = new StoreLeader(self, CommitIndex.Next, options, outlet, session, candidates);
             nextBeat = outlet.Now;
             SetLeader(self);
             outlet.Note(new Fact.RoleChanged(Role, Term));
             Propose(new EntryPayload.NoOp());
-            LeadershipChanged(true);
+            listener.OnLeadership(true);
         }
     }
 
@@ -429,7 +410,7 @@ internal sealed class StoreLog : ILogReplica
         if (wasLeader)
         {
             outlet.Note(new Fact.RoleChanged(Role, Term));
-            LeadershipChanged(false);
+            listener.OnLeadership(false);
         }
     }
 

@@ -108,7 +108,7 @@ internal sealed partial class UncleanBoots(
     {
         if (boots.Count > 0)
         {
-            var joined = await sink.WatchAsync(stop)
+            var joined = await sink.WatchViewAsync(stop)
                 .FirstAsync(status => status.Book.Lives.GetValueOrDefault(status.Node)?.Current == life, stop)
                 .ConfigureAwait(false);
             var previous = joined.Book.Lives[joined.Node].Previous;
@@ -137,7 +137,7 @@ internal sealed partial class UncleanBoots(
             await Task.Delay(RetryDelay, stop).ConfigureAwait(false);
         }
 
-        var book = (await sink.ReadAsync(stop).ConfigureAwait(false)).Book;
+        var book = (await sink.ViewAsync(stop).ConfigureAwait(false)).Book;
         if (refusal.Length > 0)
         {
             LogUnrecorded(log, ended.Boot, refusal);

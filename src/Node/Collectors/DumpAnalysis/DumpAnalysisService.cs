@@ -20,14 +20,14 @@ internal sealed class DumpAnalysisService(DumpAnalyzer analyzer, IEvidenceSink s
     )
     {
         var stop = context.CancellationToken;
-        var status = await sink.ReadAsync(stop).ConfigureAwait(false);
+        var status = await sink.ViewAsync(stop).ConfigureAwait(false);
         if (!status.Book.Incidents.TryGetValue(IdOf(request.Incident), out var incident))
         {
             throw new RpcException(new(StatusCode.NotFound, $"no incident {request.Incident}"));
         }
 
         var target = AnalysisTarget.Of(incident, out var reason) ?? throw Refused(reason);
-        var (topology, name) = (status.Map.Topology, target.Dump.Name);
+        var (topology, name) = (status.Nodes, target.Dump.Name);
         var nodes = target.Candidates(status).ToList();
         if (request.NodeName.Length > 0)
         {
@@ -83,20 +83,22 @@ internal sealed class DumpAnalysisService(DumpAnalyzer analyzer, IEvidenceSink s
         return new()
         {
             Refusal = refusal ?? "",
-            Index = NewestIndex(await sink.ReadAsync(stop).ConfigureAwait(false), id),
+            Index = NewestIndex(await sink.ViewAsync(stop).ConfigureAwait(false), id),
         };
     }
 
     private static IncidentId IdOf(ulong number) => new(new((long)number));
 
-    private static long NewestIndex(NodeStatus status, IncidentId id) =>
+    private static long NewestIndex(ClusterView status, IncidentId id) =>
         status.Book.Incidents.GetValueOrDefault(id)?.Attachments is [.., var newest] ? newest.Index.Value : 0;
 
     private static RpcException Refused(string reason) => new(new Status(StatusCode.FailedPrecondition, reason));
 
     /// <summary>Otherwise the caller could take the previous result for the new one.</summary>
     private async Task CatchUpAsync(IncidentId id, long index, CancellationToken stop) =>
-        await sink.WatchAsync(stop).AnyAsync(status => NewestIndex(status, id) >= index, stop).ConfigureAwait(false);
+        await sink.WatchViewAsync(stop)
+            .AnyAsync(status => NewestIndex(status, id) >= index, stop)
+            .ConfigureAwait(false);
 
     private async Task<V1.RelayAnalysisReply> AskAsync(
         NodeId node,

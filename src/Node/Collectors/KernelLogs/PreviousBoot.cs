@@ -15,7 +15,7 @@ internal sealed class PreviousBoot(NodeOptions options, IEvidenceSink sink, Kern
     public async Task RunAsync(CancellationToken stop)
     {
         var self = options.Node.Id;
-        var joined = await sink.WatchAsync(stop)
+        var joined = await sink.WatchViewAsync(stop)
             .FirstOrDefaultAsync(
                 status => status.Book.Lives.GetValueOrDefault(self)?.Current.Boot == options.Boot,
                 stop
@@ -42,7 +42,7 @@ internal sealed class PreviousBoot(NodeOptions options, IEvidenceSink sink, Kern
         foreach (var seconds in RetrySeconds)
         {
             await Task.Delay(TimeSpan.FromSeconds(seconds), stop).ConfigureAwait(false);
-            var book = (await sink.ReadAsync(stop).ConfigureAwait(false)).Book;
+            var book = (await sink.ViewAsync(stop).ConfigureAwait(false)).Book;
             if (IncidentMatch.OfBoot(book, self, previous.Boot) is not { } incident)
             {
                 continue;

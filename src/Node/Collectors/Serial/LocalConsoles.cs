@@ -90,7 +90,7 @@ internal sealed class LocalConsoles(
                 await AuditAsync("sysrq", request.Key, node, request.By, request.Why, stop).ConfigureAwait(false);
             }
 
-            var before = await sink.ReadAsync(stop).ConfigureAwait(false);
+            var before = await sink.ViewAsync(stop).ConfigureAwait(false);
             var result = await SysRqSender.SendAsync(port, key, null, stop).ConfigureAwait(false);
             var reply = new V1.SysRqReply
             {

@@ -37,7 +37,7 @@ internal sealed class SysRqAttacher(IEvidenceSink sink, IServiceProvider service
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(lifetime.ApplicationStopping);
         timeout.CancelAfter(BackgroundWait);
-        await foreach (var status in sink.WatchAsync(timeout.Token).ConfigureAwait(false))
+        await foreach (var status in sink.WatchViewAsync(timeout.Token).ConfigureAwait(false))
         {
             var incident =
                 IncidentMatch.Open(before, node)

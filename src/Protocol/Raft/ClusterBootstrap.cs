@@ -2,13 +2,43 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-public sealed partial class NodeMachine
+/// <summary>Writes the first entry of an embedded Raft cluster, on its own or by an operator's order.</summary>
+internal sealed class ClusterBootstrap(BackendContext context, RaftMachine raft, Prng prng)
 {
     // As long as machines that were switched on together take to hear each other, and more.
     private static readonly TimeSpan FirstStartTakes = TimeSpan.FromSeconds(5);
 
+    private readonly NodeId self = context.Self;
+    private readonly MapInForce map = context.Map;
+    private readonly PeerView peers = context.Peers;
+    private readonly Outlet outlet = context.Outlet;
     private (string? Reason, Instant Since, bool IsTold) firstStart;
     private ulong? foundingOrdered;
+
+    /// <summary>Why there is no cluster yet; null: there is one, or a peer knows it.</summary>
+    public string? WaitsFor => firstStart.Reason;
+
+    public void Wake()
+    {
+        TryFound();
+        TellFirstStart();
+    }
+
+    public void OnPeerLinked(Link link, Message.Hello hello)
+    {
+        if (
+            hello.Cluster.IsNone
+            && !raft.Cluster.IsNone
+            && outlet.Now - link.FoundingToldAt >= context.Options.HeartbeatEvery
+        )
+        {
+            // A paused peer answers many hellos at once. If this is lost, it asks again.
+            link.FoundingToldAt = outlet.Now;
+            raft.TellFounding(hello.Node);
+        }
+
+        TryFound();
+    }
 
     /// <summary>B3: all seeded control nodes and more than half of the map are present and empty, on one digest; the lowest makes the first
     /// entry.</summary>
@@ -16,7 +46,7 @@ public sealed partial class NodeMachine
     /// start from its own loss.</remarks>
     private void TryFound()
     {
-        if (embedded is null || !raft.Cluster.IsNone || map.Topology.ControlGroup[0] != self || KnowsCluster())
+        if (!raft.Cluster.IsNone || map.Topology.ControlGroup[0] != self || peers.KnowsCluster)
         {
             return;
         }
@@ -31,7 +61,7 @@ public sealed partial class NodeMachine
     /// <summary>An operator knows that the missing ones have no cluster's log, which nothing here can tell.</summary>
     /// <remarks>They keep their seats in the first entry. So whoever founds, and be it twice at once, needs a majority of the same nodes, and each disk belongs
     /// to one cluster only: no two clusters come of it that can both commit.</remarks>
-    private void OnFoundingOrdered(Input.FoundingOrdered ordered)
+    public void OnOrdered(Input.FoundingOrdered ordered)
     {
         var empty = EmptyDisks();
         if (WhyNotOrdered(empty, ordered.Without) is { } refusal)
@@ -50,27 +80,26 @@ public sealed partial class NodeMachine
         [
             .. map.Topology.ControlGroup.Select(node => new Voter(node, empty.GetValueOrDefault(node))),
         ];
-        embedded?.Found(ClusterId.New(founding.NextWide(), isOrdered: warrant is not null), voters, warrant);
-        foreach (var node in peers.Keys.ToArray())
+        raft.Found(ClusterId.New(prng.NextWide(), isOrdered: warrant is not null), voters, warrant);
+        foreach (var node in peers.Hellos.Keys.ToArray())
         {
-            embedded?.TellFounding(node);
+            raft.TellFounding(node);
         }
     }
 
-    private void GrantFounding()
+    public void AnswerOrder()
     {
-        if (foundingOrdered is { } nonce && book.Founding is not null)
+        if (foundingOrdered is { } nonce && context.State.Committed.Founding is not null)
         {
             foundingOrdered = null;
-            Grant(nonce, "");
+            outlet.Emit(new Effect.Granted(nonce, ""));
         }
     }
 
     /// <summary>Tells people why there is no cluster yet, once that has lasted longer than in good order; again when it changes.</summary>
     private void TellFirstStart()
     {
-        var reason =
-            embedded is not null && raft.Cluster.IsNone && !KnowsCluster() ? WhyNotFounded(EmptyDisks()) : null;
+        var reason = raft.Cluster.IsNone && !peers.KnowsCluster ? WhyNotFounded(EmptyDisks()) : null;
         if (reason != firstStart.Reason)
         {
             firstStart = (reason, outlet.Now, false);
@@ -83,17 +112,13 @@ public sealed partial class NodeMachine
         }
     }
 
-    /// <summary>Whoever has the cluster's log will tell its first entry: this start is not the first.</summary>
-    private bool KnowsCluster() =>
-        peers.Values.Any(peer => !peer.Cluster.IsNone && links.IsHeard(outlet.Now, peer.Node));
-
     /// <summary>Nodes of the map that are here, where nobody knows a cluster.</summary>
     private Dictionary<NodeId, DiskId> EmptyDisks()
     {
-        var empty = new Dictionary<NodeId, DiskId> { [self] = disk };
+        var empty = new Dictionary<NodeId, DiskId> { [self] = context.Disk };
         foreach (var node in map.Topology.Nodes)
         {
-            if (node.Id != self && peers.TryGetValue(node.Id, out var hello) && links.IsHeard(outlet.Now, node.Id))
+            if (node.Id != self && peers.Hellos.TryGetValue(node.Id, out var hello) && peers.IsHeard(node.Id))
             {
                 empty.Add(node.Id, hello.Disk);
             }
@@ -119,22 +144,21 @@ public sealed partial class NodeMachine
         var group = map.Topology.ControlGroup;
         var missing = Missing(empty);
         var here = group.Except(missing).ToArray();
-        return embedded is null ? "this cluster runs on etcd: it has no voters, and its first node bootstraps it"
-            : !raft.Cluster.IsNone ? $"{Name(self)} already belongs to cluster {raft.Cluster}"
-            : KnowsCluster() ? "a reachable node already belongs to a cluster; wait for this node to join it"
-            : storageStalled is { } stalled ? $"{Name(self)} cannot write its ledger: {stalled}"
+        return !raft.Cluster.IsNone ? $"{map.Name(self)} already belongs to cluster {raft.Cluster}"
+            : peers.KnowsCluster ? "a reachable node already belongs to a cluster; wait for this node to join it"
+            : context.Host.StorageStalled is { } stalled ? $"{map.Name(self)} cannot write its ledger: {stalled}"
             : without.Except(missing).ToArray() is { Length: > 0 } heard
                 ? $"these nodes are reachable or are not control nodes: {Names(heard)}"
             : missing.Except(without).ToArray() is { Length: > 0 } unnamed
                 ? $"more control nodes are unreachable: {Names(unnamed)}; start them, or list them too"
             : here.Length * 2 <= group.Length
                 ? $"only {here.Length} of {group.Length} control nodes are reachable, and more than half are needed: change the control list in the topology file on every node"
-            : here[0] != self ? $"only {Name(here[0])} can bootstrap the cluster: send the request to that node"
+            : here[0] != self ? $"only {map.Name(here[0])} can bootstrap the cluster: send the request to that node"
             : WhyTooFew(empty);
     }
 
     private NodeId[] Missing(Dictionary<NodeId, DiskId> empty) =>
         [.. map.Topology.ControlGroup.Where(node => !empty.ContainsKey(node))];
 
-    private string Names(IEnumerable<NodeId> nodes) => string.Join(", ", nodes.Select(Name));
+    private string Names(IEnumerable<NodeId> nodes) => string.Join(", ", nodes.Select(map.Name));
 }

@@ -7,19 +7,11 @@ internal interface ILogReplica : IReplicatedLog
 {
     ClusterId Cluster { get; }
 
-    Lineage Lineage { get; }
-
     RaftRole Role { get; }
 
     NodeId? Leader { get; }
 
     Instant? LeaderHeardAt { get; }
-
-    /// <summary>Empty with an external store.</summary>
-    EquatableArray<Voter> Voters { get; }
-
-    /// <summary>Empty with an external store.</summary>
-    EquatableArray<Voter> CommittedVoters { get; }
 
     /// <summary>Entries that a snapshot could replace.</summary>
     int CommittedInMemory { get; }

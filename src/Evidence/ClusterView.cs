@@ -1,0 +1,40 @@
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Evidence;
+
+/// <summary>What a collector may know of the cluster at one instant. Immutable.</summary>
+/// <param name="At">When it was true, on this node's clock.</param>
+/// <param name="Node">The node that the collector runs on.</param>
+/// <param name="Life">That node's boot.</param>
+/// <param name="Master">Null: none is known.</param>
+/// <param name="Nodes">The monitored nodes.</param>
+/// <param name="Book">Their committed incidents and boots.</param>
+public sealed record ClusterView(
+    Instant At,
+    NodeId Node,
+    Life Life,
+    NodeId? Master,
+    INodeDirectory Nodes,
+    IncidentBook Book
+)
+{
+    private NodeStatus? Status { get; init; }
+
+    /// <summary>This node and the cluster members that it hears. Only members can run a job for another node.</summary>
+    public IEnumerable<TopologyNode> LiveMembers =>
+        Status?.Map.Topology.Nodes.Where(node => node.Id == Node || IsHeard(node.Id)) ?? [];
+
+    /// <summary>The view of a cluster member.</summary>
+    public static ClusterView Of(NodeStatus status) =>
+        new(status.At, status.Node, status.Life, status.Master, status.Nodes, status.Book) { Status = status };
+
+    /// <summary>How a node looks from here.</summary>
+    public NodeHealth HealthOf(NodeId node) => Status?.HealthOf(node) ?? default;
+
+    /// <summary>The node is heard on at least one rail.</summary>
+    public bool IsHeard(NodeId node) => HealthOf(node) is NodeHealth.Up or NodeHealth.Degraded;
+
+    /// <summary>When the node was last heard here; null: not by this process.</summary>
+    public Instant? HeardAt(NodeId node) => At - Status?.HeardAgo(node);
+}

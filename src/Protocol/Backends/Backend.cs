@@ -1,0 +1,118 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>Everything that differs between the embedded Raft and an external store. The rest of the node never asks which it has.</summary>
+internal abstract class Backend
+{
+    public abstract ILogReplica Log { get; }
+
+    /// <summary>Carried by every frame. Nodes that differ in it ignore each other's masters.</summary>
+    public abstract Lineage Lineage { get; }
+
+    /// <summary>The recoveries that this node's hello announces.</summary>
+    public virtual EquatableArray<RecoveryMark> Recoveries => [];
+
+    /// <summary>The recovery that excluded this node; 0: none did.</summary>
+    public virtual long RetiredBy => 0;
+
+    /// <summary>Nodes that the log depends on, even if they have left the topology.</summary>
+    public virtual IEnumerable<NodeId> RequiredNodes => [];
+
+    /// <inheritdoc cref="NodeMachine.NeedsNewDiskId"/>
+    public virtual bool NeedsNewDiskId => false;
+
+    /// <param name="bootstrap">Draws the id of a new cluster.</param>
+    public static Backend Create(BackendContext context, StoredState stored, Prng log, Prng bootstrap) =>
+        context.Identity.UsesStore
+            ? new StoreBackend(context, stored, log)
+            : new EmbeddedBackend(context, stored, log, bootstrap);
+
+    /// <summary>The nodes that get a copy of each report, the master first.</summary>
+    public abstract List<NodeId> ReportTargets();
+
+    /// <summary>Whether enough of the cluster agrees that a node is gone, given that no reachable peer hears it.</summary>
+    /// <param name="observers">The peers that have listened for it in vain.</param>
+    /// <param name="isRefused">Its machine refuses connections.</param>
+    public abstract bool ConfirmsSilence(NodeId node, Instant lastSign, List<NodeId> observers, bool isRefused);
+
+    /// <returns>Why the drain request is refused; empty: appended, or so already.</returns>
+    public abstract string OnDrainRequest(EntryPayload.StopPlanned request);
+
+    /// <summary>The committed log shows that the drain request has taken effect.</summary>
+    public abstract bool IsDrainDone(EntryPayload.StopPlanned request);
+
+    public abstract void OnBootstrapOrdered(Input.FoundingOrdered ordered);
+
+    public abstract void OnRecoveryOrdered(Input.RecoveryOrdered ordered);
+
+    /// <summary>What this node tells an operator who plans a recovery.</summary>
+    public abstract SurvivorState Survivor(Instant now);
+
+    /// <summary>Fills in the back end's part of the status.</summary>
+    public abstract NodeStatus Describe(NodeStatus status);
+
+    /// <summary>Sees every peer message after the rest of the node has.</summary>
+    public virtual void OnMessage(NodeId from, Message message) => Log.OnMessage(from, message);
+
+    public virtual void OnStoreEvent(StoreEvent news) { }
+
+    /// <summary>The caller of a bootstrap or recovery no longer waits for it.</summary>
+    public virtual void OnWithdrawn(ulong nonce) { }
+
+    /// <summary>A report was raised here. It may be about the leader.</summary>
+    public virtual void OnReportRaised() { }
+
+    /// <summary>Called as each entry is applied.</summary>
+    public virtual void OnApplied(Entry entry) { }
+
+    /// <summary>Answers the orders that the committed log has fulfilled.</summary>
+    public virtual void AnswerOrders() { }
+
+    /// <summary>First in a timer step, before anything reads the committed state.</summary>
+    public virtual void CatchUp() { }
+
+    /// <summary>In a timer step, after the master has reviewed the incidents.</summary>
+    public virtual void ReviewMembers() { }
+
+    /// <summary>Last in a timer step.</summary>
+    public virtual void Wake(bool isHeartbeat) => Log.Wake(isHeartbeat);
+
+    /// <summary>Why a peer of this cluster is not let in; null: it is.</summary>
+    public virtual string? RefusalOf(Message.Hello hello) => null;
+
+    /// <summary>Takes over the recoveries in a hello of this cluster.</summary>
+    /// <returns>Why one of them excludes this node; null: none does.</returns>
+    public virtual string? Learn(Message.Hello hello) => null;
+
+    /// <summary>A hello was accepted, before its link counts as up.</summary>
+    public virtual void OnPeerAccepted(Message.Hello hello, bool isNewProcess) { }
+
+    /// <summary>The same hello, once its link is up.</summary>
+    public virtual void OnPeerLinked(Link link, Message.Hello hello) { }
+
+    public virtual void OnLinkDown(NodeId peer) { }
+
+    /// <summary>The survivor state that does not depend on the back end.</summary>
+    protected SurvivorState BasicSurvivor(BackendContext context, IEnumerable<NodeId> others, Instant now) =>
+        new(
+            context.Self,
+            context.Disk,
+            Log.Cluster,
+            0,
+            0,
+            Log.Term,
+            Log.Term,
+            Log.LastIndex,
+            Log.CommitIndex,
+            [],
+            null,
+            new([
+                .. context
+                    .Map.Topology.Nodes.Select(node => node.Id)
+                    .Union(others)
+                    .Where(node => node != context.Self && context.Peers.Links.IsHeard(now, node)),
+            ]),
+            false
+        );
+}

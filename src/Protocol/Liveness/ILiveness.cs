@@ -1,0 +1,43 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>What the master knows about whether a monitored node is alive. None of it is in the log.</summary>
+internal interface ILiveness
+{
+    /// <summary>The node gave a sign of life within its silence timeout. Pauses of this process do not count.</summary>
+    bool IsHeard(NodeId node);
+
+    /// <summary>The node or its machine answers here or at a peer; null: this process has not listened for long enough.</summary>
+    bool? IsThere(NodeId node);
+
+    /// <summary>The machine answers, but its rasd does not run.</summary>
+    bool IsAgentDown(NodeId node);
+
+    /// <summary>A link to the node is up, or it is this node.</summary>
+    bool IsLinked(NodeId node);
+
+    /// <summary>Whether the master's side of the cluster has lost the node.</summary>
+    SilenceVerdict Silence(NodeId node);
+
+    /// <summary>The longest silence timeout that the node, or an observer of it, uses.</summary>
+    TimeSpan LongestSilence(NodeId node);
+
+    /// <summary>The observations behind a verdict of silence.</summary>
+    EntryPayload.SilenceSeen EvidenceOf(IncidentId incident, NodeId node);
+
+    /// <summary>The boot that the node last announced; null: none.</summary>
+    Life? ToldLife(NodeId node);
+
+    /// <summary>The disk that it announced with that boot.</summary>
+    DiskId ToldDisk(NodeId node);
+
+    /// <summary>The node's current process; null: the node is not heard.</summary>
+    ulong? ProcessOf(NodeId node);
+
+    /// <summary>The last sign of life in this boot; null: none.</summary>
+    Instant? LivedAt(NodeId node, Life life);
+
+    /// <summary>The same without hellos, whose age may be unknown. Only this refutes a report.</summary>
+    Instant? SpokeAt(NodeId node, Life life);
+}

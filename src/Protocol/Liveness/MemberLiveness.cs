@@ -1,0 +1,182 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The liveness of cluster members, from this node's links and the peers' heartbeats (protocol.md 10).</summary>
+internal sealed class MemberLiveness(BackendContext context, SilenceWatch watch, Backend backend) : ILiveness
+{
+    /// <summary>Who has not read the newest map by then may never: its disk is full, or it is of an older version.</summary>
+    private static readonly TimeSpan ReadsMapWithin = TimeSpan.FromSeconds(5);
+
+    private readonly NodeIdentity identity = context.Identity;
+    private readonly NodeId self = context.Self;
+    private readonly MapInForce map = context.Map;
+    private readonly ClusterState state = context.State;
+    private readonly PeerView peers = context.Peers;
+    private readonly LinkTable links = context.Peers.Links;
+    private readonly Outlet outlet = context.Outlet;
+
+    public bool IsHeard(NodeId node) => node == self || watch.HasSignOf(node);
+
+    public bool IsAgentDown(NodeId node) => peers.IsAgentDown(node);
+
+    public bool IsLinked(NodeId node) => node == self || links.IsLinked(node);
+
+    public TimeSpan LongestSilence(NodeId node) => links.LongestSilence(outlet.Now, node);
+
+    public Life? ToldLife(NodeId node) => peers.ToldLife(node);
+
+    public DiskId ToldDisk(NodeId node) => peers.ToldDisk(node) ?? default;
+
+    // Delayed frames may still arrive from a boot that the log knows to be over.
+    public ulong? ProcessOf(NodeId node) =>
+        links.IsHeard(outlet.Now, node)
+        && peers.Hellos.GetValueOrDefault(node) is { } hello
+        && hello.Life != state.Committed.Lives.GetValueOrDefault(node)?.Previous
+            ? hello.Nonce
+            : null;
+
+    public Instant? LivedAt(NodeId node, Life life) => LivedAt(node, life, links.LivedAt(node));
+
+    public Instant? SpokeAt(NodeId node, Life life) => LivedAt(node, life, links.SpokeAt(node));
+
+    private Instant? LivedAt(NodeId node, Life life, Instant? byLinks)
+    {
+        if (node == self)
+        {
+            // It has no link to itself, and while it is master nobody else refutes what was said of it.
+            return life == identity.Life ? outlet.Now : null;
+        }
+
+        var heard = peers.Hellos.GetValueOrDefault(node)?.Life == life ? byLinks : null;
+        return watch.AnswerOf(node, life) is { } answer && (heard is null || answer > heard) ? answer : heard;
+    }
+
+    public EntryPayload.SilenceSeen EvidenceOf(IncidentId incident, NodeId node)
+    {
+        var now = outlet.Now;
+        var sights = new List<LastSight>();
+        foreach (var link in links.All)
+        {
+            if (link.Id.Peer == node)
+            {
+                long? agoMs = link.HeardAt is { } at ? (long)(now - at).TotalMilliseconds : null;
+                sights.Add(new LastSight(self, link.Id.Die, agoMs, link.IsRefused));
+            }
+        }
+
+        foreach (var other in links.Peers)
+        {
+            if (other == node || !links.IsHeard(now, other) || !links.Vectors.TryGetValue(other, out var said))
+            {
+                continue;
+            }
+
+            var sinceMs = (long)(now - said.At).TotalMilliseconds;
+            foreach (var heard in said.Vector)
+            {
+                if (heard.Node == node)
+                {
+                    long? agoMs = heard.AgoMs < 0 ? null : heard.AgoMs + sinceMs;
+                    sights.Add(new LastSight(other, heard.Die, agoMs, heard.Refused));
+                }
+            }
+        }
+
+        return new EntryPayload.SilenceSeen(
+            incident,
+            watch.AskedFor(node),
+            new([.. sights.OrderBy(sight => sight.By).ThenBy(sight => sight.Die.Value)])
+        );
+    }
+
+    public bool? IsThere(NodeId node) =>
+        node == self
+        || watch.HasSignOf(node)
+        || links.IsHeardBySomebody(outlet.Now, node)
+        || links.HealthOf(outlet.Now, node) == NodeHealth.AgentDown
+            ? true
+        : links.IsSilentHere(outlet.Now, node) ? false
+        // A peer has passed on what it said.
+        : links.HasListened(outlet.Now) ? true
+        : null;
+
+    public SilenceVerdict Silence(NodeId node)
+    {
+        var now = outlet.Now;
+        if (watch.HasSignOf(node) || !watch.WasAskedInVain(node))
+        {
+            return SilenceVerdict.Heard;
+        }
+
+        var refused = links.HealthOf(now, node) == NodeHealth.AgentDown;
+        var observers = new List<NodeId>();
+        // Also of those who are on their way out of the map: what they hear is heard (S9).
+        foreach (var other in links.Peers)
+        {
+            if (other == node || !links.IsHeard(now, other))
+            {
+                continue;
+            }
+
+            var silentAfter = links.RhythmOf(node).SilentAfter;
+            if (peers.Restarts.ListenedInLoop(now, other, node, watch.SignOf(node), silentAfter) is { } listened)
+            {
+                if (listened > silentAfter)
+                {
+                    observers.Add(other);
+                }
+
+                continue;
+            }
+
+            // Who is out of the map goes by an old one: what it hears counts, and nobody waits for it to listen.
+            var isWaitedFor = map.Has(other);
+            if (links.FreshVector(now, other, node) is not { } vector)
+            {
+                if (isWaitedFor)
+                {
+                    // We hear it but do not know what it hears: wait for its next beat.
+                    return SilenceVerdict.Heard;
+                }
+
+                continue;
+            }
+
+            var isLinked = false;
+            foreach (var heard in vector)
+            {
+                if (heard.Node == node)
+                {
+                    isLinked = true;
+                    refused |= heard.Refused && isWaitedFor;
+                    if (heard.AgoMs >= 0 && heard.AgoMs <= links.RhythmOf(node).SilentAfter.TotalMilliseconds)
+                    {
+                        return SilenceVerdict.Heard;
+                    }
+                }
+            }
+
+            var isYetToLink = !isLinked && now - links.AddedAt(node) < ReadsMapWithin;
+            if (isYetToLink || !links.HasListened(now, other, node))
+            {
+                if (isWaitedFor)
+                {
+                    // It has only just started, or has another map, and whom it has not heard may be heard by its next beat.
+                    return SilenceVerdict.Heard;
+                }
+
+                continue;
+            }
+
+            observers.Add(other);
+        }
+
+        if (!backend.ConfirmsSilence(node, watch.SignOf(node), observers, refused))
+        {
+            return SilenceVerdict.Heard;
+        }
+
+        return refused ? SilenceVerdict.AgentDown : SilenceVerdict.Silent;
+    }
+}

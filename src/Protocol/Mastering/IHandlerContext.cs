@@ -1,0 +1,25 @@
+namespace ClusterRas.Protocol;
+
+/// <summary>What <see cref="HandlerDesk"/> needs to know about incidents.</summary>
+internal interface IHandlerContext
+{
+    /// <summary>The committed incident; null: not retained.</summary>
+    Incident? FindCommitted(IncidentId id);
+
+    /// <summary>The victim is heard in a later boot, or its unreported silence has ended, so the incident is about to close.</summary>
+    /// <remarks>Null: it was heard, and whether it still is cannot be known yet, as after a pause of this process.</remarks>
+    bool? IsBack(Incident incident);
+
+    /// <summary>The log says that the victim went silent, and it has not been heard since in that boot.</summary>
+    bool IsSilent(Incident incident);
+
+    /// <summary>The handler may have just ended with the master that it ran for, and is to be started again.</summary>
+    bool IsCutShort(Incident incident, HandlerDeclaration handler);
+
+    /// <summary>When the incident's next answer after this instant is due; never: nobody waits for one.</summary>
+    Instant AckByOf(Incident incident, Instant after);
+
+    /// <summary>Every handler that the incident waits for has answered or timed out.</summary>
+    /// <returns>False: the verdict cannot be appended now; call again.</returns>
+    bool OnHandlersCompleted(Incident incident, EquatableArray<HandlerResult> results);
+}

@@ -1,0 +1,179 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The embedded Raft back end, with its voting membership, bootstrap and quorum recovery.</summary>
+internal sealed class EmbeddedBackend : Backend, IRaftHost
+{
+    private readonly BackendContext context;
+    private readonly RaftMachine raft;
+    private readonly GroupKeeper keeper;
+    private readonly ClusterBootstrap bootstrap;
+    private readonly QuorumRecovery recovery;
+    private readonly LogIndex provenMap;
+
+    public EmbeddedBackend(BackendContext context, StoredState stored, Prng logPrng, Prng bootstrapPrng)
+    {
+        this.context = context;
+        var (self, options, outlet) = (context.Self, context.Options, context.Outlet);
+        provenMap = ProvenMap.In(stored, context.Map.Topology);
+        raft = new RaftMachine(self, stored, options, logPrng, outlet, this, context.Host);
+        keeper = new GroupKeeper(self, context.Map, options, outlet, raft, context.State, context.Peers);
+        bootstrap = new ClusterBootstrap(context, raft, bootstrapPrng);
+        recovery = new QuorumRecovery(context, raft);
+    }
+
+    public override ILogReplica Log => raft;
+
+    public override Lineage Lineage => raft.Lineage;
+
+    public override EquatableArray<RecoveryMark> Recoveries => raft.Recoveries;
+
+    public override long RetiredBy => raft.RetiredBy;
+
+    public override IEnumerable<NodeId> RequiredNodes =>
+        raft.Voters.Concat(raft.CommittedVoters).Select(static voter => voter.Node);
+
+    public override bool NeedsNewDiskId =>
+        Group.WasEverLost(new Voter(context.Self, context.Disk))
+        && !RequiredNodes.Contains(context.Self)
+        && RetiredBy == 0
+        && !IsDiskStalled;
+
+    public bool IsDiskStalled => context.Host.StorageStalled is not null;
+
+    private GroupRecord Group => context.State.Committed.Group;
+
+    public Report? ReportOn(NodeId node) => context.Host.ReportOn(node);
+
+    public bool IsAbout(Report report, NodeId node) => context.Host.IsAbout(report, node);
+
+    public bool IsHeard(NodeId node) => context.Peers.IsHeard(node);
+
+    public bool IsHeardInTime(NodeId node) => context.Peers.Links.IsHeardInTime(context.Outlet.Now, node);
+
+    public bool IsLost(Voter voter) => Group.IsLost(voter);
+
+    public bool IsStopping(NodeId node) => Group.IsStopping(node) || !context.Map.Has(node) || keeper.IsNonVoter(node);
+
+    public string NameOf(NodeId node) => context.Map.Name(node);
+
+    public override List<NodeId> ReportTargets()
+    {
+        List<NodeId> targets = raft.Leader is { } leader ? [leader] : [];
+        var voters =
+            raft.Voters.Count == 0 ? context.Map.Topology.ControlGroup : raft.Voters.Select(voter => voter.Node);
+        targets.AddRange(voters.Where(node => node != raft.Leader));
+        return targets;
+    }
+
+    // The master counts itself.
+    public override bool ConfirmsSilence(NodeId node, Instant lastSign, List<NodeId> observers, bool isRefused) =>
+        1 + observers.Count(observer => raft.Voters.Any(voter => voter.Node == observer)) > raft.Voters.Count / 2;
+
+    public override string OnDrainRequest(EntryPayload.StopPlanned request) => keeper.OnWish(request);
+
+    public override bool IsDrainDone(EntryPayload.StopPlanned request) => keeper.IsTrue(request);
+
+    public override void OnBootstrapOrdered(Input.FoundingOrdered ordered) => bootstrap.OnOrdered(ordered);
+
+    public override void OnRecoveryOrdered(Input.RecoveryOrdered ordered) =>
+        recovery.OnOrdered(ordered, Survivor(context.Outlet.Now));
+
+    public override void OnWithdrawn(ulong nonce) => recovery.OnWithdrawn(nonce);
+
+    public override SurvivorState Survivor(Instant now) =>
+        BasicSurvivor(context, raft.Voters.Select(voter => voter.Node), now) with
+        {
+            Epoch = raft.LogEpoch,
+            EpochHeard = raft.Epoch,
+            LastTerm = raft.Last.Term,
+            Voters = raft.Voters,
+            Master = now - raft.LeaderFollowedAt <= context.Options.ElectionTimeoutMax * 2 ? raft.Leader : null,
+            IsRetired = raft.IsOut,
+        };
+
+    public override NodeStatus Describe(NodeStatus status) =>
+        status with
+        {
+            Voters = raft.Voters,
+            Out = raft.WhyRetired ?? status.Out,
+            VotersWithReplacedData = new([
+                .. raft
+                    .Voters.Where(voter => (context.Peers.ToldDisk(voter.Node) ?? voter.Disk) != voter.Disk)
+                    .Select(voter => voter.Node),
+            ]),
+            FirstStartWaits = bootstrap.WaitsFor,
+        };
+
+    public override void OnMessage(NodeId from, Message message)
+    {
+        switch (message)
+        {
+            case Message.Adopt adopt:
+                raft.Adopt(adopt.Founding);
+                break;
+            case Message.Reporting:
+                raft.ConsiderLastWords();
+                break;
+            case Message.Presence presence:
+                keeper.OnPresence(from, presence.Disk);
+                break;
+            case Message.AppendEntriesReply:
+                raft.OnMessage(from, message);
+                keeper.OnReply();
+                break;
+            default:
+                raft.OnMessage(from, message);
+                break;
+        }
+    }
+
+    public override void OnReportRaised() => raft.ConsiderLastWords();
+
+    public override void OnApplied(Entry entry)
+    {
+        if (entry.Payload is EntryPayload.GroupChanged change)
+        {
+            context.Outlet.Note(new Fact.GroupChanged(change));
+            keeper.OnChanged();
+        }
+    }
+
+    public override void AnswerOrders()
+    {
+        bootstrap.AnswerOrder();
+        recovery.AnswerOrder();
+    }
+
+    public override void CatchUp() => raft.CommitProven(provenMap);
+
+    public override void ReviewMembers() => keeper.Wake();
+
+    public override void Wake(bool isHeartbeat)
+    {
+        bootstrap.Wake();
+        raft.ConsiderLastWords();
+        raft.Wake(isHeartbeat);
+    }
+
+    // Even an empty disk may have been declared lost: it was a voter from the first entry on, and may never have read that.
+    public override string? RefusalOf(Message.Hello hello) =>
+        raft.WhyRetired ?? raft.WhyApart(hello.Recoveries, new Voter(hello.Node, hello.Disk));
+
+    public override string? Learn(Message.Hello hello) => raft.Learn(hello.Recoveries);
+
+    public override void OnPeerAccepted(Message.Hello hello, bool isNewProcess)
+    {
+        if (isNewProcess)
+        {
+            raft.NoteStartedAnew(hello.Node);
+        }
+
+        raft.NoteDisk(hello.Node, hello.Disk);
+    }
+
+    public override void OnPeerLinked(Link link, Message.Hello hello) => bootstrap.OnPeerLinked(link, hello);
+
+    public override void OnLinkDown(NodeId peer) => raft.NoteCutOff(peer);
+}

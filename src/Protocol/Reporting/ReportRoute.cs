@@ -1,0 +1,39 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>Routes a member's reports over its links, or directly to its own master.</summary>
+internal sealed class ReportRoute(
+    Backend backend,
+    MasterMachine master,
+    INodeDirectory nodes,
+    ClusterState state,
+    Outlet outlet
+) : IReportRoute
+{
+    public NodeId? Master => backend.Log.Leader;
+
+    public IEnumerable<NodeId> Targets() => backend.ReportTargets();
+
+    public NodeId? VictimOf(Words words) => Folding.Victim(words, nodes);
+
+    public void ToOwnMaster(Report report) => master.OnReport(report);
+
+    public void TellReleasing(Message.Releasing releasing)
+    {
+        if (backend.Log.IsLeader)
+        {
+            master.OnReleasing(releasing);
+        }
+        else if (Master is { } leader)
+        {
+            outlet.Send(leader, releasing, Spread.All);
+        }
+    }
+
+    // A committed incident that is no longer retained takes no more outcomes (S12).
+    public bool IsRecorded(Message.Releasing releasing) =>
+        state.Committed.Incidents.TryGetValue(releasing.Incident, out var incident)
+            ? MasterMachine.IsRecorded(incident, releasing)
+            : releasing.Incident.Index.CompareTo(backend.Log.CommitIndex) <= 0;
+}

@@ -1,0 +1,62 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The back end on an external store (docs/etcd.md). It has no voters, bootstrap order or recovery.</summary>
+internal sealed class StoreBackend : Backend
+{
+    private readonly BackendContext context;
+    private readonly StoreCandidates candidates;
+    private readonly StoreLog log;
+
+    public StoreBackend(BackendContext context, StoredState stored, Prng prng)
+    {
+        this.context = context;
+        candidates = new StoreCandidates(context);
+        log = new StoreLog(context, stored, prng, candidates);
+    }
+
+    public override ILogReplica Log => log;
+
+    /// <summary>No embedded cluster has this value, so the two back ends ignore each other's masters.</summary>
+    public override Lineage Lineage => new(2);
+
+    // Includes this node, which may be the only survivor.
+    public override List<NodeId> ReportTargets() =>
+        [
+            .. log.Leader is { } leader ? [leader] : Array.Empty<NodeId>(),
+            .. candidates.StandbysOf(log.Leader).Union([context.Self]).Where(node => node != log.Leader),
+        ];
+
+    public override bool ConfirmsSilence(NodeId node, Instant lastSign, List<NodeId> observers, bool isRefused) =>
+        isRefused || log.IsAbsent(node, lastSign);
+
+    public override string OnDrainRequest(EntryPayload.StopPlanned request) =>
+        DrainRules.OnWish(
+            request,
+            context.State.Appended,
+            context.Map,
+            log,
+            () =>
+                log.Successors(isBegun: false).Any(other => other.Node != request.Node && other.Obstacle is null)
+                    ? null
+                    : "no other node can be master; start the nodes that are down first"
+        );
+
+    public override bool IsDrainDone(EntryPayload.StopPlanned request) =>
+        DrainRules.IsCommitted(request, context.State.Committed, log) && (request.IsOff || log.Leader != request.Node);
+
+    public override void OnBootstrapOrdered(Input.FoundingOrdered ordered) =>
+        Refuse(ordered.Nonce, "this cluster runs on etcd: it has no voters, and its first node bootstraps it");
+
+    public override void OnRecoveryOrdered(Input.RecoveryOrdered ordered) =>
+        Refuse(ordered.Nonce, StoreStatus.NoRecovery);
+
+    public override SurvivorState Survivor(Instant now) => BasicSurvivor(context, [], now);
+
+    public override NodeStatus Describe(NodeStatus status) => status with { Store = log.Status };
+
+    public override void OnStoreEvent(StoreEvent news) => log.OnEvent(news);
+
+    private void Refuse(ulong nonce, string reason) => context.Outlet.Emit(new Effect.Granted(nonce, reason));
+}
