@@ -7,6 +7,7 @@ namespace ClusterRas.Transport.Uvb;
 /// <summary>The log lines of windows and sessions; what becomes of links is said by the core.</summary>
 internal static partial class UvbLog
 {
+    /// <summary group="Links">This node opened its simulated UVB windows.</summary>
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "uvb.port.open",
@@ -14,6 +15,8 @@ internal static partial class UvbLog
     )]
     public static partial void PortOpen(this ILogger log, Cna cna, string library);
 
+    /// <summary group="Links">UVB is unavailable. rasd uses other transports and retries.</summary>
+    /// <remarks>Disable the uvb transport: user-space UVB exists only in tests.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "uvb.port.none",
@@ -21,6 +24,7 @@ internal static partial class UvbLog
     )]
     public static partial void PortNone(this ILogger log, Cna cna, string reason);
 
+    /// <summary group="Links">A UVB session with a peer is established.</summary>
     [LoggerMessage(
         Level = LogLevel.Debug,
         EventName = "uvb.session.open",
@@ -28,6 +32,7 @@ internal static partial class UvbLog
     )]
     public static partial void SessionOpen(this ILogger log, LinkId link, uint tag, uint peerTag);
 
+    /// <summary group="Links">A UVB session ended.</summary>
     [LoggerMessage(
         Level = LogLevel.Debug,
         EventName = "uvb.session.end",
@@ -35,6 +40,7 @@ internal static partial class UvbLog
     )]
     public static partial void SessionEnd(this ILogger log, LinkId link, uint tag, string reason);
 
+    /// <summary group="Links">A UVB session could not be established. rasd retries.</summary>
     [LoggerMessage(
         Level = LogLevel.Debug,
         EventName = "uvb.attempt.failed",
@@ -42,9 +48,11 @@ internal static partial class UvbLog
     )]
     public static partial void AttemptFailed(this ILogger log, LinkId link, LinkLoss loss, string reason);
 
+    /// <summary group="Links">This node closed a UVB link.</summary>
     [LoggerMessage(Level = LogLevel.Debug, EventName = "uvb.link.closing", Message = "Link {Link} is closed: {Reason}")]
     public static partial void LinkClosing(this ILogger log, LinkId link, string reason);
 
+    /// <summary group="Links">A UVB call from an unknown sender was ignored.</summary>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "uvb.stranger",

@@ -1,27 +1,57 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using System.Text.RegularExpressions;
 using ClusterRas.Ctl.Logs;
 
 namespace ClusterRas.Ctl.Tests;
 
-/// <summary>The names of rasd's log lines are told, all of them, and no others.</summary>
-public sealed partial class LogsTests
+/// <summary>rasctl explains every log event, with the text from the event's declaration.</summary>
+public sealed class LogsTests
 {
     [Fact]
-    public void Explained_IsEveryNameThatIsLogged_AndNoOther()
+    public void Catalog_IsGeneratedFromTheDeclarations()
     {
         var sources = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(Here())!, "..", "..", "src"));
-        var logged = Directory
+        var declared = Directory
             .EnumerateFiles(sources, "*.cs", SearchOption.AllDirectories)
-            .SelectMany(file => NamePattern().Matches(File.ReadAllText(file)))
-            .Select(found => found.Groups["name"].Value)
-            .ToHashSet();
+            .SelectMany(file => LogDeclarations.Parse(File.ReadAllText(file)))
+            .OrderBy(one => one.Group, StringComparer.OrdinalIgnoreCase)
+            .ThenBy(one => one.Name, StringComparer.Ordinal)
+            .ToList();
 
-        logged.Count.ShouldBeGreaterThan(60);
-        logged.Except(LogBook.All.Select(one => one.Name)).ShouldBeEmpty("logged, and not explained");
-        LogBook.All.Select(one => one.Name).Except(logged).ShouldBeEmpty("explained, and never logged");
-        LogBook.All.Select(one => one.Name).ShouldBeUnique();
+        declared.Select(one => one.Name).ShouldBeUnique();
+        if (Environment.GetEnvironmentVariable("CLUSTERRAS_REWRITE_GOLDENS") is { Length: > 0 })
+        {
+            File.WriteAllLines(
+                Path.Combine(sources, "Ctl", "Logs", "events.tsv"),
+                [
+                    "# Generated from the declarations in src: CLUSTERRAS_REWRITE_GOLDENS=1 ./x test ctl",
+                    .. declared.Select(one => $"{one.Name}\t{one.Group}\t{one.Meaning}\t{one.Action}".TrimEnd()),
+                ]
+            );
+            return;
+        }
+
+        const string Stale = "src/Ctl/Logs/events.tsv is stale; run CLUSTERRAS_REWRITE_GOLDENS=1 ./x test ctl";
+        declared.Except(LogCatalog.All).ShouldBeEmpty(Stale);
+        LogCatalog.All.Except(declared).ShouldBeEmpty(Stale);
+    }
+
+    [Theory]
+    [InlineData("""[LoggerMessage(EventName = "a.b")]""", "a.b needs")]
+    [InlineData("/// <summary>No group.</summary>\n[LoggerMessage(EventName = \"a.b\")]", "a.b needs")]
+    [InlineData("""[LoggerMessage(Message = "No name")]""", "needs an EventName")]
+    public void Declaration_WithoutNameGroupOrSummary_IsRejected(string declaration, string problem)
+    {
+        var source = $"""
+            /// <summary group="Links">Documented.</summary>
+            [LoggerMessage(EventName = "a.a")]
+            static partial void First(ILogger log);
+
+            {declaration}
+            static partial void Second(ILogger log);
+            """;
+
+        Should.Throw<FormatException>(() => LogDeclarations.Parse(source).ToList()).Message.ShouldContain(problem);
     }
 
     [Fact]
@@ -49,14 +79,10 @@ public sealed partial class LogsTests
         var table = await Run.OfAsync("logs", "explain");
         var json = await Run.OfAsync("logs", "explain", "--json");
 
-        LogBook.All.ShouldAllBe(one => table.Out.Contains(one.Name, StringComparison.Ordinal));
+        LogCatalog.All.ShouldAllBe(one => table.Out.Contains(one.Name, StringComparison.Ordinal));
         using var read = JsonDocument.Parse(json.Out);
-        read.RootElement.GetProperty("names").GetArrayLength().ShouldBe(LogBook.All.Count);
+        read.RootElement.GetProperty("names").GetArrayLength().ShouldBe(LogCatalog.All.Count);
     }
 
     private static string Here([CallerFilePath] string path = "") => path;
-
-    /// <summary>As the attribute names it, or as the log itself writes it.</summary>
-    [GeneratedRegex(@"(?:EventName\s*=\s*""|\} (?:WARN|ERROR) )(?<name>[a-z0-9_.-]+)")]
-    private static partial Regex NamePattern();
 }

@@ -20,7 +20,7 @@ internal static class LogsExplainCommand
         var command = new Command("explain", "Explain a log event and what to do about it.") { name };
         command.SetAction(parsed =>
         {
-            IReadOnlyList<LogName> found = parsed.GetValue(name) is { } one ? [Find(one)] : LogBook.All;
+            IReadOnlyList<LogEvent> found = parsed.GetValue(name) is { } one ? [Find(one)] : LogCatalog.All;
             if (asking.IsJson(parsed))
             {
                 surroundings.Out.WriteLine(JsonLine.Of(json => LogJson.Write(json, found)));
@@ -39,15 +39,15 @@ internal static class LogsExplainCommand
         return command;
     }
 
-    private static LogName Find(string name)
+    private static LogEvent Find(string name)
     {
         // Copied out of a line, it may still have its colon.
-        if (LogBook.Find(name.TrimEnd(':')) is { } found)
+        if (LogCatalog.Find(name.TrimEnd(':')) is { } found)
         {
             return found;
         }
 
-        var guess = Spelling.Closest(name, LogBook.All.Select(one => one.Name));
+        var guess = Spelling.Closest(name, LogCatalog.All.Select(one => one.Name));
         throw RefusedException.Usage(
             $"unknown log event {Spelling.Shown(name)}; "
                 + (guess is null ? "rasctl logs explain lists all" : $"did you mean \"{guess}\"?")

@@ -6,7 +6,7 @@ namespace ClusterRas.Ctl.Json;
 /// <summary>Names of the log, for programs.</summary>
 internal static class LogJson
 {
-    public static void Write(Utf8JsonWriter json, IReadOnlyList<LogName> all) =>
+    public static void Write(Utf8JsonWriter json, IReadOnlyList<LogEvent> all) =>
         json.List(
             "names",
             all,

@@ -5,7 +5,7 @@ namespace ClusterRas.Ctl.Logs;
 /// <summary>Names of the log, for people.</summary>
 internal static class LogText
 {
-    public static void Write(Page page, LogName one)
+    public static void Write(Page page, LogEvent one)
     {
         page.Line($"{one.Name} ({one.Group})");
         page.Line($"  means  {one.Meaning}");
@@ -14,7 +14,7 @@ internal static class LogText
 
     public static void WriteAll(Page page)
     {
-        foreach (var group in LogBook.All.GroupBy(one => one.Group))
+        foreach (var group in LogCatalog.All.GroupBy(one => one.Group))
         {
             page.Line($"{group.Key}:");
             var sheet = new Sheet("NAME", "MEANS");

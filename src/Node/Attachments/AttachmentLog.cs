@@ -4,6 +4,8 @@ namespace ClusterRas.Node.Attachments;
 
 internal static partial class AttachmentLog
 {
+    /// <summary group="Attachments">Evidence was added to an incident, or updated. Dump progress is not
+    /// logged.</summary>
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "attachment.added",
@@ -17,6 +19,8 @@ internal static partial class AttachmentLog
         string summary
     );
 
+    /// <summary group="Attachments">Evidence could not be added to an incident.</summary>
+    /// <remarks>Follow the reason. The evidence is still at its source.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "attachment.refused",
@@ -30,6 +34,9 @@ internal static partial class AttachmentLog
         string reason
     );
 
+    /// <summary group="Attachments">This node cannot write or delete attachment text. Other nodes keep their
+    /// copies.</summary>
+    /// <remarks>Check the free space and permissions of the data directory.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "attachment.store_failed",
@@ -37,6 +44,7 @@ internal static partial class AttachmentLog
     )]
     public static partial void AttachmentStoreFailed(this ILogger log, string reason);
 
+    /// <summary group="Attachments">An action on a node, such as a SysRq key, was recorded in the audit.</summary>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "operator.action",

@@ -37,9 +37,14 @@ internal static partial class EtcdWiring
         };
     }
 
+    /// <summary group="etcd">A request failed at every endpoint, or etcd's log does not continue this node's. rasd
+    /// keeps trying.</summary>
+    /// <remarks>Expected briefly while etcd elects a leader. Otherwise: rasctl status, etcdctl endpoint
+    /// health.</remarks>
     [LoggerMessage(Level = LogLevel.Warning, EventName = "etcd.unavailable", Message = "Cannot use etcd: {Reason}")]
     public static partial void EtcdUnavailable(this ILogger log, string reason);
 
+    /// <summary group="etcd">No request to etcd is failing any more.</summary>
     [LoggerMessage(Level = LogLevel.Information, EventName = "etcd.available", Message = "etcd is usable again")]
     public static partial void EtcdAvailable(this ILogger log);
 }

@@ -68,6 +68,9 @@ internal static partial class FleetRegistration
         }
     }
 
+    /// <summary group="Fleet">The master cannot write its summary to etcd, so the fleet will show this cluster as
+    /// stale. It retries.</summary>
+    /// <remarks>Check etcd's health, and that this user may write under PREFIX/fleet/CLUSTER/.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "fleet.publish_failed",
@@ -75,6 +78,7 @@ internal static partial class FleetRegistration
     )]
     private static partial void PublishFailed(ILogger log, string reason);
 
+    /// <summary group="Fleet">The summary in etcd is current again.</summary>
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "fleet.publish_resumed",

@@ -55,6 +55,9 @@ internal sealed partial class LinkRejections(CurrentMap map, ILoggerFactory logs
                 ],
             };
 
+    /// <summary group="Links">A peer answers, but one side does not accept the other's certificate. rasd
+    /// retries.</summary>
+    /// <remarks>Check the certificates with rasctl pki show, and both clocks.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "link.rejected",

@@ -3,6 +3,8 @@ namespace ClusterRas.Node;
 /// <summary>The log lines of what operators do, as the ledger has it.</summary>
 internal static partial class ActLines
 {
+    /// <summary group="Operators">An operator requested a master transfer.</summary>
+    /// <remarks>rasctl audit.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "operator.transfer",
@@ -10,6 +12,8 @@ internal static partial class ActLines
     )]
     public static partial void TransferAsked(this ILogger log, string by, string to, string why, long index);
 
+    /// <summary group="Operators">An operator drained a node or cancelled a drain.</summary>
+    /// <remarks>Before stopping the node, wait until rasctl status no longer lists it as a voter.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "operator.drain",
@@ -24,6 +28,9 @@ internal static partial class ActLines
         long index
     );
 
+    /// <summary group="Operators">An operator bootstrapped the cluster without some control nodes. They become voters
+    /// when they start.</summary>
+    /// <remarks>If one is rejected, it holds another cluster's data: move its data directory aside.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "operator.init",
@@ -31,6 +38,9 @@ internal static partial class ActLines
     )]
     public static partial void FoundedWithout(this ILogger log, string by, string missing, string why);
 
+    /// <summary group="Operators">An operator recovered the quorum from one node. Entries that only the lost voters had
+    /// are gone.</summary>
+    /// <remarks>rasctl audit.</remarks>
     [LoggerMessage(
         Level = LogLevel.Error,
         EventName = "operator.recover",

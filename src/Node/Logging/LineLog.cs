@@ -13,6 +13,16 @@ internal sealed class LineLog : ILoggerProvider
 {
     private const int LinesMax = 16_384;
 
+    /// <summary group="rasd itself">Log lines were lost because their reader was too slow or the disk was
+    /// full.</summary>
+    /// <remarks>Check where rasd's standard error goes.</remarks>
+    private const string DroppedEventName = "log.dropped";
+
+    /// <summary group="rasd itself">One log event exceeded 100 lines a second after a burst of 1,000. Errors are never
+    /// limited.</summary>
+    /// <remarks>See the preceding lines of that event.</remarks>
+    private const string LimitedEventName = "log.limited";
+
     private static readonly TimeSpan TellHeldEvery = TimeSpan.FromSeconds(1);
 
     private readonly Lock gate = new();
@@ -155,14 +165,14 @@ internal sealed class LineLog : ILoggerProvider
         foreach (var (name, count) in held)
         {
             output.WriteLine(
-                string.Create(CultureInfo.InvariantCulture, $"{Stamp()} WARN log.limited: {count} lines {name}")
+                string.Create(CultureInfo.InvariantCulture, $"{Stamp()} WARN {LimitedEventName}: {count} lines {name}")
             );
         }
 
         if (missing > 0)
         {
             output.WriteLine(
-                string.Create(CultureInfo.InvariantCulture, $"{Stamp()} WARN log.dropped: {missing} lines")
+                string.Create(CultureInfo.InvariantCulture, $"{Stamp()} WARN {DroppedEventName}: {missing} lines")
             );
         }
 

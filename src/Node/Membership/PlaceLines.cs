@@ -5,6 +5,8 @@ namespace ClusterRas.Node;
 /// <summary>The log lines of a node whose machine does not have the address that the map gives it.</summary>
 internal static partial class PlaceLines
 {
+    /// <summary group="Topology">This node's address in the topology is not assigned yet. rasd waits a few seconds for
+    /// it.</summary>
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "map.place_awaited",
@@ -12,6 +14,9 @@ internal static partial class PlaceLines
     )]
     public static partial void MapPlaceAwaited(this ILogger log, string missing, long version, double waitS);
 
+    /// <summary group="Topology">This machine lacks its address in the current topology. rasd listens on the address in
+    /// its older topology file.</summary>
+    /// <remarks>Unless the node was moved back on purpose, bring up the new address and restart rasd.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "map.place_missing",
@@ -25,6 +30,9 @@ internal static partial class PlaceLines
         string path
     );
 
+    /// <summary group="Topology">rasd may not listen on its address in the current topology. It uses the one in its
+    /// older topology file, where peers do not look for it.</summary>
+    /// <remarks>Apply a topology with a usable address, or set the option that the line names.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "map.place_refused",

@@ -5,6 +5,8 @@ namespace ClusterRas.Node;
 /// <summary>The log lines of notices and of what operators want none of, as the ledger has it.</summary>
 internal static partial class NoticeLines
 {
+    /// <summary group="Notifications">A notification was sent, muted, or inhibited by a more serious incident on the
+    /// same node.</summary>
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "notice.recorded",
@@ -21,6 +23,10 @@ internal static partial class NoticeLines
         string detail
     );
 
+    /// <summary group="Notifications">A notification failed for good, or its outcome is unknown because the master
+    /// stopped while the program ran.</summary>
+    /// <remarks>Alert the recipients another way, and fix the logged cause. rasctl events show ID lists every channel's
+    /// outcome.</remarks>
     [LoggerMessage(
         Level = LogLevel.Error,
         EventName = "notice.failed",
@@ -37,6 +43,9 @@ internal static partial class NoticeLines
         string detail
     );
 
+    /// <summary group="Notifications">A notification was not sent because the master's notifications file lacks the
+    /// channel.</summary>
+    /// <remarks>Use the same --notifications file on every node that can be master.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "notice.no-channel",
@@ -44,6 +53,9 @@ internal static partial class NoticeLines
     )]
     public static partial void NoChannel(this ILogger log, long incident, string channel);
 
+    /// <summary group="Notifications">A channel fell behind, and a closed incident expired before it was
+    /// sent.</summary>
+    /// <remarks>Check the receiver, or mute the noisy node with rasctl mute add.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "notice.forgotten",
@@ -51,6 +63,8 @@ internal static partial class NoticeLines
     )]
     public static partial void NoticeForgotten(this ILogger log, long incident, string channel);
 
+    /// <summary group="Notifications">A webhook request failed. rasd retries with backoff.</summary>
+    /// <remarks>If it persists, fix the logged cause and run rasctl notify test CHANNEL.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "notice.retried",
@@ -65,6 +79,7 @@ internal static partial class NoticeLines
         string why
     );
 
+    /// <summary group="Notifications">A channel was registered. It covers incidents from now on.</summary>
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "notice.channel",
@@ -72,6 +87,8 @@ internal static partial class NoticeLines
     )]
     public static partial void ChannelDeclared(this ILogger log, string channel, long index);
 
+    /// <summary group="Operators">An operator muted some notifications for a limited time.</summary>
+    /// <remarks>rasctl mute list shows mutes; rasctl mute end ID ends one.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "operator.mute",
@@ -86,6 +103,8 @@ internal static partial class NoticeLines
         long index
     );
 
+    /// <summary group="Operators">An operator ended a mute early.</summary>
+    /// <remarks>rasctl audit.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "operator.unmute",
@@ -93,6 +112,7 @@ internal static partial class NoticeLines
     )]
     public static partial void UnmuteAsked(this ILogger log, string by, long mute, string why, long index);
 
+    /// <summary group="Notifications">Gives the result of rasctl notify test on this node.</summary>
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "notice.tested",

@@ -2,6 +2,7 @@ namespace ClusterRas.Node.Security;
 
 internal static partial class SecurityLog
 {
+    /// <summary group="Security">The TLS files were read, at the start or after a change.</summary>
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "tls.loaded",
@@ -14,6 +15,8 @@ internal static partial class SecurityLog
         DateTimeOffset expires
     );
 
+    /// <summary group="Security">Revocations from this node's ca.crl are committed, so every node applies
+    /// them.</summary>
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "tls.revoked",
@@ -21,6 +24,9 @@ internal static partial class SecurityLog
     )]
     public static partial void RevocationsReplicated(this ILogger log, int count);
 
+    /// <summary group="Security">The changed TLS files are unusable. The previous ones, with their revocation list,
+    /// stay in use.</summary>
+    /// <remarks>Harmless while files are being copied. Otherwise fix the named file before rasd restarts.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "tls.reload_failed",
@@ -28,6 +34,8 @@ internal static partial class SecurityLog
     )]
     public static partial void ReloadFailed(this ILogger log, string reason);
 
+    /// <summary group="Security">This node's certificate or its CA expires within 30 days. Repeated daily.</summary>
+    /// <remarks>Run rasctl pki rotate and copy the node's tls directory.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "tls.expiring",
@@ -35,6 +43,8 @@ internal static partial class SecurityLog
     )]
     public static partial void CertificateExpiring(this ILogger log, DateTimeOffset expires);
 
+    /// <summary group="Security">This node's certificate is expired, revoked or not yet valid.</summary>
+    /// <remarks>Check the clock. Run rasctl pki rotate and copy the node's tls directory.</remarks>
     [LoggerMessage(
         Level = LogLevel.Error,
         EventName = "tls.invalid",
@@ -42,6 +52,8 @@ internal static partial class SecurityLog
     )]
     public static partial void CertificateInvalid(this ILogger log, string reason);
 
+    /// <summary group="Security">With both --tls and --insecure, plaintext callers have full access.</summary>
+    /// <remarks>Remove --insecure once the move to TLS is complete.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "tls.optional",
@@ -49,6 +61,8 @@ internal static partial class SecurityLog
     )]
     public static partial void TlsOptional(this ILogger log);
 
+    /// <summary group="Security">A request had no valid credential, or too low a role.</summary>
+    /// <remarks>If the caller is yours, issue it a credential: rasctl pki issue or rasctl token create.</remarks>
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "auth.refused",
@@ -56,6 +70,7 @@ internal static partial class SecurityLog
     )]
     public static partial void RequestRefused(this ILogger log, System.Net.IPAddress address, string reason);
 
+    /// <summary group="Security">The credential of an open connection expired or was revoked.</summary>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "auth.disconnected",
@@ -63,6 +78,9 @@ internal static partial class SecurityLog
     )]
     public static partial void Disconnected(this ILogger log, string reason);
 
+    /// <summary group="Security">Unauthenticated connections exceeded a limit. Logged each time the count
+    /// doubles.</summary>
+    /// <remarks>Find the program at that address, or block it in the firewall.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "auth.limited",
@@ -75,6 +93,8 @@ internal static partial class SecurityLog
         long count
     );
 
+    /// <summary group="Security">An authenticated caller made a request that needs the operator or admin
+    /// role.</summary>
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "auth.call",

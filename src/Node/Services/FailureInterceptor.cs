@@ -80,6 +80,8 @@ internal sealed partial class FailureInterceptor(ILoggerFactory logs) : Intercep
         return new Status(StatusCode.Unknown, "Internal error; see grpc.handler-failed in the node's log.");
     }
 
+    /// <summary group="Incidents">An API call failed unexpectedly. Only that call is affected.</summary>
+    /// <remarks>This is a bug in rasd. Report it with the preceding log lines.</remarks>
     [LoggerMessage(Level = LogLevel.Error, EventName = "grpc.handler-failed", Message = "RPC {Method} failed")]
     private static partial void LogFailure(ILogger log, Exception failure, string method);
 }

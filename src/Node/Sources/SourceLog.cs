@@ -7,6 +7,7 @@ namespace ClusterRas.Node.Sources;
 /// <summary>What sources have to say.</summary>
 internal static partial class SourceLog
 {
+    /// <summary group="Kernel device">rasd is reading records from the device.</summary>
     [LoggerMessage(
         EventName = "source.opened",
         Level = LogLevel.Information,
@@ -14,6 +15,8 @@ internal static partial class SourceLog
     )]
     public static partial void Opened(ILogger log, string path, string kind, int epoch, string kinds);
 
+    /// <summary group="Kernel device">The device cannot be opened. rasd keeps trying.</summary>
+    /// <remarks>Check that the driver is loaded (--sentry loads it) and that rasd runs as root.</remarks>
     [LoggerMessage(
         EventName = "source.not_opened",
         Level = LogLevel.Warning,
@@ -21,6 +24,8 @@ internal static partial class SourceLog
     )]
     public static partial void NotOpened(ILogger log, string path, string reason, TimeSpan retryEvery);
 
+    /// <summary group="Kernel device">The device was lost. Pending acks are dropped, because its message ids may be
+    /// reused.</summary>
     [LoggerMessage(
         EventName = "source.gone",
         Level = LogLevel.Warning,
@@ -28,6 +33,8 @@ internal static partial class SourceLog
     )]
     public static partial void Gone(ILogger log, string path, string reason);
 
+    /// <summary group="Kernel device">Another process reads the device, and the driver allows only one.</summary>
+    /// <remarks>Follow the migration steps in docs/sysSentry.md. Just stopping sysSentry unloads the drivers.</remarks>
     [LoggerMessage(
         EventName = "source.second_reader",
         Level = LogLevel.Error,
@@ -35,6 +42,7 @@ internal static partial class SourceLog
     )]
     public static partial void SecondReader(ILogger log, string path, TimeSpan retryEvery);
 
+    /// <summary group="Kernel device">The other reader has stopped.</summary>
     [LoggerMessage(
         EventName = "source.sole_reader",
         Level = LogLevel.Information,
@@ -42,6 +50,8 @@ internal static partial class SourceLog
     )]
     public static partial void SoleReader(ILogger log, string path);
 
+    /// <summary group="Kernel device">rasd has no timer to recover from a wake-up that the driver loses.</summary>
+    /// <remarks>Raise the limit on pending signals (ulimit -i) and restart rasd.</remarks>
     [LoggerMessage(
         EventName = "source.not_kicked",
         Level = LogLevel.Warning,
@@ -49,6 +59,8 @@ internal static partial class SourceLog
     )]
     public static partial void NotKicked(ILogger log, string path, string reason);
 
+    /// <summary group="Kernel device">The device path did not exist, so rasd created a FIFO there.</summary>
+    /// <remarks>If you meant the real driver, correct the path.</remarks>
     [LoggerMessage(
         EventName = "source.fifo_made",
         Level = LogLevel.Information,
@@ -56,6 +68,8 @@ internal static partial class SourceLog
     )]
     public static partial void FifoMade(ILogger log, string path);
 
+    /// <summary group="Kernel device">The FIFO for acks is missing.</summary>
+    /// <remarks>Create PATH.ack beside the FIFO, or make its directory writable.</remarks>
     [LoggerMessage(
         EventName = "source.ack_path_missing",
         Level = LogLevel.Warning,
@@ -63,6 +77,8 @@ internal static partial class SourceLog
     )]
     public static partial void AckPathMissing(ILogger log, string path, string reason);
 
+    /// <summary group="Kernel device">The driver does not report its version. The record layout is detected from each
+    /// record.</summary>
     [LoggerMessage(
         EventName = "source.version_unknown",
         Level = LogLevel.Warning,
@@ -70,6 +86,8 @@ internal static partial class SourceLog
     )]
     public static partial void VersionUnknown(ILogger log, string path, string reason);
 
+    /// <summary group="Kernel device">The driver's minor version is not the one rasd was written for.</summary>
+    /// <remarks>If records are then rejected, upgrade rasd.</remarks>
     [LoggerMessage(
         EventName = "source.version_differs",
         Level = LogLevel.Warning,
@@ -77,6 +95,8 @@ internal static partial class SourceLog
     )]
     public static partial void VersionDiffers(ILogger log, string path, DriverVersion version, DriverVersion known);
 
+    /// <summary group="Kernel device">The bytes read were not a valid record and were ignored.</summary>
+    /// <remarks>Check what else writes to that path.</remarks>
     [LoggerMessage(
         EventName = "source.record_refused",
         Level = LogLevel.Warning,
@@ -84,6 +104,8 @@ internal static partial class SourceLog
     )]
     public static partial void RecordRefused(ILogger log, string path, string reason, string head, long count);
 
+    /// <summary group="Kernel device">The driver lost a record (EFAULT). Other witnesses may still report the
+    /// event.</summary>
     [LoggerMessage(
         EventName = "source.record_lost",
         Level = LogLevel.Error,
@@ -91,6 +113,8 @@ internal static partial class SourceLog
     )]
     public static partial void RecordLost(ILogger log, string path);
 
+    /// <summary group="Kernel device">A record of a disabled kind arrived. Local events are acked at once; remote
+    /// panics and reboots are not acked. Logged once per kind.</summary>
     [LoggerMessage(
         EventName = "source.kind_off",
         Level = LogLevel.Information,
@@ -98,6 +122,8 @@ internal static partial class SourceLog
     )]
     public static partial void KindOff(ILogger log, EventKind kind, string path);
 
+    /// <summary group="Kernel device">The driver gave two nodes' events one msgid, so an ack could release the wrong
+    /// node.</summary>
     [LoggerMessage(
         EventName = "source.shared_msgid",
         Level = LogLevel.Warning,
@@ -105,6 +131,8 @@ internal static partial class SourceLog
     )]
     public static partial void SharedMsgid(ILogger log, ReportId report, string path);
 
+    /// <summary group="Kernel device">The ack was not delivered; the line gives the reason.</summary>
+    /// <remarks>If the kernel had stopped waiting, shorten the handlers or lengthen the window.</remarks>
     [LoggerMessage(
         EventName = "source.not_released",
         Level = LogLevel.Warning,
@@ -118,6 +146,9 @@ internal static partial class SourceLog
         string reason
     );
 
+    /// <summary group="Kernel device">A sysSentry kernel's URMA message names an eid other than its sender's, or its
+    /// kind is disabled.</summary>
+    /// <remarks>Check the eids in the topology, or add the kind to events in rasd.json.</remarks>
     [LoggerMessage(
         EventName = "source.message_refused",
         Level = LogLevel.Warning,
@@ -125,6 +156,8 @@ internal static partial class SourceLog
     )]
     public static partial void MessageRefused(ILogger log, Eid from, string why, long count);
 
+    /// <summary group="Kernel device">Reading failed unexpectedly. rasd reopens the device.</summary>
+    /// <remarks>This is a bug in rasd; report it with this line.</remarks>
     [LoggerMessage(
         EventName = "source.failed",
         Level = LogLevel.Critical,
@@ -132,6 +165,7 @@ internal static partial class SourceLog
     )]
     public static partial void Failed(ILogger log, string path, TimeSpan retryEvery, Exception error);
 
+    /// <summary group="Kernel device">The device's reader was still blocked at shutdown.</summary>
     [LoggerMessage(
         EventName = "source.stuck",
         Level = LogLevel.Error,

@@ -77,6 +77,9 @@ internal static partial class BootTag
         }
     }
 
+    /// <summary group="Disk and ledger">The boot counter file is damaged or unreadable. rasd rewrites it from the
+    /// ledger.</summary>
+    /// <remarks>If it recurs, find what else writes to the file.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "tag.unread",
@@ -84,6 +87,9 @@ internal static partial class BootTag
     )]
     private static partial void TagUnread(this ILogger log, string path, string reason);
 
+    /// <summary group="Disk and ledger">The boot counter is stored only in the data directory. Replacing that directory
+    /// could be mistaken for a reboot.</summary>
+    /// <remarks>Make the logged path writable and restart rasd.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "tag.not_kept",

@@ -18,6 +18,9 @@ internal static partial class LedgerLines
         }
     }
 
+    /// <summary group="Disk and ledger">The data directory is in memory, so this node votes only while no node with a
+    /// disk can.</summary>
+    /// <remarks>Nothing on a diskless node. Otherwise move the data directory to a disk.</remarks>
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "ledger.volatile",
@@ -25,9 +28,13 @@ internal static partial class LedgerLines
     )]
     public static partial void LedgerVolatile(this ILogger log, string folder, string storage);
 
+    /// <summary group="Disk and ledger">rasd found something unusual while opening the ledger.</summary>
     [LoggerMessage(Level = LogLevel.Warning, EventName = "ledger.note", Message = "Ledger: {Note}")]
     public static partial void LedgerNote(this ILogger log, string note);
 
+    /// <summary group="Disk and ledger">The ledger failed its integrity checks and was moved aside. This node copies
+    /// the data from its peers.</summary>
+    /// <remarks>Keep the old files, and check the disk and file system.</remarks>
     [LoggerMessage(
         Level = LogLevel.Error,
         EventName = "ledger.wiped",

@@ -61,6 +61,8 @@ internal static partial class BootRegistration
         }
     }
 
+    /// <summary group="Boot">The cluster has recorded this node's kernel, taint, machine model and firmware, for its
+    /// incidents.</summary>
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "boot.recorded",

@@ -175,6 +175,9 @@ internal sealed partial class UncleanBoots(
         }
     }
 
+    /// <summary group="Disk and ledger">An earlier boot of this node ended uncleanly, and the master refused to record
+    /// an incident for it.</summary>
+    /// <remarks>Look for the cause in that boot's journal and in the dump directory.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "boot.end_unrecorded",
@@ -182,6 +185,9 @@ internal sealed partial class UncleanBoots(
     )]
     private static partial void LogUnrecorded(ILogger log, BootId boot, string reason);
 
+    /// <summary group="Disk and ledger">rasd cannot note that this boot is running, which is how the next boot
+    /// recognizes a crash. It retries every minute.</summary>
+    /// <remarks>Free space in the data directory, or repair its disk.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "boot.not_kept",

@@ -69,6 +69,7 @@ internal static partial class DumpAnalysisRegistration
         }
     }
 
+    /// <summary group="Crash dumps">This node has analyzed a vmcore. rasctl events show prints the result.</summary>
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "dump.analyzed",
@@ -76,6 +77,9 @@ internal static partial class DumpAnalysisRegistration
     )]
     private static partial void LogAnalyzed(ILogger log, IncidentId incident, long durationMs);
 
+    /// <summary group="Crash dumps">The analysis of a vmcore failed or reached a limit. It is not repeated
+    /// automatically.</summary>
+    /// <remarks>Fix what the message names, then run rasctl events analyze.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "dump.analysis_failed",

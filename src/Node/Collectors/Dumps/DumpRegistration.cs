@@ -77,12 +77,19 @@ internal static partial class DumpRegistration
         }
     }
 
+    /// <summary group="Crash dumps">rasd has read a dump directory and follows its changes.</summary>
     [LoggerMessage(Level = LogLevel.Information, EventName = "dump.watching", Message = "Watching {Path} for dumps")]
     private static partial void LogWatching(ILogger log, string path);
 
+    /// <summary group="Crash dumps">A dump directory or file cannot be read or deleted, or its file system does not
+    /// answer. rasd keeps trying.</summary>
+    /// <remarks>Check the mount, its server, and that root is not squashed.</remarks>
     [LoggerMessage(Level = LogLevel.Warning, EventName = "dump.unavailable", Message = "Dump directory {Detail}")]
     private static partial void LogUnavailable(ILogger log, string detail);
 
+    /// <summary group="Crash dumps">A dump directory has less free space than 1 GiB or twice its largest
+    /// dump.</summary>
+    /// <remarks>Remove old dumps, or set dump_keep.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "dump.low_space",
@@ -90,9 +97,12 @@ internal static partial class DumpRegistration
     )]
     private static partial void LogLowSpace(ILogger log, string detail);
 
+    /// <summary group="Crash dumps">A recent dump belongs to no known node or incident.</summary>
+    /// <remarks>Let each node dump into a subdirectory with its node name, and check the file server's clock.</remarks>
     [LoggerMessage(Level = LogLevel.Warning, EventName = "dump.unmatched", Message = "Cannot attach {Detail}")]
     private static partial void LogUnmatched(ILogger log, string detail);
 
+    /// <summary group="Crash dumps">rasd deleted an old vmcore, as dump_keep asks. Its kernel log stays.</summary>
     [LoggerMessage(Level = LogLevel.Information, EventName = "dump.deleted", Message = "Deleted the old dump {Path}")]
     private static partial void LogDeleted(ILogger log, string path);
 }

@@ -3,6 +3,7 @@ namespace ClusterRas.Node.Collectors.KernelLogs;
 /// <summary>Log events of netconsole and pstore.</summary>
 internal static partial class KernelLogEvents
 {
+    /// <summary group="Kernel logs">This node receives other nodes' kernel messages.</summary>
     [LoggerMessage(
         EventName = "netconsole.listening",
         Level = LogLevel.Information,
@@ -10,6 +11,8 @@ internal static partial class KernelLogEvents
     )]
     public static partial void Listening(ILogger log, int port);
 
+    /// <summary group="Kernel logs">The netconsole port cannot be used. rasd retries every 5 seconds.</summary>
+    /// <remarks>Find its owner with ss -ulpn, or choose another port in netconsole_receivers.</remarks>
     [LoggerMessage(
         EventName = "netconsole.listen_failed",
         Level = LogLevel.Warning,
@@ -17,6 +20,8 @@ internal static partial class KernelLogEvents
     )]
     public static partial void ListenFailed(ILogger log, int port, string reason);
 
+    /// <summary group="Kernel logs">A netconsole option names a node that the topology lacks.</summary>
+    /// <remarks>Correct netconsole_receivers or netconsole_addresses, and restart rasd.</remarks>
     [LoggerMessage(
         EventName = "netconsole.unknown_node",
         Level = LogLevel.Warning,
@@ -24,6 +29,7 @@ internal static partial class KernelLogEvents
     )]
     public static partial void UnknownNode(ILogger log, string name);
 
+    /// <summary group="Kernel logs">rasd has created or updated a netconsole target in this kernel.</summary>
     [LoggerMessage(
         EventName = "netconsole.sending",
         Level = LogLevel.Information,
@@ -31,6 +37,10 @@ internal static partial class KernelLogEvents
     )]
     public static partial void Sending(ILogger log, string name, string address, string device);
 
+    /// <summary group="Kernel logs">A receiver may not get this kernel's messages. What the kernel refuses is retried
+    /// every 5 minutes.</summary>
+    /// <remarks>Check that configfs is mounted and the receiver is up. dmesg says if the interface lacks
+    /// netpoll.</remarks>
     [LoggerMessage(
         EventName = "netconsole.setup_failed",
         Level = LogLevel.Warning,
@@ -38,6 +48,10 @@ internal static partial class KernelLogEvents
     )]
     public static partial void SetupFailed(ILogger log, string reason);
 
+    /// <summary group="Kernel logs">A pstore record or directory could not be read; the others are still
+    /// collected.</summary>
+    /// <remarks>rasd must run as root. An .enc.z record is damaged, or was compressed by another kernel's
+    /// algorithm.</remarks>
     [LoggerMessage(EventName = "pstore.unreadable", Level = LogLevel.Warning, Message = "Skipped {Path}: {Reason}")]
     public static partial void Unreadable(ILogger log, string path, string reason);
 }

@@ -96,6 +96,8 @@ internal sealed partial class CrashNotifierArmer(
         }
     }
 
+    /// <summary group="Crash dumps">The crash-kernel notifier has this boot's key and peers. rasctl kdump setup
+    /// installs its hook.</summary>
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "kdump.armed",
@@ -103,6 +105,9 @@ internal sealed partial class CrashNotifierArmer(
     )]
     private static partial void LogArmed(ILogger log, string path);
 
+    /// <summary group="Crash dumps">The notifier's settings cannot be written, so a crash kernel would report nothing.
+    /// rasd retries every 5 seconds.</summary>
+    /// <remarks>Check the free space and permissions of the data directory.</remarks>
     [LoggerMessage(Level = LogLevel.Warning, EventName = "kdump.arm_failed", Message = "Cannot write {Path}: {Reason}")]
     private static partial void LogFailed(ILogger log, string path, string reason);
 }

@@ -163,6 +163,8 @@ internal sealed partial class ModuleArmer(
         );
     }
 
+    /// <summary group="Kernel module">rasd gave the kernel module a new configuration: peers, next hops or windows have
+    /// changed.</summary>
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "module.armed",
@@ -170,6 +172,9 @@ internal sealed partial class ModuleArmer(
     )]
     private static partial void LogArmed(ILogger log, int targets, string interfaces);
 
+    /// <summary group="Kernel module">This node's panic reporting state has changed. The line names each rail that
+    /// cannot be used, and why.</summary>
+    /// <remarks>Unless the state is armed: rasctl status gives the fix.</remarks>
     [LoggerMessage(EventName = "module.state", Message = "Panic reporting: {State}")]
     private static partial void LogState(ILogger log, LogLevel level, string state);
 }

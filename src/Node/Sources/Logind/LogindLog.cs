@@ -3,6 +3,7 @@ namespace ClusterRas.Node.Sources.Logind;
 /// <summary>Log events of the logind source.</summary>
 internal static partial class LogindLog
 {
+    /// <summary group="Host events">rasd holds a delay lock and will report the next shutdown.</summary>
     [LoggerMessage(
         EventName = "logind.ready",
         Level = LogLevel.Information,
@@ -10,6 +11,9 @@ internal static partial class LogindLog
     )]
     public static partial void Ready(ILogger log, long windowMs);
 
+    /// <summary group="Host events">The system bus or logind is absent or refused the lock. rasd retries every 2
+    /// seconds.</summary>
+    /// <remarks>Expected late in a shutdown. Otherwise: systemctl status dbus systemd-logind.</remarks>
     [LoggerMessage(
         EventName = "logind.unavailable",
         Level = LogLevel.Warning,
@@ -17,6 +21,10 @@ internal static partial class LogindLog
     )]
     public static partial void Unavailable(ILogger log, string reason);
 
+    /// <summary group="Host events">logind's delay limit is shorter than the reboot window, so handlers get less
+    /// time.</summary>
+    /// <remarks>Raise InhibitDelayMaxSec. systemd-analyze cat-config systemd/logind.conf shows which file sets it
+    /// last.</remarks>
     [LoggerMessage(
         EventName = "logind.window_capped",
         Level = LogLevel.Warning,
@@ -24,6 +32,8 @@ internal static partial class LogindLog
     )]
     public static partial void Capped(ILogger log, long limitMs, int windowMs);
 
+    /// <summary group="Host events">rasd no longer delays a shutdown; the line says whether the cluster acknowledged
+    /// it.</summary>
     [LoggerMessage(
         EventName = "logind.released",
         Level = LogLevel.Information,
@@ -31,6 +41,8 @@ internal static partial class LogindLog
     )]
     public static partial void Released(ILogger log, string type, string outcome);
 
+    /// <summary group="Host events">logind cancelled a shutdown that it had announced.</summary>
+    /// <remarks>Its incident closes later as contradicted; rasctl events close ID closes it now.</remarks>
     [LoggerMessage(
         EventName = "logind.cancelled",
         Level = LogLevel.Information,

@@ -3,9 +3,14 @@ namespace ClusterRas.Node.Sources;
 /// <summary>Log messages about the sysSentry drivers and xalarm.</summary>
 internal static partial class SentryLog
 {
+    /// <summary group="sysSentry">The drivers' armed state changed. The line lists each problem with its fix.</summary>
+    /// <remarks>rasctl get shows the state and all settings.</remarks>
     [LoggerMessage(EventName = "sentry.state", Message = "sysSentry drivers: {State}")]
     public static partial void State(ILogger log, LogLevel level, string state);
 
+    /// <summary group="sysSentry">A reporter driver is not loaded. Stopping sysSentry or its monitor task unloads
+    /// both.</summary>
+    /// <remarks>With --sentry, rasd loads and arms it again by itself.</remarks>
     [LoggerMessage(
         EventName = "sentry.unloaded",
         Level = LogLevel.Error,
@@ -13,6 +18,8 @@ internal static partial class SentryLog
     )]
     public static partial void Unloaded(ILogger log, string driver, string next);
 
+    /// <summary group="sysSentry">rasd changed a driver setting.</summary>
+    /// <remarks>If this repeats, another program keeps changing the setting. Use rasctl set instead.</remarks>
     [LoggerMessage(
         EventName = "sentry.written",
         Level = LogLevel.Information,
@@ -20,6 +27,8 @@ internal static partial class SentryLog
     )]
     public static partial void Written(ILogger log, string file, string value);
 
+    /// <summary group="sysSentry">A process that maps faulty UB memory was sent SIGBUS, because ub_mem_fault_with_kill
+    /// is on.</summary>
     [LoggerMessage(
         EventName = "sentry.sigbus",
         Level = LogLevel.Warning,
@@ -27,6 +36,8 @@ internal static partial class SentryLog
     )]
     public static partial void Sigbus(ILogger log, int process, ulong memId, ulong address);
 
+    /// <summary group="sysSentry">Some users of faulty UB memory may not have been signalled.</summary>
+    /// <remarks>Fix the cause in the line, and stop the affected processes yourself.</remarks>
     [LoggerMessage(
         EventName = "sentry.fault_unhandled",
         Level = LogLevel.Error,
@@ -34,6 +45,9 @@ internal static partial class SentryLog
     )]
     public static partial void FaultUnhandled(ILogger log, ulong address, string reason);
 
+    /// <summary group="sysSentry">The BMC's log lacks the result of a power-off request. The ack is not
+    /// affected.</summary>
+    /// <remarks>Check that ipmitool is installed and works.</remarks>
     [LoggerMessage(
         EventName = "sentry.bmc_failed",
         Level = LogLevel.Warning,
@@ -41,6 +55,7 @@ internal static partial class SentryLog
     )]
     public static partial void BmcFailed(ILogger log, string reason);
 
+    /// <summary group="sysSentry">rasd serves the xalarm sockets, or has connected to xalarmd.</summary>
     [LoggerMessage(
         EventName = "xalarm.ready",
         Level = LogLevel.Information,
@@ -48,6 +63,9 @@ internal static partial class SentryLog
     )]
     public static partial void Ready(ILogger log, string role, string directory);
 
+    /// <summary group="sysSentry">The xalarm sockets cannot be used, so subscribers get no events. rasd keeps
+    /// trying.</summary>
+    /// <remarks>Use --xalarm without xalarmd, or --xalarm-client with it.</remarks>
     [LoggerMessage(
         EventName = "xalarm.unavailable",
         Level = LogLevel.Error,
@@ -55,6 +73,7 @@ internal static partial class SentryLog
     )]
     public static partial void Unavailable(ILogger log, string directory, string reason);
 
+    /// <summary group="sysSentry">Acks now wait for xalarm subscribers, under this handler name.</summary>
     [LoggerMessage(
         EventName = "xalarm.handler",
         Level = LogLevel.Information,
@@ -62,6 +81,8 @@ internal static partial class SentryLog
     )]
     public static partial void Handler(ILogger log, string handler);
 
+    /// <summary group="sysSentry">A client's report, ack or connection was refused.</summary>
+    /// <remarks>The line names the process and the reason.</remarks>
     [LoggerMessage(
         EventName = "xalarm.refused",
         Level = LogLevel.Warning,
@@ -69,6 +90,9 @@ internal static partial class SentryLog
     )]
     public static partial void Refused(ILogger log, int process, string reason);
 
+    /// <summary group="sysSentry">A client is 1,024 alarms behind and is losing the oldest. Other clients are not
+    /// affected.</summary>
+    /// <remarks>Check the process that the line names.</remarks>
     [LoggerMessage(
         EventName = "xalarm.slow",
         Level = LogLevel.Warning,
