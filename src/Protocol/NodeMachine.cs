@@ -101,7 +101,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         master = new MasterMachine(self.Node, map, map, liveness, options, outlet, raft, state, this);
         deaths = new DeathJudge(self.Node, map, peers, raft, state, liveness, entryClock, outlet, nonce);
         features = new FeatureLevelGate(self, map, backend, peers);
-        mapDesk = new MapDesk(map, raft, state, links);
+        mapDesk = new MapDesk(map, raft, state, backend.TopologyRules);
         reporter = new ReporterMachine(self.Node, self.Life, stored, options, outlet, now)
         {
             Route = new ReportRoute(backend, master, map, state, outlet),

@@ -12,7 +12,8 @@ public class MapDeskTests
 
     public MapDeskTests()
     {
-        desk = new MapDesk(new MapInForce(new NodeId(0), Nodes.Topology), bed.Raft, new ClusterState(), bed.Links);
+        var map = new MapInForce(new NodeId(0), Nodes.Topology);
+        desk = new MapDesk(map, bed.Raft, new ClusterState(), new VoterTopologyRules(map, bed.Raft, bed.Links));
         bed.IsElected();
         bed.Has(1, 6);
         bed.Has(2, 6);

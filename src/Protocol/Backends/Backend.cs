@@ -19,6 +19,9 @@ internal abstract class Backend
     /// <summary>Nodes that the log depends on, even if they have left the topology.</summary>
     public virtual IEnumerable<NodeId> RequiredNodes => [];
 
+    /// <summary>Null: the back end accepts every topology.</summary>
+    public virtual ITopologyRules? TopologyRules => null;
+
     /// <inheritdoc cref="NodeMachine.NeedsNewDiskId"/>
     public virtual bool NeedsNewDiskId => false;
 

@@ -34,6 +34,8 @@ internal sealed class EmbeddedBackend : Backend, IRaftHost
     public override IEnumerable<NodeId> RequiredNodes =>
         raft.Voters.Concat(raft.CommittedVoters).Select(static voter => voter.Node);
 
+    public override ITopologyRules TopologyRules => new VoterTopologyRules(context.Map, raft, context.Peers.Links);
+
     public override bool NeedsNewDiskId =>
         Group.WasEverLost(new Voter(context.Self, context.Disk))
         && !RequiredNodes.Contains(context.Self)

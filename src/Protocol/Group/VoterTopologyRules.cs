@@ -1,0 +1,58 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>Refuses a topology change that would cost the embedded Raft its quorum.</summary>
+internal sealed class VoterTopologyRules(MapInForce map, RaftMachine group, LinkTable links) : ITopologyRules
+{
+    public string? WhyNotNow() =>
+        group.OpenChange is null ? null : "a voter change is in progress; try again in a second";
+
+    public string? WhyNot(Topology next) => WhyNoSeatMayGo(next) ?? WhyTooQuick(next);
+
+    /// <summary>Under elections that the network cannot keep up with there is no master, and so nobody to take the map back.</summary>
+    private string? WhyTooQuick(Topology next)
+    {
+        var timeoutMs = next.Tuning[ClusterOption.ElectionMinMs];
+        var far = group
+            .Voters.Where(group.IsLive)
+            .Select(voter => (voter.Node, Ms: links.LeastRoundTrip(voter.Node)?.TotalMilliseconds))
+            .Where(voter => voter.Ms * 2 > timeoutMs)
+            .ToArray();
+        var nearCount = group.Voters.Count(group.IsLive) - far.Length;
+        var isQuicker = timeoutMs < map.Topology.Tuning[ClusterOption.ElectionMinMs];
+        return isQuicker && far.Length > 0 && nearCount <= group.Voters.Count / 2
+            ? $"the election timeout would be {timeoutMs} ms, but the fastest round trip to {map.Name(far[0].Node)} took {(int?)far[0].Ms} ms; "
+                + "electing a master needs a majority of voters to answer within half the timeout: choose a slower timing"
+            : null;
+    }
+
+    /// <summary>Seats are not taken before all of the last change are. A map that takes none is no matter, whoever is on his way;
+    /// where all that the map has have died, adding somebody may be the only way out.</summary>
+    private string? WhyNoSeatMayGo(Topology next)
+    {
+        var leaving = group.Voters.Where(voter => next.FindNode(voter.Node) is null).ToArray();
+        var late = leaving.Where(voter => !map.Has(voter.Node)).ToArray();
+        return late.Length == leaving.Length ? null
+            : late.Length > 0
+                ? $"{map.Name(late[0].Node)} was removed by the last topology change but is still a voter; check rasctl status and try again"
+            : WhyNoMajority(next);
+    }
+
+    /// <summary>Seats of who leaves are taken one by one; with those that are left there must be a master all the time.</summary>
+    private string? WhyNoMajority(Topology next)
+    {
+        var staying = group.Voters.Where(voter => next.FindNode(voter.Node) is not null).ToArray();
+        var live = staying.Count(group.IsLive);
+        if (live >= (staying.Length / 2) + 1)
+        {
+            return null;
+        }
+
+        var leaving = group
+            .Voters.Where(voter => next.FindNode(voter.Node) is null)
+            .Select(voter => map.Name(voter.Node));
+        return $"only {live} of {staying.Length} remaining voters respond, which is not a majority; "
+            + $"remove {string.Join(", ", leaving)} in several steps, or start the others first";
+    }
+}
