@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 
 namespace ClusterRas.Demo;
@@ -35,60 +34,41 @@ internal sealed class Operator(Stage stage) : IDisposable
 
     private async Task<JsonElement?> AskAsync(Machine asked, string[] question, CancellationToken stop)
     {
+        string[] command =
+        [
+            stage.Options.Rasctl,
+            "--topology",
+            stage.TopologyPath,
+            "--node",
+            asked.Name,
+            "--json",
+            .. question,
+        ];
+        var shown = string.Join(' ', ["rasctl", .. command[3..]]);
         await atOnce.WaitAsync(stop);
         try
         {
-            var start = new ProcessStartInfo(
-                stage.Options.Rasctl,
-                ["--topology", stage.TopologyPath, "--node", asked.Name, "--json", .. question]
-            )
+            var run = await Command.RunAsync(command, stage.Site.Prepare(new()), limit: AnswerWithin, stop: stop);
+            if (run.ExitCode == 0)
             {
-                RedirectStandardInput = true,
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            };
-            stage.Site.Prepare(start);
-            return await RunAsync(start, stop);
-        }
-        finally
-        {
-            atOnce.Release();
-        }
-    }
-
-    private async Task<JsonElement?> RunAsync(ProcessStartInfo start, CancellationToken stop)
-    {
-        var question = string.Join(' ', start.ArgumentList.Skip(2));
-        using var process = Process.Start(start) ?? throw new BedFailedException("cannot start rasctl");
-        try
-        {
-            process.StandardInput.Close();
-            var output = process.StandardOutput.ReadToEndAsync(stop);
-            var error = process.StandardError.ReadToEndAsync(stop);
-            await Task.WhenAll(output, error, process.WaitForExitAsync(stop)).WaitAsync(AnswerWithin, stop);
-            if (process.ExitCode == 0)
-            {
-                using var json = JsonDocument.Parse(await output);
+                using var json = JsonDocument.Parse(run.Output);
                 LastRefusal = "";
                 return json.RootElement.Clone();
             }
 
-            LastRefusal = $"rasctl {question}: exit code {process.ExitCode}: {(await error).Trim()}";
+            LastRefusal = $"{shown}: exit code {run.ExitCode}: {run.Error.Trim()}";
         }
         catch (TimeoutException)
         {
-            LastRefusal = $"rasctl {question}: did not exit within {AnswerWithin.TotalSeconds:0} s";
+            LastRefusal = $"{shown}: did not exit within {AnswerWithin.TotalSeconds:0} s";
         }
         catch (JsonException e)
         {
-            LastRefusal = $"rasctl {question}: invalid JSON: {e.Message}";
+            LastRefusal = $"{shown}: invalid JSON: {e.Message}";
         }
         finally
         {
-            if (!process.HasExited)
-            {
-                process.Kill();
-            }
+            atOnce.Release();
         }
 
         return null;

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Demo;
@@ -6,8 +5,6 @@ namespace ClusterRas.Demo;
 /// <summary>What all steps of the story share: the bed, the machines on it, and how to wait for something.</summary>
 internal sealed class Stage : IAsyncDisposable
 {
-    private static readonly TimeSpan PollEvery = TimeSpan.FromMilliseconds(50);
-
     /// <summary>Nothing runs yet; <see cref="OpenAsync"/> sets it up.</summary>
     public Stage(DemoOptions options, Bed bed, Timeline timeline, CancellationToken stop)
     {
@@ -66,26 +63,14 @@ internal sealed class Stage : IAsyncDisposable
         where T : class
     {
         WaitingFor = what;
-        var start = Stopwatch.GetTimestamp();
-        while (true)
-        {
-            if (await ask() is { } answer)
-            {
-                return answer;
-            }
-
-            if (Machines.FirstOrDefault(m => m.HasFailed) is { } failed)
-            {
-                throw new BedFailedException($"rasd on {failed.Name} exited unexpectedly", failed);
-            }
-
-            if (Stopwatch.GetElapsedTime(start) > limit)
-            {
-                throw new BedFailedException($"{what}: timed out after {limit.TotalSeconds:0} s", concerned);
-            }
-
-            await Task.Delay(PollEvery, Stop);
-        }
+        return await new Wait(limit, Stop: Stop).TryAsync(async () =>
+                await ask()
+                ?? (
+                    Machines.FirstOrDefault(m => m.HasFailed) is { } failed
+                        ? throw new BedFailedException($"rasd on {failed.Name} exited unexpectedly", failed)
+                        : null
+                )
+            ) ?? throw new BedFailedException($"{what}: timed out after {limit.TotalSeconds:0} s", concerned);
     }
 
     /// <summary>One question to many machines, each for itself; as many at a time as make sense here.</summary>

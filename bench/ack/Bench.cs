@@ -23,15 +23,15 @@ internal static class Bench
         var isDone = false;
         try
         {
-            using var fleet = new Fleet(
+            using var fleet = new BenchCluster(
                 options.Sizes[0],
                 home,
-                options.UsesTls ? new BenchTls(Fleet.ClusterName).Secure : null
+                options.UsesTls ? new BenchTls(BenchCluster.ClusterName).Secure : null
             );
-            Sheet sheet;
-            using (var janitor = new Janitor())
+            var sheet = await MeasureAsync(options, fleet, home, start, stop);
+            foreach (var machine in fleet.Machines)
             {
-                sheet = await MeasureAsync(options, fleet, janitor, home, start, stop);
+                machine.Kill();
             }
 
             sheet.Hops = new Hops(fleet.Machines);
@@ -60,8 +60,7 @@ internal static class Bench
 
     private static async Task<Sheet> MeasureAsync(
         BenchOptions options,
-        Fleet fleet,
-        Janitor janitor,
+        BenchCluster fleet,
         string home,
         long start,
         CancellationToken stop
@@ -70,12 +69,12 @@ internal static class Bench
         var near = $"127.79.9.1:{fleet.Port.ToString(CultureInfo.InvariantCulture)}";
         var far = $"127.79.9.2:{fleet.Port.ToString(CultureInfo.InvariantCulture)}";
         Say("floors, with nothing else of ours running");
-        await StartEchoAsync(janitor, [near], stop);
-        await StartEchoAsync(janitor, [far, near], stop);
+        using var nearEcho = await StartEchoAsync([near], stop);
+        using var farEcho = await StartEchoAsync([far, near], stop);
         var atRest = await Floors.MeasureAsync(near, far, Path.Combine(home, "floor-1"), stop);
 
         Say($"{fleet.Machines.Count} nodes start");
-        fleet.Start(janitor, options.Rasd);
+        fleet.Start(options.Rasd);
         var master = await fleet.SettledAsync(stop);
         Say($"{master.Node.Name} is master; floors again, with the nodes up and idle");
         var idle = await IdleAsync(fleet, stop);
@@ -84,7 +83,7 @@ internal static class Bench
         // The last node: no vote, so the farthest from the commit.
         var witness = fleet.Machines.Last(machine => machine != master);
         var outcomes = new List<Outcome>();
-        (IDoor Door, Machine At, string Where)[] doors =
+        (IDoor Door, BenchNode At, string Where)[] doors =
         [
             (witness.Device, witness, "a follower"),
             (witness.Calls, witness, "a follower"),
@@ -124,7 +123,7 @@ internal static class Bench
     }
 
     /// <returns>Processor time of all nodes when nothing happens, in CPUs.</returns>
-    private static async Task<double> IdleAsync(Fleet fleet, CancellationToken stop)
+    private static async Task<double> IdleAsync(BenchCluster fleet, CancellationToken stop)
     {
         // What runs often is compiled anew in the first seconds, so it is idle only when it does not fall any more.
         var used = double.MaxValue;
@@ -154,20 +153,16 @@ internal static class Bench
         }
     }
 
-    private static async Task StartEchoAsync(Janitor janitor, string[] arguments, CancellationToken stop)
+    private static async Task<ChildProcess> StartEchoAsync(string[] arguments, CancellationToken stop)
     {
-        var self = Environment.ProcessPath ?? throw new BenchFailedException("this program does not know its own path");
-        var echo = janitor.Start(
-            new ProcessStartInfo(self, ["echo", .. arguments])
-            {
-                RedirectStandardInput = true,
-                RedirectStandardOutput = true,
-            }
-        );
-        if (await echo.StandardOutput.ReadLineAsync(stop) != "ready")
-        {
-            throw new BenchFailedException($"the far end of the floor at {arguments[0]} does not start");
-        }
+        var self = Environment.ProcessPath ?? throw new BedFailedException("this program does not know its own path");
+        var echo = new ChildProcess([self, "echo", .. arguments], new() { KeepsInputOpen = true });
+        await new Wait(Whole, Stop: stop).TryAsync(() => Task.FromResult(echo.HasExited || echo.LastLine == "ready"));
+        return echo.LastLine == "ready"
+            ? echo
+            : throw new BedFailedException(
+                $"the echo server at {arguments[0]} did not start: {string.Join('\n', echo.Tail)}"
+            );
     }
 
     private static void Say(string what) => Console.Error.WriteLine($"bench ack: {what}");

@@ -19,7 +19,7 @@ internal sealed record Contender(
             null
         );
 
-    public static Contender Of(Fleet fleet, Contender baseline) =>
+    public static Contender Of(BenchCluster fleet, Contender baseline) =>
         new(
             $"rasd, {fleet.Machines.Count} nodes",
             async stop =>

@@ -6,7 +6,7 @@ internal static class EtcdComparison
     public static async Task RunAsync(BenchOptions options, string root, CancellationToken stop)
     {
         var surroundings = new Surroundings(root, options.Data);
-        var tls = options.UsesTls ? new BenchTls(Fleet.ClusterName) : null;
+        var tls = options.UsesTls ? new BenchTls(BenchCluster.ClusterName) : null;
         using var testbed = new Testbed(Path.Combine(options.Data, $"ack-{Environment.ProcessId}"), options.Rasd, tls)
         {
             Keeps = options.Keeps,
@@ -20,7 +20,7 @@ internal static class EtcdComparison
                 options.Markdown
             );
         }
-        catch (BenchFailedException)
+        catch (BedFailedException)
         {
             testbed.Keeps = true;
             throw;

@@ -27,7 +27,7 @@ internal sealed class EtcdPut(GrpcChannel channel) : IDoor
         }
         catch (RpcException error) when (!stop.IsCancellationRequested)
         {
-            throw new BenchFailedException($"an etcd put failed: {error.Status}");
+            throw new BedFailedException($"an etcd put failed: {error.Status}");
         }
     }
 

@@ -23,7 +23,7 @@ internal sealed partial class Hops
     private readonly Dictionary<string, long> incidents = [];
 
     /// <summary>Reads every node's log.</summary>
-    public Hops(IEnumerable<Machine> machines)
+    public Hops(IEnumerable<BenchNode> machines)
     {
         foreach (var machine in machines)
         {

@@ -12,7 +12,7 @@ if (args is ["echo", var at, .. var next])
     return await EchoHost.RunAsync(at, next.FirstOrDefault());
 }
 
-var root = FindRoot();
+var root = Programs.Root;
 var events = new Option<int>("--events")
 {
     Description = "Number of events in the longest run.",
@@ -35,9 +35,7 @@ var tls = new Option<bool>("--tls") { Description = "Use TLS between the nodes a
 var rasd = new Option<string>("--rasd")
 {
     Description = "The program to measure.",
-    DefaultValueFactory = _ =>
-        Environment.GetEnvironmentVariable("CLUSTERRAS_RASD")
-        ?? Path.Combine(root, "artifacts", "bin", "ClusterRas.Node", "release", "rasd"),
+    DefaultValueFactory = _ => Programs.Rasd,
 };
 var command = new RootCommand("Measure the time from report to ack, with real daemons and fsync.")
 {
@@ -101,7 +99,7 @@ async Task<int> RunAsync(BenchOptions options)
         );
         return Done;
     }
-    catch (BenchFailedException broken)
+    catch (BedFailedException broken)
     {
         await Console.Error.WriteLineAsync($"bench ack: {broken.Message}");
         return Broken;
@@ -153,17 +151,4 @@ static string? Refusal(BenchOptions options)
     return Surroundings.FileSystemOf(options.Data) is ("tmpfs" or "ramfs") and var kind
         ? $"--data {options.Data} is on {kind}, where fsync costs nothing; expected a file system on a disk"
         : null;
-}
-
-static string FindRoot()
-{
-    for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
-    {
-        if (File.Exists(Path.Combine(folder.FullName, "ClusterRas.sln")))
-        {
-            return folder.FullName;
-        }
-    }
-
-    return Environment.CurrentDirectory;
 }

@@ -5,7 +5,7 @@ namespace ClusterRas.AckBench;
 
 /// <summary>The result as people read it; the same text is good Markdown.</summary>
 internal sealed class Sheet(
-    Fleet fleet,
+    BenchCluster fleet,
     Floors atRest,
     Floors amongIdle,
     double idleCpus,

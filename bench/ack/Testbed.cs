@@ -5,23 +5,21 @@ internal sealed class Testbed(string home, string rasd, BenchTls? tls) : IDispos
 {
     private readonly List<IDisposable> started = [];
 
-    private Janitor Janitor { get; } = new();
-
     /// <summary>Leave the data and logs when disposed.</summary>
     public bool Keeps { get; set; }
 
     public async Task<EtcdMembers> StartEtcdAsync(int members, CancellationToken stop)
     {
-        var etcd = new EtcdMembers(members, Path.Combine(home, $"etcd-{members}"), Janitor, tls);
+        var etcd = new EtcdMembers(members, Path.Combine(home, $"etcd-{members}"), tls);
         started.Add(etcd);
         await etcd.FollowerAsync(stop);
         return etcd;
     }
 
     /// <summary>The nodes log at their default level, as etcd does.</summary>
-    public async Task<Fleet> StartRasdAsync(int nodes, string[] options, CancellationToken stop)
+    public async Task<BenchCluster> StartRasdAsync(int nodes, string[] options, CancellationToken stop)
     {
-        var fleet = new Fleet(
+        var fleet = new BenchCluster(
             nodes,
             Directory.CreateDirectory(Path.Combine(home, $"rasd-{nodes}")).FullName,
             tls is null ? null : tls.Secure
@@ -33,14 +31,13 @@ internal sealed class Testbed(string home, string rasd, BenchTls? tls) : IDispos
             machine.Options.AddRange(options);
         }
 
-        fleet.Start(Janitor, rasd);
+        fleet.Start(rasd);
         await fleet.SettledAsync(stop);
         return fleet;
     }
 
     public void Dispose()
     {
-        Janitor.Dispose();
         started.ForEach(cluster => cluster.Dispose());
         if (Keeps)
         {

@@ -9,9 +9,6 @@ internal static class PlanBench
 {
     public static void Run(string directory, int count)
     {
-        var rasctl =
-            Environment.GetEnvironmentVariable("CLUSTERRAS_RASCTL")
-            ?? Path.GetFullPath("../../ClusterRas.Ctl/release/rasctl", AppContext.BaseDirectory);
         File.WriteAllLines(
             $"{directory}/inventory.csv",
             Enumerable.Range(0, count).Select(Row).Prepend("name,type,address,user,password")
@@ -19,7 +16,7 @@ internal static class PlanBench
         var (clock, before) = (Stopwatch.StartNew(), ChildSeconds());
         using var plan = Process.Start(
             new ProcessStartInfo(
-                rasctl,
+                Programs.Rasctl,
                 ["console", "plan", $"{directory}/inventory.csv", "--out", $"{directory}/plan"]
             )
             {

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Unicode;
-using ClusterRas.AckBench;
 
 namespace ClusterRas.EvidenceBench;
 
@@ -15,21 +14,20 @@ internal static class FloodBench
 
     public static async Task RunAsync(string rasd, string home, bool isQuick)
     {
-        using var janitor = new Janitor();
-        using var fleet = new Fleet(3, home);
-        var port = fleet.Port + 1000;
+        using var fleet = new BenchCluster(3, home);
+        var port = Ports.Next();
         foreach (var machine in fleet.Machines)
         {
             machine.Options.Add($"--netconsole-receiver={machine.Node.Name}:{port}");
         }
 
-        fleet.Start(janitor, rasd);
+        fleet.Start(rasd);
         var master = await fleet.SettledAsync(CancellationToken.None);
         if (
             !File.ReadLines(master.LogPath).Any(line => line.Contains("netconsole.listening", StringComparison.Ordinal))
         )
         {
-            throw new BenchFailedException($"the master does not listen on UDP port {port}");
+            throw new BedFailedException($"the master does not listen on UDP port {port}");
         }
 
         var witness = fleet.Machines.First(machine => machine != master);
@@ -76,20 +74,20 @@ internal static class FloodBench
         Console.WriteLine($"\n{string.Join('\n', counters)}\n");
         if (!counters.Any(line => line.Contains("datagrams", StringComparison.Ordinal)))
         {
-            throw new BenchFailedException("the master received no netconsole datagram");
+            throw new BedFailedException("the master received no netconsole datagram");
         }
     }
 
-    private static IPAddress AddressOf(Machine machine) => IPAddress.Parse(machine.Node.Dies[0].Grpc.Host);
+    private static IPAddress AddressOf(BenchNode machine) => IPAddress.Parse(machine.Node.Dies[0].Grpc.Host);
 
-    private static Socket Bind(Machine machine)
+    private static Socket Bind(BenchNode machine)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         socket.Bind(new IPEndPoint(AddressOf(machine), 0));
         return socket;
     }
 
-    private static async Task<List<long>> ReportAsync(Machine witness, int count)
+    private static async Task<List<long>> ReportAsync(BenchNode witness, int count)
     {
         List<long> times = [];
         while (times.Count < count)

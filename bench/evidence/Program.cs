@@ -1,4 +1,3 @@
-using ClusterRas.AckBench;
 using ClusterRas.EvidenceBench;
 
 if (args.Except(["classify", "flood", "--quick"]).Any())
@@ -8,25 +7,25 @@ if (args.Except(["classify", "flood", "--quick"]).Any())
 }
 
 var isQuick = args.Contains("--quick");
-var root = Path.GetFullPath("../../../..", AppContext.BaseDirectory);
+var root = Programs.Root;
 var home = Directory.CreateDirectory($"{root}/artifacts/bench/evidence-{Environment.ProcessId}").FullName;
 var surroundings = new Surroundings(root, home);
 try
 {
     if (args.Contains("classify") || !args.Contains("flood"))
     {
-        await ClassifyBench.RunAsync(Find("Ctl", "rasctl"), $"{root}/tests/evidence/Data/KernelLogs", home, isQuick);
+        await ClassifyBench.RunAsync(Programs.Rasctl, $"{root}/tests/evidence/Data/KernelLogs", home, isQuick);
     }
 
     if (args.Contains("flood") || !args.Contains("classify"))
     {
-        await FloodBench.RunAsync(Find("Node", "rasd"), home, isQuick);
+        await FloodBench.RunAsync(Programs.Rasd, home, isQuick);
     }
 
     Console.WriteLine(string.Join('\n', surroundings.Lines(string.Join(' ', ["./x bench evidence", .. args]))));
     return 0;
 }
-catch (BenchFailedException failure)
+catch (BedFailedException failure)
 {
     await Console.Error.WriteLineAsync($"bench evidence: {failure.Message}");
     return 1;
@@ -35,7 +34,3 @@ finally
 {
     Directory.Delete(home, recursive: true);
 }
-
-string Find(string project, string program) =>
-    Environment.GetEnvironmentVariable($"CLUSTERRAS_{program.ToUpperInvariant()}")
-    ?? $"{root}/artifacts/bin/ClusterRas.{project}/release/{program}";

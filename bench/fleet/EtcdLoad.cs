@@ -119,7 +119,7 @@ internal sealed class EtcdLoad(EtcdMembers etcd)
                     ? values[metric.Name].Sum(text => double.Parse(text, CultureInfo.InvariantCulture))
                         * metric.Scale
                         / (metric.IsPerMember ? pages.Length : 1)
-                    : throw new BenchFailedException($"etcd {etcd.Version} has no metric {metric.Name}")
+                    : throw new BedFailedException($"etcd {etcd.Version} has no metric {metric.Name}")
         );
     }
 

@@ -1,15 +1,14 @@
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 
 namespace ClusterRas.FleetBench;
 
 /// <summary>From the master's unannounced end to the ack of a report that another node submits right after it.</summary>
-internal static partial class Failover
+internal static class Failover
 {
-    public static async Task MeasureAsync(Fleet nodes, int trials, MarkdownReport report, CancellationToken stop)
+    public static async Task MeasureAsync(BenchCluster nodes, int trials, MarkdownReport report, CancellationToken stop)
     {
         var results = new List<(string Fault, Quantiles Times)>();
-        foreach (var (fault, signal) in new[] { ("master killed", 9), ("master frozen", 19) })
+        foreach (var (fault, signal) in new[] { ("master killed", Posix.Kill), ("master frozen", Posix.Freeze) })
         {
             var times = new List<long>();
             for (var trial = 0; trial < trials; trial++)
@@ -19,11 +18,7 @@ internal static partial class Failover
                 var master = await nodes.SettledAsync(stop);
                 var witness = nodes.Machines.Last(machine => machine != master);
                 var start = Stopwatch.GetTimestamp();
-                if (Signal(master.ProcessId, signal) != 0)
-                {
-                    throw new BenchFailedException($"cannot signal {master.Node.Name}");
-                }
-
+                Posix.Signal(master.ProcessId, signal);
                 times.Add((await witness.Calls.SayAsync(stop)).AckedAt - start);
                 master.Reboot();
                 await nodes.SettledAsync(stop);
@@ -39,7 +34,4 @@ internal static partial class Failover
         );
         report.Aim("slowest failover", results.Max(one => one.Times.MaxMs), 1000, " ms");
     }
-
-    [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int Signal(int process, int signal);
 }

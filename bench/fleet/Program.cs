@@ -5,7 +5,6 @@ namespace ClusterRas.FleetBench;
 
 internal static class Program
 {
-    private static readonly string Root = Path.GetFullPath("../../../..", AppContext.BaseDirectory);
     private static readonly Option<bool> Quick = new("--quick")
     {
         Description = "Three nodes and few samples; only shows that it works.",
@@ -43,8 +42,8 @@ internal static class Program
 
     private static async Task<int> RunAsync(ParseResult parsed, string command, CancellationToken stop)
     {
-        var data = Directory.CreateDirectory(Path.Combine(Root, "artifacts", "bench")).FullName;
-        var (rasd, rasctl) = (Find("Node", "rasd"), Find("Ctl", "rasctl"));
+        var data = Directory.CreateDirectory(Path.Combine(Programs.Root, "artifacts", "bench")).FullName;
+        var (rasd, rasctl) = (Programs.Rasd, Programs.Rasctl);
         var refusal =
             parsed.GetValue(Clusters) is < 1 or > 1024 ? "--clusters: expected 1 to 1024"
             : parsed.GetValue(Trials) is < 1 or > 1000 ? "--trials: expected 1 to 1000"
@@ -57,7 +56,7 @@ internal static class Program
             return Fail(2, refusal);
         }
 
-        var (surroundings, report) = (new Surroundings(Root, data), new MarkdownReport());
+        var (surroundings, report) = (new Surroundings(Programs.Root, data), new MarkdownReport());
         using var testbed = new Testbed(Path.Combine(data, $"fleet-{Environment.ProcessId}"), rasd, tls: null);
         try
         {
@@ -73,7 +72,7 @@ internal static class Program
         {
             return Fail(130, "stopped");
         }
-        catch (Exception error) when (error is BenchFailedException or EtcdException)
+        catch (Exception error) when (error is BedFailedException or EtcdException)
         {
             testbed.Keeps = true;
             return Fail(1, error.Message);
@@ -128,13 +127,6 @@ internal static class Program
             report.Line($"\n## {title}\n");
         }
     }
-
-    private static string Find(string project, string name) =>
-        Path.GetFullPath(
-            Environment.GetEnvironmentVariable($"CLUSTERRAS_{name.ToUpperInvariant()}") is { Length: > 0 } named
-                ? named
-                : $"{Root}/artifacts/bin/ClusterRas.{project}/release/{name}"
-        );
 
     private static int Fail(int exitCode, string message)
     {

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using ClusterRas.Beds;
 using ClusterRas.Fabric;
 using ClusterRas.Wire.V1;
 using Grpc.Core;
@@ -15,9 +13,7 @@ internal sealed class Daemon(TopologyNode node, string home, string rasd, Cancel
 
     private readonly string folder = Directory.CreateDirectory(Path.Combine(home, node.Name)).FullName;
 
-    // One per start: a janitor that outlived its process would kill whoever has that id by then.
-    private Janitor? janitor;
-    private Process? process;
+    private ChildProcess? process;
     private GrpcChannel? channel;
 
     public string Name => node.Name;
@@ -34,35 +30,42 @@ internal sealed class Daemon(TopologyNode node, string home, string rasd, Cancel
 
     public double AttachmentsMiB => SizeMiB("data/attachments");
 
-    private string LogPath => Path.Combine(folder, "rasd.log");
-
     public void Start(bool isNewBoot)
     {
         var bootId = Path.Combine(folder, "boot_id");
         if (isNewBoot)
         {
-            File.WriteAllText(bootId, $"{Guid.NewGuid()}\n");
+            Rasd.NewBootId(bootId);
         }
 
-        const string Script = """
-            exec "$1" --topology "$2/topology.json" --node "$3" --data "$2/$3/data" --boot-id-file "$4" >>"$5" 2>&1 </dev/null
-            """;
-        janitor = new Janitor();
-        process = janitor.Start(new("/bin/sh", ["-c", Script, "sh", rasd, home, Name, bootId, LogPath]));
+        process = Rasd.Start(
+            [
+                "--topology",
+                $"{home}/topology.json",
+                "--node",
+                Name,
+                "--data",
+                $"{folder}/data",
+                "--boot-id-file",
+                bootId,
+            ],
+            new() { LogFile = Path.Combine(folder, "rasd.log") },
+            rasd
+        );
     }
 
     public async Task StopAsync()
     {
-        Posix.Terminate(RunningId());
-        await process!.WaitForExitAsync(stop).WaitAsync(TimeSpan.FromMinutes(1), stop);
+        Posix.Signal(RunningId(), Posix.Terminate);
+        await process!.Exited.WaitAsync(TimeSpan.FromMinutes(1), stop);
         Kill();
     }
 
     public void Kill()
     {
-        janitor?.Dispose();
+        process?.Dispose();
         channel?.Dispose();
-        (janitor, process, channel) = (null, null, null);
+        channel = null;
     }
 
     /// <summary>Connects if necessary. Null: it does not answer yet.</summary>
@@ -97,7 +100,7 @@ internal sealed class Daemon(TopologyNode node, string home, string rasd, Cancel
         var reply = await new Events.EventsClient(channel).ReportAsync(request, Call);
         return reply.Ending == ReportEnding.Acked
             ? reply.Incident
-            : throw new BenchFailedException($"a report at {Name} ended with {reply.Ending}: {reply.Message}");
+            : throw new BedFailedException($"a report at {Name} ended with {reply.Ending}: {reply.Message}");
     }
 
     public void Dispose() => Kill();
@@ -105,7 +108,7 @@ internal sealed class Daemon(TopologyNode node, string home, string rasd, Cancel
     private int RunningId() =>
         process is { HasExited: false }
             ? process.Id
-            : throw new BenchFailedException($"rasd of {Name} has exited: {File.ReadLines(LogPath).LastOrDefault()}");
+            : throw new BedFailedException($"rasd of {Name} has exited: {process?.LastLine}");
 
     private double SizeMiB(string path) =>
         new DirectoryInfo(Path.Combine(folder, path)) is { Exists: true } directory

@@ -1,12 +1,10 @@
 using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 using ClusterRas.Fabric;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.GrowthBench;
 
-/// <summary>Daemons with two rails on 127.80.DIE.NODE.</summary>
+/// <summary>Daemons with two rails on loopback.</summary>
 internal sealed class LocalCluster : IDisposable
 {
     private readonly RunSettings run;
@@ -15,9 +13,7 @@ internal sealed class LocalCluster : IDisposable
     public LocalCluster(RunSettings run, int count, Tuning? tuning = null)
     {
         this.run = run;
-        var port = Enumerable.Range(7600, 100).Shuffle().First(IsFree);
-        var nodes = Enumerable.Range(1, count).Select(number => NodeOf(number, port));
-        var topology = Topology.Create("growth", [.. nodes], tuning: tuning);
+        var topology = BenchCluster.CreateTopology(count, Ports.Next(), tuning);
         home = Directory.CreateDirectory(Path.Combine(run.Data, $"growth-{Guid.NewGuid():N}")).FullName;
         File.WriteAllText(Path.Combine(home, "topology.json"), TopologyFile.Write(topology));
         Nodes = [.. topology.Nodes.Select(node => new Daemon(node, home, run.Rasd, run.Stop))];
@@ -39,7 +35,7 @@ internal sealed class LocalCluster : IDisposable
         Status?[] states = [];
         await UntilAsync(
             "the cluster did not settle",
-            TimeSpan.FromMilliseconds(200),
+            intervalMs: 200,
             async () =>
             {
                 states = await Task.WhenAll(Nodes.Select(node => node.StatusAsync()));
@@ -53,7 +49,7 @@ internal sealed class LocalCluster : IDisposable
     public Task CaughtUpAsync(Daemon node, ulong index) =>
         UntilAsync(
             $"{node.Name} did not catch up",
-            TimeSpan.FromMilliseconds(20),
+            intervalMs: 20,
             async () => await node.StatusAsync() is { Master.HasNode: true } status && status.CommitIndex >= index
         );
 
@@ -102,41 +98,11 @@ internal sealed class LocalCluster : IDisposable
         && status.FeatureLevel?.Level == status.FeatureLevel?.Supported
         && status.Members.All(member => member.Life is { Tag: > 0 });
 
-    private async Task UntilAsync(string failure, TimeSpan interval, Func<Task<bool>> condition)
+    private async Task UntilAsync(string failure, int intervalMs, Func<Task<bool>> condition)
     {
-        var watch = Stopwatch.StartNew();
-        while (!await condition())
+        if (!await new Wait(TimeSpan.FromMinutes(2), intervalMs, run.Stop).TryAsync(condition))
         {
-            if (watch.Elapsed.TotalMinutes > 2)
-            {
-                throw new BenchFailedException($"{failure} within two minutes; --keep keeps the logs");
-            }
-
-            await Task.Delay(interval, run.Stop);
-        }
-    }
-
-    private static TopologyNode NodeOf(int number, int port)
-    {
-        return new(new NodeId(number - 1), $"n{number:00}", new Cna((uint)(0x100 + number)), [Rail(0), Rail(1)]);
-
-        TopologyDie Rail(int die) =>
-            HostPort.TryParse($"127.80.{die}.{number}:{port}", out var address)
-                ? new(new Die(die), new Eid(0xfd00_000b_0000_0000 | ((ulong)die << 16), (ulong)number), address)
-                : throw new UnreachableException();
-    }
-
-    private static bool IsFree(int port)
-    {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        try
-        {
-            socket.Bind(new IPEndPoint(IPAddress.Parse("127.80.0.1"), port));
-            return true;
-        }
-        catch (SocketException)
-        {
-            return false;
+            throw new BedFailedException($"{failure} within two minutes; --keep keeps the logs");
         }
     }
 }

@@ -9,7 +9,7 @@ internal sealed partial class ProcessUsage(int pid)
     public double CpuMs =>
         GetCpuClock(pid, out var clock) == 0 && GetTime(clock, out var time) == 0
             ? (time.Seconds * 1e3) + (time.Nanoseconds / 1e6)
-            : throw new BenchFailedException($"cannot read the CPU clock of process {pid}");
+            : throw new BedFailedException($"cannot read the CPU clock of process {pid}");
 
     public double PssMiB => Field("smaps_rollup", "Pss:") / 1024.0;
 

@@ -5,7 +5,7 @@ using ClusterRas.GrowthBench;
 using Grpc.Core;
 
 CultureInfo.DefaultThreadCurrentCulture = CultureInfo.InvariantCulture;
-var root = Path.GetFullPath("../../../..", AppContext.BaseDirectory);
+var root = Programs.Root;
 var (closed, log) = (ClusterOption.ClosedIncidentsMax, ClusterOption.LogEntriesMax);
 var parts = new Argument<string[]>("part")
 {
@@ -43,11 +43,7 @@ var data = new Option<DirectoryInfo>("--data")
 var rasd = new Option<FileInfo>("--rasd")
 {
     Description = "The program to measure.",
-    DefaultValueFactory = _ =>
-        new(
-            Environment.GetEnvironmentVariable("CLUSTERRAS_RASD")
-                ?? Path.Combine(root, "artifacts/bin/ClusterRas.Node/release/rasd")
-        ),
+    DefaultValueFactory = _ => new(Programs.Rasd),
 };
 var command = new RootCommand("Measure how cost grows with cluster size, incident retention and time.")
 {
@@ -113,7 +109,7 @@ async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
         }
         catch (Exception error)
             when (error
-                    is BenchFailedException
+                    is BedFailedException
                         or RpcException
                         or TimeoutException
                         or IOException

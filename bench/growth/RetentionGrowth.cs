@@ -105,7 +105,7 @@ internal sealed class RetentionGrowth(LocalCluster cluster, Table table, int eve
             {
                 if (!(await follower.Cluster.DrillAsync(drill, follower.Call)).HasIncident)
                 {
-                    throw new BenchFailedException("a drill was not committed within its window");
+                    throw new BedFailedException("a drill was not committed within its window");
                 }
             }
         );

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
-using ClusterRas.AckBench;
 using ClusterRas.NotifyBench;
 
 const int WarmUps = 10;
@@ -24,19 +23,15 @@ else if (args.Length > 0)
     return 2;
 }
 
-var root = Root();
+var root = Programs.Root;
 var home = Directory
     .CreateDirectory(Path.Combine(root, "artifacts", "bench", $"notify-{Environment.ProcessId}"))
     .FullName;
 var surroundings = new Surroundings(root, home);
-var rasd =
-    Environment.GetEnvironmentVariable("CLUSTERRAS_RASD")
-    ?? Path.Combine(root, "artifacts", "bin", "ClusterRas.Node", "release", "rasd");
 using var stop = new CancellationTokenSource();
 try
 {
-    using var janitor = new Janitor();
-    using var fleet = new Fleet(NodeCount, home);
+    using var fleet = new BenchCluster(NodeCount, home);
     var address = $"http://127.79.9.1:{fleet.Port}/";
     using var receiver = new Receiver(address);
     var channels = Path.Combine(home, "notifications.json");
@@ -49,7 +44,7 @@ try
         machine.Options.AddRange(["--notifications", channels]);
     }
 
-    fleet.Start(janitor, rasd);
+    fleet.Start(Programs.Rasd);
     var master = await fleet.SettledAsync(stop.Token);
     var samples = new List<Sample>();
     for (var i = 0; i < count + WarmUps; i++)
@@ -63,17 +58,11 @@ try
         await Task.Delay(rest);
     }
 
-    var start = Stopwatch.GetTimestamp();
-    while (receiver.Count < count + WarmUps)
+    if (!await new Wait(within).TryAsync(() => Task.FromResult(receiver.Count >= count + WarmUps)))
     {
-        if (Stopwatch.GetElapsedTime(start) > within)
-        {
-            throw new BenchFailedException(
-                $"{receiver.Count} of {count + WarmUps} notifications arrived within {within.TotalSeconds} s"
-            );
-        }
-
-        await Task.Delay(rest);
+        throw new BedFailedException(
+            $"{receiver.Count} of {count + WarmUps} notifications arrived within {within.TotalSeconds} s"
+        );
     }
 
     var bare = await BareAsync(address, count);
@@ -81,7 +70,7 @@ try
         .Order()
         .Skip(WarmUps)
         .Select(one =>
-            (receiver.Of(one.Incident) ?? throw new BenchFailedException($"incident {one.Incident} was not notified"))
+            (receiver.Of(one.Incident) ?? throw new BedFailedException($"incident {one.Incident} was not notified"))
             - one.At
         );
     var told = Quantiles.Of(notices);
@@ -105,7 +94,7 @@ try
     );
     return 0;
 }
-catch (BenchFailedException broken)
+catch (BedFailedException broken)
 {
     await Console.Error.WriteLineAsync($"bench notify: {broken.Message}");
     return 1;
@@ -152,17 +141,6 @@ static IEnumerable<(long Incident, long At)> Committed(string logPath)
             );
         }
     }
-}
-
-static string Root()
-{
-    var folder = new DirectoryInfo(AppContext.BaseDirectory);
-    while (folder.Parent is { } parent && !File.Exists(Path.Combine(folder.FullName, "ClusterRas.sln")))
-    {
-        folder = parent;
-    }
-
-    return folder.FullName;
 }
 
 internal static partial class Lines

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace ClusterRas.PeersBench;
 
 /// <summary>One process of a peer, on one node of the bed.</summary>
@@ -11,9 +9,7 @@ internal sealed class Agent(
     Action<string> onLine
 ) : IDisposable
 {
-    private const int TailLength = 10;
-    private readonly Queue<string> tail = new();
-    private Process? process;
+    private ChildProcess? process;
 
     public int Number => number;
 
@@ -21,14 +17,18 @@ internal sealed class Agent(
     public int? ProcessId => process is { HasExited: false } running ? running.Id : null;
 
     /// <summary>Its last lines.</summary>
-    public string Tail
+    public string Tail => string.Join('\n', process?.Tail.TakeLast(10) ?? []);
+
+    /// <summary>Ends a node's process in this way.</summary>
+    public static async Task EndAsync(NamespaceBed bed, int number, ChildProcess? process, Kill kill)
     {
-        get
+        if (kill == Kill.LinksDown)
         {
-            lock (tail)
-            {
-                return string.Join('\n', tail);
-            }
+            await bed.SetRailsAsync(number, isUp: false);
+        }
+        else
+        {
+            process?.Signal(kill == Kill.SigStop ? Posix.Freeze : Posix.Kill);
         }
     }
 
@@ -36,73 +36,18 @@ internal sealed class Agent(
     public void Start()
     {
         process?.Dispose();
-        process = new Process { StartInfo = bed.OnNode(number, file, arguments) };
-        process.OutputDataReceived += (_, line) => Take(line.Data);
-        process.ErrorDataReceived += (_, line) => Take(line.Data);
-        process.Start();
-        process.StandardInput.Close();
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
+        process = new([file, .. arguments], bed.OnNode(number) with { OnLine = onLine });
     }
 
-    /// <summary>Ends it in this way.</summary>
-    public async Task EndAsync(Kill kill)
-    {
-        switch (kill)
-        {
-            case Kill.SigKill:
-                process?.Kill();
-                break;
-            case Kill.SigStop when ProcessId is { } pid:
-                Posix.SetPaused(pid, isPaused: true);
-                break;
-            case Kill.LinksDown:
-                await SetRailsAsync(isUp: false);
-                break;
-        }
-    }
+    public Task EndAsync(Kill kill) => EndAsync(bed, number, process, kill);
 
     /// <summary>Whatever its end was: it starts anew, on its old data.</summary>
     public async Task ReturnAsync()
     {
-        await SetRailsAsync(isUp: true);
-        process?.Kill();
-        await (process?.WaitForExitAsync() ?? Task.CompletedTask);
+        await bed.SetRailsAsync(number, isUp: true);
         Start();
     }
 
     /// <inheritdoc />
-    public void Dispose()
-    {
-        process?.Kill();
-        process?.WaitForExit();
-        process?.Dispose();
-    }
-
-    private async Task SetRailsAsync(bool isUp)
-    {
-        for (var die = 0; die < BedMap.DieCount; die++)
-        {
-            await bed.SetRailAsync(number, die, isUp);
-        }
-    }
-
-    private void Take(string? line)
-    {
-        if (line is null)
-        {
-            return;
-        }
-
-        lock (tail)
-        {
-            tail.Enqueue(line);
-            if (tail.Count > TailLength)
-            {
-                tail.Dequeue();
-            }
-        }
-
-        onLine(line);
-    }
+    public void Dispose() => process?.Dispose();
 }

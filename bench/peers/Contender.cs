@@ -50,15 +50,9 @@ internal abstract class Contender : IAsyncDisposable
     /// <summary>Waits until it is so.</summary>
     protected static async Task UntilAsync(string what, TimeSpan limit, Func<Task<bool>> probe, CancellationToken stop)
     {
-        var start = System.Diagnostics.Stopwatch.GetTimestamp();
-        while (!await probe())
+        if (!await new Wait(limit, Stop: stop).TryAsync(probe))
         {
-            if (System.Diagnostics.Stopwatch.GetElapsedTime(start) > limit)
-            {
-                throw new BedFailedException($"{what}: not within {limit.TotalSeconds:0} s");
-            }
-
-            await Task.Delay(50, stop);
+            throw new BedFailedException($"{what}: not within {limit.TotalSeconds:0} s");
         }
     }
 }

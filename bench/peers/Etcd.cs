@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
 using ClusterRas.Protocol;
@@ -14,7 +15,12 @@ internal sealed class Etcd(NamespaceBed bed, string home, bool isTuned) : Conten
     // A put that was sent on to a dead leader is never answered; so each is given up soon and said again.
     private static readonly TimeSpan PutWithin = TimeSpan.FromMilliseconds(150);
     private readonly HttpClient client = new();
-    private readonly List<Agent> agents = [];
+    private readonly EtcdCluster cluster = new(home)
+    {
+        AddressOf = member => IPAddress.Parse(BedMap.EidOf(member + 1, 0).ToString()),
+        LaunchOf = member => bed.OnNode(member + 1),
+        Flags = isTuned ? ["--heartbeat-interval=30", "--election-timeout=150"] : [],
+    };
     private int lastTerm;
 
     /// <inheritdoc />
@@ -36,7 +42,7 @@ internal sealed class Etcd(NamespaceBed bed, string home, bool isTuned) : Conten
     public override TimeSpan TrialTakes => TimeSpan.FromSeconds(6);
 
     /// <inheritdoc />
-    public override IReadOnlyList<int> ProcessIds => [.. agents.Select(a => a.ProcessId).OfType<int>()];
+    public override IReadOnlyList<int> ProcessIds => [.. cluster.Members.Select(member => cluster[member].Id)];
 
     /// <summary>Its false alarms are changes of the leader that nothing asked for: each is a new term.</summary>
     public override async Task<int> DeclarationsAsync(CancellationToken stop)
@@ -48,13 +54,7 @@ internal sealed class Etcd(NamespaceBed bed, string home, bool isTuned) : Conten
     /// <inheritdoc />
     public override async Task StartAsync(CancellationToken stop)
     {
-        Directory.CreateDirectory(home);
-        for (var number = 1; number <= NodeCount; number++)
-        {
-            agents.Add(new Agent(bed, number, "etcd", ArgumentsOf(number), _ => { }));
-            agents[^1].Start();
-        }
-
+        cluster.Start();
         await LeaderAsync(stop);
     }
 
@@ -62,20 +62,22 @@ internal sealed class Etcd(NamespaceBed bed, string home, bool isTuned) : Conten
     public override async Task<TimeSpan?> FailOverAsync(Kill kill, Prng prng, CancellationToken stop)
     {
         var leader = await LeaderAsync(stop);
-        var others = agents.Where(a => a != leader).ToList();
+        var others = cluster.Members.Where(member => member != leader).ToList();
         var survivor = others[(int)prng.Below(others.Count)];
         var endedAt = Stopwatch.GetTimestamp();
-        await leader.EndAsync(kill);
+        await Agent.EndAsync(bed, leader + 1, cluster[leader], kill);
         TimeSpan? took = null;
         while (took is null && Stopwatch.GetElapsedTime(endedAt) < WrittenWithin)
         {
-            if (await AskAsync(survivor.Number, "kv/put", new { key = "aw==", value = "dg==" }, stop) is not null)
+            if (await AskAsync(survivor, "kv/put", new { key = "aw==", value = "dg==" }, stop) is not null)
             {
                 took = Stopwatch.GetElapsedTime(endedAt);
             }
         }
 
-        await leader.ReturnAsync();
+        await bed.SetRailsAsync(leader + 1, isUp: true);
+        cluster.Kill(leader);
+        cluster.Start();
         await LeaderAsync(stop);
         return took;
     }
@@ -83,72 +85,48 @@ internal sealed class Etcd(NamespaceBed bed, string home, bool isTuned) : Conten
     /// <inheritdoc />
     public override ValueTask DisposeAsync()
     {
-        agents.ForEach(a => a.Dispose());
+        cluster.Dispose();
         client.Dispose();
         return ValueTask.CompletedTask;
     }
 
-    private static string Url(int number, int port) => $"http://[{BedMap.EidOf(number, 0)}]:{port}";
-
-    private string[] ArgumentsOf(int number) =>
-        [
-            $"--name={BedMap.NameOf(number)}",
-            $"--data-dir={Path.Combine(home, BedMap.NameOf(number))}",
-            $"--listen-peer-urls={Url(number, 2380)}",
-            $"--initial-advertise-peer-urls={Url(number, 2380)}",
-            $"--listen-client-urls={Url(number, 2379)}",
-            $"--advertise-client-urls={Url(number, 2379)}",
-            "--initial-cluster="
-                + string.Join(',', Enumerable.Range(1, NodeCount).Select(n => $"{BedMap.NameOf(n)}={Url(n, 2380)}")),
-            "--initial-cluster-state=new",
-            .. isTuned ? ["--heartbeat-interval=30", "--election-timeout=150"] : Array.Empty<string>(),
-        ];
-
     // All members answer and name the same leader, which is one of them.
-    private async Task<Agent> LeaderAsync(CancellationToken stop)
+    private async Task<int> LeaderAsync(CancellationToken stop)
     {
-        Agent? leader = null;
+        var leader = -1;
         await UntilAsync(
             "etcd whole",
             StartWithin,
             async () =>
             {
-                if (agents.Find(a => a.ProcessId is null) is { } ended)
-                {
-                    throw new BedFailedException($"etcd on n{ended.Number:00} has ended by itself:\n{ended.Tail}");
-                }
-
+                cluster.EnsureRunning();
                 var all = await Task.WhenAll(
-                    agents.Select(async a =>
-                        (Agent: a, Status: await AskAsync(a.Number, "maintenance/status", new { }, stop))
-                    )
+                    cluster.Members.Select(member => AskAsync(member, "maintenance/status", new { }, stop))
                 );
-                var named = all.Select(s => s.Status?.GetProperty("leader").GetString()).ToHashSet();
+                var named = all.Select(s => s?.GetProperty("leader").GetString()).ToHashSet();
                 leader =
                     named is { Count: 1 } && named.Single() is { } id
-                        ? Array
-                            .Find(all, s => s.Status?.GetProperty("header").GetProperty("member_id").GetString() == id)
-                            .Agent
-                        : null;
+                        ? Array.FindIndex(all, s => s?.GetProperty("header").GetProperty("member_id").GetString() == id)
+                        : -1;
                 lastTerm =
-                    all[0].Status is { } status && status.TryGetProperty("raftTerm", out var term)
+                    all[0] is { } status && status.TryGetProperty("raftTerm", out var term)
                         ? int.Parse(term.GetString()!, System.Globalization.CultureInfo.InvariantCulture)
                         : lastTerm;
-                return leader is not null;
+                return leader >= 0;
             },
             stop
         );
-        return leader!;
+        return leader;
     }
 
     // Null: refused, or no answer in time.
-    private async Task<JsonElement?> AskAsync(int number, string what, object question, CancellationToken stop)
+    private async Task<JsonElement?> AskAsync(int member, string what, object question, CancellationToken stop)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(PutWithin);
         try
         {
-            using var reply = await client.PostAsJsonAsync($"{Url(number, 2379)}/v3/{what}", question, limit.Token);
+            using var reply = await client.PostAsJsonAsync($"{cluster.Url(member)}/v3/{what}", question, limit.Token);
             return reply.IsSuccessStatusCode ? await reply.Content.ReadFromJsonAsync<JsonElement>(limit.Token) : null;
         }
         catch (Exception e)

@@ -38,7 +38,7 @@ internal static class PanicComparison
 
             isComplete &= results.Count == options.Trials;
             rows.Add(
-                $"| {name} | {new Spread(results.Select(r => r.First))} | {new Spread(results.Select(r => r.All))} |"
+                $"| {name} | {new Quantiles(results.Select(r => r.First))} | {new Quantiles(results.Select(r => r.All))} |"
             );
         }
 

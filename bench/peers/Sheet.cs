@@ -45,7 +45,7 @@ internal static class Sheet
     }
 
     private static string Three(IEnumerable<TimeSpan> times) =>
-        new Spread(times) is { Sorted.Count: > 0 } spread
+        new Quantiles(times) is { Sorted.Count: > 0 } spread
             ? string.Create(
                 CultureInfo.InvariantCulture,
                 $"{spread.At(0.5):0} / {spread.At(0.99):0} / {spread.Sorted[^1]:0} ms"
@@ -53,7 +53,7 @@ internal static class Sheet
             : "-";
 
     private static string Middle(IEnumerable<TimeSpan> times) =>
-        new Spread(times) is { Sorted.Count: > 0 } spread
+        new Quantiles(times) is { Sorted.Count: > 0 } spread
             ? string.Create(CultureInfo.InvariantCulture, $"{spread.At(0.5):0} ms")
             : "-";
 

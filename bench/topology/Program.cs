@@ -14,15 +14,7 @@ const int StartAimMs = 150;
 var isQuick = args is ["--quick"];
 var rounds = isQuick ? 1 : 9;
 var startCount = isQuick ? 1 : 21;
-var root = new DirectoryInfo(AppContext.BaseDirectory);
-while (root is not null && !File.Exists(Path.Combine(root.FullName, "ClusterRas.sln")))
-{
-    root = root.Parent;
-}
-
-var rasctl =
-    Environment.GetEnvironmentVariable("CLUSTERRAS_RASCTL")
-    ?? Path.Combine(root!.FullName, "artifacts", "bin", "ClusterRas.Ctl", "release", "rasctl");
+var rasctl = Programs.Rasctl;
 var page = new StringBuilder();
 Say(
     $"{Environment.ProcessorCount} processors, .NET {Environment.Version}; the median of {rounds} runs after as many to warm up"

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace ClusterRas.Beds;
 
 /// <summary>What the machines stand on: addresses, two rails for each, and a switch that can cut them.</summary>
@@ -17,8 +15,17 @@ public abstract class Bed : IAsyncDisposable
     /// <summary>Cuts a rail of a node, or mends it, so that nobody is told: frames just stop coming.</summary>
     public abstract Task SetRailAsync(int number, int die, bool isUp);
 
+    /// <summary>Cuts or restores all rails of a node.</summary>
+    public async Task SetRailsAsync(int number, bool isUp)
+    {
+        for (var die = 0; die < BedMap.DieCount; die++)
+        {
+            await SetRailAsync(number, die, isUp);
+        }
+    }
+
     /// <summary>How to start a program of the node.</summary>
-    public abstract ProcessStartInfo OnNode(int number, string file, IEnumerable<string> arguments);
+    public virtual Launch OnNode(int number) => new();
 
     /// <summary>Options of rasd that only this bed needs.</summary>
     public virtual IEnumerable<string> RasdOptions(int number) => [];
@@ -35,13 +42,4 @@ public abstract class Bed : IAsyncDisposable
         GC.SuppressFinalize(this);
         return ValueTask.CompletedTask;
     }
-
-    /// <summary>A program with its output in our hands and no input.</summary>
-    protected static ProcessStartInfo Plain(string file, IEnumerable<string> arguments) =>
-        new(file, arguments)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
 }

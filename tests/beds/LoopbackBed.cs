@@ -1,7 +1,5 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Net;
-using System.Net.Sockets;
 
 namespace ClusterRas.Beds;
 
@@ -9,23 +7,17 @@ namespace ClusterRas.Beds;
 /// <remarks>The topology has the relay's address, 127.77.die.node; the rasd listens on 127.78.die.node.</remarks>
 public sealed class LoopbackBed(string reason) : Bed
 {
-    private const int PortMin = 7400;
-    private const int PortMax = 7499;
     private const byte MapNet = 77;
     private const byte RealNet = 78;
     private readonly List<Relay> relays = [];
     private readonly Dictionary<IPAddress, Rail> rails = [];
-    private int port = PortMin;
+    private readonly int port = Ports.Next();
 
     /// <inheritdoc />
     public override string Description => $"loopback addresses with a relay per rail (no namespaces: {reason})";
 
     /// <inheritdoc />
     public override string GrpcOf(int number, int die) => new IPEndPoint(Address(MapNet, number, die), port).ToString();
-
-    /// <inheritdoc />
-    public override ProcessStartInfo OnNode(int number, string file, IEnumerable<string> arguments) =>
-        Plain(file, arguments);
 
     /// <inheritdoc />
     public override IEnumerable<string> RasdOptions(int number)
@@ -40,15 +32,17 @@ public sealed class LoopbackBed(string reason) : Bed
     /// <inheritdoc />
     public override Task OpenAsync(int nodeCount, CancellationToken stop)
     {
-        // Another cluster may run: its relays have the port, on all addresses or none.
-        while (!TryOpen(nodeCount))
+        for (var number = 1; number <= nodeCount; number++)
         {
-            relays.ForEach(relay => relay.Dispose());
-            relays.Clear();
-            rails.Clear();
-            if (++port > PortMax)
+            for (var die = 0; die < BedMap.DieCount; die++)
             {
-                throw new BedFailedException($"no free port on 127.{MapNet}.0.1 of {PortMin} to {PortMax}");
+                var rail = new Rail();
+                var real = new IPEndPoint(Address(RealNet, number, die), port);
+                var inMap = new IPEndPoint(Address(MapNet, number, die), port);
+                var relay = new Relay(inMap, real, rail, source => rails.GetValueOrDefault(source));
+                rails.Add(real.Address, rail);
+                relays.Add(relay);
+                relay.Open();
             }
         }
 
@@ -70,30 +64,4 @@ public sealed class LoopbackBed(string reason) : Bed
     }
 
     private static IPAddress Address(byte net, int number, int die) => new([127, net, (byte)die, (byte)number]);
-
-    private bool TryOpen(int nodeCount)
-    {
-        for (var number = 1; number <= nodeCount; number++)
-        {
-            for (var die = 0; die < BedMap.DieCount; die++)
-            {
-                var rail = new Rail();
-                var real = new IPEndPoint(Address(RealNet, number, die), port);
-                var inMap = new IPEndPoint(Address(MapNet, number, die), port);
-                var relay = new Relay(inMap, real, rail, source => rails.GetValueOrDefault(source));
-                rails.Add(real.Address, rail);
-                relays.Add(relay);
-                try
-                {
-                    relay.Open();
-                }
-                catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse)
-                {
-                    return false;
-                }
-            }
-        }
-
-        return true;
-    }
 }

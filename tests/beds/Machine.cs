@@ -7,13 +7,11 @@ namespace ClusterRas.Beds;
 /// <summary>One machine of a bed: a boot, a kernel, and a real rasd process.</summary>
 public sealed class Machine : IDisposable
 {
-    private const int TailLength = 40;
     private readonly Site site;
     private readonly string folder;
-    private readonly Queue<string> tail = new();
     private readonly Lock gate = new();
     private readonly StreamWriter log;
-    private Process? process;
+    private ChildProcess? process;
     private bool isMeantToRun;
     private bool isClosed;
 
@@ -71,8 +69,7 @@ public sealed class Machine : IDisposable
     public void Boot()
     {
         var bootId = Path.Combine(folder, "boot_id");
-        BootId = Guid.NewGuid();
-        File.WriteAllText(bootId, $"{BootId}\n");
+        BootId = Rasd.NewBootId(bootId);
         string[] arguments =
         [
             "--topology",
@@ -91,16 +88,8 @@ public sealed class Machine : IDisposable
             .. site.Bed.RasdOptions(Number),
             .. MoreOptions,
         ];
-        var start = site.Bed.OnNode(Number, site.Rasd, arguments);
-        site.Prepare(start);
         process?.Dispose();
-        process = new Process { StartInfo = start };
-        process.OutputDataReceived += (_, line) => Log(line.Data);
-        process.ErrorDataReceived += (_, line) => Log(line.Data);
-        process.Start();
-        process.StandardInput.Close();
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
+        process = Rasd.Start(arguments, site.Prepare(site.Bed.OnNode(Number)) with { OnLine = Log }, site.Rasd);
         Volatile.Write(ref isMeantToRun, true);
     }
 
@@ -109,24 +98,18 @@ public sealed class Machine : IDisposable
     {
         Volatile.Write(ref isMeantToRun, false);
         await SetRailsAsync(isUp: false);
-        process?.Kill();
+        process?.Signal(Posix.Kill);
     }
 
     /// <summary>Rasd gets SIGKILL; the machine lives on.</summary>
     public void Kill()
     {
         Volatile.Write(ref isMeantToRun, false);
-        process?.Kill();
+        process?.Signal(Posix.Kill);
     }
 
     /// <summary>Rasd stands still, or goes on.</summary>
-    public void SetPaused(bool isPaused)
-    {
-        if (process is { HasExited: false } running)
-        {
-            Posix.SetPaused(running.Id, isPaused);
-        }
-    }
+    public void SetPaused(bool isPaused) => process?.Signal(isPaused ? Posix.Freeze : Posix.Continue);
 
     /// <summary>SIGTERM; ends when rasd is gone.</summary>
     /// <returns>How long it took; null: longer than the limit.</returns>
@@ -139,10 +122,10 @@ public sealed class Machine : IDisposable
 
         Volatile.Write(ref isMeantToRun, false);
         var start = Stopwatch.GetTimestamp();
-        Posix.Terminate(running.Id);
+        running.Signal(Posix.Terminate);
         try
         {
-            await running.WaitForExitAsync(CancellationToken.None).WaitAsync(limit);
+            await running.Exited.WaitAsync(limit);
             return Stopwatch.GetElapsedTime(start);
         }
         catch (TimeoutException)
@@ -152,33 +135,15 @@ public sealed class Machine : IDisposable
     }
 
     /// <summary>Cuts or mends both rails at the switch.</summary>
-    public async Task SetRailsAsync(bool isUp)
-    {
-        for (var die = 0; die < BedMap.DieCount; die++)
-        {
-            await site.Bed.SetRailAsync(Number, die, isUp);
-        }
-    }
+    public Task SetRailsAsync(bool isUp) => site.Bed.SetRailsAsync(Number, isUp);
 
     /// <summary>The last lines of rasd's log.</summary>
-    public IReadOnlyList<string> LogTail()
-    {
-        lock (gate)
-        {
-            return [.. tail];
-        }
-    }
+    public IReadOnlyList<string> LogTail() => process?.Tail ?? [];
 
     /// <inheritdoc />
     public void Dispose()
     {
         Volatile.Write(ref isMeantToRun, false);
-        if (process is { HasExited: false })
-        {
-            process.Kill();
-            process.WaitForExit();
-        }
-
         process?.Dispose();
         Kernel.Dispose();
         lock (gate)
@@ -188,27 +153,15 @@ public sealed class Machine : IDisposable
         }
     }
 
-    private void Log(string? line)
+    private void Log(string line)
     {
-        if (line is not null)
-        {
-            OnLine?.Invoke(line);
-        }
-
+        OnLine?.Invoke(line);
         lock (gate)
         {
-            if (line is null || isClosed)
+            if (!isClosed)
             {
-                return;
+                log.WriteLine(line);
             }
-
-            tail.Enqueue(line);
-            if (tail.Count > TailLength)
-            {
-                tail.Dequeue();
-            }
-
-            log.WriteLine(line);
         }
     }
 }

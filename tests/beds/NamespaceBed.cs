@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 
@@ -39,8 +38,8 @@ public sealed class NamespaceBed(string home, int? hostPid) : Bed
     public override string CutCommand(int number, int die) => $"ip link set {PortOf(number, die)} down";
 
     /// <inheritdoc />
-    public override ProcessStartInfo OnNode(int number, string file, IEnumerable<string> arguments) =>
-        Plain("nsenter", [$"--net={Path.Combine(home, NamespaceOf(number))}", file, .. arguments]);
+    public override Launch OnNode(int number) =>
+        new() { Wrapper = ["nsenter", $"--net={Path.Combine(home, NamespaceOf(number))}"] };
 
     /// <inheritdoc />
     public override async Task OpenAsync(int nodeCount, CancellationToken stop)
@@ -110,18 +109,8 @@ public sealed class NamespaceBed(string home, int? hostPid) : Bed
     public Task RunToolAsync(string input, string file, params string[] arguments) =>
         RunAsync(input, file, arguments, CancellationToken.None);
 
-    private async Task RunAsync(string input, string file, string[] arguments, CancellationToken stop)
-    {
-        var start = Plain(file, arguments);
-        start.WorkingDirectory = home;
-        using var process = Process.Start(start) ?? throw new BedFailedException($"cannot start {file}");
-        await process.StandardInput.WriteAsync(input);
-        process.StandardInput.Close();
-        var said = await process.StandardError.ReadToEndAsync(stop);
-        await process.WaitForExitAsync(stop);
-        if (process.ExitCode != 0)
-        {
-            throw new BedFailedException($"{file} {string.Join(' ', arguments)}: {said.Trim()}");
-        }
-    }
+    private async Task RunAsync(string input, string file, string[] arguments, CancellationToken stop) =>
+        (
+            await Command.RunAsync([file, .. arguments], new() { WorkingDirectory = home }, input, stop: stop)
+        ).EnsureSuccess();
 }

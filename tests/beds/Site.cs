@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Beds;
@@ -38,11 +37,6 @@ public sealed record Site(string Home, string Rasd, Bed Bed)
         return (map, [.. map.Nodes.Select(node => new Machine(this, node))]);
     }
 
-    /// <summary>Gives a program of ours an environment in which it leaves nothing behind.</summary>
-    public void Prepare(ProcessStartInfo start)
-    {
-        // A killed process cannot remove its debugger's socket; so it has none, and other files go with our folder.
-        start.Environment["DOTNET_EnableDiagnostics"] = "0";
-        start.Environment["TMPDIR"] = Path.Combine(Home, "tmp");
-    }
+    /// <summary>Keeps a program's temporary files in <see cref="Home"/>.</summary>
+    public Launch Prepare(Launch launch) => launch.With("TMPDIR", Path.Combine(Home, "tmp"));
 }

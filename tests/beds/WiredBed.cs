@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
@@ -68,16 +67,15 @@ public sealed class WiredBed(Bed cables, string home, string libraries, string w
     }
 
     /// <inheritdoc />
-    public override ProcessStartInfo OnNode(int number, string file, IEnumerable<string> arguments)
+    public override Launch OnNode(int number)
     {
-        var start = cables.OnNode(number, file, arguments);
         var rails = Enumerable.Range(0, BedMap.DieCount);
         var cuts =
             from die in rails
             from other in Enumerable.Range(1, nodeCount)
             where other != number && IsCut(number, other, die)
             select $"cut {BedMap.EidOf(number, die)} {BedMap.EidOf(other, die)}";
-        start.Environment["URMA_SIM_COMMANDS"] = string.Join(
+        var commands = string.Join(
             ';',
             [
                 $"fabric {Fabric}",
@@ -88,8 +86,7 @@ public sealed class WiredBed(Bed cables, string home, string libraries, string w
                 $"control {ControlOf(number)}",
             ]
         );
-        start.Environment["CRAS_UVB_PATH"] = $"shm:{Windows}";
-        return start;
+        return cables.OnNode(number).With("URMA_SIM_COMMANDS", commands).With("CRAS_UVB_PATH", $"shm:{Windows}");
     }
 
     /// <inheritdoc />

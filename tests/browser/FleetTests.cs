@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using ClusterRas.Beds;
 using ClusterRas.Daemon.Tests;
 using Microsoft.Playwright;
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Net.Sockets;
 using System.Text;
 
 namespace ClusterRas.Browser.Tests;
@@ -22,12 +21,7 @@ internal sealed class LoudRelay : IAsyncDisposable
     public LoudRelay(string node)
     {
         this.node = new Uri(node);
-        using (var free = new TcpListener(IPAddress.Loopback, 0))
-        {
-            free.Start();
-            Address = $"http://{free.LocalEndpoint}/";
-        }
-
+        Address = $"http://{Ports.NextLoopback()}/";
         door.Prefixes.Add(Address);
         door.Start();
         serving = ServeAsync();

@@ -1,12 +1,9 @@
-using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 using ClusterRas.Daemon.Tests;
 
 namespace ClusterRas.Browser.Tests;
 
 /// <summary>Debian's nginx on a loopback port, with default proxy settings.</summary>
-internal sealed class Nginx(Process process, string address) : IDisposable
+internal sealed class Nginx(ChildProcess process, string address) : IDisposable
 {
     private static readonly string[] Programs =
     [
@@ -22,7 +19,7 @@ internal sealed class Nginx(Process process, string address) : IDisposable
         var program = Array.Find(Programs, File.Exists);
         Assert.SkipWhen(program is null, "nginx is missing; build/install-test-tools unpacks it as root");
         site.ShouldContain("listen 80;");
-        var endpoint = FreeEndpoint();
+        var endpoint = Ports.NextLoopback();
         await File.WriteAllTextAsync(
             Path.Combine(cluster.Folder, "nginx.conf"),
             $$"""
@@ -35,27 +32,15 @@ internal sealed class Nginx(Process process, string address) : IDisposable
             }
             """
         );
-        var process = Process.Start(program!, ["-p", cluster.Folder, "-c", "nginx.conf", "-e", "stderr"]);
+        var process = new ChildProcess([program!, "-p", cluster.Folder, "-c", "nginx.conf", "-e", "stderr"]);
         // nginx writes its PID file once it listens.
         await cluster.UntilAsync(
             "nginx starts",
             () => Task.FromResult(process.HasExited || File.Exists(Path.Combine(cluster.Folder, "nginx.pid")))
         );
-        process.HasExited.ShouldBeFalse("nginx failed; see its standard error");
+        process.HasExited.ShouldBeFalse(string.Join('\n', process.Tail));
         return new(process, $"http://{endpoint}");
     }
 
-    public void Dispose()
-    {
-        process.Kill();
-        process.WaitForExit();
-        process.Dispose();
-    }
-
-    private static EndPoint FreeEndpoint()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return listener.LocalEndpoint;
-    }
+    public void Dispose() => process.Dispose();
 }

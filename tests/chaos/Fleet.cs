@@ -119,26 +119,12 @@ internal sealed class Fleet : IDisposable
         LookUntilAsync(views => views.Count(view => view?.Master is null) <= startingMax, limit, stop);
 
     // What all machines show, again and again.
-    private async Task<bool> LookUntilAsync(
-        Predicate<List<Picture?>> isAsWanted,
-        TimeSpan limit,
-        CancellationToken stop
-    )
-    {
-        var start = Stopwatch.GetTimestamp();
-        while (Stopwatch.GetElapsedTime(start) < limit)
+    private Task<bool> LookUntilAsync(Predicate<List<Picture?>> isAsWanted, TimeSpan limit, CancellationToken stop) =>
+        new Wait(limit, 100, stop).TryAsync(async () =>
         {
             CheckAlive();
-            if (isAsWanted([.. await Task.WhenAll(Machines.Select(m => AskAsync(m, stop)))]))
-            {
-                return true;
-            }
-
-            await Task.Delay(100, stop);
-        }
-
-        return false;
-    }
+            return isAsWanted([.. await Task.WhenAll(Machines.Select(m => AskAsync(m, stop)))]);
+        });
 
     /// <summary>What keeps the cluster from being whole, for people.</summary>
     public async Task<string> TroubleAsync(CancellationToken stop)

@@ -85,7 +85,7 @@ using var etcd = fleet.Etcd = options.OnEtcd
     ? new EtcdCluster(options.Home) { Address = System.Net.IPAddress.Parse(bed.SwitchAddress(0)) }
     : null;
 await (etcd?.StartAsync() ?? Task.CompletedTask);
-var director = new Director(options, fleet, new Switch(bed, site), new HeartbeatTap(), new PauseWatch(), stop.Token);
+var director = new Director(options, fleet, new Switch(bed), new HeartbeatTap(), new PauseWatch(), stop.Token);
 string? failure = null;
 try
 {

@@ -20,13 +20,13 @@ internal sealed class ScenarioResult(Scenario scenario)
     public int Panics => Trials.Sum(t => t.Words.Select(w => w.Victim).Distinct().Count());
 
     /// <summary>From the word to the ack, where a majority was reached.</summary>
-    public Spread Acks =>
+    public Quantiles Acks =>
         new(
             Counted.SelectMany(t => t.Words).Where(w => w.ReachesMajority).Select(w => w.Ack?.After).OfType<TimeSpan>()
         );
 
     /// <summary>From the word of a death to the first ack for it: then the dying kernel may go on.</summary>
-    public Spread FirstAcks =>
+    public Quantiles FirstAcks =>
         new(
             from trial in Counted
             from death in trial.Words.GroupBy(w => w.Victim)
@@ -35,14 +35,14 @@ internal sealed class ScenarioResult(Scenario scenario)
             select first.Min()
         );
 
-    public Spread Relinks =>
+    public Quantiles Relinks =>
         new(Trials.SelectMany(t => t.Relinks).Where(r => r.Heard.IsCompletedSuccessfully).Select(r => r.Heard.Result));
 
     public int Excused => Trials.Sum(t => t.Excused.Count);
 
-    public Spread Successions => new(Trials.Select(t => t.Succession).OfType<TimeSpan>());
+    public Quantiles Successions => new(Trials.Select(t => t.Succession).OfType<TimeSpan>());
 
-    public Spread Settlings => new(Trials.Select(t => t.Settled).OfType<TimeSpan>());
+    public Quantiles Settlings => new(Trials.Select(t => t.Settled).OfType<TimeSpan>());
 
     public bool Held => Findings.Count == 0 && Counted.Any();
 }

@@ -28,7 +28,7 @@ internal sealed class SlowRail
     public static string PortInBridge(int number, int die) => NamespaceBed.PortOf(number, die) + "b";
 
     /// <summary>Puts a relay in, as fast as it can be at first.</summary>
-    public static async Task<SlowRail> OpenAsync(NamespaceBed bed, Site site, int number, int die, ulong seed)
+    public static async Task<SlowRail> OpenAsync(NamespaceBed bed, int number, int die, ulong seed)
     {
         var (port, inBridge) = (NamespaceBed.PortOf(number, die), PortInBridge(number, die));
         var atRelay = port + "r";
@@ -47,8 +47,8 @@ internal sealed class SlowRail
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
+            Environment = { ["DOTNET_EnableDiagnostics"] = "0" },
         };
-        site.Prepare(start);
         var process = Process.Start(start) ?? throw new BedFailedException("cannot start the relay");
         var rail = new SlowRail(bed, process, number, die);
         var said = await process.StandardOutput.ReadLineAsync().WaitAsync(ReadyWithin);

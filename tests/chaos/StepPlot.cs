@@ -16,7 +16,7 @@ internal sealed class StepPlot(string title)
     private readonly List<(string Name, IReadOnlyList<double> Sorted)> lines = [];
 
     /// <summary>Adds a line; an empty list adds none.</summary>
-    public StepPlot With(string name, Spread spread)
+    public StepPlot With(string name, Quantiles spread)
     {
         if (spread.Sorted.Count > 0)
         {

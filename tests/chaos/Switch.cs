@@ -7,7 +7,7 @@ namespace ClusterRas.Chaos;
 /// <summary>The switch between the nodes: two bridges whose frames nft drops as a scenario wants.</summary>
 /// <remarks>Nothing of it touches the nodes; the program's own questions to them enter and leave at the bridges and are not forwarded, so no cut
 /// hits them.</remarks>
-internal sealed class Switch(NamespaceBed bed, Site site)
+internal sealed class Switch(NamespaceBed bed)
 {
     private const string Table = """
         table bridge chaos {
@@ -85,7 +85,7 @@ internal sealed class Switch(NamespaceBed bed, Site site)
     {
         if (!slowRails.TryGetValue((number, die), out var rail))
         {
-            rail = await SlowRail.OpenAsync(bed, site, number, die, seed);
+            rail = await SlowRail.OpenAsync(bed, number, die, seed);
             slowRails.Add((number, die), rail);
         }
 
@@ -133,7 +133,9 @@ internal sealed class Switch(NamespaceBed bed, Site site)
     /// <summary>What was dropped by cuts and losses since the last mend.</summary>
     public static async Task<long> DroppedAsync()
     {
-        using var json = JsonDocument.Parse(await Output.OfAsync("nft", "-j", "list", "table", "bridge", "chaos"));
+        using var json = JsonDocument.Parse(
+            await Command.OutputOfAsync("nft", "-j", "list", "table", "bridge", "chaos")
+        );
         return Packets(json.RootElement);
     }
 

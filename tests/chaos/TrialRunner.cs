@@ -66,25 +66,18 @@ internal sealed class TrialRunner(
 
     private async Task<Cast> CastAsync(int dying, bool isApart, Prng prng)
     {
-        var start = Stopwatch.GetTimestamp();
-        while (Stopwatch.GetElapsedTime(start) < FitWithin)
+        var cast = await new Wait(FitWithin, Stop: stop).TryAsync(async () =>
         {
             fleet.CheckAlive();
-            if (
-                await fleet.MasterAsync(lastMaster, stop) is { } picture
-                && Cast.Draw(fleet, picture, dying, isApart, prng) is { } cast
-            )
-            {
-                lastMaster = picture.Master;
-                return cast;
-            }
-
-            await Task.Delay(50, stop);
-        }
-
-        throw new BedFailedException(
-            $"no cluster to play on within {FitWithin.TotalSeconds:0} s: {await fleet.TroubleAsync(stop)}"
-        );
+            return await fleet.MasterAsync(lastMaster, stop) is { } picture
+                ? Cast.Draw(fleet, picture, dying, isApart, prng)
+                : null;
+        });
+        lastMaster = cast?.Picture.Master ?? lastMaster;
+        return cast
+            ?? throw new BedFailedException(
+                $"no cluster to play on within {FitWithin.TotalSeconds:0} s: {await fleet.TroubleAsync(stop)}"
+            );
     }
 
     private async Task DoAsync(Step step, Play play)

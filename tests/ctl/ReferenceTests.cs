@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using ClusterRas.Ctl.Reference;
-using ClusterRas.Tests;
 
 namespace ClusterRas.Ctl.Tests;
 

@@ -82,7 +82,7 @@ public sealed class ConmanPlanTests : IDisposable
             "$0" console check conman.conf --timeout 30000 | grep -oE '(stale|missing|unreachable): [^:]*' || true
             echo '{"version": 1, "cluster": "lab", "nodes": [{"name": "n1", "addresses": ["127.0.0.1"]}]}' >topology.json
             "$0" key create key >/dev/null
-            '{{Rasd.Program}}' --topology topology.json --node n1 --data data --sources kdump --cluster-key key --conman 127.0.0.1 >rasd.log 2>&1 &
+            '{{Programs.Rasd}}' --topology topology.json --node n1 --data data --sources kdump --cluster-key key --conman 127.0.0.1 >rasd.log 2>&1 &
             until grep -qs 'serial.following\|Cannot follow' rasd.log; do kill -0 $! || { cat rasd.log; exit 1; }; sleep 0.05; done
             grep -o 'followed at .*\|no valid reply' rasd.log | sed 's/ at .*: / /'
             """
@@ -99,7 +99,7 @@ public sealed class ConmanPlanTests : IDisposable
         using var process = Process.Start(
             new ProcessStartInfo(
                 "unshare",
-                ["-rnp", "--kill-child", "--mount-proc", "sh", "-ec", $"exec 2>&1\n{script}", Rasctl.Program]
+                ["-rnp", "--kill-child", "--mount-proc", "sh", "-ec", $"exec 2>&1\n{script}", Programs.Rasctl]
             )
             {
                 WorkingDirectory = folder.FullName,

@@ -28,7 +28,7 @@ public sealed class FailedSyncTests : IDisposable
         await File.WriteAllTextAsync(hosts, "n1\nn2\nn3\n");
 
         using var process = Process.Start(
-            new ProcessStartInfo(Strace, [.. FailSyncs.Split(' '), Rasctl.Program, .. command.Split(' ')])
+            new ProcessStartInfo(Strace, [.. FailSyncs.Split(' '), Programs.Rasctl, .. command.Split(' ')])
             {
                 WorkingDirectory = directory,
                 RedirectStandardOutput = true,

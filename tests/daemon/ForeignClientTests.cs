@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Globalization;
 
 namespace ClusterRas.Daemon.Tests;
@@ -36,21 +35,10 @@ public sealed class ForeignClientTests : IDisposable
 
     private static async Task<(bool IsGood, string Said, string Errors)> RunAsync(params string[] arguments)
     {
-        var start = new ProcessStartInfo(Python, arguments)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        start.Environment["PYTHONDONTWRITEBYTECODE"] = "1";
         try
         {
-            using var process = Process.Start(start)!;
-            Reaper.Born(process);
-            var said = process.StandardOutput.ReadToEndAsync();
-            var errors = process.StandardError.ReadToEndAsync();
-            await process.WaitForExitAsync();
-            Reaper.Gone(process);
-            return (process.ExitCode == 0, await said, await errors);
+            var run = await Command.RunAsync([Python, "-B", .. arguments]);
+            return (run.ExitCode == 0, run.Output, run.Error);
         }
         catch (Win32Exception absent)
         {

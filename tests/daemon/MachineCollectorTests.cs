@@ -124,7 +124,7 @@ public sealed class MachineCollectorTests : IDisposable
             Victim,
             (await Victim.StatusAsync())!.Life
         );
-        var agent = File.CreateSymbolicLink(Path.Combine(cluster.Folder, "fence_clusterras"), Rasctl.Program).FullName;
+        var agent = File.CreateSymbolicLink(Path.Combine(cluster.Folder, "fence_clusterras"), Programs.Rasctl).FullName;
 
         await HeardOnOpenLinksAsync();
         Victim.Freeze();

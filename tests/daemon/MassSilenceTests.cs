@@ -90,7 +90,7 @@ public sealed class MassSilenceTests : IDisposable
         (await File.ReadAllTextAsync(files.In("n1/topology.json"))).ShouldNotContain("silent_nodes_max");
 
         using var init = System.Diagnostics.Process.Start(
-            new System.Diagnostics.ProcessStartInfo(Rasctl.Program, ["init", "--out", files.In("new"), "a=127.0.0.1"])
+            new System.Diagnostics.ProcessStartInfo(Programs.Rasctl, ["init", "--out", files.In("new"), "a=127.0.0.1"])
             {
                 RedirectStandardOutput = true,
             }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text.Json.Nodes;
@@ -203,17 +202,15 @@ public abstract class ReleaseFixtureTests : IDisposable
 
     private async Task UntilAsync(string what, Func<Task<bool>> condition)
     {
-        var waited = Stopwatch.StartNew();
-        while (!await condition())
+        var holds = false;
+        await new Wait(RealCluster.Patience, 100).TryAsync(async () =>
+            (holds = await condition()) || nodes.Any(node => node.HasFailed)
+        );
+        if (!holds)
         {
-            if (waited.Elapsed > RealCluster.Patience || nodes.Any(node => node.HasFailed))
-            {
-                Assert.Fail(
-                    $"Gave up waiting for {what}:\n{string.Join('\n', nodes.SelectMany(node => node.Log().TakeLast(20)))}"
-                );
-            }
-
-            await Task.Delay(100);
+            Assert.Fail(
+                $"Gave up waiting for {what}:\n{string.Join('\n', nodes.SelectMany(node => node.Log().TakeLast(20)))}"
+            );
         }
     }
 

@@ -94,7 +94,7 @@ public sealed class SysSentryTests : IDisposable
         cluster[1].Start();
         await cluster.SaidAsync(cluster[1], "sentry.state");
         await cluster.UntilAsync("n1 answers", cluster[1].StatusAsync);
-        var sentryctl = File.CreateSymbolicLink($"{root}/sentryctl", Rasctl.Program).FullName;
+        var sentryctl = File.CreateSymbolicLink($"{root}/sentryctl", Programs.Rasctl).FullName;
 
         (await RunAsync("set", "sentry_reporter", "--power", "off", "--oom_policy={\"RR_KSWAPD\": 5}")).ShouldBe(
             (0, "")

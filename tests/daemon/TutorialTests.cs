@@ -74,8 +74,8 @@ public sealed partial class TutorialTests : IDisposable
             WorkingDirectory = Root,
             RedirectStandardOutput = true,
         };
-        File.CreateSymbolicLink(Path.Combine(temporary.FullName, "rasd"), Path.GetFullPath(Rasd.Program));
-        File.CreateSymbolicLink(Path.Combine(temporary.FullName, "rasctl"), Path.GetFullPath(Rasctl.Program));
+        File.CreateSymbolicLink(Path.Combine(temporary.FullName, "rasd"), Path.GetFullPath(Programs.Rasd));
+        File.CreateSymbolicLink(Path.Combine(temporary.FullName, "rasctl"), Path.GetFullPath(Programs.Rasctl));
         start.Environment["PATH"] = $"{temporary.FullName}:{start.Environment["PATH"]}";
         start.Environment["TMPDIR"] = temporary.FullName;
         start.Environment["DOTNET_TieredCompilation"] = "1";

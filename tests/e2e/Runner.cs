@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using ClusterRas.Beds;
 using ClusterRas.E2e.Fixture;
 using ClusterRas.E2e.Panic;
 
@@ -62,12 +61,12 @@ internal static class Runner
         {
             foreach (var group in passed.GroupBy(p => p.Guest.ToString()).Concat(passed.GroupBy(_ => "all")))
             {
-                var times = new Spread(group.Select(p => p.Outcome.AckTime).OfType<TimeSpan>());
+                var times = new Quantiles(group.Select(p => p.Outcome.AckTime).OfType<TimeSpan>());
                 Console.WriteLine($"panic to ack, {group.Key}: {times}");
             }
 
             var traces = passed.Select(p => p.Outcome.TraceTime).OfType<TimeSpan>();
-            Console.WriteLine($"panic to stack trace on the master: {new Spread(traces)}");
+            Console.WriteLine($"panic to stack trace on the master: {new Quantiles(traces)}");
         }
 
         foreach (var line in ContextCampaign.Summarize([.. passed.Select(p => p.Outcome.Delivery).OfType<Delivery>()]))

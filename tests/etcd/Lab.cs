@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Text;
@@ -41,23 +40,11 @@ internal sealed class Lab(string home)
     public string PathOf(string name) => Path.Combine(home, name);
 
     /// <summary>Repeats an assertion until it holds. The limit only ends a hang.</summary>
-    public static async Task EventuallyAsync(Func<Task> assert)
-    {
-        var clock = Stopwatch.StartNew();
-        for (var pauseMs = 20; ; pauseMs = Math.Min(pauseMs * 3 / 2, 250))
-        {
-            try
-            {
-                await assert();
-                return;
-            }
-            catch (Exception error)
-                when (error is ShouldAssertException or RpcException && clock.Elapsed.TotalSeconds < 80)
-            {
-                await Task.Delay(pauseMs);
-            }
-        }
-    }
+    public static Task EventuallyAsync(Func<Task> assert) =>
+        new Wait(TimeSpan.FromSeconds(80), 20) { MaxIntervalMs = 250 }.EventuallyAsync(
+            assert,
+            error => error is ShouldAssertException or RpcException
+        );
 
     public static Task UntilAsync(Action assert) => EventuallyAsync(() => Task.Run(assert));
 
@@ -68,7 +55,7 @@ internal sealed class Lab(string home)
     public async Task CreateAsync(int nodeCount, Tuning? tuning = null, string scheme = "http")
     {
         await Bed.OpenAsync(nodeCount, default);
-        var site = new Site(home, Environment.GetEnvironmentVariable("CLUSTERRAS_RASD")!, Bed);
+        var site = new Site(home, Programs.Rasd, Bed);
         (_, Nodes) = await site.FurnishAsync("lab", nodeCount, tuning, default);
         clients = Nodes.ToDictionary(node => node, node => new NodeDoor(node.Node).Clusters.Last());
         Etcd = new EtcdCluster(home) { Address = IPAddress.Parse(Bed.SwitchAddress(0)), Scheme = scheme };
@@ -202,24 +189,14 @@ internal sealed class Lab(string home)
         );
 
     public Task<string> RasctlAsync(int exitCode, params string[] arguments) =>
-        RunAsync(
-            exitCode,
-            Environment.GetEnvironmentVariable("CLUSTERRAS_RASCTL")!,
-            ["--topology", PathOf("topology.json"), .. arguments]
-        );
+        RunAsync(exitCode, Programs.Rasctl, ["--topology", PathOf("topology.json"), .. arguments]);
 
     /// <summary>Returns both output streams.</summary>
     public static async Task<string> RunAsync(int exitCode, string program, params string[] arguments)
     {
-        using var process = Process.Start(
-            new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true }
-        )!;
-        var text = string.Concat(
-            await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync())
-        );
-        await process.WaitForExitAsync();
-        process.ExitCode.ShouldBe(exitCode, $"{string.Join(' ', arguments)}: {text}");
-        return text;
+        var run = await Command.RunAsync([program, .. arguments], limit: TimeSpan.FromMinutes(3));
+        run.ExitCode.ShouldBe(exitCode, run.Summary);
+        return run.Output + run.Error;
     }
 
     /// <summary>Every node rejoins and has each panic exactly once. No entry was overwritten, and no handler ran twice.</summary>

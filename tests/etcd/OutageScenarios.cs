@@ -14,10 +14,10 @@ internal static class OutageScenarios
         Console.WriteLine($"     acked {took.TotalMilliseconds:0} ms after etcd's leader was killed");
 
         await lab.Etcd.StartAsync();
-        var hung = lab.Etcd.ProcessId((await lab.Etcd.LeaderAsync()).Member);
-        Posix.SetPaused(hung, true);
+        var hung = lab.Etcd[(await lab.Etcd.LeaderAsync()).Member];
+        hung.Signal(Posix.Freeze);
         await lab.PanicAsync(others[2], others[0]);
-        Posix.SetPaused(hung, false);
+        hung.Signal(Posix.Continue);
     }
 
     public static async Task AwayAsync(Lab lab)

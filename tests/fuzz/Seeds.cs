@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
-using ClusterRas.Transport.Tests;
 
 namespace ClusterRas.Fuzz;
 

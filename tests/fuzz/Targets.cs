@@ -9,7 +9,6 @@ using ClusterRas.Node.Sources.Kmsg;
 using ClusterRas.Options;
 using ClusterRas.Sentry;
 using ClusterRas.Transport;
-using ClusterRas.Transport.Tests;
 using ClusterRas.Transport.Urma;
 using ClusterRas.Transport.Uvb;
 

@@ -79,17 +79,6 @@ public abstract class ComposeTests(string word, int nodeCount)
         }
     }
 
-    internal static async Task UntilAsync(string what, Func<Task<bool>> probe)
-    {
-        var start = Stopwatch.GetTimestamp();
-        while (!await probe())
-        {
-            if (Stopwatch.GetElapsedTime(start) > UpWithin)
-            {
-                throw new TimeoutException($"{what}: not within {UpWithin.TotalSeconds:0} s");
-            }
-
-            await Task.Delay(100);
-        }
-    }
+    internal static Task UntilAsync(string what, Func<Task<bool>> probe) =>
+        new Wait(UpWithin, 100).UntilAsync(what, probe);
 }

@@ -198,50 +198,33 @@ public sealed class ContainerCluster : IAsyncLifetime
     internal async Task<T> UntilAsync<T>(string what, Func<Task<T?>> probe, TimeSpan? every = null)
         where T : class
     {
-        var start = Stopwatch.GetTimestamp();
-        while (true)
+        if (await new Wait(SettleWithin, (int)(every ?? LookAgainAfter).TotalMilliseconds).TryAsync(probe) is { } found)
         {
-            if (await probe() is { } found)
-            {
-                return found;
-            }
-
-            if (Stopwatch.GetElapsedTime(start) > SettleWithin)
-            {
-                var logs = await Task.WhenAll(Nodes.Select(async n => $"--- {n.Name}\n{await n.LogTailAsync()}"));
-                throw new TimeoutException(
-                    $"{what}: not within {SettleWithin.TotalSeconds:0} s\n{string.Join('\n', logs)}"
-                );
-            }
-
-            await Task.Delay(every ?? LookAgainAfter);
+            return found;
         }
+
+        var logs = await Task.WhenAll(Nodes.Select(async n => $"--- {n.Name}\n{await n.LogTailAsync()}"));
+        throw new TimeoutException($"{what}: not within {SettleWithin.TotalSeconds:0} s\n{string.Join('\n', logs)}");
     }
 
     /// <summary>All ledgers hold each panic once, are alike, and call nobody silent who was not: nothing lost, nothing doubled.</summary>
     internal async Task JudgeAsync()
     {
         await SettleAsync();
-        var start = Stopwatch.GetTimestamp();
-        while (true)
+        LedgerVerdict verdict = null!;
+        await new Wait(LedgersAgreeWithin, (int)LookAgainAfter.TotalMilliseconds).TryAsync(() =>
         {
-            var verdict = Ledgers.Judge(
+            verdict = Ledgers.Judge(
                 [.. Nodes.Select(n => n.Ledger)],
                 Nodes.Select(n => n.Life).ToHashSet(),
                 panics,
                 trulySilent
             );
-            if (verdict.Findings.Count == 0 || Stopwatch.GetElapsedTime(start) > LedgersAgreeWithin)
-            {
-                verdict.Findings.ShouldBeEmpty();
-                verdict.FalselySilent.ShouldBeEmpty();
-                Console.WriteLine($"{panics.Count} panics in {Nodes.Count} ledgers: 0 lost, 0 doubled");
-                break;
-            }
-
-            await Task.Delay(LookAgainAfter);
-        }
-
+            return Task.FromResult(verdict.Findings.Count == 0);
+        });
+        verdict.Findings.ShouldBeEmpty();
+        verdict.FalselySilent.ShouldBeEmpty();
+        Console.WriteLine($"{panics.Count} panics in {Nodes.Count} ledgers: 0 lost, 0 doubled");
         foreach (var node in Nodes)
         {
             node.Kernel.Oddities.ShouldBeEmpty();

@@ -1,7 +1,6 @@
 using ClusterRas.Console.View;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
-using ClusterRas.Tests;
 
 namespace ClusterRas.Node.Tests;
 

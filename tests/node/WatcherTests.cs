@@ -1,6 +1,5 @@
 using ClusterRas.Node.Services;
 using ClusterRas.Protocol;
-using ClusterRas.Tests;
 
 namespace ClusterRas.Node.Tests;
 

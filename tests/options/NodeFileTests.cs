@@ -1,6 +1,5 @@
 using System.Text;
 using ClusterRas.Fabric;
-using ClusterRas.Fabric.Tests;
 
 namespace ClusterRas.Options.Tests;
 

@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using ClusterRas.Fabric;
-using ClusterRas.Fabric.Tests;
 
 namespace ClusterRas.Options.Tests;
 

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text;
-using ClusterRas.Fabric.Tests;
 
 namespace ClusterRas.Sentry.Tests;
 

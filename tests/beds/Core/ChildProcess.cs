@@ -66,6 +66,8 @@ public sealed class ChildProcess : IDisposable, IAsyncDisposable
         }
     }
 
+    public string LastLine => Tail is [.., var last] ? last : "";
+
     /// <summary>Does not wait, and does nothing if it has exited.</summary>
     public void Signal(int signal)
     {

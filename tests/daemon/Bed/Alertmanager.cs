@@ -1,6 +1,4 @@
-using System.Diagnostics;
 using System.Net;
-using System.Net.Sockets;
 using System.Text.Json;
 
 namespace ClusterRas.Daemon.Tests;
@@ -13,20 +11,13 @@ internal sealed class Alertmanager : IDisposable
     private static readonly Lazy<(string[] Command, string? WhyNot)> Found = new(Find);
 
     private readonly HttpClient client;
-    private readonly Process process;
-    private readonly Task<string> said;
+    private readonly ChildProcess process;
 
     /// <param name="folder">For its configuration and data.</param>
     /// <param name="pager">Whom it tells.</param>
     public Alertmanager(string folder, string pager, int groupWaitSeconds = 0, int port = 0)
     {
-        string address;
-        using (var trial = new TcpListener(IPAddress.Loopback, port))
-        {
-            trial.Start();
-            address = trial.LocalEndpoint.ToString()!;
-        }
-
+        var address = $"127.0.0.1:{(port == 0 ? Ports.Next() : port)}";
         client = new HttpClient { BaseAddress = new Uri($"http://{address}") };
         var data = Directory.CreateDirectory(Path.Combine(folder, "alertmanager")).FullName;
         var configuration = Path.Combine(data, "alertmanager.yml");
@@ -53,9 +44,7 @@ internal sealed class Alertmanager : IDisposable
             $"--web.listen-address={address}",
             "--cluster.listen-address=",
         ];
-        process = Process.Start(new ProcessStartInfo(command[0], command[1..]) { RedirectStandardError = true })!;
-        Reaper.Born(process);
-        said = process.StandardError.ReadToEndAsync();
+        process = new(command);
     }
 
     /// <summary>Null: it can be had here.</summary>
@@ -67,7 +56,7 @@ internal sealed class Alertmanager : IDisposable
     /// <summary>It answers; what it says of itself, where it has ended.</summary>
     public async Task<bool> IsReadyAsync()
     {
-        process.HasExited.ShouldBeFalse(process.HasExited ? await said : "");
+        process.HasExited.ShouldBeFalse(string.Join('\n', process.Tail));
         try
         {
             using var answer = await client.GetAsync("/-/ready");
@@ -105,9 +94,6 @@ internal sealed class Alertmanager : IDisposable
 
     public void Dispose()
     {
-        process.Kill();
-        process.WaitForExit();
-        Reaper.Gone(process);
         process.Dispose();
         client.Dispose();
     }
@@ -146,16 +132,7 @@ internal sealed class Alertmanager : IDisposable
     {
         try
         {
-            using var trial = Process.Start(
-                new ProcessStartInfo(command[0], [.. command[1..], "--version"])
-                {
-                    RedirectStandardError = true,
-                    RedirectStandardOutput = true,
-                }
-            )!;
-            trial.StandardOutput.ReadToEnd();
-            trial.WaitForExit();
-            return trial.ExitCode == 0;
+            return Command.RunAsync([.. command, "--version"]).GetAwaiter().GetResult().ExitCode == 0;
         }
         catch (System.ComponentModel.Win32Exception)
         {

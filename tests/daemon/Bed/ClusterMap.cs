@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Daemon.Tests;
@@ -36,11 +34,9 @@ internal static class ClusterMap
 
     private static TopologyDie DieOf(byte net, int number, int die)
     {
-        var address = new IPAddress([127, net, (byte)(die + 1), (byte)number]);
-        using var trial = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        trial.Bind(new IPEndPoint(address, 0));
-        return HostPort.TryParse(trial.LocalEndPoint!.ToString()!, out var grpc)
+        var address = $"127.{net}.{die + 1}.{number}:{Ports.Next()}";
+        return HostPort.TryParse(address, out var grpc)
             ? new TopologyDie(new Die(die), EidOf(number, die), grpc)
-            : throw new InvalidOperationException($"no address: {trial.LocalEndPoint}");
+            : throw new InvalidOperationException($"no address: {address}");
     }
 }

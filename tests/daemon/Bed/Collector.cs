@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Net.Sockets;
 using Google.Protobuf;
 
 namespace ClusterRas.Daemon.Tests;
@@ -22,12 +21,7 @@ internal sealed class Collector : IDisposable
 
     public Collector()
     {
-        using (var trial = new TcpListener(IPAddress.Loopback, 0))
-        {
-            trial.Start();
-            Endpoint = $"http://{trial.LocalEndpoint}";
-        }
-
+        Endpoint = $"http://{Ports.NextLoopback()}";
         listener.Prefixes.Add(Endpoint + "/");
         listener.Start();
         serving = ServeAsync();

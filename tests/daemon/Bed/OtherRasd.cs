@@ -10,7 +10,7 @@ internal static class OtherRasd
     public static IReadOnlyList<string> Around(string folder, string own, string other)
     {
         Encoding.UTF8.GetByteCount(other).ShouldBe(Encoding.UTF8.GetByteCount(own));
-        var program = Rasd.Program;
+        var program = Programs.Rasd;
         var copy = Directory.CreateDirectory(Path.Combine(folder, "other")).FullName;
 
         // As it is built; or one file that has all of it, as it ships.

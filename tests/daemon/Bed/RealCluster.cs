@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ClusterRas.Fabric;
 using ClusterRas.Sentry;
 
@@ -12,7 +11,6 @@ internal sealed class RealCluster : IDisposable
 
     private const int LinesShown = 40;
     private const int IncidentsShown = 5;
-    private static readonly TimeSpan PollEvery = TimeSpan.FromMilliseconds(20);
 
     public RealCluster(int nodeCount, int dieCount = 1, int control = 0, Tuning? tuning = null)
     {
@@ -193,29 +191,15 @@ internal sealed class RealCluster : IDisposable
     /// <summary>Asks again until there is an answer.</summary>
     /// <exception cref="TimeoutException">It does not come.</exception>
     public async Task<T> UntilAsync<T>(string what, Func<Task<T?>> ask)
-        where T : class
-    {
-        var start = Stopwatch.GetTimestamp();
-        while (true)
-        {
-            if (await ask() is { } answer)
-            {
-                return answer;
-            }
-
-            if (Nodes.FirstOrDefault(node => node.HasFailed) is { } failed)
-            {
-                throw new InvalidOperationException($"{failed.Name} has ended by itself.");
-            }
-
-            if (Stopwatch.GetElapsedTime(start) > Patience)
-            {
-                throw new TimeoutException($"Waited {Patience.TotalSeconds} s until {what}.");
-            }
-
-            await Task.Delay(PollEvery);
-        }
-    }
+        where T : class =>
+        await new Wait(Patience, 20).TryAsync(async () =>
+            await ask()
+            ?? (
+                Nodes.FirstOrDefault(node => node.HasFailed) is { } failed
+                    ? throw new InvalidOperationException($"{failed.Name} has ended by itself.")
+                    : null
+            )
+        ) ?? throw new TimeoutException($"Waited {Patience.TotalSeconds} s until {what}.");
 
     /// <summary>What rasctl shows of a node's links.</summary>
     public async Task<string> LinksAsync(RealNode asked)

@@ -16,7 +16,7 @@ internal sealed class RealNode : IDisposable
     private readonly string folder;
     private readonly List<string> log = [];
     private GrpcChannel channel;
-    private Rasd? rasd;
+    private ChildProcess? rasd;
     private string killAt = "";
     private bool isDisposed;
 
@@ -71,12 +71,12 @@ internal sealed class RealNode : IDisposable
     public Probe.HealthClient Health => new(channel);
 
     /// <summary>The process is there, frozen or not.</summary>
-    public bool IsRunning => rasd is { HasEnded: false };
+    public bool IsRunning => rasd is { HasExited: false };
 
     public bool IsFrozen { get; private set; }
 
     /// <summary>It was started, not stopped by anybody, and is gone.</summary>
-    public bool HasFailed => rasd is { HasEnded: true };
+    public bool HasFailed => rasd is { HasExited: true };
 
     public int ProcessId => rasd?.Id ?? throw new InvalidOperationException($"{Name} does not run.");
 
@@ -102,7 +102,7 @@ internal sealed class RealNode : IDisposable
             .Dispose();
 
     /// <summary>Another boot id for the next start.</summary>
-    public void NewBoot() => File.WriteAllText(BootIdPath, $"{Guid.NewGuid()}\n");
+    public void NewBoot() => Rasd.NewBootId(BootIdPath);
 
     /// <summary>The command line of a start.</summary>
     public string[] Arguments() =>
@@ -128,7 +128,10 @@ internal sealed class RealNode : IDisposable
         rasd?.Dispose();
         IsFrozen = false;
         Say("--- start");
-        rasd = Rasd.Start(Arguments(), [.. UsedWires?.Around ?? [], .. Around], folder, Say);
+        var launch = new Launch { Wrapper = [.. UsedWires?.Around ?? [], .. Around], OnLine = Say };
+
+        // These live for seconds: to start quickly counts for more than to run quickly.
+        rasd = Rasd.Start(Arguments(), launch.With("TMPDIR", folder).With("DOTNET_TieredCompilation", "1"));
     }
 
     /// <summary>SIGKILL: as a power cut, but for what the kernel has in its pipes.</summary>
@@ -145,7 +148,7 @@ internal sealed class RealNode : IDisposable
         var dying = rasd ?? throw new InvalidOperationException($"{Name} does not run.");
         Volatile.Write(ref killAt, text);
         act();
-        await dying.EndAsync();
+        await dying.WaitAsync();
         Kill();
     }
 
@@ -180,7 +183,7 @@ internal sealed class RealNode : IDisposable
     public async Task<int> EndAsync()
     {
         var ending = rasd ?? throw new InvalidOperationException($"{Name} does not run.");
-        var status = await ending.EndAsync();
+        var status = await ending.WaitAsync();
         ending.Dispose();
         rasd = null;
         Say(string.Create(CultureInfo.InvariantCulture, $"--- ended with {status}"));

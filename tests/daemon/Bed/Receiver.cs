@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
-using System.Net.Sockets;
 using System.Text.Json;
 
 namespace ClusterRas.Daemon.Tests;
@@ -21,12 +20,7 @@ internal sealed class Receiver : IDisposable
 
     public Receiver()
     {
-        using (var trial = new TcpListener(IPAddress.Loopback, 0))
-        {
-            trial.Start();
-            Address = $"http://{trial.LocalEndpoint}";
-        }
-
+        Address = $"http://{Ports.NextLoopback()}";
         listener.Prefixes.Add(Address + "/");
         listener.Start();
         serving = ServeAsync();

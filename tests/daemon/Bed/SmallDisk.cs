@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>A disk of a node's own, in memory: gone with its process, and seen through it only.</summary>
@@ -52,15 +50,11 @@ internal static class SmallDisk
     {
         try
         {
-            using var trial = Process.Start(
-                new ProcessStartInfo("unshare", ["-Urm", "mount", "-t", "tmpfs", "none", "/mnt"])
-                {
-                    RedirectStandardError = true,
-                }
-            )!;
-            var said = trial.StandardError.ReadToEnd();
-            trial.WaitForExit();
-            return trial.ExitCode == 0 ? null : $"no mounts in a user namespace here: {said.Trim()}";
+            var trial = Command
+                .RunAsync(["unshare", "-Urm", "mount", "-t", "tmpfs", "none", "/mnt"])
+                .GetAwaiter()
+                .GetResult();
+            return trial.ExitCode == 0 ? null : $"no mounts in a user namespace here: {trial.Error.Trim()}";
         }
         catch (System.ComponentModel.Win32Exception absent)
         {

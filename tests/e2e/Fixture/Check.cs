@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace ClusterRas.E2e.Fixture;
 
 /// <summary>Assertions and bounded waits.</summary>
@@ -26,33 +24,18 @@ internal static class Check
         );
 
     /// <summary>Repeats an assertion until it holds; reports its last failure otherwise.</summary>
-    public static async Task EventuallyAsync(Func<Task> assert)
-    {
-        var clock = Stopwatch.StartNew();
-        for (var pauseMs = 200; ; pauseMs = Math.Min(pauseMs * 3 / 2, 3000))
-        {
-            try
-            {
-                await assert();
-                return;
-            }
-            catch (CheckFailedException) when (clock.Elapsed < Limit / 3)
-            {
-                await Task.Delay(pauseMs);
-            }
-        }
-    }
+    public static Task EventuallyAsync(Func<Task> assert) =>
+        new Wait(Limit / 3, 200) { MaxIntervalMs = 3000 }.EventuallyAsync(
+            assert,
+            error => error is CheckFailedException
+        );
 
     /// <summary>Waits for a condition that is cheap to evaluate.</summary>
-    public static async Task UntilAsync(Func<bool> condition, string what, TimeSpan? limit = null)
-    {
-        var clock = Stopwatch.StartNew();
-        while (!condition())
-        {
-            That(clock.Elapsed < (limit ?? Limit), $"timed out waiting for {what}");
-            await Task.Delay(50);
-        }
-    }
+    public static async Task UntilAsync(Func<bool> condition, string what, TimeSpan? limit = null) =>
+        That(
+            await new Wait(limit ?? Limit).TryAsync(() => Task.FromResult(condition())),
+            $"timed out waiting for {what}"
+        );
 }
 
 internal sealed class CheckFailedException(string message) : Exception(message);

@@ -9,9 +9,9 @@ internal sealed class Cluster : IAsyncDisposable
 {
     private readonly string directory = Path.Combine(Paths.Home, Path.GetRandomFileName());
     private readonly Options options;
-    private readonly Dictionary<int, Child> peers = [];
+    private readonly Dictionary<int, ChildProcess> peers = [];
     private readonly Dictionary<int, LineLog> logs = [];
-    private readonly Dictionary<LineLog, Child> servers = [];
+    private readonly Dictionary<LineLog, ChildProcess> servers = [];
     private readonly List<Guest> boots = [];
     private readonly List<long> expectedIncidents = [];
 
@@ -51,7 +51,7 @@ internal sealed class Cluster : IAsyncDisposable
     {
         Directory.CreateDirectory(directory);
         await Network.CreateAsync();
-        await Child.RunAsync(Paths.Rasctl, "key", "create", KeyPath);
+        await Child.RunAsync(Programs.Rasctl, "key", "create", KeyPath);
         await Child.RunAsync("mke2fs", "-q", "-t", "ext4", Path.Combine(directory, "data.img"), "512M");
         WriteTopology(nodeCount: 3);
         await (Spec.SetupAsync?.Invoke(this) ?? Task.CompletedTask);
@@ -77,10 +77,8 @@ internal sealed class Cluster : IAsyncDisposable
     public void StartPeer(int node)
     {
         logs.TryAdd(node, new LineLog($"n{node}", options.Verbose));
-        peers[node] = new Child(
+        peers[node] = Rasd.Start(
             [
-                .. Network.Enter(node),
-                Paths.Rasd,
                 "--insecure",
                 $"--node=n{node}",
                 $"--topology={TopologyPath}",
@@ -90,7 +88,11 @@ internal sealed class Cluster : IAsyncDisposable
                 .. Spec.Handler ? Handler.Install(Spec.WindowMs - 2000) : [],
                 .. Spec.PeerOptions?.Invoke(this, node) ?? [],
             ],
-            logs[node]
+            logs[node].Launch with
+            {
+                Wrapper = Network.Enter(node),
+            },
+            Programs.HostRasd
         );
     }
 
@@ -98,7 +100,7 @@ internal sealed class Cluster : IAsyncDisposable
     public LineLog StartServer(string name, params string[] command)
     {
         var log = new LineLog(name, options.Verbose);
-        servers.Add(log, new Child(command, log));
+        servers.Add(log, new ChildProcess(command, log.Launch));
         return log;
     }
 
@@ -203,7 +205,7 @@ internal sealed class Cluster : IAsyncDisposable
     public Task StayAsync()
     {
         Console.WriteLine("The cluster keeps running until Ctrl-C. In another terminal, try:");
-        Console.WriteLine($"  {Paths.Enter} {Paths.Rasctl} --topology {TopologyPath} status");
+        Console.WriteLine($"  {Paths.Enter} {Programs.Rasctl} --topology {TopologyPath} status");
         return Task.Delay(Timeout.Infinite);
     }
 
@@ -225,7 +227,7 @@ internal sealed class Cluster : IAsyncDisposable
         var path = Path.Combine(directory, $"n{node}.boot_id");
         if (!File.Exists(path))
         {
-            File.WriteAllText(path, $"{Guid.NewGuid()}\n");
+            Rasd.NewBootId(path);
         }
 
         return path;

@@ -15,7 +15,7 @@ internal sealed class Guest(GuestSpec spec, string directory, int boot, bool ver
     private readonly LineLog qmpReplies = new("qmp");
     private readonly List<IDisposable> sockets = [];
     private readonly List<Task> readers = [];
-    private Child? qemu;
+    private ChildProcess? qemu;
     private int attachedAt;
     private Stream agent = Stream.Null;
     private Stream qmp = Stream.Null;
@@ -28,14 +28,14 @@ internal sealed class Guest(GuestSpec spec, string directory, int boot, bool ver
 
     public GuestSpec Spec => spec;
 
-    public bool HasStopped => qemu is null || qemu.Exited.IsCompleted;
+    public bool HasStopped => qemu is null || qemu.Completion.IsCompleted;
 
     /// <summary>Boots until the shell answers and both rails are configured.</summary>
     public async Task BootAsync()
     {
         string[] vlan = spec.IsTagged ? ["tagged0", "untagged0", "tagged1", "untagged1"] : [];
         var channels = vlan.Concat(["agent", "log", "qmp"]).ToDictionary(name => name, AcceptAsync);
-        qemu = new Child(Qemu.Command(spec, directory), Console);
+        qemu = new ChildProcess(Qemu.Command(spec, directory), Console.Launch);
         await UntilAsync(() => channels.Values.All(channel => channel.IsCompleted), "QEMU to connect");
         sockets.AddRange(await Task.WhenAll(channels.Values));
         agent = await channels["agent"];

@@ -10,6 +10,15 @@ internal sealed class LineLog(string name, bool echo = false)
 
     public string Name => name;
 
+    /// <summary>Starts a process whose output goes here.</summary>
+    public Launch Launch =>
+        new()
+        {
+            OnLine = Add,
+            KeepsInputOpen = true,
+            KillsTree = true,
+        };
+
     public string[] Lines
     {
         get
@@ -20,6 +29,9 @@ internal sealed class LineLog(string name, bool echo = false)
             }
         }
     }
+
+    /// <summary>A guest console must not control the reader's terminal.</summary>
+    public static string Printable(string line) => string.Concat(line.Select(c => char.IsControl(c) ? ' ' : c));
 
     /// <summary>Prints the tail of each log and saves the whole logs.</summary>
     public static void Dump(string scenario, IEnumerable<LineLog> logs)
@@ -53,22 +65,26 @@ internal sealed class LineLog(string name, bool echo = false)
         {
             while (await reader.ReadLineAsync() is { } raw)
             {
-                // A guest console must not control the reader's terminal.
-                var line = string.Concat(raw.Select(c => char.IsControl(c) ? ' ' : c));
-                lock (lines)
-                {
-                    lines.Add(line);
-                }
-
-                if (echo)
-                {
-                    Console.WriteLine($"    {name} | {line}");
-                }
+                Add(raw);
             }
         }
         catch (IOException)
         {
             // A reset connection is the end of the log.
+        }
+    }
+
+    private void Add(string raw)
+    {
+        var line = Printable(raw);
+        lock (lines)
+        {
+            lines.Add(line);
+        }
+
+        if (echo)
+        {
+            Console.WriteLine($"    {name} | {line}");
         }
     }
 }

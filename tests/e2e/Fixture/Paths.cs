@@ -5,8 +5,6 @@ internal static class Paths
 {
     public static string Home => Variable("E2E_HOME");
     public static string Logs => Variable("E2E_LOGS");
-    public static string Rasd => Variable("CLUSTERRAS_HOST_RASD");
-    public static string Rasctl => Variable("CLUSTERRAS_RASCTL");
     public static string ConsoleUrl => Variable("E2E_CONSOLE");
 
     /// <summary>Prefix that runs a command of the host inside the test network.</summary>

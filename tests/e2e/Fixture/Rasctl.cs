@@ -12,7 +12,7 @@ internal sealed class Rasctl(string[] command)
     };
 
     public Rasctl(string topology)
-        : this([Paths.Rasctl, "--topology", topology]) { }
+        : this([Programs.Rasctl, "--topology", topology]) { }
 
     public Task<string> RunAsync(params string[] args) => Child.RunAsync([.. command, .. args]);
 

@@ -80,7 +80,7 @@ internal static class InstallSuite
                 if (options.Stay)
                 {
                     Console.WriteLine(
-                        $"Until Ctrl-C, try: {Paths.Enter} {Paths.Rasctl} --credentials {cluster.Bundle("admin")} status"
+                        $"Until Ctrl-C, try: {Paths.Enter} {Programs.Rasctl} --credentials {cluster.Bundle("admin")} status"
                     );
                     await Task.Delay(Timeout.Infinite);
                 }

@@ -10,11 +10,12 @@ internal sealed class TlsCluster(Options options) : IAsyncDisposable
     private readonly string directory = Directory
         .CreateDirectory(Path.Combine(Paths.Home, Path.GetRandomFileName()))
         .FullName;
-    private readonly List<Child> peers = [];
+    private readonly List<ChildProcess> peers = [];
     private readonly List<Guest> boots = [];
 
     /// <summary>The command that runs "rasd" or "rasctl" outside the guest.</summary>
-    public Func<string, string[]> Program { get; set; } = name => [name == "rasd" ? Paths.Rasd : Paths.Rasctl];
+    public Func<string, string[]> Program { get; set; } =
+        name => [name == "rasd" ? Programs.HostRasd : Programs.Rasctl];
     public List<LineLog> Logs { get; } = [];
     public Guest Guest => boots[^1];
     public Rasctl Rasctl => new([.. Program("rasctl"), "--timeout=60000", "--credentials", Bundle("admin")]);
@@ -150,11 +151,13 @@ internal sealed class TlsCluster(Options options) : IAsyncDisposable
     private void StartPeer(int node, string[] enter)
     {
         var bundle = Bundle($"n{node}");
-        File.WriteAllText($"{bundle}/boot_id", $"{Guid.NewGuid()}\n");
+        Rasd.NewBootId($"{bundle}/boot_id");
         Logs.Add(new LineLog($"n{node}", options.Verbose));
 
         // The overrides keep a peer away from this machine's directories, system bus and kernel log.
         string[] overrides = [$"--data={directory}/n{node}", $"--boot-id-file={bundle}/boot_id", "--sources", ""];
-        peers.Add(new Child([.. enter, .. Program("rasd"), $"--config={bundle}/rasd.json", .. overrides], Logs[^1]));
+        var command = Program("rasd");
+        var launch = Logs[^1].Launch with { Wrapper = [.. enter, .. command[..^1]] };
+        peers.Add(Rasd.Start([$"--config={bundle}/rasd.json", .. overrides], launch, command[^1]));
     }
 }

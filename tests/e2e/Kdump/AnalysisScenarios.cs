@@ -169,24 +169,19 @@ internal static class AnalysisScenarios
         string? name = null
     )
     {
-        var limit = DateTime.UtcNow + (Check.Limit * 3);
-        while (true)
-        {
-            var shown = await cluster.Rasctl.RunAsync("--node", "n1", "--json", "events", "show", $"{incident.Id}");
-            var ended = JsonNode.Parse(shown)!["attachments"]!
-                .AsArray()
-                .Where(one => (string?)one!["type"] == "analysis" && (string?)one["state"] != "running")
-                .SingleOrDefault(one => name is null || (string?)one!["name"] == name);
-            if (ended is not null)
+        var shown = "";
+        var ended =
+            await new Wait(Check.Limit * 3, 2000).TryAsync(async () =>
             {
-                Check.Equal(state, (string?)ended["state"], $"state of \"{ended["summary"]}\"");
-                Console.WriteLine($"     {ended["summary"]}");
-                return ended;
-            }
-
-            Check.That(DateTime.UtcNow < limit, $"no analysis has ended: {shown}");
-            await Task.Delay(TimeSpan.FromSeconds(2));
-        }
+                shown = await cluster.Rasctl.RunAsync("--node", "n1", "--json", "events", "show", $"{incident.Id}");
+                return JsonNode.Parse(shown)!["attachments"]!
+                    .AsArray()
+                    .Where(one => (string?)one!["type"] == "analysis" && (string?)one["state"] != "running")
+                    .SingleOrDefault(one => name is null || (string?)one!["name"] == name);
+            }) ?? throw new CheckFailedException($"no analysis has ended: {shown}");
+        Check.Equal(state, (string?)ended["state"], $"state of \"{ended["summary"]}\"");
+        Console.WriteLine($"     {ended["summary"]}");
+        return ended;
     }
 
     private static Task<string> AnalyzeAsync(Cluster cluster, Incident incident, string node) =>

@@ -41,9 +41,9 @@ internal static class CrashTestScenarios
         await cluster.Guest.RunAsync("echo 446 >/proc/sys/kernel/sysrq");
 
         var output = new LineLog("kdump-test", echo: true);
-        await using var test = new Child(
+        await using var test = new ChildProcess(
             [
-                Paths.Rasctl,
+                Programs.Rasctl,
                 "--topology",
                 cluster.TopologyPath,
                 "--timeout",
@@ -53,13 +53,13 @@ internal static class CrashTestScenarios
                 Guest.Name,
                 "--yes",
             ],
-            output
+            output.Launch
         );
         await cluster.Guest.WaitStoppedAsync();
         var incident = await cluster.ExpectIncidentAsync("panic", "sysrq", "crash_kernel");
         await Check.UntilAsync(() => output.Find(" dump ") is not null, "the stage dump");
         await cluster.RejoinAsync(new GuestSpec(), incident);
-        await Check.UntilAsync(() => test.Exited.IsCompleted, "rasctl kdump test");
+        await Check.UntilAsync(() => test.Completion.IsCompleted, "rasctl kdump test");
         ConsoleSteps.Matches(
             string.Join('\n', output.Lines),
             "ok +sysrq.*ok +incident.*ok +crash-kernel.*ok +dump-started.*ok +dump .*ok +rejoin"

@@ -96,7 +96,7 @@ internal static class DoctorScenarios
                 "-c",
                 "\"$@\"; test $? -le 3",
                 "sh",
-                Paths.Rasctl,
+                Programs.Rasctl,
                 "doctor",
                 "--json",
                 "--topology",

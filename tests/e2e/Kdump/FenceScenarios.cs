@@ -87,22 +87,22 @@ internal static class FenceScenarios
         Check.EventuallyAsync(async () =>
         {
             var output = new LineLog("fence_clusterras");
-            await using var agent = new Child(
+            await using var agent = new ChildProcess(
                 [
                     "bash",
                     "-c",
                     "exec -a fence_clusterras \"$@\"",
                     "-",
-                    Paths.Rasctl,
+                    Programs.Rasctl,
                     $"--plug={Guest.Name}",
                     $"--topology={cluster.TopologyPath}",
                     "--insecure",
                     "--timeout=4",
                     "--max-age=600",
                 ],
-                output
+                output.Launch
             );
-            await agent.Exited.WaitAsync(Check.Limit);
+            await agent.Completion.WaitAsync(Check.Limit);
             Check.That(
                 agent.ExitCode == exitCode && output.Find(pattern) is not null,
                 $"fence_clusterras: expected {exitCode} and /{pattern}/, got {agent.ExitCode}: {string.Join(' ', output.Lines)}"

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using ClusterRas.Beds;
 using ClusterRas.E2e.Fixture;
 
 namespace ClusterRas.E2e.Sentry;
@@ -147,7 +146,7 @@ internal sealed class SentrySteps(Cluster cluster)
             var times = output
                 .Split('\n')
                 .Select(us => TimeSpan.FromMicroseconds(long.Parse(us, CultureInfo.InvariantCulture)));
-            Console.WriteLine($"     record to ack in the emulated guest, {kind}: {new Spread(times)}");
+            Console.WriteLine($"     record to ack in the emulated guest, {kind}: {new Quantiles(times)}");
         }
     }
 

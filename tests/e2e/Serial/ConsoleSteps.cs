@@ -12,7 +12,7 @@ internal static class ConsoleSteps
             "sh",
             "-c",
             $"{{ {input} | \"$0\" --topology \"$1\" --node n1 --timeout 60000 {arguments} 2>&1; echo exit $?; }} | cat -v",
-            Paths.Rasctl,
+            Programs.Rasctl,
             cluster.TopologyPath
         );
 

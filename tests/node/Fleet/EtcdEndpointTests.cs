@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using ClusterRas.Beds;
+using ClusterRas.Beds.Core;
 using ClusterRas.Etcd;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Builder;

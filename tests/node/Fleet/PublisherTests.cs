@@ -1,4 +1,4 @@
-using ClusterRas.Beds;
+using ClusterRas.Beds.Core;
 using ClusterRas.Etcd;
 using ClusterRas.Etcd.Fleet;
 using Google.Protobuf;

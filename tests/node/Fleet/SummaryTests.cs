@@ -1,7 +1,6 @@
 using System.Text;
 using ClusterRas.Etcd.Fleet;
 using ClusterRas.Protocol;
-using ClusterRas.Tests;
 
 namespace ClusterRas.Node.Tests.Fleet;
 

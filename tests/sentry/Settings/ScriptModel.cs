@@ -1,5 +1,4 @@
 using ClusterRas.Fabric;
-using ClusterRas.Fabric.Tests;
 
 namespace ClusterRas.Sentry.Tests.Settings;
 

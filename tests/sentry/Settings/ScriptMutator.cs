@@ -1,5 +1,4 @@
 using ClusterRas.Fabric;
-using ClusterRas.Fabric.Tests;
 using static ClusterRas.Fabric.TopologyProblemCode;
 
 namespace ClusterRas.Sentry.Tests.Settings;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using ClusterRas.Fabric;
-using ClusterRas.Fabric.Tests;
 using ClusterRas.Sentry.Settings;
 
 namespace ClusterRas.Sentry.Tests.Settings;

@@ -1,5 +1,3 @@
-using ClusterRas.Fabric.Tests;
-
 namespace ClusterRas.Sentry.Tests.Stock;
 
 /// <summary>Changes recorded commands: digits, signs, blanks, order, and what operators do besides.</summary>

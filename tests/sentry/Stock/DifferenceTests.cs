@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using ClusterRas.Fabric;
-using ClusterRas.Fabric.Tests;
 using ClusterRas.Sentry.Stock;
 
 namespace ClusterRas.Sentry.Tests.Stock;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using ClusterRas.Fabric.Tests;
 using ClusterRas.Sentry.Stock;
 
 namespace ClusterRas.Sentry.Tests.Stock;

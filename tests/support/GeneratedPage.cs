@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 namespace ClusterRas.Tests;
 
 /// <summary>A page under docs/ with a generated section.</summary>
-internal static class GeneratedPage
+public static class GeneratedPage
 {
     private const string Begin = "<!-- begin generated -->\n";
     private const string End = "<!-- end generated -->\n";

@@ -1,17 +1,14 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
-using System.Runtime.InteropServices;
 using ClusterRas.Sentry;
 
-namespace ClusterRas.AckBench;
+namespace ClusterRas.Beds.Benchmarks;
 
 /// <summary>A node's kernel, played: power-off records into one pipe, and 88-byte acks out of the other.</summary>
 /// <remarks>A power-off is a local event: each record is an incident of its own, is committed, and is waited for.</remarks>
-internal sealed partial class DeviceDoor : IDoor
+public sealed class DeviceDoor : IDoor
 {
-    private const uint OwnerOnly = 0b110_000_000;
     private const ulong WindowMs = 35_000;
 
     private readonly ConcurrentDictionary<ulong, TaskCompletionSource<long>> waiting = new();
@@ -49,7 +46,7 @@ internal sealed partial class DeviceDoor : IDoor
         }
         catch (TimeoutException)
         {
-            throw new BenchFailedException($"no ack for record {msgid} at {Path} within its window");
+            throw new BedFailedException($"no ack for record {msgid} at {Path} within its window");
         }
         finally
         {
@@ -89,11 +86,9 @@ internal sealed partial class DeviceDoor : IDoor
     }
 
     // Open for both, it never blocks at the start and never sees an end; unbuffered, one write is one record.
-    private static FileStream MakePipe(string path) =>
-        MkFifo(path, OwnerOnly) == 0
-            ? new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0)
-            : throw new Win32Exception(Marshal.GetLastPInvokeError(), $"cannot make the pipe {path}");
-
-    [LibraryImport("libc", EntryPoint = "mkfifo", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int MkFifo(string path, uint mode);
+    private static FileStream MakePipe(string path)
+    {
+        Posix.MakeFifo(path);
+        return new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0);
+    }
 }

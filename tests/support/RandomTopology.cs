@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 
-namespace ClusterRas.Fabric.Tests;
+namespace ClusterRas.Tests;
 
 /// <summary>Valid maps by seed: any size, 1 or 2 DIEs, all kinds of addresses, any control group.</summary>
-internal static class RandomTopology
+public static class RandomTopology
 {
     /// <summary>A map about which no rule has anything to say up to 16 nodes; above, one note.</summary>
     public static Topology Make(Dice dice) => Make(dice, 1 + dice.Below(Limits.NodeCountMax));

@@ -1,7 +1,7 @@
-namespace ClusterRas.Fabric.Tests;
+namespace ClusterRas.Tests;
 
 /// <summary>Chance by seed (SplitMix64): the same throws on every version of .NET.</summary>
-internal sealed class Dice(ulong seed)
+public sealed class Dice(ulong seed)
 {
     private ulong state = seed;
 

@@ -1,12 +1,12 @@
 using System.Text.Json.Nodes;
 using static ClusterRas.Fabric.TopologyProblemCode;
 
-namespace ClusterRas.Fabric.Tests;
+namespace ClusterRas.Tests;
 
 /// <summary>Plants one mistake in the JSON of a valid map.</summary>
 /// <param name="Code">What must be told, and nothing else.</param>
 /// <param name="Plant">False: this map has no place for it.</param>
-internal sealed record Mutator(TopologyProblemCode Code, Func<JsonObject, Dice, bool> Plant)
+public sealed record Mutator(TopologyProblemCode Code, Func<JsonObject, Dice, bool> Plant)
 {
     /// <summary>Mistakes that a tree of JSON can hold; those of its text are in the tests of files.</summary>
     public static IReadOnlyList<Mutator> All { get; } =

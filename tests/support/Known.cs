@@ -1,12 +1,11 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Tests;
 
 /// <summary>What a node would know: a log of entries, folded as every node folds them, and how the others look from n01.</summary>
-internal sealed class Known(int nodeCount = 5)
+public sealed class Known(int nodeCount = 5)
 {
     public static readonly Instant Now = new(3_600_000_000_000);
 

@@ -1,24 +1,21 @@
-using System.Diagnostics;
-using System.Globalization;
-using ClusterRas.Beds;
 using ClusterRas.Fabric;
 using ClusterRas.Wire.V1;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Status = ClusterRas.Wire.V1.Status;
 
-namespace ClusterRas.AckBench;
+namespace ClusterRas.Beds.Benchmarks;
 
 /// <summary>One node: a real rasd with a disk, a kernel and a log of its own.</summary>
-internal sealed class Machine : IDisposable
+public sealed class BenchNode : IDisposable
 {
     private readonly string folder;
     private readonly GrpcChannel channel;
     private readonly Cluster.ClusterClient cluster;
-    private Process? process;
-    private (Janitor Janitor, string Rasd, string Topology) started;
+    private ChildProcess? process;
+    private (string Rasd, string Topology) started;
 
-    public Machine(TopologyNode node, string home, Func<TopologyNode, string, List<string>, GrpcChannel>? secure)
+    public BenchNode(TopologyNode node, string home, Func<TopologyNode, string, List<string>, GrpcChannel>? secure)
     {
         Node = node;
         folder = Path.Combine(home, node.Name);
@@ -46,17 +43,12 @@ internal sealed class Machine : IDisposable
 
     /// <summary>Starts its rasd.</summary>
     /// <remarks>The log goes to a file without us: to read 16 pipes would take time from what is measured.</remarks>
-    public void Start(Janitor janitor, string rasd, string topology)
+    public void Start(string rasd, string topology)
     {
         var bootId = Path.Combine(folder, "boot_id");
-        File.WriteAllText(bootId, $"{Guid.NewGuid()}\n");
+        Rasd.NewBootId(bootId);
         string[] arguments =
         [
-            "-c",
-            "log=$1; shift; exec \"$@\" >>\"$log\" 2>&1 </dev/null",
-            "sh",
-            LogPath,
-            rasd,
             "--topology",
             topology,
             "--node",
@@ -71,19 +63,19 @@ internal sealed class Machine : IDisposable
             bootId,
             .. Options,
         ];
-        process = janitor.Start(new ProcessStartInfo("/bin/sh", arguments));
-        started = (janitor, rasd, topology);
+        process = Rasd.Start(arguments, new() { LogFile = LogPath }, rasd);
+        started = (rasd, topology);
     }
 
     public int ProcessId => process!.Id;
 
-    public void Kill() => started.Janitor.Kill(process!);
+    public void Kill() => process?.Dispose();
 
     /// <summary>Kills its rasd and starts it with a new boot id.</summary>
     public void Reboot()
     {
         Kill();
-        Start(started.Janitor, started.Rasd, started.Topology);
+        Start(started.Rasd, started.Topology);
     }
 
     /// <summary>Processor time of its rasd so far, in ms.</summary>
@@ -94,13 +86,7 @@ internal sealed class Machine : IDisposable
     {
         if (process is { HasExited: true })
         {
-            var last = File.Exists(LogPath) ? File.ReadLines(LogPath).LastOrDefault() : "";
-            throw new BenchFailedException(
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"rasd of {Node.Name} has ended with {process.ExitCode}: {last}"
-                )
-            );
+            throw new BedFailedException($"rasd of {Node.Name} has ended with {process.ExitCode}: {process.LastLine}");
         }
 
         try
@@ -120,6 +106,7 @@ internal sealed class Machine : IDisposable
     /// <inheritdoc />
     public void Dispose()
     {
+        Kill();
         Device.Dispose();
         channel.Dispose();
     }

@@ -6,11 +6,11 @@ using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
 
-namespace ClusterRas.AckBench;
+namespace ClusterRas.Beds.Benchmarks;
 
 /// <summary>Events.Report over gRPC: a program that says memory faults and waits.</summary>
 /// <remarks>Not power-off: a master that says its own steps aside, and the next word has another master.</remarks>
-internal sealed class CallDoor(GrpcChannel channel) : IDoor
+public sealed class CallDoor(GrpcChannel channel) : IDoor
 {
     private const ulong WindowMs = 35_000;
 
@@ -41,11 +41,11 @@ internal sealed class CallDoor(GrpcChannel channel) : IDoor
             var acked = Stopwatch.GetTimestamp();
             return reply.Ending == ReportEnding.Acked
                 ? new Sample(string.Create(CultureInfo.InvariantCulture, $"{nonceHigh:x}.{number:x}"), start, acked)
-                : throw new BenchFailedException($"report {number} ended with {reply.Ending}: {reply.Message}");
+                : throw new BedFailedException($"report {number} ended with {reply.Ending}: {reply.Message}");
         }
         catch (RpcException error) when (!stop.IsCancellationRequested)
         {
-            throw new BenchFailedException($"report {number} failed: {error.Status}");
+            throw new BedFailedException($"report {number} failed: {error.Status}");
         }
     }
 

@@ -1,10 +1,9 @@
-using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Transport.Tests;
+namespace ClusterRas.Tests;
 
 /// <summary>At least one of everything that can be said, with few fields left at their defaults.</summary>
-internal static class Samples
+public static class Samples
 {
     public static readonly Instant Now = new(5_000_000_000_000);
 

@@ -1,11 +1,10 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
 
-namespace ClusterRas.AckBench;
+namespace ClusterRas.Beds.Benchmarks;
 
 /// <summary>What a number means nothing without: the machine, the disk, the load beside us, the commit.</summary>
-internal sealed class Surroundings(string root, string data)
+public sealed class Surroundings(string root, string data)
 {
     private readonly string loadBefore = Load();
 
@@ -59,15 +58,7 @@ internal sealed class Surroundings(string root, string data)
     {
         try
         {
-            var start = new ProcessStartInfo("git", ["-C", root, .. arguments])
-            {
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            };
-            using var git = Process.Start(start)!;
-            var said = git.StandardOutput.ReadToEnd().Trim();
-            git.WaitForExit();
-            return said;
+            return Command.RunAsync(["git", "-C", root, .. arguments]).GetAwaiter().GetResult().Output.Trim();
         }
         catch (System.ComponentModel.Win32Exception)
         {
