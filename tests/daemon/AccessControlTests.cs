@@ -9,6 +9,7 @@ using Grpc.Net.Client;
 
 namespace ClusterRas.Daemon.Tests;
 
+[Collection<Serial>]
 public sealed partial class AccessControlTests : IDisposable
 {
     /// <summary>The documented roles. Any other RPC needs admin.</summary>

@@ -1,6 +1,7 @@
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>An agent is gone and its machine is not: whoever calls that silence has a living machine fenced (S9).</summary>
+[Collection<Serial>]
 public sealed class AgentDownTests
 {
     // Three times what silence takes.

@@ -4,6 +4,7 @@ using Grpc.Core;
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>The map of a running cluster changes: n4 leaves, n5 comes, n3 moves, and n1 and n2 notice no more than links.</summary>
+[Collection<Serial>]
 public sealed class ApplyTests : IDisposable
 {
     private readonly RealCluster cluster = new(nodeCount: 5, control: 3);

@@ -2,5 +2,5 @@ using System.Runtime.Versioning;
 
 [assembly: SupportedOSPlatform("linux")]
 
-// One cluster at a time: more would only wait for each other's processors.
-[assembly: CollectionBehavior(DisableTestParallelization = true)]
+// These tests mostly wait, so two classes run at a time. Those in the Serial collection run alone.
+[assembly: CollectionBehavior(MaxParallelThreads = 2)]

@@ -3,6 +3,7 @@ using System.IO.Compression;
 
 namespace ClusterRas.Daemon.Tests;
 
+[Collection<Serial>]
 public sealed class AttachmentTests : IDisposable
 {
     private readonly RealCluster cluster = new(nodeCount: 5);

@@ -4,6 +4,7 @@ using ClusterRas.Sentry;
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>Outboxes that have filled while there was no majority: to say them again must leave time for votes and entries.</summary>
+[Collection<Serial>]
 public sealed class BacklogTests : IDisposable
 {
     private const int Running = 8;

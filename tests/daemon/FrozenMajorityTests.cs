@@ -1,6 +1,7 @@
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>SIGSTOP: processes that are there and do nothing, and then wake up with what they believed before.</summary>
+[Collection<Serial>]
 public sealed class FrozenMajorityTests : IDisposable
 {
     /// <summary>Rounds of the kernel's resend, a second each, without an ack.</summary>

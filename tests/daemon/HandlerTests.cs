@@ -4,6 +4,7 @@ using Grpc.Core;
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>Programs that subscribe and answer, or do not.</summary>
+[Collection<Serial>]
 public sealed class HandlerTests : IDisposable
 {
     private const ulong LongMs = 60_000;

@@ -1,5 +1,6 @@
 namespace ClusterRas.Daemon.Tests;
 
+[Collection<Serial>]
 public sealed class IncidentTimeTests : IDisposable
 {
     private readonly RealCluster cluster = new(nodeCount: 3);

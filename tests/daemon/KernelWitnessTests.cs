@@ -5,6 +5,7 @@ namespace ClusterRas.Daemon.Tests;
 
 /// <summary>A real rasd as the witness of a simulated kernel module. The real module is tested by ./x e2e panic.</summary>
 [SupportedOSPlatform("linux")]
+[Collection<Serial>]
 public sealed class KernelWitnessTests : IDisposable
 {
     private readonly RealCluster cluster = new(nodeCount: 2);

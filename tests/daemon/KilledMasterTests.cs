@@ -3,6 +3,7 @@ using System.Globalization;
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>SIGKILL of the master right after it got a word, again and again.</summary>
+[Collection<Serial>]
 public sealed class KilledMasterTests : IDisposable
 {
     private const int Rounds = 3;

@@ -6,6 +6,7 @@ using System.Text;
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>Real daemons with a scripted monitor, sysfs and crash kernel. The real ones are in ./x e2e watchdog and kdump.</summary>
+[Collection<Serial>]
 public sealed class MachineCollectorTests : IDisposable
 {
     private static readonly byte[] Packet = Convert.FromHexString("402a301b01000000");

@@ -3,6 +3,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>The hold on mass silence, as an operator meets it.</summary>
+[Collection<Serial>]
 public sealed class MassSilenceTests : IDisposable
 {
     private readonly RealCluster cluster = new(

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>A cluster of which every machine has other wires, as while it is being refitted.</summary>
+[Collection<Serial>]
 public sealed partial class MixedWiresTests : IDisposable
 {
     /// <summary>n6 and n7 are never started: words are about lives of them that nobody knows, each an event of its own.</summary>

@@ -1,6 +1,7 @@
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>Last words of a node's kernel, told to the kernels of others.</summary>
+[Collection<Serial>]
 public sealed class PanicTests
 {
     [Fact]

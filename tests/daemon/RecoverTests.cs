@@ -3,6 +3,7 @@ using System.Text.Json;
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>Three of five voters are gone for ever, disks and all.</summary>
+[Collection<Serial>]
 public sealed class RecoverTests : IDisposable
 {
     private readonly RealCluster cluster = new(nodeCount: 5);

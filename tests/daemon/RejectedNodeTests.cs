@@ -3,6 +3,7 @@ using ClusterRas.Security;
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>A node that runs but cannot join is not silent, shows its cause, and still has its panic acked.</summary>
+[Collection<Serial>]
 public sealed class RejectedNodeTests : IDisposable
 {
     private readonly RealCluster cluster = new(nodeCount: 3);

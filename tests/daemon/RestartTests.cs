@@ -3,6 +3,7 @@ using System.Diagnostics;
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>Stops, and starts on what the disk gives back.</summary>
+[Collection<Serial>]
 public sealed class RestartTests : IDisposable
 {
     private static readonly TimeSpan StopsWithin = TimeSpan.FromSeconds(2);

@@ -3,6 +3,7 @@ using Grpc.Net.Client;
 
 namespace ClusterRas.Daemon.Tests;
 
+[Collection<Serial>]
 public sealed class SerialConsoleTests
 {
     [Fact]

@@ -5,6 +5,7 @@ using ClusterRas.Sentry;
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>A panic is acked by a node whose machine floods it, or has nothing more to give (ADR 62).</summary>
+[Collection<Serial>]
 public sealed class SickMachineTests : IDisposable
 {
     private readonly RealCluster cluster = new(nodeCount: 4, control: 3);

@@ -5,6 +5,7 @@ using ClusterRas.Sentry;
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>A stock kernel panics, and the daemon on another node's jetty is the only one who hears it.</summary>
+[Collection<Serial>]
 public sealed class StockKernelTests : IDisposable
 {
     private RealCluster? present;

@@ -1,6 +1,7 @@
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>A master that is to end, or to be none: by a signal, or by an operator's word.</summary>
+[Collection<Serial>]
 public sealed class StoppedMasterTests : IDisposable
 {
     // Terms are counted, and a handover must come off within the least election timeout: a busy machine may stall for the usual one.

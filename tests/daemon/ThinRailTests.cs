@@ -6,6 +6,7 @@ using ClusterRas.Sentry;
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>A snapshot that takes longer on its rail than an acknowledgement may (L3).</summary>
+[Collection<Serial>]
 public sealed class ThinRailTests : IDisposable
 {
     // Half an outbox.

@@ -5,6 +5,7 @@ using ClusterRas.Transport.Recording;
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>The rhythm of a running cluster changes: every rasd begins anew with it, in its own process.</summary>
+[Collection<Serial>]
 public sealed class TimingTests
 {
     private static readonly Tuning Calm = TimingProfile.Calm.Tuning;

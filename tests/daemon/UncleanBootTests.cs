@@ -1,6 +1,7 @@
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>All nodes go down together, so that none can report or miss another.</summary>
+[Collection<Serial>]
 public sealed class UncleanBootTests : IDisposable
 {
     private readonly RealCluster cluster = new(nodeCount: 3);

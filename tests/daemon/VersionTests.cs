@@ -3,6 +3,7 @@ using System.Text.Json;
 namespace ClusterRas.Daemon.Tests;
 
 /// <summary>A cluster in the middle of an upgrade: one node runs another version, and whoever looks is told which.</summary>
+[Collection<Serial>]
 public sealed class VersionTests : IDisposable
 {
     private readonly RealCluster cluster = new(nodeCount: 3);
