@@ -49,12 +49,16 @@ public static partial class KdumpEditor
     /// <param name="target">Null keeps the present one.</param>
     /// <param name="notifier">The program to put into the initramfs; null: none.</param>
     /// <exception cref="FormatException">The result would not be valid.</exception>
+    public static string EditConf(string text, KdumpTarget? target, string? sshKey, string? notifier) =>
+        EditConf(text, target, sshKey, notifier, scripts: null);
+
+    /// <summary>The same, for a distribution's kdump scripts; null: upstream's.</summary>
     public static string EditConf(
         string text,
         KdumpTarget? target,
         string? sshKey,
         string? notifier,
-        KdumpScripts? scripts = null
+        KdumpScripts? scripts
     )
     {
         scripts ??= KdumpScripts.Upstream;

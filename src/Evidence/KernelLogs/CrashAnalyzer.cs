@@ -38,6 +38,10 @@ public sealed class CrashAnalyzer(
     private (string Text, LogPosition At)? note;
     private (string Line, LogPosition At)? leadIn;
 
+    /// <summary>For lines that do not come from a running console.</summary>
+    public CrashAnalyzer(KernelLogClassifier classifier, Action<CrashReport>? onCrash)
+        : this(classifier, onCrash, isLive: false) { }
+
     /// <summary>How often a new boot began in the log.</summary>
     public int Boots { get; private set; }
 
