@@ -24,6 +24,7 @@ usage: ./x build            build everything, Release, warnings are errors
        ./x reach [options]  list the lines of src/Protocol that the simulation never runs
        ./x native           test the C libraries, under sanitizers and on aarch64
        ./x lint             formatting, machine-specific paths, ShellCheck, ESLint and tsc
+       ./x compat           compare the public API and proto/ with the last release (docs/upgrading.md)
        ./x check            lint, then test --all
        ./x format           format the C# sources
 USAGE
@@ -483,6 +484,7 @@ case $verb in
         cd "$here" && exec "$root/packaging/$verb" "$@" ;;
     fuzz) build ClusterRas.Fuzz && cd "$here" && exec "$root/tests/fuzz/run" "$@" ;;
     lint) lint; finish ;;
+    compat) build ClusterRas.Node && exec build/compat/run ;;
     check) lint; build_and_test; finish ;;
     format) find_dotnet; formatted format ;;
     e2e)

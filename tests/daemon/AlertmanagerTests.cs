@@ -176,7 +176,7 @@ public sealed class AlertmanagerTests : IDisposable
     public async Task AlertOfThePreviousRelease_KeepsItsLabels_AndResolvesAfterTheUpgrade()
     {
         var there = await StartAlertmanagerAsync();
-        string[] previous = ["sh", "-c", "shift; exec \"$0\" \"$@\"", await RollingUpgradeTests.PreviousRasdAsync()];
+        var previous = (await Release.GetAsync("0.1.0")).Rasd;
         cluster.Nodes.ToList().ForEach(node => node.Around = previous);
         await StartClusterAsync();
         await cluster.AckedAsync(cluster[4].Kernel.Tell(RealCluster.Panic(4)));

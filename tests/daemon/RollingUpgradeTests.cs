@@ -1,30 +1,40 @@
-using System.Diagnostics;
-
 namespace ClusterRas.Daemon.Tests;
 
-/// <summary>A rolling upgrade from the real rasd of release 0.1.0. Explicit, because the first run builds that release.</summary>
+/// <summary>A rolling upgrade from the real rasd of each release. Explicit, because the first run builds the releases.</summary>
 public sealed class RollingUpgradeTests : IDisposable
 {
+    private const int Current = Protocol.FeatureLevels.Supported;
+
     private readonly RealCluster cluster = new(nodeCount: 3);
     private int reported;
 
     public void Dispose() => cluster.Dispose();
 
-    [Fact(Explicit = true)]
-    public async Task MixedCluster_AcksThroughFailovers_ThenRaisesTheLevelAndRefusesTheOldRelease()
+    [Theory(Explicit = true)]
+    [InlineData("0.1.0", 1, "cannot be read by this version")]
+    [InlineData("0.2.0", 4, "this build supports only level 4")]
+    public async Task MixedCluster_AcksThroughFailovers_ThenRaisesTheLevelAndRefusesTheOldRelease(
+        string version,
+        int level,
+        string refusal
+    )
     {
-        string[] previous = ["sh", "-c", "shift; exec \"$0\" \"$@\"", await PreviousRasdAsync()];
+        var previous = (await Release.GetAsync(version)).Rasd;
         foreach (var node in cluster.Nodes)
         {
             node.Around = previous;
         }
 
         await cluster.StartAsync();
+        await cluster.UntilAsync(
+            $"the cluster is at level {level}",
+            async () => await cluster[1].StatusAsync() is { } status && (status.FeatureLevel?.Level ?? 1) == level
+        );
         await ReportEverywhereAsync();
 
         // A new master fails over to an old one.
         await UpgradeAsync(cluster[1]);
-        await StatusShowsAsync("features level 1; level 5 is held back by n2, n3 (upgrade rasd)\n");
+        await StatusShowsAsync($"features level {level}; level {Current} is held back by n2, n3 (upgrade rasd)\n");
         await FailOverFromAsync(cluster[1]);
 
         // An old master fails over to a new one.
@@ -32,7 +42,7 @@ public sealed class RollingUpgradeTests : IDisposable
         await UpgradeAsync(cluster[2]);
         await FailOverFromAsync(last);
         await StatusShowsAsync(
-            "\"feature_level\":1,\"supported_feature_level\":5,\"feature_level_held_back_by\":[\"n3\"]",
+            $"\"feature_level\":{level},\"supported_feature_level\":{Current},\"feature_level_held_back_by\":[\"n3\"]",
             "--json"
         );
         (await last.StopAsync()).ShouldBe(0);
@@ -40,21 +50,21 @@ public sealed class RollingUpgradeTests : IDisposable
 
         last.Around = [];
         last.Start();
-        await Task.WhenAll(cluster.Nodes.Select(node => cluster.SaidAsync(node, "now at feature level 5")));
-        await StatusShowsAsync("features level 5\n");
+        await Task.WhenAll(cluster.Nodes.Select(node => cluster.SaidAsync(node, $"now at feature level {Current}")));
+        await StatusShowsAsync($"features level {Current}\n");
         await ReportEverywhereAsync();
 
         (await last.StopAsync()).ShouldBe(0);
         last.Around = previous;
         last.Start();
         (await last.EndAsync()).ShouldBe(1);
-        await cluster.SaidAsync(last, "cannot be read by this version");
+        await cluster.SaidAsync(last, refusal);
 
         // With an empty data directory the old release starts, and its peers refuse it.
         var data = last.Data;
         last.Data = Path.Combine(cluster.Folder, "empty");
         last.Start();
-        const string reason = "the cluster is at feature level 5, but n3 supports only level 1: upgrade rasd";
+        var reason = $"the cluster is at feature level {Current}, but n3 supports only level {level}: upgrade rasd";
         await cluster.SaidAsync(last, reason);
         await StatusShowsAsync(reason, "--links");
         (await last.StatusAsync())!.Master.HasNode.ShouldBeFalse();
@@ -62,7 +72,7 @@ public sealed class RollingUpgradeTests : IDisposable
         last.Data = data;
         await UpgradeAsync(last);
         await ReportEverywhereAsync();
-        (await last.StatusAsync())!.FeatureLevel.Level.ShouldBe(5u);
+        (await last.StatusAsync())!.FeatureLevel.Level.ShouldBe((uint)Current);
     }
 
     private async Task UpgradeAsync(RealNode node)
@@ -125,14 +135,4 @@ public sealed class RollingUpgradeTests : IDisposable
             async () =>
                 (await Rasctl.RunAsync(cluster.TopologyPath, ["status", "--node", "n1", .. options])).Out.Contains(text)
         );
-
-    internal static async Task<string> PreviousRasdAsync()
-    {
-        var script = Path.GetFullPath("../../../../build/previous-rasd", AppContext.BaseDirectory);
-        using var process = Process.Start(new ProcessStartInfo(script) { RedirectStandardOutput = true })!;
-        var path = await process.StandardOutput.ReadLineAsync();
-        await process.WaitForExitAsync();
-        process.ExitCode.ShouldBe(0, script);
-        return path.ShouldNotBeNull();
-    }
 }

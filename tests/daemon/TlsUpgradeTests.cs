@@ -13,7 +13,7 @@ public sealed class TlsUpgradeTests : IDisposable
     [Fact(Explicit = true)]
     public async Task FiveNodes_MoveToThisBuildAndThenToTls_WithNoEventLostOrDoubled()
     {
-        string[] previous = ["sh", "-c", "shift; exec \"$0\" \"$@\"", await RollingUpgradeTests.PreviousRasdAsync()];
+        var previous = (await Release.GetAsync("0.1.0")).Rasd;
         var files = await TlsFiles.InitAsync(cluster);
         foreach (var node in cluster.Nodes)
         {
