@@ -240,7 +240,7 @@ public sealed record ClusterOption(
         0,
         0,
         100_000,
-        "nodes that may go silent within a minute before their automatic actions are held (0: never hold)",
+        "nodes that may go silent within a minute before their automatic actions are held (0: never hold, or 10 with agents)",
         "unrelated failures wait for an operator",
         "a failed switch runs handlers against live nodes"
     );
@@ -255,6 +255,18 @@ public sealed record ClusterOption(
         "calls of one handler that run at once for failures; other events get a quarter of this",
         "calls wait in the queue, and acks with them",
         "a burst of events overloads the handler's node"
+    );
+
+    /// <summary>Enables agents.</summary>
+    public static readonly ClusterOption AgentPort = new(
+        Limits,
+        "agent_port",
+        0,
+        0,
+        65_535,
+        "UDP port on which every node receives the heartbeats and panics of agents (0: no agents)",
+        "agents cannot join",
+        "it may collide with an ephemeral port"
     );
 
     /// <summary>All of them, in the order in which they are written.</summary>
@@ -279,6 +291,7 @@ public sealed record ClusterOption(
         UnpersistedMax,
         SilentNodesMax,
         HandlerCallsMax,
+        AgentPort,
     ];
 
     /// <summary>What its value must be, for problems.</summary>

@@ -6,6 +6,9 @@ public static class Limits
     /// <summary>Most nodes of a cluster. Source: server_eid and server_cna take 32 entries.</summary>
     public const int NodeCountMax = 32;
 
+    /// <summary>Most agents of a cluster.</summary>
+    public const int AgentCountMax = 20_000;
+
     /// <summary>Most nodes that a topology may have unless the reader is told otherwise (the incumbent's older limit).</summary>
     public const int NodeCountDefaultMax = 16;
 

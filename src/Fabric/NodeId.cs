@@ -2,10 +2,13 @@ using System.Globalization;
 
 namespace ClusterRas.Fabric;
 
-/// <summary>A node, by the number that the topology file gives it: 0 to <see cref="Limits.NodeCountMax"/> - 1.</summary>
+/// <summary>A node, by the number that the topology file gives it: 0 to <see cref="Limits.NodeCountMax"/> - 1. Agents have higher ones.</summary>
 /// <remarks>The zero value is a real node; "no node" is written <c>NodeId?</c>, never <c>default</c>.</remarks>
 public readonly record struct NodeId(int Value) : IComparable<NodeId>
 {
+    /// <summary>It is an agent: monitored, but no member of the cluster.</summary>
+    public bool IsAgent => Value >= Limits.NodeCountMax;
+
     /// <inheritdoc />
     public int CompareTo(NodeId other) => Value.CompareTo(other.Value);
 

@@ -15,6 +15,19 @@ public sealed record TopologyNode(NodeId Id, string Name, Cna? Cna, ImmutableArr
     /// <summary>Its own windows; where they say nothing, those of <see cref="UbSettings"/> hold.</summary>
     public BlockingTimeouts Timeouts { get; init; }
 
+    /// <summary>An agent, with one address for each of its rails. Servers probe these, but never link to them.</summary>
+    public static TopologyNode OfAgent(NodeId id, string name, IEnumerable<HostPort> addresses) =>
+        new(
+            id,
+            name,
+            null,
+            [
+                .. addresses.Select(
+                    (address, rail) => new TopologyDie(new Die(rail), TopologyDie.Placeholder(id.Value, rail), address)
+                ),
+            ]
+        );
+
     /// <summary>Equal in every value; an immutable array by itself would compare by reference.</summary>
     public bool Equals(TopologyNode? other) =>
         other is not null

@@ -1,5 +1,6 @@
 using System.Reflection;
 using ClusterRas.Master;
+using ClusterRas.Node.Agents;
 using ClusterRas.Node.Attachments;
 using ClusterRas.Node.Collectors.Boots;
 using ClusterRas.Node.Collectors.DumpAnalysis;
@@ -84,6 +85,7 @@ internal static class Daemon
             .AddBootDetails()
             .AddShutdownWait(signal)
             .AddKernelModule(options, state.Listening)
+            .AddAgentMonitor(options, state.Listening)
             .AddDumpStores(options)
             .AddDumpAnalysis(options.DumpAnalysis)
             .AddKernelLogs(options, state.Listening)

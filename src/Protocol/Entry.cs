@@ -12,6 +12,9 @@ public sealed record Entry(LogIndex Index, Term Term, EntryPayload Payload)
 /// <summary>What an entry says. Entries of a newer version are kept as <see cref="Unknown"/> and passed on.</summary>
 public abstract record EntryPayload
 {
+    /// <summary>Most nodes that one entry names.</summary>
+    public const int NodesMax = Limits.AgentCountMax + Limits.NodeCountMax;
+
     private EntryPayload() { }
 
     /// <summary>A new master's first entry: commits what older terms left.</summary>
@@ -226,6 +229,34 @@ public abstract record EntryPayload
 
     /// <summary>What a node runs in a boot; it replaces an earlier description. From <see cref="FeatureLevels.Safeguards"/>.</summary>
     public sealed record BootDescribed(NodeId Node, BootId Boot, BootDetails Details, long UptimeMs) : EntryPayload;
+
+    /// <summary>An agent is new, or has new addresses. From <see cref="FeatureLevels.Agents"/>, like the next three.</summary>
+    /// <param name="Token">The serial of its join token.</param>
+    public sealed record AgentRegistered(NodeId Node, string Name, EquatableArray<HostPort> Addresses, string Token)
+        : EntryPayload;
+
+    /// <summary>A request, never an entry: the master appends <see cref="AgentRegistered"/> and <see cref="Joined"/> as needed.</summary>
+    /// <param name="Source">The IP address that the agent's call came from.</param>
+    /// <param name="After">The entry of the node's current boot when the call was accepted; zero: it had none.</param>
+    /// <param name="Holder">The node whose credential the caller holds; null: it has only a join token.</param>
+    /// <param name="Token">The serial of that token.</param>
+    public sealed record AgentJoinRequested(
+        string Name,
+        EquatableArray<HostPort> Addresses,
+        string Source,
+        BootId Boot,
+        LogIndex After,
+        NodeId? Holder,
+        string Token
+    ) : EntryPayload;
+
+    /// <summary>These agents are no longer monitored, and their names are free.</summary>
+    public sealed record AgentsRemoved(EquatableArray<NodeId> Nodes, Warrant Warrant) : EntryPayload;
+
+    /// <summary>These members and agents have exactly these labels from here on.</summary>
+    /// <param name="Labels">Sorted by key.</param>
+    public sealed record NodesLabelled(EquatableArray<NodeId> Nodes, EquatableArray<NodeLabel> Labels, Warrant Warrant)
+        : EntryPayload;
 
     /// <summary>An entry of a version that this one does not know; its bytes as they came.</summary>
     public sealed record Unknown(EquatableArray<byte> Bytes) : EntryPayload;

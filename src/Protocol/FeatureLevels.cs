@@ -21,16 +21,20 @@ public static class FeatureLevels
     /// <summary>The formats added after release 0.2.0; docs/upgrading.md lists them.</summary>
     public const int Safeguards = 5;
 
+    /// <summary>Agents, node labels and mutes of host lists.</summary>
+    public const int Agents = 6;
+
     /// <summary>The highest level that this build supports.</summary>
-    public const int Supported = Safeguards;
+    public const int Supported = Agents;
 
     /// <summary>The level that a node supports if it can read a topology with these options.</summary>
     public static int NeededBy(Fabric.Tuning tuning) =>
-        tuning.Said.Any(static said =>
+        tuning[Fabric.ClusterOption.AgentPort] != 0 ? Agents
+        : tuning.Said.Any(static said =>
             said.Option == Fabric.ClusterOption.SilentNodesMax || said.Option == Fabric.ClusterOption.HandlerCallsMax
         )
             ? Safeguards
-            : Initial;
+        : Initial;
 
     /// <summary>The origin to record at a cluster level: itself, or the one that every release accepts.</summary>
     public static ReportDoor AtLevel(this ReportDoor origin, int level) =>

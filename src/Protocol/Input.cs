@@ -92,6 +92,10 @@ public abstract record Input
     /// <summary>The fence agent asks for a proof of death; answered by <see cref="Effect.Granted"/>, unless a message is lost.</summary>
     public sealed record DeathAsked(Message.DeathQuery Query) : Input;
 
+    /// <summary>Which agents this server misses now.</summary>
+    /// <param name="At">When that was true.</param>
+    public sealed record AgentsObserved(AgentObservation Seen, Instant At) : Input;
+
     /// <summary>Nobody waits for this wish any more: it is not asked for again.</summary>
     public sealed record Withdrawn(ulong Nonce) : Input;
 

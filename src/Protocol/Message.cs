@@ -144,6 +144,13 @@ public abstract record Message
         public TimeSpan Held { get; init; }
     }
 
+    /// <summary>A server tells the master which agents it misses. From <see cref="FeatureLevels.Agents"/>.</summary>
+    public sealed record AgentsObserved(AgentObservation Seen) : Message
+    {
+        /// <summary>How long it was delayed in transit.</summary>
+        public TimeSpan Held { get; init; }
+    }
+
     /// <summary>A wish of an operator or program, on its way to the master. Repeated by the asker, so it must be idempotent.</summary>
     public sealed record Asking(ulong Nonce, EntryPayload Wish) : Message
     {

@@ -4,6 +4,11 @@ namespace ClusterRas.Protocol;
 
 public sealed partial class NodeMachine
 {
+    private const int EntriesPerAgent = 4;
+
+    // One more closed incident is retained for each agent, as far as a snapshot has room.
+    private const int ClosedForAgentsMax = 10_000;
+
     private static readonly TimeSpan PresenceEvery = TimeSpan.FromSeconds(2);
 
     private readonly CallsHere calls = new();
@@ -45,7 +50,9 @@ public sealed partial class NodeMachine
         TakeCommittedMap();
         master.OnCommitted(entries);
         GrantCommitted();
-        if (raft.CommittedInMemory > options.LogEntriesMax)
+
+        // A snapshot costs time in proportion to the site, so a large one takes it less often.
+        if (raft.CommittedInMemory > options.LogEntriesMax + (EntriesPerAgent * Book.Agents.Active.Count))
         {
             Compact();
             GrantCommitted();
@@ -70,7 +77,9 @@ public sealed partial class NodeMachine
 
     private void Compact()
     {
-        var (kept, retained) = Book.Retain(options.ClosedIncidentsMax);
+        var (kept, retained) = Book.Retain(
+            options.ClosedIncidentsMax + Math.Min(Book.Agents.Active.Count, ClosedForAgentsMax)
+        );
         var keptIds = kept.Incidents.Keys.ToHashSet();
         master.Forget(Book, [.. Book.Incidents.Values.Where(incident => !keptIds.Contains(incident.Id))]);
         state.Committed = kept;

@@ -196,6 +196,7 @@ public sealed partial class NodeMachine
                 Report = reporting.Report with { RaisedAt = reporting.Report.RaisedAt - held, Doubt = doubt },
             },
             Message.Presence presence => presence with { Held = presence.Held + held },
+            Message.AgentsObserved observed => observed with { Held = observed.Held + held },
             Message.AppendEntries append when held >= options.BeatEvery => append with { Held = append.Held + held },
             Message.HandlerStart start => start with
             {
@@ -262,7 +263,7 @@ public sealed partial class NodeMachine
             case Message.Reporting reporting:
                 frames.Note(reporting.Report.Id, link);
                 deaths.Note(reporting.Report);
-                master.OnReport(reporting.Report);
+                master.OnReport(reporting.Report, from);
                 backend.OnMessage(from, message);
                 break;
             case Message.Answering answering:
@@ -274,6 +275,9 @@ public sealed partial class NodeMachine
             case Message.Presence presence:
                 master.OnPresence(from, presence, outlet.Now - presence.Held);
                 backend.OnMessage(from, message);
+                break;
+            case Message.AgentsObserved observed:
+                agents.Note(from, observed.Seen, outlet.Now - observed.Held);
                 break;
             case Message.Asking asking:
                 OnAsking(from, asking);

@@ -53,6 +53,20 @@ public sealed partial class NodeMachine
         }
     }
 
+    private void OnAgentsObserved(Input.AgentsObserved observed)
+    {
+        agents.Note(self, observed.Seen, observed.At);
+        deaths.Note(observed.Seen);
+        if (raft.Leader is { } leader && leader != self && Book.FeatureLevel >= FeatureLevels.Agents)
+        {
+            // An observation that waited in this node's queue is as old as one that waited in the network.
+            if (outlet.Now - observed.At < PauseTold)
+            {
+                outlet.Send(leader, new Message.AgentsObserved(observed.Seen));
+            }
+        }
+    }
+
     private void OnProbe(LinkId cameBy, NodeId asker, Message.LifeProbe probe) =>
         links.Reply(outlet.Now, cameBy, asker, new Message.LifeReply(probe.Number, identity.Life), outlet);
 

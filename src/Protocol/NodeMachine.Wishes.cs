@@ -195,6 +195,8 @@ public sealed partial class NodeMachine
                 && told.Notices.Any(notice => notice.IsOf(notified)),
             EntryPayload.ChannelDeclared declared => Book.NoticeRules.Channels.ContainsKey(declared.Name),
             EntryPayload.Attached or EntryPayload.Audited => AttachmentRules.Holds(Book, wish),
+            EntryPayload.AgentJoinRequested or EntryPayload.AgentsRemoved or EntryPayload.NodesLabelled =>
+                AgentRules.Holds(Book, wish),
             EntryPayload.Revoked revoked => Revocations.Holds(revoked),
             EntryPayload.BootDescribed described => Book.Boots.Holds(described),
             EntryPayload.Opened { IsFoundAtBoot: true } ended => UncleanEnd.Find(Book, ended.Victim, ended.Life)

@@ -41,6 +41,8 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
     private readonly Outlet outlet;
     private readonly PeerView peers;
     private readonly ClusterState state = new();
+    private readonly LiveDirectory nodes;
+    private readonly AgentLiveness agents;
     private readonly Backend backend;
     private readonly ILogReplica raft;
     private readonly ReporterMachine reporter;
@@ -97,14 +99,16 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
             BeatToSelf = BeatToSelf,
         };
         (clusterJudged, lineageTold, retiredTold) = (raft.Cluster, backend.Lineage, backend.RetiredBy);
-        var liveness = new MemberLiveness(context, watch, backend);
-        master = new MasterMachine(self.Node, map, map, liveness, options, outlet, raft, state, this);
+        nodes = new LiveDirectory(map, state);
+        agents = new AgentLiveness(self.Node, map, state, peers, outlet);
+        var liveness = new SiteLiveness(new MemberLiveness(context, watch, backend), agents);
+        master = new MasterMachine(self.Node, map, nodes, liveness, options, outlet, raft, state, this);
         deaths = new DeathJudge(self.Node, map, peers, raft, state, liveness, entryClock, outlet, nonce);
         features = new FeatureLevelGate(self, map, backend, peers);
         mapDesk = new MapDesk(map, raft, state, backend.TopologyRules);
         reporter = new ReporterMachine(self.Node, self.Life, stored, options, outlet, now)
         {
-            Route = new ReportRoute(backend, master, map, state, outlet),
+            Route = new ReportRoute(backend, master, nodes, state, outlet),
         };
         reclaim = new LocalReclaim(outlet, now, nonce)
         {
@@ -135,7 +139,14 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
 
     string? IBackendHost.StorageStalled => storageStalled;
 
-    private IncidentBook Book => state.Committed;
+    /// <summary>The committed state, as at the last step.</summary>
+    public IncidentBook Book => state.Committed;
+
+    /// <summary>The members and agents, as at the last step.</summary>
+    public SiteDirectory Nodes => nodes.Current;
+
+    /// <summary>The master as at the last step; null: none is known.</summary>
+    public NodeId? Master => raft.Leader;
 
     /// <summary>What this node says of itself when operators look what a lost majority has left.</summary>
     public SurvivorState Survivor(Instant now) => backend.Survivor(now);
@@ -249,6 +260,9 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
                 break;
             case Input.DeathAsked asked:
                 deaths.OnAsked(asked.Query, raft.Leader);
+                break;
+            case Input.AgentsObserved observed:
+                OnAgentsObserved(observed);
                 break;
             case Input.Withdrawn withdrawn:
                 wishes.Remove(withdrawn.Nonce);

@@ -116,16 +116,38 @@ public sealed record NodeStatus(
     public ImmutableDictionary<ReportId, ImmutableSortedDictionary<LinkId, int>> Frames { get; init; } =
         ImmutableDictionary<ReportId, ImmutableSortedDictionary<LinkId, int>>.Empty;
 
-    /// <summary>The monitored nodes.</summary>
-    public INodeDirectory Nodes => Map.Topology;
+    /// <summary>The members and agents.</summary>
+    public SiteDirectory Nodes
+    {
+        get =>
+            field is { } known
+            && ReferenceEquals(known.Members, Map.Topology)
+            && ReferenceEquals(known.Agents, Book.Agents)
+                ? known
+                : new(Map.Topology, Map.Former, Book.Agents);
+        init;
+    }
 
-    /// <summary>How a node looks from here.</summary>
+    /// <summary>Which agents this server misses; null: it has no current observation.</summary>
+    public AgentObservation? AgentsSeen { get; init; }
+
+    /// <summary>The age of <see cref="AgentsSeen"/>.</summary>
+    public TimeSpan AgentsSeenAgo { get; init; }
+
+    /// <summary>How a member or agent looks from here.</summary>
     public NodeHealth HealthOf(NodeId node) =>
-        Map.Topology.FindNode(node) is { } member ? Health[Map.Topology.Nodes.IndexOf(member)] : default;
+        Map.Topology.FindNode(node) is { } member
+            ? Health[Map.Topology.Nodes.IndexOf(member)]
+            : AgentsSeen?.HealthOf(node, BootsOfAgent(node)) ?? NodeHealth.Unknown;
 
-    /// <summary>Since a node was last heard here, on any rail; null: not by this process.</summary>
+    /// <summary>Since a node was last heard here, on any rail; null: not by this process. For an agent it may be 2 s too long.</summary>
     public TimeSpan? HeardAgo(NodeId node) =>
-        Links.Where(link => link.Link.Peer == node).Min(static link => link.HeardAgo);
+        node.IsAgent
+            ? AgentsSeen?.HeardAgo(node, BootsOfAgent(node)) + AgentsSeenAgo
+            : Links.Where(link => link.Link.Peer == node).Min(static link => link.HeardAgo);
+
+    private NodeLives? BootsOfAgent(NodeId node) =>
+        Book.Agents.Active.ContainsKey(node) ? Book.Lives.GetValueOrDefault(node) : null;
 }
 
 public sealed partial class NodeMachine
@@ -186,6 +208,9 @@ public sealed partial class NodeMachine
                         .Hellos.OrderBy(peer => peer.Key)
                         .Select(peer => new ProgramOfPeer(peer.Key, peer.Value.Version)),
                 ]),
+                Nodes = nodes.Current,
+                AgentsSeen = agents.Own?.Seen,
+                AgentsSeenAgo = agents.Own?.Age ?? default,
                 Options = options,
                 QueuedCalls = master.QueuedCalls,
                 Features = features.Status(),

@@ -51,6 +51,9 @@ public sealed record PanicReportingStatus(
     public static PanicReportingStatus None { get; } =
         new(ImmutableDictionary<NodeId, PanicReportingState>.Empty, "", ImmutableSortedDictionary<string, long>.Empty);
 
+    /// <summary>The last state heard from each agent.</summary>
+    public ImmutableDictionary<NodeId, PanicReportingState> Agents { get; init; } = [];
+
     /// <summary>The state of one node.</summary>
-    public PanicReportingState Of(NodeId node) => Nodes.GetValueOrDefault(node);
+    public PanicReportingState Of(NodeId node) => (node.IsAgent ? Agents : Nodes).GetValueOrDefault(node);
 }

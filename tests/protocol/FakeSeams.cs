@@ -11,6 +11,10 @@ internal sealed class FakeLiveness(ClusterState state) : ILiveness
 
     public Life? Told { get; set; }
 
+    public IEnumerable<NodeId> Suspects() => state.Appended.Lives.Keys;
+
+    public TimeSpan SilentAfter(NodeId node) => LongestSilence(node);
+
     public bool IsHeard(NodeId node) => !Silent.Contains(node.Value);
 
     public bool? IsThere(NodeId node) => IsHeard(node);

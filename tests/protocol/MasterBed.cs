@@ -32,7 +32,7 @@ internal sealed class MasterBed : ILogListener, IMasterHost
         Raft = new RaftMachine(Seat.Node, Stored(appended), Options, new Prng(1), outlet, new FakeRaftHost(), this);
         liveness = new FakeLiveness(state);
         var map = new MapInForce(Seat.Node, topology);
-        Master = new MasterMachine(Seat.Node, map, map, liveness, Options, outlet, Raft, state, this);
+        Master = new MasterMachine(Seat.Node, map, topology, liveness, Options, outlet, Raft, state, this);
         Does(Options.ElectionTimeoutMax.TotalMilliseconds, () => Raft.Wake(isHeartbeat: false));
         Raft.IsReady.ShouldBeTrue();
     }

@@ -44,6 +44,8 @@ public abstract class ReporterBed : IReportRoute
 
     NodeId? IReportRoute.Master => hasMaster ? Self : null;
 
+    int IReportRoute.AgentCount => 0;
+
     IEnumerable<NodeId> IReportRoute.Targets() => [Self];
 
     NodeId? IReportRoute.VictimOf(Words words) => isKnown ? words.VictimNode : null;

@@ -69,11 +69,14 @@ internal sealed class CoreInstance : IAsyncDisposable
         var (machine, runner) = (start.NewMachine(), NewRunner(sources));
         var certificates = services.GetService<Security.CertificateWatcher>();
         certificates?.Follow(machine.Revocations);
+        var current = services.GetRequiredService<CurrentMap>();
+        current.Follow(machine);
         loop = new NodeLoop(
             machine,
             effects =>
             {
                 certificates?.Follow(machine.Revocations);
+                current.Follow(machine);
                 runner.Run(effects);
                 if (machine.NeedsNewDiskId)
                 {

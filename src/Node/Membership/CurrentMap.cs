@@ -6,7 +6,21 @@ namespace ClusterRas.Node;
 /// <summary>The map that this node runs with, for whoever needs names and addresses; from any thread, always the newest.</summary>
 internal sealed class CurrentMap(MapStatus start)
 {
+    private const int NoMaster = -1;
+
     private volatile MapStatus map = start;
+    private volatile SiteDirectory nodes = new(start.Topology, start.Former, AgentRegistry.Empty);
+    private volatile IncidentBook book = IncidentBook.Empty;
+    private volatile int master = NoMaster;
+
+    /// <summary>The members and agents.</summary>
+    public SiteDirectory Nodes => nodes;
+
+    /// <summary>The committed state, without waiting for the core.</summary>
+    public IncidentBook Book => book;
+
+    /// <summary>Null: none is known.</summary>
+    public NodeId? Master => master is var id and not NoMaster ? new NodeId(id) : null;
 
     /// <summary>The map itself.</summary>
     public Topology Topology => map.Topology;
@@ -28,35 +42,18 @@ internal sealed class CurrentMap(MapStatus start)
     }
 
     /// <summary>The core has another one.</summary>
-    public void Take(Effect.MapTaken taken) => map = new MapStatus(taken.Map, taken.Version, taken.Former, []);
+    public void Take(Effect.MapTaken taken) => Take(new MapStatus(taken.Map, taken.Version, taken.Former, []));
 
     /// <summary>A new core starts with this one.</summary>
-    public void Take(MapStatus status) => map = status;
+    public void Take(MapStatus status) => (map, nodes) = (status, new(status.Topology, status.Former, nodes.Agents));
 
-    /// <summary>A node's name, also if only an earlier map had it; its number where none has.</summary>
-    public string Name(NodeId node)
-    {
-        var now = map;
-        return FormerNode.NameOf(node, now.Topology, now.Former);
-    }
+    /// <summary>Called on the core's thread after each step, before its effects are carried out.</summary>
+    public void Follow(NodeMachine machine) =>
+        (nodes, book, master) = (machine.Nodes, machine.Book, machine.Master?.Value ?? NoMaster);
 
-    /// <summary>The node of this name, also if only an earlier map had it; null: none had.</summary>
-    public NodeId? Find(string name)
-    {
-        var now = map;
-        if (now.Topology.FindNode(name) is { } known)
-        {
-            return known.Id;
-        }
+    /// <summary>A member's or agent's name, also if it was removed; its number where none is known.</summary>
+    public string Name(NodeId node) => nodes.NameOf(node);
 
-        foreach (var former in now.Former)
-        {
-            if (former.Name == name)
-            {
-                return former.Node;
-            }
-        }
-
-        return null;
-    }
+    /// <summary>The member or agent of this name, also if it was removed; null: none had it.</summary>
+    public NodeId? Find(string name) => nodes.FindEver(name);
 }

@@ -26,9 +26,20 @@ internal sealed class DeathJudge(
     private readonly List<Question> questions = [];
     private ulong number = process;
 
+    private IEnumerable<NodeId> FailedAgents => state.Committed.Open.Keys.Where(static node => node.IsAgent);
+
     public void Note(Input input) => watch.Note(input);
 
     public void Note(Report report) => watch.Note(report);
+
+    /// <summary>Takes this server's probes of the agents that have panicked.</summary>
+    public void Note(AgentObservation seen)
+    {
+        foreach (var node in FailedAgents)
+        {
+            watch.Note(node, seen.Find(node)?.State);
+        }
+    }
 
     public void OnAsked(Message.DeathQuery query, NodeId? leader)
     {
@@ -84,7 +95,7 @@ internal sealed class DeathJudge(
     public void Publish(NodeId? leader)
     {
         var book = state.Committed;
-        foreach (var node in peers.Links.Peers)
+        foreach (var node in peers.Links.Peers.Concat(FailedAgents))
         {
             if (
                 book.OpenFatal(node) is not { } incident

@@ -49,14 +49,33 @@ internal sealed class LifeSignWatch(ILiveness liveness, Outlet outlet)
         }
     }
 
+    /// <summary>Takes the result of probing an agent as it takes that of dialling a peer.</summary>
+    public void Note(NodeId agent, AgentState? state) =>
+        OnClosed(
+            ProbeOf(agent),
+            state switch
+            {
+                AgentState.Refused => LinkLoss.Refused,
+                AgentState.Accepted => LinkLoss.Rejected,
+                _ => LinkLoss.Unreachable,
+            }
+        );
+
     public LifeSigns Of(NodeId node)
     {
         var (boot, heard) = (liveness.ToldLife(node)?.Boot ?? default, HeardAt(node));
         var crashKernel = PanicAt(node, boot, ReportDoor.CrashKernel);
         Instant? answers = null;
-        foreach (var (link, since) in refusedSince)
+        if (node.IsAgent)
         {
-            answers = link.Peer == node && !(heard > since) ? Earlier(answers, since) : answers;
+            answers = refusedSince.TryGetValue(ProbeOf(node), out var since) && !(heard > since) ? since : null;
+        }
+        else
+        {
+            foreach (var (link, since) in refusedSince)
+            {
+                answers = link.Peer == node && !(heard > since) ? Earlier(answers, since) : answers;
+            }
         }
 
         return new LifeSigns(
@@ -68,6 +87,8 @@ internal sealed class LifeSignWatch(ILiveness liveness, Outlet outlet)
             movedOnAt.TryGetValue(node, out var at) && !(heard > at)
         );
     }
+
+    private static LinkId ProbeOf(NodeId agent) => new(agent, default, TransportKind.Grpc);
 
     private static Instant? Earlier(Instant? one, Instant? other) => one is null || other < one ? other : one;
 

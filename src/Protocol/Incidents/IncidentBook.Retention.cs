@@ -9,8 +9,9 @@ public sealed partial record IncidentBook
     /// <param name="closedMax">Closed incidents to keep: the newest, of deaths and of what was only noted. As many panics outlast them.</param>
     public (IncidentBook Book, ImmutableHashSet<LogIndex> Retained) Retain(int closedMax)
     {
-        var book = Without(Surplus(closedMax));
+        var book = Without(Surplus(closedMax)).WithoutOldAgents();
         var retained = ImmutableHashSet.CreateBuilder<LogIndex>();
+        retained.UnionWith(book.Agents.Retained);
         if (Founding is not null)
         {
             retained.Add(Founding.Index);
@@ -46,6 +47,15 @@ public sealed partial record IncidentBook
         retained.UnionWith(book.NoticeRules.Retained);
         retained.UnionWith(book.Revocations.Retained);
         return (book, retained.ToImmutable());
+    }
+
+    private IncidentBook WithoutOldAgents()
+    {
+        var agents = Agents.Trimmed();
+        var gone = Lives.Keys.Where(node =>
+            node.IsAgent && !agents.Active.ContainsKey(node) && !agents.Former.ContainsKey(node)
+        );
+        return this with { Agents = agents, Lives = Lives.RemoveRange(gone) };
     }
 
     /// <summary>The oldest closed ones, over what is kept. A storm of memory faults pushes out no death: either sort has half, and what the

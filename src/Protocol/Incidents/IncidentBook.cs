@@ -35,6 +35,9 @@ public sealed partial record IncidentBook
     /// <summary>The revoked credentials.</summary>
     public RevocationRecord Revocations { get; init; } = RevocationRecord.Empty;
 
+    /// <summary>The agents, and the labels of all nodes.</summary>
+    public AgentRegistry Agents { get; init; } = AgentRegistry.Empty;
+
     /// <summary>The lives of all nodes that ever joined.</summary>
     public ImmutableSortedDictionary<NodeId, NodeLives> Lives { get; init; } =
         ImmutableSortedDictionary<NodeId, NodeLives>.Empty;
@@ -133,6 +136,10 @@ public sealed partial record IncidentBook
                     Group = Group.Apply(entry),
                 },
             EntryPayload.MapChanged => ApplyMap(entry),
+            EntryPayload.AgentRegistered or EntryPayload.AgentsRemoved or EntryPayload.NodesLabelled => this with
+            {
+                Agents = Agents.Apply(entry),
+            },
             EntryPayload.BootDescribed described => this with { Boots = Boots.Apply(entry, described) },
             EntryPayload.FeatureLevelRaised raised when raised.Level > FeatureLevel => this with
             {

@@ -5,6 +5,9 @@ namespace ClusterRas.Protocol;
 /// <summary>What the master knows about whether a monitored node is alive. None of it is in the log.</summary>
 internal interface ILiveness
 {
+    /// <summary>The nodes that may be silent. Every other node is known to be alive.</summary>
+    IEnumerable<NodeId> Suspects();
+
     /// <summary>The node gave a sign of life within its silence timeout. Pauses of this process do not count.</summary>
     bool IsHeard(NodeId node);
 
@@ -19,6 +22,9 @@ internal interface ILiveness
 
     /// <summary>Whether the master's side of the cluster has lost the node.</summary>
     SilenceVerdict Silence(NodeId node);
+
+    /// <summary>A live node gives a sign at least this often.</summary>
+    TimeSpan SilentAfter(NodeId node);
 
     /// <summary>The longest silence timeout that the node, or an observer of it, uses.</summary>
     TimeSpan LongestSilence(NodeId node);

@@ -16,6 +16,10 @@ internal sealed class MemberLiveness(BackendContext context, SilenceWatch watch,
     private readonly LinkTable links = context.Peers.Links;
     private readonly Outlet outlet = context.Outlet;
 
+    public IEnumerable<NodeId> Suspects() => map.Topology.Nodes.Select(static node => node.Id);
+
+    public TimeSpan SilentAfter(NodeId node) => context.Options.SilentAfter;
+
     public bool IsHeard(NodeId node) => node == self || watch.HasSignOf(node);
 
     public bool IsAgentDown(NodeId node) => peers.IsAgentDown(node);

@@ -79,7 +79,17 @@ internal sealed class MapDesk(MapInForce map, IReplicatedLog raft, ClusterState 
 
         if (FeatureLevels.NeededBy(next.Tuning) is var level && level > state.Committed.FeatureLevel)
         {
-            return $"silent_nodes_max and handler_calls_max need feature level {level}; upgrade the nodes that rasctl status names";
+            var what =
+                level == FeatureLevels.Agents ? "agent_port needs" : "silent_nodes_max and handler_calls_max need";
+            return $"{what} feature level {level}; upgrade the nodes that rasctl status names";
+        }
+
+        if (
+            next.Tuning[ClusterOption.AgentPort] != now.Tuning[ClusterOption.AgentPort]
+            && !state.Appended.Agents.Active.IsEmpty
+        )
+        {
+            return "agent_port cannot change while the cluster has agents, whose kernels report to it; remove them first (rasctl nodes remove)";
         }
 
         if (next.DieCount != now.DieCount)
@@ -98,6 +108,11 @@ internal sealed class MapDesk(MapInForce map, IReplicatedLog raft, ClusterState 
             if (map.Topology.FindNode(node.Id) is { } held && held.Name != node.Name)
             {
                 return $"id {node.Id.Value} belongs to {held.Name}; give {node.Name} an unused id, or remove {held.Name} first";
+            }
+
+            if (state.Appended.Agents.Find(node.Name) is not null)
+            {
+                return $"{node.Name} is an agent; stop it and run rasctl nodes remove {node.Name} first";
             }
 
             if (map.Topology.FindNode(node.Name) is { } known && known.Id != node.Id)

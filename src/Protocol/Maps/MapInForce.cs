@@ -3,7 +3,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>The map with which this process runs: the file's, until the log has one (protocol.md 15).</summary>
-internal sealed class MapInForce(NodeId self, Topology file) : INodeDirectory
+internal sealed class MapInForce(NodeId self, Topology file)
 {
     private LogIndex read;
     private EquatableArray<string> proposed;
@@ -41,20 +41,6 @@ internal sealed class MapInForce(NodeId self, Topology file) : INodeDirectory
 
     /// <summary>By the map, or by an earlier one; its number where none has it.</summary>
     public string Name(NodeId node) => FormerNode.NameOf(node, Topology, Former);
-
-    IReadOnlyCollection<TopologyNode> INodeDirectory.Nodes => Topology.Nodes;
-
-    TopologyNode? INodeDirectory.FindNode(NodeId id) => Topology.FindNode(id);
-
-    TopologyNode? INodeDirectory.FindNode(string name) => Topology.FindNode(name);
-
-    TopologyNode? INodeDirectory.FindNode(Cna cna) => Topology.FindNode(cna);
-
-    (TopologyNode Node, TopologyDie Die)? INodeDirectory.FindDie(Eid eid) => Topology.FindDie(eid);
-
-    TopologyNode? INodeDirectory.FindHost(string hostName) => Topology.FindHost(hostName);
-
-    string INodeDirectory.NameOf(NodeId id) => Name(id);
 
     /// <summary>The node that words are about, if the map before this one had it and this one has not; null: no such node.</summary>
     public NodeId? FormerVictim(Words words) =>

@@ -209,13 +209,16 @@ internal sealed partial class MasterMachine
         unanswered.Remove(held);
         var answer = new Message.Answering(held.Report.Id, incident?.Id, verdict, result, raft.Term, outlet.Now);
         outlet.Note(new Fact.AnswerSent(held.Report.Id, incident?.Id, verdict));
-        if (held.Witness == self)
+        foreach (var node in held.AnswerTo)
         {
-            host.ToOwnReporter(answer);
-        }
-        else
-        {
-            outlet.Send(held.Witness, answer, Spread.All);
+            if (node == self)
+            {
+                host.ToOwnReporter(answer);
+            }
+            else
+            {
+                outlet.Send(node, answer, Spread.All);
+            }
         }
     }
 

@@ -134,7 +134,7 @@ internal sealed partial class MasterMachine
     {
         foreach (var entry in committed)
         {
-            if (entry.Payload is EntryPayload.Joined joined)
+            if (entry.Payload is EntryPayload.Joined { Node.IsAgent: false } joined)
             {
                 registered.IsNew(joined.Life);
             }

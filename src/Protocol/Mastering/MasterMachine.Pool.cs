@@ -102,7 +102,7 @@ internal sealed partial class MasterMachine
             Drop(first);
         }
 
-        while (poolOrder.Count > PoolMax)
+        while (poolOrder.Count > PoolMax + (2 * Book.Agents.Active.Count))
         {
             Drop(LeastNeeded());
         }

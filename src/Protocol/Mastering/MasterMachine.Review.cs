@@ -4,6 +4,7 @@ namespace ClusterRas.Protocol;
 
 internal sealed partial class MasterMachine
 {
+    private const int SilentNodesMaxWithAgents = 10;
     private static readonly TimeSpan ContradictedAfterPanic = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ContradictedAfterReboot = TimeSpan.FromSeconds(60);
 
@@ -27,11 +28,17 @@ internal sealed partial class MasterMachine
     {
         StepAside();
         FoldRefused();
-        foreach (var node in nodes.Nodes)
+        foreach (var node in liveness.Suspects())
         {
-            if (Appended.Lives.TryGetValue(node.Id, out var lives))
+            // A site's worth of silences must leave room in the log for panics. The next review continues.
+            if (node.IsAgent && raft.LastIndex.Value - raft.CommitIndex.Value >= options.UnpersistedMax / 2)
             {
-                ReviewNode(node.Id, lives);
+                break;
+            }
+
+            if (Appended.Lives.TryGetValue(node, out var lives))
+            {
+                ReviewNode(node, lives);
             }
         }
 
@@ -49,19 +56,28 @@ internal sealed partial class MasterMachine
             ReviewDismissed(incident);
         }
 
+        bool? isEveryNodeKnown = null;
         foreach (var decision in SilenceHold.Decide(Appended, SilentNodesMax, outlet.Now, IsSettled))
         {
             raft.Propose(decision);
         }
+
+        // After a pause of this process, it must listen again before it can miss anyone.
+        bool IsSettled(Incident silence) =>
+            outlet.Now >= Instant.Max(silence.ClaimedAt, leadsSince) + (liveness.LongestSilence(silence.Victim) * 2)
+            && (
+                isEveryNodeKnown ??= liveness
+                    .Suspects()
+                    .All(node => liveness.IsThere(node) is not null || (node.IsAgent && IsKnownSilent(node)))
+            );
     }
 
+    // Only the servers observe agents, so a failed uplink looks like dead machines.
     private int SilentNodesMax =>
-        Book.FeatureLevel < FeatureLevels.Safeguards ? 0 : map.Topology.Tuning[ClusterOption.SilentNodesMax];
-
-    // After a pause of this process, it must listen again before it can miss anyone.
-    private bool IsSettled(Incident silence) =>
-        outlet.Now >= Instant.Max(silence.ClaimedAt, leadsSince) + (liveness.LongestSilence(silence.Victim) * 2)
-        && nodes.Nodes.All(node => liveness.IsThere(node.Id) is not null);
+        Book.FeatureLevel < FeatureLevels.Safeguards ? 0
+        : map.Topology.Tuning[ClusterOption.SilentNodesMax] is > 0 and var configured ? configured
+        : map.Topology.Tuning[ClusterOption.AgentPort] != 0 ? SilentNodesMaxWithAgents
+        : 0;
 
     private void ReviewNode(NodeId node, NodeLives lives)
     {
@@ -73,7 +89,8 @@ internal sealed partial class MasterMachine
         var claim = Appended.OpenFatal(node);
 
         // A removal that is appended is not in force yet, and ends the wait for a return.
-        var isOut = nodes.FindNode(node) is null || Appended.Map.IsFormer(node);
+        var isOut =
+            nodes.FindNode(node) is null || Appended.Agents.Former.ContainsKey(node) || Appended.Map.IsFormer(node);
         if (claim is null && (isOut || Appended.IsYetToReturn(node) || IsDismissed(node)))
         {
             // Whoever was removed is linked for a while yet, and may be switched off meanwhile: nobody is to be told. Who was added again may
@@ -152,7 +169,7 @@ internal sealed partial class MasterMachine
             Appended.Lives.GetValueOrDefault(incident.Victim) is { } lives
             && lives.CurrentIndex.CompareTo(incident.ClosedAt!.Value) < 0
             && liveness.SpokeAt(incident.Victim, lives.Current) is { } lived
-            && outlet.Now - lived <= options.SilentAfter
+            && outlet.Now - lived <= liveness.SilentAfter(incident.Victim)
             && Folding.IsSurvived(incident, lived)
         )
         {
@@ -180,7 +197,7 @@ internal sealed partial class MasterMachine
         if (
             Appended.Lives.GetValueOrDefault(incident.Victim)?.Current is not { } current
             || liveness.SpokeAt(incident.Victim, current) is not { } lived
-            || outlet.Now - lived > options.SilentAfter
+            || outlet.Now - lived > liveness.SilentAfter(incident.Victim)
         )
         {
             return;

@@ -75,7 +75,8 @@ internal sealed partial class MasterMachine : IHandlerContext
     }
 
     /// <summary>A word of a witness, for the first time or again.</summary>
-    public void OnReport(Report report)
+    /// <param name="from">The member that sent it; null: this one.</param>
+    public void OnReport(Report report, NodeId? from = null)
     {
         if (!report.Words.Kind.IsReportable())
         {
@@ -109,6 +110,11 @@ internal sealed partial class MasterMachine : IHandlerContext
             Hold(held);
             Prune();
             outlet.Note(new Fact.WordReceived(report.Id, report.Id.Witness));
+        }
+
+        if (report.Id.Witness.IsAgent && !held.AnswerTo.Contains(from ?? self))
+        {
+            held.AnswerTo.Add(from ?? self);
         }
 
         // The witness waits for a word of us: it has said it (again) since the last answer.
@@ -184,6 +190,8 @@ internal sealed partial class MasterMachine : IHandlerContext
                 );
             case EntryPayload.Attached or EntryPayload.Audited:
                 return AttachmentRules.Decide(Appended, Book.FeatureLevel, wish, entry => raft.Propose(entry));
+            case EntryPayload.AgentJoinRequested or EntryPayload.AgentsRemoved or EntryPayload.NodesLabelled:
+                return AgentRules.Decide(state, map.Topology, raft, wish);
             default:
                 return $"{wish.GetType().Name} is not a supported request";
         }

@@ -19,7 +19,8 @@ internal sealed class PooledReport(Report report, Instant receivedAt)
     /// <summary>It is a death that the book lacked when the log was committed up to here; null: nobody has looked.</summary>
     public LogIndex? LackedAt { get; set; }
 
-    public NodeId Witness => Report.Id.Witness;
+    /// <summary>Where the answer goes: the witness, or each server that has forwarded an agent's report.</summary>
+    public List<NodeId> AnswerTo { get; } = report.Id.Witness.IsAgent ? [] : [report.Id.Witness];
 
     /// <summary>The answer must leave by then, whatever handlers do; never: nobody waits.</summary>
     public Instant AckBy => Report.AckBy;

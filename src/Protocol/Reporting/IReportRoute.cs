@@ -8,6 +8,9 @@ internal interface IReportRoute
     /// <summary>The known master, which may be this node; null: none.</summary>
     NodeId? Master { get; }
 
+    /// <summary>How many agents may report through this node. Each adds a place to the outbox.</summary>
+    int AgentCount { get; }
+
     /// <summary>The known master first, then the nodes that may succeed it.</summary>
     IEnumerable<NodeId> Targets();
 

@@ -13,6 +13,8 @@ internal sealed class ReportRoute(
 {
     public NodeId? Master => backend.Log.Leader;
 
+    public int AgentCount => state.Committed.Agents.Active.Count;
+
     public IEnumerable<NodeId> Targets() => backend.ReportTargets();
 
     public NodeId? VictimOf(Words words) => Folding.Victim(words, nodes);

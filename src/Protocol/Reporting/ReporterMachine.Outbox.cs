@@ -38,7 +38,7 @@ internal sealed partial class ReporterMachine
     private void MakeRoom()
     {
         // More than one, where something was let go anew that was off the disk already.
-        while (open.Count >= options.OutboxMax)
+        while (open.Count >= options.OutboxMax + Route.AgentCount)
         {
             Shed();
         }

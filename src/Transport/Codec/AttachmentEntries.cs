@@ -59,7 +59,7 @@ public static class AttachmentEntries
             Signature = check.Text(wire.Signature, "signature"),
             Note = check.Text(wire.Note, "note"),
             IsUnauthenticated = wire.Unauthenticated,
-            Collector = check.Node(true, wire.Collector, "collector"),
+            Collector = check.Monitored(true, wire.Collector, "collector"),
             Claim = entry.Claim,
         };
         return new(check.Incident(entry.Incident), attachment, check.Index(entry.Replaces, "replaces"));

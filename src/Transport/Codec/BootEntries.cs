@@ -46,7 +46,7 @@ public static class BootEntries
         }
 
         return new(
-            check.Node(true, wire.Node, "node"),
+            check.Monitored(true, wire.Node, "node"),
             new BootId(new UInt128(wire.BootHigh, wire.BootLow)),
             new BootDetails(details.Kernel, details.Taint, details.Model, details.Firmware),
             (long)details.UptimeMs

@@ -26,7 +26,7 @@ internal static class FencingMessages
         };
 
     public static Message.SignsQuery Read(V1.SignsQuery wire, ref FieldCheck check) =>
-        new(wire.Number, check.Incident(wire.Incident), check.Node(wire.HasNode, wire.Node, "node"));
+        new(wire.Number, check.Incident(wire.Incident), check.Monitored(wire.HasNode, wire.Node, "node"));
 
     public static V1.SignsReply Write(Message.SignsReply reply)
     {

@@ -21,6 +21,22 @@ internal struct FieldCheck
         return new NodeId((int)(value % Limits.NodeCountMax));
     }
 
+    /// <summary>A member or an agent.</summary>
+    public NodeId Monitored(bool isSet, uint value, string field) =>
+        value is >= Limits.NodeCountMax and <= int.MaxValue && isSet
+            ? new NodeId((int)value)
+            : Node(isSet, value, field);
+
+    public NodeId Agent(uint value, string field)
+    {
+        if (value < Limits.NodeCountMax)
+        {
+            Refuse($"{field} is {value}: no agent");
+        }
+
+        return Monitored(true, value, field);
+    }
+
     public Die Die(uint value)
     {
         if (value >= Limits.DieCountMax)

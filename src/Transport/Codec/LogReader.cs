@@ -40,7 +40,7 @@ internal static class LogReader
         }
 
         return new ReportId(
-            check.Node(wire.HasWitness, wire.Witness, "witness"),
+            check.Monitored(wire.HasWitness, wire.Witness, "witness"),
             new BootId(new UInt128(wire.BootHigh, wire.BootLow)),
             check.Door(wire.Door),
             check.Kind(wire.Kind),
@@ -71,7 +71,7 @@ internal static class LogReader
             Id(wire.Id, ref check),
             wire.HasVictimEidHigh ? new Eid(wire.VictimEidHigh, wire.VictimEidLow) : null,
             wire.HasVictimCna ? new Cna(wire.VictimCna) : null,
-            wire.HasVictimNode ? check.Node(true, wire.VictimNode, "victim") : null,
+            wire.HasVictimNode ? check.Monitored(true, wire.VictimNode, "victim") : null,
             new BootId(new UInt128(wire.VictimBootHigh, wire.VictimBootLow)),
             check.Tag(wire.Tag),
             check.Waiter(wire.Waiter),

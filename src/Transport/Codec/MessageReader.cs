@@ -41,6 +41,8 @@ internal static class MessageReader
                     wire.DeathReply.Nonce,
                     check.Text(wire.DeathReply.Objection, "objection")
                 );
+            case V1.Frame.MessageOneofCase.AgentsObserved:
+                return new Message.AgentsObserved(AgentEntries.Read(wire.AgentsObserved, ref check));
             case V1.Frame.MessageOneofCase.SignsQuery:
                 return FencingMessages.Read(wire.SignsQuery, ref check);
             case V1.Frame.MessageOneofCase.SignsReply:
@@ -334,7 +336,7 @@ internal static class MessageReader
             new HandlerCall(
                 check.Incident(wire.Incident),
                 check.Name(wire.Handler, "handler"),
-                check.Node(wire.HasVictim, wire.Victim, "victim"),
+                check.Monitored(wire.HasVictim, wire.Victim, "victim"),
                 check.Kind(wire.Kind),
                 wire.Words is null ? null : LogReader.Words(wire.Words, ref check),
                 TravelTime.Span(wire.DeadlineLeftUs, ref check),

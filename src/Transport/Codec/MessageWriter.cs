@@ -60,6 +60,9 @@ internal static class MessageWriter
             case Message.DeathReply death:
                 wire.DeathReply = new V1.DeathReply { Nonce = death.Nonce, Objection = death.Objection };
                 break;
+            case Message.AgentsObserved observed:
+                wire.AgentsObserved = AgentEntries.Write(observed.Seen);
+                break;
             case Message.SignsQuery query:
                 wire.SignsQuery = FencingMessages.Write(query);
                 break;

@@ -55,7 +55,7 @@ internal static class NoticeEntries
 
     public static EntryPayload.Muted Read(V1.Muted wire, Warrant warrant, ref FieldCheck check) =>
         new(
-            wire.HasNode ? check.Node(true, wire.Node, "node") : null,
+            wire.HasNode ? check.Monitored(true, wire.Node, "node") : null,
             LogReader.Kinds(wire.Kinds, ref check),
             check.Index(wire.UntilUnixMs, "until_unix_ms").Value,
             wire.Maintenance,

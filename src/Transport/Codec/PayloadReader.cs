@@ -55,7 +55,7 @@ internal static class PayloadReader
             V1.EntryPayload.PayloadOneofCase.NoOp => new EntryPayload.NoOp(),
             V1.EntryPayload.PayloadOneofCase.Founded => Founded(wire.Founded, ref check),
             V1.EntryPayload.PayloadOneofCase.Joined => new EntryPayload.Joined(
-                check.Node(wire.Joined.HasNode, wire.Joined.Node, "node"),
+                check.Monitored(wire.Joined.HasNode, wire.Joined.Node, "node"),
                 LogReader.Life(wire.Joined.Life, ref check),
                 LogReader.Disk(wire.Joined.DiskHigh, wire.Joined.DiskLow)
             ),
@@ -137,11 +137,26 @@ internal static class PayloadReader
                 ref check
             ),
             V1.EntryPayload.PayloadOneofCase.BootDescribed => BootEntries.Read(wire.BootDescribed, ref check),
+            V1.EntryPayload.PayloadOneofCase.AgentRegistered => AgentEntries.Read(wire.AgentRegistered, ref check),
+            V1.EntryPayload.PayloadOneofCase.AgentJoinRequested => AgentEntries.Read(
+                wire.AgentJoinRequested,
+                ref check
+            ),
+            V1.EntryPayload.PayloadOneofCase.AgentsRemoved => AgentEntries.Read(
+                wire.AgentsRemoved,
+                Warrant(wire.AgentsRemoved.Warrant, ref check),
+                ref check
+            ),
+            V1.EntryPayload.PayloadOneofCase.NodesLabelled => AgentEntries.Read(
+                wire.NodesLabelled,
+                Warrant(wire.NodesLabelled.Warrant, ref check),
+                ref check
+            ),
             V1.EntryPayload.PayloadOneofCase.Attached => AttachmentEntries.Read(wire.Attached, ref check),
             V1.EntryPayload.PayloadOneofCase.HoldDecided => HoldDecided(wire.HoldDecided, ref check),
             V1.EntryPayload.PayloadOneofCase.Audited => new EntryPayload.Audited(
                 check.Text(wire.Audited.Action, "action"),
-                check.Node(true, wire.Audited.Node, "node"),
+                check.Monitored(true, wire.Audited.Node, "node"),
                 check.Text(wire.Audited.Detail, "detail"),
                 Warrant(wire.Audited.Warrant, ref check)
             ),
@@ -185,7 +200,7 @@ internal static class PayloadReader
 
     private static EntryPayload.Opened Opened(V1.Opened wire, ref FieldCheck check) =>
         new(
-            check.Node(wire.HasVictim, wire.Victim, "victim"),
+            check.Monitored(wire.HasVictim, wire.Victim, "victim"),
             LogReader.Life(wire.Life, ref check),
             check.Count(wire.Claim, "claim"),
             check.Kind(wire.Kind),

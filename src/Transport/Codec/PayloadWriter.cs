@@ -89,6 +89,16 @@ internal static class PayloadWriter
             {
                 FeatureLevelRaised = new V1.FeatureLevelRaised { Level = (uint)raised.Level },
             },
+            EntryPayload.AgentRegistered agent => new() { AgentRegistered = AgentEntries.Write(agent) },
+            EntryPayload.AgentJoinRequested join => new() { AgentJoinRequested = AgentEntries.Write(join) },
+            EntryPayload.AgentsRemoved removed => new()
+            {
+                AgentsRemoved = AgentEntries.Write(removed, Write(removed.Warrant)),
+            },
+            EntryPayload.NodesLabelled labelled => new()
+            {
+                NodesLabelled = AgentEntries.Write(labelled, Write(labelled.Warrant)),
+            },
             EntryPayload.BootDescribed described => new() { BootDescribed = BootEntries.Write(described) },
             EntryPayload.Attached attached => new() { Attached = AttachmentEntries.Write(attached) },
             EntryPayload.HoldDecided hold => new()

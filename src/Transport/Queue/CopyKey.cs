@@ -80,6 +80,7 @@ internal readonly record struct CopyKey(Type Said)
             or Message.LifeReply
             or Message.Adopt
             or Message.Presence
+            or Message.AgentsObserved
             or Message.InstallSnapshot => new(message.GetType()),
             _ => throw new UnreachableException(message.GetType().Name),
         };

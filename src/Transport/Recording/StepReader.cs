@@ -106,6 +106,11 @@ internal static class StepReader
                 return RecoveryRecord.Read(wire.RecoveryOrdered, ref check);
             case V1.RecordedStep.InputOneofCase.WallClockOffsetMs:
                 return new Input.WallClockSet(wire.WallClockOffsetMs);
+            case V1.RecordedStep.InputOneofCase.AgentsObserved:
+                return new Input.AgentsObserved(
+                    AgentEntries.Read(wire.AgentsObserved.Seen ?? new(), ref check),
+                    new Instant(wire.AgentsObserved.AtNs)
+                );
             case V1.RecordedStep.InputOneofCase.DeathAsked:
                 return new Input.DeathAsked(FencingMessages.Read(wire.DeathAsked, ref check));
             case V1.RecordedStep.InputOneofCase.WithdrawnNonce:

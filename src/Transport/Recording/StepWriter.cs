@@ -116,6 +116,13 @@ internal static class StepWriter
             case Input.WallClockSet clock:
                 into.WallClockOffsetMs = clock.OffsetMs;
                 break;
+            case Input.AgentsObserved observed:
+                into.AgentsObserved = new()
+                {
+                    Seen = AgentEntries.Write(observed.Seen),
+                    AtNs = observed.At.Nanoseconds,
+                };
+                break;
             case Input.DeathAsked death:
                 into.DeathAsked = FencingMessages.Write(death.Query);
                 break;

@@ -22,6 +22,10 @@ internal enum DatagramType
 /// <summary>Identifies a panic or reboot across all its datagrams and witnesses.</summary>
 internal readonly record struct KernelEventId(NodeId Node, Life Boot, EventKind Kind, UInt128 Nonce)
 {
+    /// <summary>The nonce of its reports. An agent's includes its id, so that no agent can choose the report id of another node.</summary>
+    public UInt128 ReportNonce =>
+        Node.IsAgent ? ((UInt128)(uint)Node.Value << 96) | (Nonce & (UInt128.MaxValue >> 32)) : Nonce;
+
     /// <summary>A kernel could have sent it.</summary>
     public bool IsInRange =>
         Kind is EventKind.Panic or EventKind.KernelReboot && Boot.Tag <= Life.TagMax && Boot.Boot != default;

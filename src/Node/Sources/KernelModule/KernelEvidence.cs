@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.KernelLogs;
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
 
@@ -14,8 +15,9 @@ internal sealed class KernelEvidence(
     EvidenceCounters counters
 )
 {
-    // At most 16 MiB of logs.
-    private const int EventsMax = 256;
+    // At most 64 MiB of logs. Members have room whatever the agents send.
+    private const int EventsMax = 1024;
+    private const int AgentEventsMax = EventsMax - (Limits.NodeCountMax * EventsPerNodeMax);
     private const int EventsPerNodeMax = 4;
 
     private static readonly TimeSpan CheckEvery = TimeSpan.FromMilliseconds(20);
@@ -24,12 +26,18 @@ internal sealed class KernelEvidence(
     // A kernel sends its log in one burst.
     private static readonly TimeSpan LostAfter = TimeSpan.FromMilliseconds(500);
 
+    // Every server gets an agent's log. One copy is enough.
+    private static readonly TimeSpan MasterGoesFirstFor = TimeSpan.FromSeconds(5);
+
     // Without a quorum there is no incident yet.
     private static readonly TimeSpan IncidentWithin = TimeSpan.FromMinutes(30);
 
     private readonly Lock gate = new();
     private readonly Dictionary<KernelEventId, Pending> pending = [];
     private readonly Channel<bool> wake = Channel.CreateBounded<bool>(1);
+
+    /// <summary>Reports are waiting for the log, and go before traces.</summary>
+    public bool IsPaused { get; set; }
 
     /// <summary>Takes a verified piece, without waiting.</summary>
     public void Add(LogPiece piece, byte[] bootKey) =>
@@ -53,7 +61,7 @@ internal sealed class KernelEvidence(
             {
                 await Task.Delay(delay, stop).ConfigureAwait(false);
                 var status = await sink.ReadAsync(stop).ConfigureAwait(false);
-                while (TakeReady(status) is var (incident, item))
+                while (!IsPaused && TakeReady(status) is var (incident, item))
                 {
                     await AttachAsync(incident, item, stop).ConfigureAwait(false);
                 }
@@ -70,7 +78,7 @@ internal sealed class KernelEvidence(
             if (!pending.TryGetValue(id, out var item))
             {
                 if (
-                    pending.Count >= EventsMax
+                    pending.Count >= (id.Node.IsAgent ? AgentEventsMax : EventsMax)
                     || pending.Keys.Count(known => known.Node == id.Node) >= EventsPerNodeMax
                 )
                 {
@@ -107,7 +115,8 @@ internal sealed class KernelEvidence(
                 var age = MonotonicClock.Now - item.ChangedAt;
                 if (IncidentMatch.OfBoot(status.Book, id.Node, id.Boot.Boot) is { } incident)
                 {
-                    if (item.Log is not { Missing: > 0 } || age > LostAfter)
+                    var isMastersTurn = id.Node.IsAgent && status.Master != status.Node && age < MasterGoesFirstFor;
+                    if (!isMastersTurn && (item.Log is not { Missing: > 0 } || age > LostAfter))
                     {
                         pending.Remove(id);
                         return (incident, item);

@@ -21,6 +21,9 @@ internal sealed class KernelExchange(KernelDatagram first, byte[] bootKey, Repor
     /// <summary>The cluster has answered, and the core waits to hear whether the kernel got the ack.</summary>
     public bool IsAcking => ack is not null;
 
+    /// <summary>The witness has forgotten it.</summary>
+    public bool IsDropped { get; set; }
+
     /// <summary>Takes a verified datagram of this event; false: it is a replay.</summary>
     public bool Take(KernelDatagram datagram, Action<byte[]> reply)
     {

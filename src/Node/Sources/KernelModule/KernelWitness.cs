@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Threading.Channels;
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
 
@@ -20,14 +21,25 @@ internal sealed class KernelWitness(
     private const int ExchangesPerNodeMax = 4;
     private const int QueuedMax = 1024;
     private static readonly TimeSpan ResendEvery = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan AdmitEvery = TimeSpan.FromMilliseconds(10);
+
+    // Beyond its window. By then the log recognises a replay.
+    private static readonly TimeSpan AgentExchangeLasts = TimeSpan.FromMinutes(2);
 
     private readonly Channel<Verified> queue = Channel.CreateBounded<Verified>(QueuedMax);
     private readonly CancellationTokenSource stopping = new();
     private readonly Lock gate = new();
-    private readonly List<KernelExchange> exchanges = [];
+    private readonly Dictionary<NodeId, List<KernelExchange>> byNode = [];
+    private readonly Dictionary<ReportId, KernelExchange> byReport = [];
+    private readonly HashSet<KernelExchange> acking = [];
+    private readonly ReportAdmission admission = new();
+    private readonly Queue<(KernelExchange Exchange, Instant At)> expiring = new();
     private Action<Input> post = static _ => { };
     private Task processing = Task.CompletedTask;
     private Timer? resend;
+    private Timer? admit;
+    private bool isResendSet;
+    private bool isAdmitSet;
 
     /// <inheritdoc />
     public string Name => "kernel datagrams";
@@ -40,15 +52,16 @@ internal sealed class KernelWitness(
     {
         post = into;
         resend = new Timer(_ => ResendAcks());
+        admit = new Timer(_ => AdmitWaiting());
         processing = ProcessAsync(stopping.Token);
     }
 
     /// <summary>Takes a datagram from the socket's thread, without waiting.</summary>
     public void Receive(ReadOnlySpan<byte> bytes, Action<byte[]> reply)
     {
-        if (Enqueue(bytes, reply) is { } refusal)
+        if (Enqueue(bytes, reply) is { } result)
         {
-            tracker.Count(refusal);
+            tracker.Count(result);
         }
     }
 
@@ -57,7 +70,7 @@ internal sealed class KernelWitness(
     {
         lock (gate)
         {
-            if (exchanges.Find(known => known.Report.Id == release.Report) is { } exchange)
+            if (byReport.TryGetValue(release.Report, out var exchange))
             {
                 exchange.Release(release.Incident);
                 Advance(exchange);
@@ -76,9 +89,13 @@ internal sealed class KernelWitness(
         await processing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (gate)
         {
-            exchanges.Clear();
+            byNode.Clear();
+            byReport.Clear();
+            acking.Clear();
             post = static _ => { };
             resend?.Dispose();
+            admit?.Dispose();
+            (resend, admit) = (null, null);
         }
 
         stopping.Dispose();
@@ -103,7 +120,7 @@ internal sealed class KernelWitness(
             if (
                 datagram?.Type == DatagramType.Ack
                 || KernelDatagram.ReadWitness(bytes) != self.Node
-                || map.Topology.FindNode(node) is null
+                || (node.IsAgent ? !map.Book.Agents.Active.ContainsKey(node) : map.Topology.FindNode(node) is null)
             )
             {
                 return DatagramResult.Misaddressed;
@@ -115,9 +132,18 @@ internal sealed class KernelWitness(
                 return null;
             }
 
-            return queue.Writer.TryWrite(new Verified(datagram!, key, reply, MonotonicClock.Now))
-                ? null
-                : DatagramResult.Overflow;
+            var arrival = new Verified(datagram!, key, reply, MonotonicClock.Now);
+            if (node.IsAgent)
+            {
+                // This needs only the committed log, so it does not wait for the core.
+                var book = map.Book;
+                lock (gate)
+                {
+                    return Take(arrival, book, id => ReplayCheck.IsStaleForAgent(id, book));
+                }
+            }
+
+            return queue.Writer.TryWrite(arrival) ? null : DatagramResult.Overflow;
         }
 
         return DatagramResult.BadSignature;
@@ -133,25 +159,37 @@ internal sealed class KernelWitness(
             {
                 lock (gate)
                 {
-                    tracker.Count(Take(arrival, status));
+                    tracker.Count(
+                        Take(arrival, status.Book, id => ReplayCheck.IsStale(id, status, tracker.LastBootOf(id.Node)))
+                    );
                 }
             }
         }
     }
 
-    private string Take(Verified arrival, NodeStatus status)
+    private string Take(Verified arrival, IncidentBook book, Func<KernelEventId, bool> isStale)
     {
         var datagram = arrival.Datagram;
-        var exchange = exchanges.Find(known => known.Event == datagram.Event);
+        var exchange = byNode.GetValueOrDefault(datagram.Event.Node)?.Find(known => known.Event == datagram.Event);
         if (exchange is null)
         {
-            var lastHeard = tracker.LastBootOf(datagram.Event.Node);
-            if (datagram.Type != DatagramType.Report || ReplayCheck.IsStale(datagram.Event, status, lastHeard))
+            if (datagram.Type != DatagramType.Report || isStale(datagram.Event))
             {
                 return DatagramResult.Stale;
             }
 
-            exchange = Open(arrival, status.Book.FeatureLevel);
+            // An agent is not trusted to stop: its new events do not replace its older ones of the same boot.
+            Expire(arrival.At);
+            if (
+                datagram.Event.Node.IsAgent
+                && byNode.GetValueOrDefault(datagram.Event.Node) is { Count: ExchangesPerNodeMax } open
+                && open[0].Event.Boot == datagram.Event.Boot
+            )
+            {
+                return DatagramResult.Overflow;
+            }
+
+            exchange = Open(arrival, book.FeatureLevel);
         }
 
         if (!exchange.Take(datagram, arrival.Reply))
@@ -166,11 +204,11 @@ internal sealed class KernelWitness(
     private KernelExchange Open(Verified arrival, int featureLevel)
     {
         var datagram = arrival.Datagram;
-        var (node, boot, kind, nonce) = datagram.Event;
+        var (node, boot, kind, _) = datagram.Event;
         var origin = datagram.IsFromCrashKernel ? ReportDoor.CrashKernel : ReportDoor.KernelModule;
         var report = new Report(
             new Words(
-                ReportId.ForNonce(self.Node, self.Boot, origin.AtLevel(featureLevel), kind, nonce),
+                ReportId.ForNonce(self.Node, self.Boot, origin.AtLevel(featureLevel), kind, datagram.Event.ReportNonce),
                 VictimEid: null,
                 VictimCna: null,
                 node,
@@ -184,18 +222,24 @@ internal sealed class KernelWitness(
             datagram.Waits ? arrival.At + TimeSpan.FromMilliseconds(datagram.RemainingMs) : null
         );
 
-        if (exchanges.FindAll(known => known.Event.Node == node) is { Count: ExchangesPerNodeMax } older)
+        var exchange = new KernelExchange(datagram, arrival.Key, report);
+        if (byNode.GetValueOrDefault(node) is { Count: ExchangesPerNodeMax } older)
         {
-            exchanges.Remove(older[0]);
-            if (older[0].IsAcking)
-            {
-                post(new Input.Released(older[0].Report.Id, ReleaseOutcome.Overtaken));
-            }
+            Drop(older[0]);
         }
 
-        var exchange = new KernelExchange(datagram, arrival.Key, report);
-        exchanges.Add(exchange);
-        post(new Input.Raised(report, new DeviceRef(number, Epoch: 0, KeepsCopies: false)));
+        byNode[node] = [.. byNode.GetValueOrDefault(node) ?? [], exchange];
+        byReport[report.Id] = exchange;
+        if (node.IsAgent)
+        {
+            expiring.Enqueue((exchange, (report.WindowEnds ?? arrival.At) + AgentExchangeLasts));
+            admission.Add(exchange, arrival.At);
+            Admit();
+        }
+        else
+        {
+            Raise(exchange);
+        }
 
         // After logind's wait that is the normal end of a shutdown.
         if (datagram is { Waits: false, Reason: not (NoWaitReason.None or NoWaitReason.Logind) })
@@ -206,11 +250,67 @@ internal sealed class KernelWitness(
         return exchange;
     }
 
+    private void Raise(KernelExchange exchange) =>
+        post(new Input.Raised(exchange.Report, new DeviceRef(number, Epoch: 0, KeepsCopies: false)));
+
+    private void AdmitWaiting()
+    {
+        lock (gate)
+        {
+            isAdmitSet = false;
+            admission.Settle(map.Book, MonotonicClock.Now);
+            Admit();
+        }
+    }
+
+    private void Admit()
+    {
+        while (admission.Next(map.Book, map.Master == self.Node, MonotonicClock.Now) is { } exchange)
+        {
+            Raise(exchange);
+        }
+
+        evidence.IsPaused = admission.IsBacklogged;
+        if (admission.IsBusy && !isAdmitSet)
+        {
+            isAdmitSet = admit?.Change(AdmitEvery, Timeout.InfiniteTimeSpan) ?? false;
+        }
+    }
+
+    private void Expire(Instant now)
+    {
+        while (expiring.TryPeek(out var oldest) && (oldest.At < now || oldest.Exchange.IsDropped))
+        {
+            Drop(expiring.Dequeue().Exchange);
+        }
+    }
+
+    private void Drop(KernelExchange exchange)
+    {
+        var node = exchange.Event.Node;
+        if (byNode.TryGetValue(node, out var others) && others.Remove(exchange) && others.Count == 0)
+        {
+            byNode.Remove(node);
+        }
+
+        if (!exchange.IsDropped)
+        {
+            exchange.IsDropped = true;
+            byReport.Remove(exchange.Report.Id);
+        }
+
+        if (acking.Remove(exchange))
+        {
+            post(new Input.Released(exchange.Report.Id, ReleaseOutcome.Overtaken));
+        }
+    }
+
     private void ResendAcks()
     {
         lock (gate)
         {
-            exchanges.ForEach(Advance);
+            isResendSet = false;
+            acking.ToList().ForEach(Advance);
         }
     }
 
@@ -218,11 +318,13 @@ internal sealed class KernelWitness(
     {
         if (exchange.Advance(MonotonicClock.Now) is { } outcome)
         {
+            acking.Remove(exchange);
             post(new Input.Released(exchange.Report.Id, outcome));
         }
         else if (exchange.IsAcking)
         {
-            resend?.Change(ResendEvery, Timeout.InfiniteTimeSpan);
+            acking.Add(exchange);
+            isResendSet = isResendSet || (resend?.Change(ResendEvery, Timeout.InfiniteTimeSpan) ?? false);
         }
     }
 

@@ -11,6 +11,7 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
 {
     private readonly ulong keyIds = keys.Reverse().Aggregate(0UL, (ids, key) => (ids << 32) | BootKey.IdOf(key));
     private readonly ConcurrentDictionary<NodeId, Peer> peers = [];
+    private volatile ImmutableDictionary<NodeId, PanicReportingState> agents = [];
     private volatile ArmingResult local = new(PanicReportingState.Disabled, "");
     private ImmutableSortedDictionary<string, long> datagrams = DatagramResult.All.ToImmutableSortedDictionary(
         result => result,
@@ -29,12 +30,19 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
         }
     }
 
+    /// <summary>The last state heard from each agent.</summary>
+    public ImmutableDictionary<NodeId, PanicReportingState> Agents
+    {
+        get => agents;
+        set => agents = value;
+    }
+
     /// <summary>Everything that operators see.</summary>
     public PanicReportingStatus Status()
     {
         var own = local;
         var nodes = peers.ToImmutableDictionary(peer => peer.Key, peer => peer.Value.State);
-        return new PanicReportingStatus(nodes.SetItem(self, own.State), own.Detail, datagrams);
+        return new PanicReportingStatus(nodes.SetItem(self, own.State), own.Detail, datagrams) { Agents = agents };
     }
 
     /// <summary>Counts a datagram under one of <see cref="DatagramResult"/>.</summary>

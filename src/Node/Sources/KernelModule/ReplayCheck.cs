@@ -12,7 +12,15 @@ internal static class ReplayCheck
     /// <summary>The event belongs to an earlier boot, or the ledger shows that its kernel has stopped waiting.</summary>
     /// <param name="lastHeard">The boot in the victim's last heartbeat.</param>
     public static bool IsStale(KernelEventId id, NodeStatus status, BootId? lastHeard) =>
-        !IsCurrentBoot(id, status, lastHeard) || status.Book.OutagesOf(id.Node).Any(incident => IsOver(id, incident));
+        !IsCurrentBoot(id, status, lastHeard) || IsOver(id, status.Book);
+
+    /// <summary>The same for an agent, whose kernel has no key before its boot is committed.</summary>
+    public static bool IsStaleForAgent(KernelEventId id, IncidentBook book) =>
+        book.Lives.GetValueOrDefault(id.Node)?.Current != id.Boot || IsOver(id, book);
+
+    /// <summary>The log has the event, and shows that its kernel no longer waits.</summary>
+    public static bool IsOver(KernelEventId id, IncidentBook book) =>
+        book.OutagesOf(id.Node).Any(incident => IsOver(id, incident));
 
     /// <summary>The event belongs to the boot that its node is in.</summary>
     public static bool IsCurrentBoot(KernelEventId id, NodeStatus status, BootId? lastHeard)
@@ -45,6 +53,7 @@ internal static class ReplayCheck
                 IsOfEvent(release.Report) && release.Outcome != ReleaseOutcome.Overtaken
             );
 
-        bool IsOfEvent(ReportId report) => report.Kind == id.Kind && new UInt128(report.High, report.Low) == id.Nonce;
+        bool IsOfEvent(ReportId report) =>
+            report.Kind == id.Kind && new UInt128(report.High, report.Low) == id.ReportNonce;
     }
 }

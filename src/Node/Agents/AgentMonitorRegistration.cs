@@ -1,0 +1,121 @@
+using System.Collections.Immutable;
+using System.Net.Sockets;
+using ClusterRas.Fabric;
+using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Protocol;
+using ClusterRas.Transport;
+
+namespace ClusterRas.Node.Agents;
+
+internal static class AgentMonitorRegistration
+{
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LossShownFor = TimeSpan.FromSeconds(30);
+
+    /// <summary>Watches the agents, whenever the topology has an agent port.</summary>
+    public static IServiceCollection AddAgentMonitor(
+        this IServiceCollection services,
+        NodeOptions options,
+        ImmutableArray<HostPort> listening
+    )
+    {
+        string? failure = null;
+        return services
+            .AddSingleton(provider => new AgentMonitor(
+                options,
+                listening,
+                provider.GetRequiredService<CurrentMap>(),
+                provider.GetRequiredService<NodeLinks>(),
+                provider.GetRequiredService<PanicReportingTracker>(),
+                provider.GetRequiredService<CoreGateway>().Post,
+                () => provider.GetRequiredService<StatusFeed>().Touch()
+            ))
+            .AddProblemSource(provider =>
+                status =>
+                    Problems(
+                        status,
+                        options,
+                        Volatile.Read(ref failure),
+                        provider.GetRequiredService<AgentMonitor>().LastLossAt
+                    )
+            )
+            .AddWorker((provider, stop) => RunAsync(provider, reason => Volatile.Write(ref failure, reason), stop));
+    }
+
+    private static async Task RunAsync(IServiceProvider provider, Action<string?> failed, CancellationToken stop)
+    {
+        var (monitor, map) = (provider.GetRequiredService<AgentMonitor>(), provider.GetRequiredService<CurrentMap>());
+        var feed = provider.GetRequiredService<StatusFeed>();
+        string? last = null;
+        while (true)
+        {
+            stop.ThrowIfCancellationRequested();
+            var change = feed.ChangedAsync();
+            if (map.Topology.Tuning[ClusterOption.AgentPort] is not (> 0 and var port))
+            {
+                failed(null);
+                await change.WaitAsync(stop).ConfigureAwait(false);
+                await Task.Delay(TimeSpan.FromSeconds(1), stop).ConfigureAwait(false);
+                continue;
+            }
+
+            try
+            {
+                failed(null);
+                await OnThread(() => monitor.Run(port, isDeaf: false, stop)).ConfigureAwait(false);
+            }
+            catch (SocketException error)
+            {
+                failed(error.Message);
+                if (error.Message != last)
+                {
+                    provider.Logger("agents").AgentPortFailed(port, last = error.Message);
+                }
+
+                using var retry = CancellationTokenSource.CreateLinkedTokenSource(stop);
+                retry.CancelAfter(RetryAfter);
+                await OnThread(() => monitor.Run(port, isDeaf: true, retry.Token)).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private static IEnumerable<HealthProblem> Problems(
+        NodeStatus status,
+        NodeOptions options,
+        string? failure,
+        Instant? lossAt
+    )
+    {
+        var (node, port) = (status.OwnName(), status.Map.Topology.Tuning[ClusterOption.AgentPort]);
+        if (port != 0 && (options.Tls is null || options.ClusterKeys.IsEmpty))
+        {
+            yield return HealthProblem.Warning(
+                "agents_need_tls",
+                node,
+                $"{node} takes no agents, because it has no TLS certificate or no cluster key",
+                "set up TLS (rasctl cert)"
+            );
+        }
+        else if (failure is not null)
+        {
+            yield return HealthProblem.Warning(
+                "agent_port",
+                node,
+                $"{node} cannot open UDP port {port} for agents: {failure}",
+                "stop the program that has the port"
+            );
+        }
+        else if (port != 0 && MonotonicClock.Now - lossAt < LossShownFor)
+        {
+            yield return HealthProblem.Warning(
+                "agent_heartbeats_lost",
+                node,
+                $"{node} was paused or has dropped agents' heartbeats, and declares no agent silent while that lasts",
+                "look for overload on that node, or raise net.core.rmem_max"
+            );
+        }
+    }
+
+    private static Task OnThread(Action run) =>
+        Task.Factory.StartNew(run, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+}

@@ -1,0 +1,171 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+using ClusterRas.Transport;
+
+namespace ClusterRas.Node.Agents;
+
+/// <summary>One server's record of all agents' heartbeats and probes. One thread uses it, and it is not the core's.</summary>
+/// <param name="probe">Starts a probe of these addresses.</param>
+internal sealed class AgentTable(
+    NodeId self,
+    ImmutableArray<ImmutableArray<byte>> clusterKeys,
+    Func<EquatableArray<HostPort>, Task<AgentState>> probe,
+    int probesMax,
+    Instant startedAt
+)
+{
+    private readonly SortedList<NodeId, WatchedAgent> ordered = [];
+    private readonly Dictionary<NodeId, WatchedAgent> agents = [];
+    private readonly ConcurrentQueue<(WatchedAgent Agent, AgentState Result, Instant StartedAt)> probed = new();
+    private (object? Agents, object? Lives, LogIndex Covers) followed;
+    private Instant listeningSince = startedAt;
+    private int probing;
+
+    /// <summary>The state in each agent's last heartbeat.</summary>
+    public ImmutableDictionary<NodeId, PanicReportingState> PanicReporting { get; private set; } = [];
+
+    /// <summary>This server may have lost heartbeats, so it misses no further agent for one timeout.</summary>
+    public void Abstain(Instant now) => listeningSince = now;
+
+    /// <summary>Takes a datagram if it is a new heartbeat of an agent's current boot.</summary>
+    /// <returns>The heartbeat and its key; null: it changes nothing.</returns>
+    public (AgentHeartbeat Beat, byte[] Key)? Receive(
+        ReadOnlySpan<byte> bytes,
+        IncidentBook book,
+        Topology servers,
+        Instant now
+    )
+    {
+        if (AgentHeartbeat.Parse(bytes) is not { } beat || beat.Server != self)
+        {
+            return null;
+        }
+
+        var agent = agents.GetValueOrDefault(beat.Node);
+        agent = agent?.Boot == beat.Boot ? agent : Follow(beat.Node, book, servers, now);
+        if (agent?.Boot != beat.Boot || KeyOf(agent, bytes, servers.Cluster) is not { } key || !agent.Hear(beat, now))
+        {
+            return null;
+        }
+
+        if (agent.PanicReporting != beat.PanicReporting)
+        {
+            agent.PanicReporting = beat.PanicReporting;
+            PanicReporting = PanicReporting.SetItem(beat.Node, beat.PanicReporting);
+        }
+
+        return (beat, key);
+    }
+
+    /// <summary>Lists the agents that are not heard as usual, and starts the probes that are due.</summary>
+    public AgentObservation Observe(IncidentBook book, Topology servers, Instant now)
+    {
+        FollowAll(book, servers, now);
+        while (probed.TryDequeue(out var done))
+        {
+            probing--;
+            done.Agent.NoteProbe(done.Result, done.StartedAt, HasPanicked(book, done.Agent));
+        }
+
+        var sights = new List<AgentSight>();
+        var due = new List<(WatchedAgent Agent, Instant At)>();
+        for (var at = 0; at < ordered.Count; at++)
+        {
+            var agent = ordered.GetValueAtIndex(at);
+            if (agent.Look(now, listeningSince) is not { } sight)
+            {
+                continue;
+            }
+
+            sights.Add(sight);
+            if (
+                sight.State != AgentState.Degraded
+                && !agent.IsBeingProbed
+                && agent.ProbeAt(listeningSince, !agent.IsUnprobed && HasPanicked(book, agent)) is var probeAt
+                && probeAt <= now
+            )
+            {
+                due.Add((agent, probeAt));
+            }
+        }
+
+        foreach (
+            var (agent, _) in due.OrderBy(static one => (!one.Agent.IsUnprobed, one.At.Nanoseconds))
+                .Take(probesMax - probing)
+        )
+        {
+            (agent.IsBeingProbed, probing) = (true, probing + 1);
+            _ = ProbeAsync(agent, now);
+        }
+
+        return new(followed.Covers, [.. sights]);
+    }
+
+    private static bool HasPanicked(IncidentBook book, WatchedAgent agent) =>
+        book.OpenFatal(agent.Node)?.Kind == EventKind.Panic;
+
+    private async Task ProbeAsync(WatchedAgent agent, Instant now) =>
+        probed.Enqueue((agent, await probe(agent.Addresses).ConfigureAwait(false), now));
+
+    private byte[]? KeyOf(WatchedAgent agent, ReadOnlySpan<byte> bytes, string cluster)
+    {
+        if (agent.Key is { } known && AgentHeartbeat.IsSigned(bytes, known))
+        {
+            return known;
+        }
+
+        foreach (var clusterKey in clusterKeys)
+        {
+            var key = AgentKeys.Heartbeat(clusterKey, cluster, agent.Node, agent.Boot);
+            if (AgentHeartbeat.IsSigned(bytes, key))
+            {
+                return agent.Key = key;
+            }
+        }
+
+        return null;
+    }
+
+    private void FollowAll(IncidentBook book, Topology servers, Instant now)
+    {
+        if (ReferenceEquals(followed.Agents, book.Agents) && ReferenceEquals(followed.Lives, book.Lives))
+        {
+            return;
+        }
+
+        foreach (var gone in agents.Keys.Where(node => !book.Agents.Active.ContainsKey(node)).ToList())
+        {
+            agents.Remove(gone);
+            ordered.Remove(gone);
+            PanicReporting = PanicReporting.Remove(gone);
+        }
+
+        var covers = default(LogIndex);
+        foreach (var (node, lives) in book.Lives)
+        {
+            covers = Follow(node, book, servers, now) is null ? covers : LogIndex.Max(covers, lives.CurrentIndex);
+        }
+
+        followed = (book.Agents, book.Lives, covers);
+    }
+
+    /// <summary>The record of an agent's committed boot; null: it has none.</summary>
+    private WatchedAgent? Follow(NodeId node, IncidentBook book, Topology servers, Instant now)
+    {
+        if (!book.Agents.Active.TryGetValue(node, out var record) || !book.Lives.TryGetValue(node, out var lives))
+        {
+            return null;
+        }
+
+        if (!agents.TryGetValue(node, out var agent) || agent.Boot != lives.Current.Boot)
+        {
+            agents[node] = ordered[node] = agent = new WatchedAgent(node, lives.Current.Boot, now);
+            PanicReporting = PanicReporting.Remove(node);
+        }
+
+        agent.Addresses = record.Addresses.Count > servers.DieCount ? [record.Addresses[0]] : record.Addresses;
+        return agent;
+    }
+}

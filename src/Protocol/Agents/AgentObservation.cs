@@ -1,0 +1,91 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The fixed timing of agents' heartbeats.</summary>
+public static class AgentTiming
+{
+    /// <summary>An agent sends each server one heartbeat this often, on alternating rails.</summary>
+    public static readonly TimeSpan HeartbeatEvery = TimeSpan.FromSeconds(1);
+
+    /// <summary>An observation lists the agents that were not heard for this long.</summary>
+    public static readonly TimeSpan LateAfter = TimeSpan.FromSeconds(2);
+
+    /// <summary>A server misses an agent that it has listened for in vain for this long.</summary>
+    public static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(5);
+
+    /// <summary>A server makes an observation at least this often.</summary>
+    public static readonly TimeSpan ObserveEvery = TimeSpan.FromSeconds(1);
+}
+
+/// <summary>What is unusual about an agent at one server.</summary>
+public enum AgentState
+{
+    /// <summary>Heard, but not on every rail.</summary>
+    Degraded = 1,
+
+    /// <summary>Not heard lately, but not missed: too little time has passed, or the server could not listen and abstains.</summary>
+    Late = 2,
+
+    /// <summary>Missed, with no current result of a TCP probe.</summary>
+    Missed = 3,
+
+    /// <summary>Missed, and its kernel refuses the probe.</summary>
+    Refused = 4,
+
+    /// <summary>Missed, and a program accepts the probe.</summary>
+    Accepted = 5,
+
+    /// <summary>Missed, and nothing answers the probe on any rail.</summary>
+    Unreachable = 6,
+}
+
+/// <summary>One agent in an observation.</summary>
+/// <param name="HeardAgoMs">Since the last heartbeat of its current boot; null: none has reached this process.</param>
+public readonly record struct AgentSight(NodeId Node, AgentState State, long? HeardAgoMs);
+
+/// <summary>One server's view of all agents. It lists only the exceptions, so it is empty on a healthy site.</summary>
+/// <param name="Covers">It says nothing about boots that joined after this entry.</param>
+/// <param name="Sights">By ascending node. Every other agent was heard within <see cref="AgentTiming.LateAfter"/>.</param>
+public sealed record AgentObservation(LogIndex Covers, EquatableArray<AgentSight> Sights)
+{
+    /// <summary>The agent's sight; null: it is not listed.</summary>
+    public AgentSight? Find(NodeId node)
+    {
+        for (var (low, high) = (0, Sights.Count - 1); low <= high; )
+        {
+            var middle = (low + high) / 2;
+            if (Sights[middle].Node == node)
+            {
+                return Sights[middle];
+            }
+
+            (low, high) = Sights[middle].Node.Value < node.Value ? (middle + 1, high) : (low, middle - 1);
+        }
+
+        return null;
+    }
+
+    /// <summary>How an agent looks from the observing server.</summary>
+    /// <param name="lives">The agent's boots; null: it has none.</param>
+    public NodeHealth HealthOf(NodeId node, NodeLives? lives) =>
+        !Knows(lives) ? NodeHealth.Unknown
+        : Find(node) is not { } sight ? NodeHealth.Up
+        : sight.State switch
+        {
+            AgentState.Degraded => NodeHealth.Degraded,
+            AgentState.Late when sight.HeardAgoMs <= AgentTiming.SilentAfter.TotalMilliseconds => NodeHealth.Up,
+            AgentState.Late => NodeHealth.Unknown,
+            AgentState.Refused or AgentState.Accepted => NodeHealth.AgentDown,
+            _ => NodeHealth.Unheard,
+        };
+
+    /// <summary>The agent's last heartbeat came at most this long before the observation; null: none is known.</summary>
+    public TimeSpan? HeardAgo(NodeId node, NodeLives? lives) =>
+        !Knows(lives) ? null
+        : Find(node) is not { } sight ? AgentTiming.LateAfter
+        : sight.HeardAgoMs is { } ms ? TimeSpan.FromMilliseconds(ms)
+        : null;
+
+    internal bool Knows(NodeLives? lives) => lives?.CurrentIndex.Value <= Covers.Value;
+}

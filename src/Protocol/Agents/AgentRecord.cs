@@ -1,0 +1,18 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>An agent as the log has it.</summary>
+/// <param name="Token">The serial of the join token that it last joined with.</param>
+/// <param name="Index">Its newest registration.</param>
+public sealed record AgentRecord(
+    NodeId Node,
+    string Name,
+    EquatableArray<HostPort> Addresses,
+    string Token,
+    LogIndex Index
+)
+{
+    /// <summary>The entry that removed it; null: it is monitored.</summary>
+    public LogIndex? RemovedAt { get; init; }
+}

@@ -1,0 +1,126 @@
+using System.Collections.Immutable;
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The agents and the node labels in the log. Immutable.</summary>
+public sealed record AgentRegistry
+{
+    /// <summary>Removed agents whose names are kept for their incidents.</summary>
+    public const int FormerMax = 10_000;
+
+    /// <summary>Of a log without agents.</summary>
+    public static readonly AgentRegistry Empty = new();
+
+    /// <summary>The monitored agents.</summary>
+    public ImmutableSortedDictionary<NodeId, AgentRecord> Active { get; private init; } =
+        ImmutableSortedDictionary<NodeId, AgentRecord>.Empty;
+
+    /// <summary>The removed agents.</summary>
+    public ImmutableSortedDictionary<NodeId, AgentRecord> Former { get; private init; } =
+        ImmutableSortedDictionary<NodeId, AgentRecord>.Empty;
+
+    /// <summary>The id of the next new agent. Ids are never reused.</summary>
+    public NodeId NextId { get; private init; } = new(Limits.NodeCountMax);
+
+    private ImmutableDictionary<string, NodeId> ByName { get; init; } = [];
+
+    private ImmutableDictionary<string, ImmutableArray<NodeId>> ByHost { get; init; } = [];
+
+    private ImmutableDictionary<NodeId, (EquatableArray<NodeLabel> Labels, LogIndex Index)> Labels { get; init; } = [];
+
+    /// <summary>The entries that a snapshot must keep.</summary>
+    internal IEnumerable<LogIndex> Retained =>
+        Active
+            .Values.Select(static agent => agent.Index)
+            .Concat(Former.Values.SelectMany(static agent => new[] { agent.Index, agent.RemovedAt!.Value }))
+            .Concat(Labels.Values.Select(static labels => labels.Index));
+
+    /// <summary>The monitored agent of this name; null: none.</summary>
+    public AgentRecord? Find(string name) => ByName.TryGetValue(name, out var node) ? Active[node] : null;
+
+    /// <summary>The monitored agents that have this IP address. Several have it only after one has moved with its credential.</summary>
+    public ImmutableArray<NodeId> At(string host) => ByHost.GetValueOrDefault(host, []);
+
+    /// <summary>The labels of a member or an agent, sorted by key.</summary>
+    public EquatableArray<NodeLabel> LabelsOf(NodeId node) => Labels.GetValueOrDefault(node).Labels;
+
+    internal AgentRegistry Apply(Entry entry) =>
+        entry.Payload switch
+        {
+            EntryPayload.AgentRegistered registered => Register(registered, entry.Index),
+            EntryPayload.AgentsRemoved removed => removed.Nodes.Aggregate(
+                this,
+                (registry, node) => registry.Remove(node, entry.Index)
+            ),
+            EntryPayload.NodesLabelled labelled => this with
+            {
+                Labels = Labels.SetItems(
+                    labelled.Nodes.Select(node => KeyValuePair.Create(node, (labelled.Labels, entry.Index)))
+                ),
+            },
+            _ => this,
+        };
+
+    /// <summary>Without the agents that were removed longest ago. The newest id stays, so that a replay finds <see cref="NextId"/>.</summary>
+    internal AgentRegistry Trimmed()
+    {
+        var dropped = Former
+            .Values.Where(agent => agent.Node.Value + 1 != NextId.Value)
+            .OrderByDescending(static agent => agent.RemovedAt!.Value)
+            .Skip(FormerMax)
+            .Select(static agent => agent.Node)
+            .ToList();
+
+        // A retained entry may label a node whose removal is no longer retained.
+        var unknown = Labels.Keys.Where(node => node.IsAgent && !Active.ContainsKey(node)).ToList();
+        return dropped.Count + unknown.Count == 0
+            ? this
+            : this with
+            {
+                Former = Former.RemoveRange(dropped),
+                Labels = Labels.RemoveRange(unknown),
+            };
+    }
+
+    private AgentRegistry Register(EntryPayload.AgentRegistered entry, LogIndex index)
+    {
+        var (node, hosts) = (entry.Node, WithoutHostsOf(entry.Node));
+        foreach (var host in entry.Addresses.Select(static address => address.Host).Distinct())
+        {
+            hosts = hosts.SetItem(host, hosts.GetValueOrDefault(host, []).Add(node));
+        }
+
+        return this with
+        {
+            Active = Active.SetItem(node, new(node, entry.Name, entry.Addresses, entry.Token, index)),
+            ByName = ByName.SetItem(entry.Name, node),
+            ByHost = hosts,
+            NextId = new(Math.Max(NextId.Value, node.Value + 1)),
+        };
+    }
+
+    private AgentRegistry Remove(NodeId node, LogIndex index) =>
+        Active.TryGetValue(node, out var agent)
+            ? this with
+            {
+                Active = Active.Remove(node),
+                Former = Former.SetItem(node, agent with { RemovedAt = index }),
+                ByName = ByName.Remove(agent.Name),
+                ByHost = WithoutHostsOf(node),
+                Labels = Labels.Remove(node),
+            }
+            : this;
+
+    private ImmutableDictionary<string, ImmutableArray<NodeId>> WithoutHostsOf(NodeId node)
+    {
+        var hosts = ByHost;
+        foreach (var address in Active.GetValueOrDefault(node)?.Addresses ?? [])
+        {
+            var others = hosts.GetValueOrDefault(address.Host, []).Remove(node);
+            hosts = others.IsEmpty ? hosts.Remove(address.Host) : hosts.SetItem(address.Host, others);
+        }
+
+        return hosts;
+    }
+}

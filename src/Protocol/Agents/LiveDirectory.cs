@@ -1,0 +1,28 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The directory that follows the topology in force and the committed agents.</summary>
+internal sealed class LiveDirectory(MapInForce map, ClusterState state) : INodeDirectory
+{
+    /// <summary>The same instance until a node changes.</summary>
+    public SiteDirectory Current =>
+        field =
+            ReferenceEquals(field?.Members, map.Topology) && ReferenceEquals(field.Agents, state.Committed.Agents)
+                ? field
+                : new SiteDirectory(map.Topology, map.Former, state.Committed.Agents);
+
+    public IReadOnlyCollection<TopologyNode> Nodes => Current.Nodes;
+
+    public TopologyNode? FindNode(NodeId id) => Current.FindNode(id);
+
+    public TopologyNode? FindNode(string name) => Current.FindNode(name);
+
+    public TopologyNode? FindNode(Cna cna) => Current.FindNode(cna);
+
+    public (TopologyNode Node, TopologyDie Die)? FindDie(Eid eid) => Current.FindDie(eid);
+
+    public TopologyNode? FindHost(string hostName) => Current.FindHost(hostName);
+
+    public string NameOf(NodeId id) => Current.NameOf(id);
+}

@@ -1,0 +1,74 @@
+using System.Collections;
+using System.Net;
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The members and agents of a cluster at one point of its log. Immutable.</summary>
+/// <param name="former">Members that earlier topologies had.</param>
+public sealed class SiteDirectory(Topology members, EquatableArray<FormerNode> former, AgentRegistry agents)
+    : INodeDirectory
+{
+    /// <summary>The servers.</summary>
+    public Topology Members => members;
+
+    /// <summary>The agents, and the labels of all nodes.</summary>
+    public AgentRegistry Agents => agents;
+
+    /// <inheritdoc />
+    public IReadOnlyCollection<TopologyNode> Nodes => new AllNodes(this);
+
+    /// <inheritdoc />
+    public TopologyNode? FindNode(NodeId id) =>
+        id.IsAgent ? Describe(agents.Active.GetValueOrDefault(id)) : members.FindNode(id);
+
+    /// <inheritdoc />
+    public TopologyNode? FindNode(string name) => members.FindNode(name) ?? Describe(agents.Find(name));
+
+    /// <inheritdoc />
+    public TopologyNode? FindNode(Cna cna) => members.FindNode(cna);
+
+    /// <inheritdoc />
+    public (TopologyNode Node, TopologyDie Die)? FindDie(Eid eid) => members.FindDie(eid);
+
+    /// <inheritdoc />
+    public TopologyNode? FindHost(string hostName) =>
+        members.FindHost(hostName)
+        ?? (
+            IPAddress.TryParse(hostName, out var address)
+                ? agents.At(address.ToString()) is [var only]
+                    ? FindNode(only)
+                    : null
+                : Describe(agents.Find(HostName.FirstLabel(hostName)))
+        );
+
+    /// <summary>Also knows the names of removed nodes.</summary>
+    public string NameOf(NodeId id) =>
+        id.IsAgent
+            ? (agents.Active.GetValueOrDefault(id) ?? agents.Former.GetValueOrDefault(id))?.Name ?? id.ToString()
+            : FormerNode.NameOf(id, members, former);
+
+    /// <summary>The node of this name, or else the removed node that had it last; null: none.</summary>
+    public NodeId? FindEver(string name) =>
+        FindNode(name)?.Id
+        ?? agents.Former.Values.LastOrDefault(agent => agent.Name == name)?.Node
+        ?? former.Where(node => node.Name == name).Select(static node => (NodeId?)node.Node).FirstOrDefault();
+
+    private TopologyNode? Describe(AgentRecord? agent) =>
+        agent is null
+            ? null
+            : TopologyNode.OfAgent(agent.Node, agent.Name, agent.Addresses) with
+            {
+                Rack = agents.LabelsOf(agent.Node).FirstOrDefault(static label => label.Key == NodeLabel.Rack).Value,
+            };
+
+    private sealed class AllNodes(SiteDirectory site) : IReadOnlyCollection<TopologyNode>
+    {
+        public int Count => site.Members.Nodes.Length + site.Agents.Active.Count;
+
+        public IEnumerator<TopologyNode> GetEnumerator() =>
+            site.Members.Nodes.Concat(site.Agents.Active.Values.Select(agent => site.Describe(agent)!)).GetEnumerator();
+
+        IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+    }
+}

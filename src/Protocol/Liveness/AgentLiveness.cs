@@ -1,0 +1,134 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The liveness of agents, from the servers' observations. Only the master receives those of other servers.</summary>
+internal sealed class AgentLiveness(NodeId self, MapInForce map, ClusterState state, IPeerView peers, Outlet outlet)
+    : ILiveness
+{
+    /// <summary>An agent may have come back since an older observation.</summary>
+    private static readonly TimeSpan ObservationLasts = AgentTiming.ObserveEvery * 2;
+
+    private readonly SortedList<NodeId, (AgentObservation Seen, Instant At)> observations = [];
+
+    /// <summary>This server's observation and its age; null: it has no current one.</summary>
+    public (AgentObservation Seen, TimeSpan Age)? Own =>
+        Current(self) is { } seen ? (seen, outlet.Now - observations[self].At) : null;
+
+    public void Note(NodeId server, AgentObservation seen, Instant at)
+    {
+        if (!observations.TryGetValue(server, out var known) || known.At <= at)
+        {
+            observations[server] = (seen, at);
+        }
+    }
+
+    public IEnumerable<NodeId> Suspects() =>
+        (Current(self)?.Sights ?? [])
+            .Where(static sight => sight.State != AgentState.Degraded)
+            .Select(static sight => sight.Node);
+
+    public bool IsHeard(NodeId node) => outlet.Now - LastHeard(node) <= AgentTiming.SilentAfter;
+
+    public bool? IsThere(NodeId node) =>
+        IsHeard(node)
+            ? true
+            : Silence(node) switch
+            {
+                SilenceVerdict.AgentDown => true,
+                SilenceVerdict.Silent => false,
+                _ => null,
+            };
+
+    public bool IsAgentDown(NodeId node) => Silence(node) == SilenceVerdict.AgentDown;
+
+    public bool IsLinked(NodeId node) => false;
+
+    /// <summary>Silent: a majority of the servers misses it, no reachable one hears it, and a probe has timed out (S9).</summary>
+    public SilenceVerdict Silence(NodeId node)
+    {
+        var lives = LivesOf(node);
+        var (missed, isUnreachable, answers) = (0, false, false);
+        var servers = map.Topology.Nodes;
+        foreach (var server in servers)
+        {
+            if (Current(server.Id) is not { } seen || !seen.Knows(lives))
+            {
+                if (server.Id == self || peers.IsHeard(server.Id))
+                {
+                    // It may hear the agent.
+                    return SilenceVerdict.Heard;
+                }
+
+                continue;
+            }
+
+            if (seen.HealthOf(node, lives) is NodeHealth.Up or NodeHealth.Degraded)
+            {
+                return SilenceVerdict.Heard;
+            }
+
+            var found = seen.Find(node)!.Value.State;
+            missed += found == AgentState.Late ? 0 : 1;
+            isUnreachable |= found == AgentState.Unreachable;
+            answers |= found is AgentState.Refused or AgentState.Accepted;
+        }
+
+        return answers ? SilenceVerdict.AgentDown
+            : isUnreachable && missed > servers.Length / 2 && !IsHeard(node) ? SilenceVerdict.Silent
+            : SilenceVerdict.Heard;
+    }
+
+    public TimeSpan SilentAfter(NodeId node) => AgentTiming.SilentAfter;
+
+    public TimeSpan LongestSilence(NodeId node) => AgentTiming.SilentAfter;
+
+    public EntryPayload.SilenceSeen EvidenceOf(IncidentId incident, NodeId node)
+    {
+        var lives = LivesOf(node);
+        var sights = observations
+            .Where(server => map.Has(server.Key) && Current(server.Key)?.Knows(lives) == true)
+            .Select(server => new LastSight(
+                server.Key,
+                default,
+                (long?)(outlet.Now - server.Value.At + server.Value.Seen.HeardAgo(node, lives))?.TotalMilliseconds,
+                Refused: false
+            ));
+        return new(incident, [], [.. sights]);
+    }
+
+    public Life? ToldLife(NodeId node) => LivesOf(node)?.Current;
+
+    public DiskId ToldDisk(NodeId node) => LivesOf(node)?.Disk ?? default;
+
+    public ulong? ProcessOf(NodeId node) => null;
+
+    public Instant? LivedAt(NodeId node, Life life) => life == ToldLife(node) ? LastHeard(node) : null;
+
+    public Instant? SpokeAt(NodeId node, Life life) => LivedAt(node, life);
+
+    private NodeLives? LivesOf(NodeId node) =>
+        state.Committed.Agents.Active.ContainsKey(node) ? state.Committed.Lives.GetValueOrDefault(node) : null;
+
+    private AgentObservation? Current(NodeId server) =>
+        observations.TryGetValue(server, out var known) && outlet.Now - known.At <= ObservationLasts
+            ? known.Seen
+            : null;
+
+    /// <summary>The agent lived at this instant or later.</summary>
+    private Instant? LastHeard(NodeId node)
+    {
+        var lives = LivesOf(node);
+        Instant? last = null;
+        for (var at = 0; at < observations.Count; at++)
+        {
+            var (seen, seenAt) = observations.GetValueAtIndex(at);
+            if (seen.HeardAgo(node, lives) is { } ago && !(last >= seenAt - ago))
+            {
+                last = seenAt - ago;
+            }
+        }
+
+        return last;
+    }
+}
