@@ -135,17 +135,28 @@ internal sealed class HandlerDesk(
     /// <summary>Gives free slots to the calls that have waited longest.</summary>
     private void StartQueued(Term term)
     {
+        HashSet<string>? full = null;
         for (var at = 0; at < runs.Count; at++)
         {
             foreach (var run in runs.GetValueAtIndex(at))
             {
+                var name = run.Declaration.Name;
                 if (
-                    run.IsQueued
-                    && context.FindCommitted(runs.GetKeyAtIndex(at)) is { } incident
-                    && Slots.IsFree(incident, run.Declaration.Name)
+                    !run.IsQueued
+                    || full?.Contains(name) == true
+                    || context.FindCommitted(runs.GetKeyAtIndex(at)) is not { } incident
                 )
                 {
+                    continue;
+                }
+
+                if (Slots.IsFree(incident, name))
+                {
                     Advance(incident, term);
+                }
+                else if (HandlerSlots.IsMostUrgent(incident))
+                {
+                    (full ??= []).Add(name);
                 }
             }
         }
@@ -182,6 +193,15 @@ internal sealed class HandlerDesk(
                 (run.StartedAt, run.SoughtAt) = (null, null);
                 run.Due = outlet.Now;
             }
+        }
+    }
+
+    /// <summary>Only this incident has changed.</summary>
+    public void Wake(Incident incident, Term term)
+    {
+        if (runs.ContainsKey(incident.Id) && IsWorkedOn(incident))
+        {
+            Advance(incident, term);
         }
     }
 

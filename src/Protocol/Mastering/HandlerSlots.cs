@@ -14,6 +14,9 @@ internal sealed class HandlerSlots(Func<int> callsMax)
         Fatal,
     }
 
+    /// <summary>When it finds no slot, no incident does.</summary>
+    public static bool IsMostUrgent(Incident incident) => UrgencyOf(incident) == Urgency.Fatal;
+
     public bool IsFree(Incident incident, string handler)
     {
         if (!taken.TryGetValue(handler, out var running))

@@ -249,6 +249,9 @@ internal sealed partial class MasterMachine
         poolOrder.Remove(place);
         pool.Remove(held.Report.Id);
         unanswered.Remove(held);
+
+        // A follower never asks for the deadline otherwise, and the heap would keep the report.
+        _ = ackDeadlines.Earliest;
         if (ToldToDie(held.Report) is { } victim && deathWords[victim] is var words)
         {
             words.Remove(held);

@@ -17,6 +17,7 @@ internal sealed partial class MasterMachine : IHandlerContext
     private readonly HandlerPlaces places;
     private readonly HandlerDesk desk;
     private readonly HandoverDesk handover;
+    private readonly DeadlineHeap<PooledReport> ackDeadlines;
     private readonly HashSet<IncidentId> transferred = [];
     private readonly HashSet<IncidentId> beyondLimit = [];
     private Instant leadsSince;
@@ -41,6 +42,9 @@ internal sealed partial class MasterMachine : IHandlerContext
             Slots = new HandlerSlots(() => map.Topology.Tuning[ClusterOption.HandlerCallsMax]),
         };
         handover = new HandoverDesk(self, map, options, outlet, raft, state);
+
+        // Not by now: whatever is taken before this timer must not make it forgotten.
+        ackDeadlines = new(held => held.AckBy > answeredAt && unanswered.Contains(held) ? held.AckBy : Instant.Never);
     }
 
     private IncidentBook Book => state.Committed;
@@ -60,17 +64,7 @@ internal sealed partial class MasterMachine : IHandlerContext
             }
 
             var wake = Instant.Min(Instant.Min(desk.NextWake, nextReview), outcomesDue);
-            wake = Instant.Min(wake, handover.NextWake);
-            foreach (var held in unanswered)
-            {
-                // Not by now: whatever is taken before this timer must not make it forgotten.
-                if (held.AckBy > answeredAt)
-                {
-                    wake = Instant.Min(wake, held.AckBy);
-                }
-            }
-
-            return wake;
+            return Instant.Min(wake, Instant.Min(handover.NextWake, ackDeadlines.Earliest));
         }
     }
 
@@ -122,6 +116,8 @@ internal sealed partial class MasterMachine : IHandlerContext
         {
             held.AskedAt = outlet.Now;
         }
+
+        ackDeadlines.Note(held);
 
         if (raft.IsLeader)
         {
@@ -240,13 +236,23 @@ internal sealed partial class MasterMachine : IHandlerContext
                     OnReady(entry.Index);
                     break;
                 case EntryPayload.Opened opened:
-                    if (opened is { Kind: EventKind.Silent, IsFoundAtBoot: false })
+                    if (opened is { Kind: EventKind.Silent, IsFoundAtBoot: false, Victim.IsAgent: false })
                     {
                         OnSilent(opened.Victim, opened.Life);
                     }
 
                     AnnounceOpened(new IncidentId(entry.Index), opened);
                     AnswerOnce();
+                    break;
+                // No handler runs on an agent, so its entries concern one incident. Thousands may come in a row.
+                case EntryPayload.Reported reported
+                    when FindCommitted(reported.Incident) is { Victim.IsAgent: true } incident:
+                    AnswerOnce();
+                    desk.Wake(incident, raft.Term);
+                    break;
+                case EntryPayload.FellSilent fell
+                    when FindCommitted(fell.Incident) is { Victim.IsAgent: true } incident:
+                    desk.Wake(incident, raft.Term);
                     break;
                 case EntryPayload.Reported:
                     AnswerOnce();

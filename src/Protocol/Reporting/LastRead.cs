@@ -6,6 +6,7 @@ namespace ClusterRas.Protocol;
 internal sealed class LastRead
 {
     private readonly Dictionary<(int Source, ulong Msgid), ReportId> words = [];
+    private readonly Dictionary<(int Source, ulong Msgid), int> cases = [];
 
     public void Note(DeviceRef device, ReportId word) => words[(device.Source, word.High)] = word;
 
@@ -16,15 +17,43 @@ internal sealed class LastRead
         && last != known.Report.Id;
 
     /// <summary>The word is forgotten, and with the last one of its msgid what is known of that.</summary>
-    /// <param name="others">The words that are known yet: an ack for one that was overtaken would reach what has overtaken it, be that forgotten.</param>
-    public void Forget(ReportCase known, IEnumerable<ReportCase> others)
+    /// <remarks>While others are known, an ack for one that was overtaken would reach what has overtaken it.</remarks>
+    public void Forget(ReportCase known)
     {
-        if (
-            known.ReadFrom is { } source
-            && !others.Any(other => other.ReadFrom == source && other.Report.Id.High == known.Report.Id.High)
-        )
+        if (known.ReadFrom is { } source && Count(source, known, -1) == 0)
         {
             words.Remove((source, known.Report.Id.High));
         }
+    }
+
+    /// <summary>Sets <see cref="ReportCase.ReadFrom"/>; null leaves it.</summary>
+    public void NoteSource(ReportCase known, int? source)
+    {
+        if (source is { } now && known.ReadFrom != now)
+        {
+            if (known.ReadFrom is { } before)
+            {
+                Count(before, known, -1);
+            }
+
+            known.ReadFrom = now;
+            Count(now, known, 1);
+        }
+    }
+
+    private int Count(int source, ReportCase known, int change)
+    {
+        var key = (source, known.Report.Id.High);
+        var count = cases.GetValueOrDefault(key) + change;
+        if (count > 0)
+        {
+            cases[key] = count;
+        }
+        else
+        {
+            cases.Remove(key);
+        }
+
+        return Math.Max(count, 0);
     }
 }

@@ -24,6 +24,9 @@ internal sealed class RepeatPace(TimeSpan resendEvery)
     /// <summary>When a word is due, and its lane has a turn.</summary>
     public Instant DueAt(Instant now, ReportCase known) => Instant.Max(known.SendAt, LaneOf(now, known).HeldUntil);
 
+    /// <summary>Some lane has used up its turn.</summary>
+    public bool IsHolding(Instant now) => dying.HeldUntil > now || pressing.HeldUntil > now || rest.HeldUntil > now;
+
     /// <summary>Takes stock of the outbox, for <see cref="IsCrowded"/>.</summary>
     public void Count(Instant now, ReportCase[] open)
     {

@@ -31,7 +31,7 @@ internal sealed partial class ReporterMachine
     private void Forget(ReportCase known)
     {
         cases.Remove(known.Report.Id);
-        lastRead.Forget(known, cases.Values);
+        lastRead.Forget(known);
     }
 
     /// <summary>The outbox has a limit: the oldest local event goes first, then what has ended and is to be told so, a word that waits last (S12).</summary>

@@ -53,7 +53,11 @@ internal sealed partial class ReporterMachine
     }
 
     /// <summary>A word is due now; one that waits for its turn keeps its place.</summary>
-    private void Hasten(ReportCase known) => known.SendAt = Instant.Min(known.SendAt, outlet.Now);
+    private void Hasten(ReportCase known)
+    {
+        known.SendAt = Instant.Min(known.SendAt, outlet.Now);
+        deadlines.Note(known);
+    }
 
     /// <param name="spread">Of a word without an answer. All: to every control node by every road; one: to the master by the best.</param>
     private void Send(ReportCase known, Spread spread = Spread.All)

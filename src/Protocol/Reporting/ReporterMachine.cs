@@ -20,6 +20,7 @@ internal sealed partial class ReporterMachine
     private readonly LastRead lastRead = new();
     private readonly RepeatPace pace;
     private readonly OlderRecords older;
+    private readonly DeadlineHeap<ReportCase> deadlines;
     private long order;
 
     public ReporterMachine(
@@ -36,6 +37,7 @@ internal sealed partial class ReporterMachine
         this.outlet = outlet;
         pace = new RepeatPace(options.ResendEvery);
         older = new OlderRecords(now);
+        deadlines = new(DueAt);
         foreach (var kept in stored.Outbox)
         {
             // The descriptor that it came from is gone with the old process, and with another boot so is the window (D1).
@@ -52,6 +54,7 @@ internal sealed partial class ReporterMachine
             var restored = new ReportCase(++order, report, null) { SendAt = now, LostDevice = kept.Device is not null };
             cases[report.Id] = restored;
             open.Add(restored.Order, restored);
+            deadlines.Note(restored);
         }
     }
 
@@ -64,7 +67,12 @@ internal sealed partial class ReporterMachine
     {
         get
         {
-            // Asked for after every frame, so it is looked through by index, which allocates nothing.
+            if (!pace.IsHolding(outlet.Now))
+            {
+                return deadlines.Earliest;
+            }
+
+            // Which reports the pace holds back changes with time, so the heap cannot tell.
             var wake = Instant.Never;
             for (var at = 0; at < open.Count; at++)
             {
@@ -103,7 +111,7 @@ internal sealed partial class ReporterMachine
         var isWithheld = older.IsWithheld(outlet.Now, report, device);
         if (cases.TryGetValue(report.Id, out var known))
         {
-            known.ReadFrom = device?.Source ?? known.ReadFrom;
+            lastRead.NoteSource(known, device?.Source);
             if (!isWithheld)
             {
                 OnCopy(known, device);
@@ -113,15 +121,13 @@ internal sealed partial class ReporterMachine
         }
 
         MakeRoom();
-        var raised = new ReportCase(++order, report, isWithheld ? null : device)
-        {
-            LostDevice = isWithheld,
-            ReadFrom = device?.Source,
-        };
+        var raised = new ReportCase(++order, report, isWithheld ? null : device) { LostDevice = isWithheld };
+        lastRead.NoteSource(raised, device?.Source);
         cases[report.Id] = raised;
         open.Add(raised.Order, raised);
         outlet.WriteOutbox(new StoredReport(report, device));
         outlet.Note(new Fact.WordRaised(report.Words, LeftMs(report)));
+        deadlines.Note(raised);
         SendFirst(raised);
     }
 
@@ -230,6 +236,11 @@ internal sealed partial class ReporterMachine
     /// <summary>Windows that are over, and words that are to be said again.</summary>
     public void Wake()
     {
+        if (outlet.Now < NextWake)
+        {
+            return;
+        }
+
         var words = open.Values.ToArray();
         List<ReportCase>? crowded = null;
         pace.Count(outlet.Now, words);
@@ -374,8 +385,17 @@ internal sealed partial class ReporterMachine
             open.Add(known.Order, known);
         }
 
+        deadlines.Note(known);
         Send(known);
     }
+
+    private Instant DueAt(ReportCase known) =>
+        !open.ContainsKey(known.Order)
+            ? Instant.Never
+            : Instant.Min(
+                Instant.Min(known.CopyAt, known.SendAt),
+                known.Answer is null && !known.WindowIsOver ? known.Report.WindowOverAt : Instant.Never
+            );
 
     private long? LeftMs(Report report) =>
         report.WindowEnds is { } ends ? Math.Max(0, (long)(ends - outlet.Now).TotalMilliseconds) : null;
