@@ -12,7 +12,7 @@ public sealed class Summarizer(string release)
     public ClusterSummary Of(NodeStatus status)
     {
         var (incidents, topology) = (status.Book.Incidents, status.Map.Topology);
-        string Name(Fabric.NodeId node) => FormerNode.NameOf(node, topology, status.Map.Former);
+        string Name(Fabric.NodeId node) => status.Nodes.NameOf(node);
         if (!ReferenceEquals(source.Incidents, incidents) || !ReferenceEquals(source.Topology, topology))
         {
             source = (incidents, topology);

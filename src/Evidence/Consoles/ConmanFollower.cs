@@ -19,7 +19,11 @@ public sealed class ConmanFollower(
     private static readonly TimeSpan FlushAfter = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(10);
 
+    private readonly Func<Topology> members = topology;
     private string problem = "";
+
+    /// <summary>The nodes whose consoles are followed; by default those of the topology.</summary>
+    public Func<INodeDirectory> Nodes { get; init; } = topology;
 
     /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -28,7 +32,7 @@ public sealed class ConmanFollower(
         {
             try
             {
-                await FollowAsync(topology(), stop).ConfigureAwait(false);
+                await FollowAsync(members(), stop).ConfigureAwait(false);
             }
             catch (IOException error)
             {
@@ -46,29 +50,18 @@ public sealed class ConmanFollower(
     // conmand's consoles change only when it restarts, which ends the monitors.
     private async Task FollowAsync(Topology current, CancellationToken stop)
     {
-        var consoles = await ConmanClient
-            .FindAsync(server, current.Nodes.SelectMany(ConsoleNames.Of), stop)
-            .ConfigureAwait(false);
         using var round = CancellationTokenSource.CreateLinkedTokenSource(stop);
         List<Task> monitors = [];
+        HashSet<NodeId> asked = [];
+        Task? requery = null;
         try
         {
-            foreach (var node in current.Nodes)
-            {
-                if (ConsoleNames.Find(node, consoles) is { } name)
-                {
-                    // One by one, because conmand's listen backlog is 10.
-                    var client = await ConmanClient
-                        .MonitorAsync(server, name, notices: false, stop)
-                        .ConfigureAwait(false);
-                    monitors.Add(MonitorAsync(node.Id, client, round.Token));
-                }
-            }
-
+            var nodes = Nodes();
+            await MonitorNewAsync(nodes, asked, monitors, round.Token).ConfigureAwait(false);
             if (monitors.Count == 0)
             {
                 Report($"conmand at {server}: no console is named after a node");
-                monitors.Add(Task.Delay(Requery, round.Token));
+                monitors.Add(requery = Task.Delay(Requery, round.Token));
             }
             else
             {
@@ -76,9 +69,18 @@ public sealed class ConmanFollower(
                 following(monitors.Count);
             }
 
-            while (topology().Equals(current) && !monitors.Exists(static monitor => monitor.IsCompleted))
+            while (members().Equals(current) && !monitors.Exists(static monitor => monitor.IsCompleted))
             {
                 await Task.Delay(Retry, stop).ConfigureAwait(false);
+
+                // An agent that joins interrupts no other node's console.
+                if (
+                    !ReferenceEquals(nodes, nodes = Nodes())
+                    && await MonitorNewAsync(nodes, asked, monitors, round.Token).ConfigureAwait(false)
+                )
+                {
+                    following(monitors.Count(monitor => monitor != requery));
+                }
             }
         }
         finally
@@ -88,6 +90,37 @@ public sealed class ConmanFollower(
         }
 
         await Task.WhenAll(monitors).ConfigureAwait(false);
+    }
+
+    /// <returns>Whether it has added a monitor.</returns>
+    private async Task<bool> MonitorNewAsync(
+        INodeDirectory nodes,
+        HashSet<NodeId> asked,
+        List<Task> monitors,
+        CancellationToken stop
+    )
+    {
+        var (fresh, before) = (nodes.Nodes.Where(node => asked.Add(node.Id)).ToList(), monitors.Count);
+        HashSet<string> consoles =
+            fresh.Count == 0
+                ? []
+                :
+                [
+                    .. await ConmanClient
+                        .FindAsync(server, fresh.SelectMany(ConsoleNames.Of), stop)
+                        .ConfigureAwait(false),
+                ];
+        foreach (var node in fresh)
+        {
+            if (ConsoleNames.Find(node, consoles) is { } name)
+            {
+                // One by one, because conmand's listen backlog is 10.
+                var client = await ConmanClient.MonitorAsync(server, name, notices: false, stop).ConfigureAwait(false);
+                monitors.Add(MonitorAsync(node.Id, client, stop));
+            }
+        }
+
+        return monitors.Count > before;
     }
 
     private async Task MonitorAsync(NodeId node, ConmanClient client, CancellationToken stop)

@@ -15,6 +15,9 @@ public sealed class ConsoleLogPoller(
     Action<string> warn
 ) : IDisposable
 {
+    // More logs are polled less often, at the same cost.
+    private const int LogsPerInterval = 1000;
+
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
     private readonly byte[] buffer = new byte[256 * 1024];
@@ -28,9 +31,10 @@ public sealed class ConsoleLogPoller(
             .Factory.StartNew(
                 () =>
                 {
-                    for (; !stop.IsCancellationRequested; Thread.Sleep(Interval))
+                    for (var pause = Interval; !stop.IsCancellationRequested; Thread.Sleep(pause))
                     {
                         Poll();
+                        pause = Interval * Math.Max(1, logs.Count / (double)LogsPerInterval);
                     }
 
                     Dispose();

@@ -25,7 +25,14 @@ internal static class DumpMatch
             return dump.Host == "" ? status.Node : topology.FindHost(dump.Host)?.Id;
         }
 
-        var owners = topology.Nodes.Where(node => node.Dies.Any(die => resolve(die.Grpc.Host).Contains(address)));
+        if (topology.FindHost(dump.Host) is { Id.IsAgent: true } agent)
+        {
+            return agent.Id;
+        }
+
+        var owners = topology
+            .Nodes.TakeWhile(static node => !node.Id.IsAgent)
+            .Where(node => node.Dies.Any(die => resolve(die.Grpc.Host).Contains(address)));
         return owners.ToList() is [var only] ? only.Id : null;
     }
 

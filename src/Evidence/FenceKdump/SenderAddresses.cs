@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using ClusterRas.Fabric;
+using ClusterRas.Protocol;
 
 namespace ClusterRas.Evidence.FenceKdump;
 
@@ -17,6 +18,13 @@ internal sealed class SenderAddresses(Func<string, IPAddress[]> resolve)
     /// <returns>Null: no node has the address, or several share it.</returns>
     public async Task<NodeId?> FindAsync(INodeDirectory nodes, IPAddress address, CancellationToken stop)
     {
+        // Agents have no host names, and may be thousands.
+        if (nodes.FindHost(address.ToString()) is { Id.IsAgent: true } agent)
+        {
+            return agent.Id;
+        }
+
+        nodes = (nodes as SiteDirectory)?.Members ?? nodes;
         if (!ReferenceEquals(nodes, resolved) || Environment.TickCount64 > expires)
         {
             entries = await Task.WhenAll(

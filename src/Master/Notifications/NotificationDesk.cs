@@ -41,6 +41,8 @@ public sealed class NotificationDesk(
     // The entries of a large group must leave room for reports in the core's queue.
     private const int EntriesAtOnce = 32;
 
+    private const int ManyPending = 100;
+
     private static readonly TimeSpan RefusedAgain = TimeSpan.FromSeconds(1);
 
     // Of a burst of entries one look takes all.
@@ -129,11 +131,11 @@ public sealed class NotificationDesk(
         var declaring = channels.Select(channel => DeclareAsync(channel.Name, stop)).ToList();
         try
         {
-            var next = Timeout.InfiniteTimeSpan;
+            var (next, pace) = (Timeout.InfiniteTimeSpan, Pace);
             while (true)
             {
                 await news.WaitAsync(next, stop).ConfigureAwait(false);
-                await Task.Delay(Pace, time, stop).ConfigureAwait(false);
+                await Task.Delay(pace, time, stop).ConfigureAwait(false);
                 while (news.Wait(0, stop)) { }
 
                 // Before the book is read, so that it has their outcomes.
@@ -149,7 +151,12 @@ public sealed class NotificationDesk(
                     pending.TryAdd(id, time.GetTimestamp());
                 }
 
-                next = Look(await doors.ReadAsync().WaitAsync(stop).ConfigureAwait(false), stop);
+                var status = await doors.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+                var began = time.GetTimestamp();
+                next = Look(status, stop);
+
+                // With thousands of open incidents a round is slow, and must leave the processor to reports.
+                pace = pending.Count < ManyPending ? Pace : Pace + (time.GetElapsedTime(began) * 4);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)

@@ -198,20 +198,6 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
         || status.Book.OpenFatal(node) is not null
         || HealthOf(node) is null or NodeHealth.Unheard or NodeHealth.AgentDown or NodeHealth.Unknown;
 
-    /// <summary>Null: it is not in the topology.</summary>
-    private NodeHealth? HealthOf(NodeId node)
-    {
-        var at = 0;
-        foreach (var known in status.Map.Topology.Nodes)
-        {
-            if (known.Id == node)
-            {
-                return status.Health[at];
-            }
-
-            at++;
-        }
-
-        return null;
-    }
+    /// <summary>Null: it is not monitored.</summary>
+    private NodeHealth? HealthOf(NodeId node) => status.Nodes.FindNode(node) is null ? null : status.HealthOf(node);
 }

@@ -73,6 +73,5 @@ internal sealed class NotificationText(NodeStatus status, DateTimeOffset now)
         };
     }
 
-    private static string NameOf(NodeStatus status, Fabric.NodeId node) =>
-        FormerNode.NameOf(node, status.Map.Topology, status.Map.Former);
+    private static string NameOf(NodeStatus status, Fabric.NodeId node) => status.Nodes.NameOf(node);
 }

@@ -22,9 +22,8 @@ internal sealed class DeathQuestions(StatusFeed feed, WishDesk requests, CoreGat
         var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
         if (status.Book.OpenFatal(node) is not { } incident)
         {
-            var isHeard = status.Links.Any(link =>
-                link.Link.Peer == node && link.HeardAgo <= status.Options.SilentAfter
-            );
+            var isHeard =
+                status.HeardAgo(node) <= (node.IsAgent ? AgentTiming.SilentAfter : status.Options.SilentAfter);
             return new()
             {
                 Reason =

@@ -38,7 +38,7 @@ internal static class KernelLogRegistration
                     foreach (
                         var name in netconsole
                             .Receivers.Keys.Union(netconsole.Addresses.Values)
-                            .Where(name => map.Topology.FindHost(name) is null)
+                            .Where(name => map.Nodes.FindHost(name) is null)
                     )
                     {
                         KernelLogEvents.UnknownNode(log, name);

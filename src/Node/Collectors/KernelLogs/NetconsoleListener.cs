@@ -58,7 +58,7 @@ internal sealed class NetconsoleListener(
         // An address that several nodes share identifies none of them.
         refreshAt = Environment.TickCount64 + 2000;
         senders = (
-            from node in map.Topology.Nodes
+            from node in map.Nodes.Nodes
             from address in node.Dies.SelectMany(die => hosts.Of(die.Grpc.Host, MonotonicClock.Now)).Distinct()
             group node.Id by address into owners
             where owners.Count() == 1
@@ -66,7 +66,7 @@ internal sealed class NetconsoleListener(
         ).ToDictionary(owners => owners.Key, owners => owners.First());
         foreach (var (address, name) in settings.Addresses)
         {
-            if (map.Topology.FindHost(name) is { } node)
+            if (map.Nodes.FindHost(name) is { } node)
             {
                 senders[address] = node.Id;
             }

@@ -34,7 +34,7 @@ internal sealed class LocalConsoles(
         );
 
     public TopologyNode NodeOf(string name) =>
-        map.Topology.FindNode(name)
+        map.Nodes.FindNode(name)
         ?? throw new RpcException(new(StatusCode.NotFound, $"the topology has no node {Spelling.Shown(name)}"));
 
     public override Task<V1.FindConsoleReply> FindConsole(V1.FindConsoleRequest request, ServerCallContext context) =>

@@ -5,6 +5,7 @@ using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Evidence.SysRq;
 using ClusterRas.Fabric;
 using ClusterRas.Options;
+using ClusterRas.Protocol;
 using Microsoft.AspNetCore.Builder;
 
 namespace ClusterRas.Node.Collectors.Serial;
@@ -51,9 +52,10 @@ internal static class SerialRegistration
     private static Task FollowLogsAsync(IServiceProvider provider, string pattern, CancellationToken stop)
     {
         var (map, log) = (provider.GetRequiredService<CurrentMap>(), provider.Logger("serial"));
+        (SiteDirectory? Of, IReadOnlyList<TopologyNode> List) nodes = (null, []);
         return new ConsoleLogPoller(
             pattern,
-            () => map.Topology.Nodes,
+            () => (nodes = map.Nodes is var now && now == nodes.Of ? nodes : (now, [.. now.Nodes])).List,
             provider.GetRequiredService<ConsoleOutput>(),
             provider.GetRequiredService<EvidenceCounters>(),
             count => SerialLog.Following(log, pattern, count),
@@ -74,7 +76,10 @@ internal static class SerialRegistration
             provider.GetRequiredService<ConsoleOutput>(),
             count => SerialLog.Following(log, location, count),
             problem => SerialLog.Unavailable(log, problem)
-        ).RunAsync(stop);
+        )
+        {
+            Nodes = () => map.Nodes,
+        }.RunAsync(stop);
     }
 
     private static Task RunPolicyAsync(IServiceProvider provider, SerialConsoleOptions options, CancellationToken stop)

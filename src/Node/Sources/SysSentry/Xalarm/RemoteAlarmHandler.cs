@@ -57,6 +57,16 @@ internal sealed class RemoteAlarmHandler(
             );
         }
 
+        if (call.Victim.IsAgent)
+        {
+            return new HandlerResult(
+                Declaration.Name,
+                HandlerOutcome.Done,
+                0,
+                "subscribers are not sent the failures of agents"
+            );
+        }
+
         var victim = map.Topology.FindNode(call.Victim);
         var request = AskAsync(
             call.Incident,
