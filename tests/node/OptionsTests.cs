@@ -18,8 +18,14 @@ public sealed class OptionsTests : IDisposable
     [Fact]
     public void Tuning_OfEachOption_ReachesTheCore()
     {
-        // The master reads these two from the topology in force, without a restart; ActionBudgetTests covers them.
-        foreach (var option in ClusterOption.All.Except([ClusterOption.SilentNodesMax, ClusterOption.HandlerCallsMax]))
+        // The master reads these from the topology in force, without a restart; ActionBudgetTests and AgentRegistryTests cover them.
+        foreach (
+            var option in ClusterOption.All.Except([
+                ClusterOption.SilentNodesMax,
+                ClusterOption.HandlerCallsMax,
+                ClusterOption.AgentPort,
+            ])
+        )
         {
             var tuned = TunedProtocol.Of(new Tuning([KeyValuePair.Create(option, option.Default + 1)]));
             tuned.ShouldNotBe(new ProtocolOptions(), option.Name);

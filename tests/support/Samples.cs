@@ -171,6 +171,22 @@ public static class Samples
             new LogIndex(300)
         ),
         new EntryPayload.Audited("sysrq", new NodeId(0), "c", new Warrant("root", "hung", 1)),
+        new EntryPayload.AgentRegistered(new NodeId(40), "cn1", [AgentAddress], "0a1b"),
+        new EntryPayload.AgentJoinRequested(
+            "cn1",
+            [AgentAddress],
+            "10.0.0.1",
+            new BootId(7),
+            new LogIndex(9),
+            new NodeId(40),
+            "0a1b"
+        ),
+        new EntryPayload.AgentsRemoved([new NodeId(40), new NodeId(70_000)], new Warrant("anna", "retired", 5)),
+        new EntryPayload.NodesLabelled(
+            [new NodeId(0), new NodeId(40)],
+            [new("rack", "r1")],
+            new Warrant("anna", "", 5)
+        ),
         new EntryPayload.BootDescribed(new NodeId(2), new BootId(7), new("6.1.0", 4096, "box", "1.2"), 5000),
         new EntryPayload.FeatureLevelRaised(FeatureLevels.Supported),
         new EntryPayload.HoldDecided([new(new LogIndex(7)), new(new LogIndex(300))], true, null),
@@ -288,6 +304,7 @@ public static class Samples
         new Message.LifeReply(7, Life),
         new Message.DeathQuery(7, new IncidentId(new LogIndex(42)), 60_000),
         new Message.DeathReply(7, "it still sends heartbeats"),
+        new Message.AgentsObserved(Observation),
         new Message.SignsQuery(7, new IncidentId(new LogIndex(42)), new NodeId(0)),
         new Message.SignsReply(7, new IncidentId(new LogIndex(42)), new(Life.Boot, 4, 3, 2, 0, true)),
         new Message.SignsReply(0, new IncidentId(new LogIndex(42)), new(default, null, null, null, null, false)),
@@ -337,5 +354,13 @@ public static class Samples
                     Lineage = new Lineage((ulong)i % 3),
                     Process = new ProcessMark(i % 2 == 0 ? 0 : uint.MaxValue),
                 }
+        );
+
+    public static HostPort AgentAddress => HostPort.TryParse("10.0.0.1:1", out var address) ? address : default;
+
+    public static AgentObservation Observation =>
+        new(
+            new LogIndex(9),
+            [new(new NodeId(40), AgentState.Late, null), new(new NodeId(70_000), AgentState.Unreachable, 0)]
         );
 }

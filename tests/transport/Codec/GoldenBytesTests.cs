@@ -264,6 +264,18 @@ public sealed class GoldenBytesTests
             );
 
     [Fact]
+    public void Payloads_OfAgents_AreTheseBytes()
+    {
+        var (agent, warrant) = (new NodeId(40), new Warrant("a", "b", 300));
+        const string WarrantBytes = "09" + "0a0161" + "120162" + "18ac02";
+        Hex(new EntryPayload.AgentRegistered(agent, "a", [Samples.AgentAddress], "t"))
+            .ShouldBe("e20314" + "0828" + "120161" + "1a0a31302e302e302e313a31" + "220174");
+        Hex(new EntryPayload.AgentsRemoved([agent], warrant)).ShouldBe("f2030e" + "0a0128" + "12" + WarrantBytes);
+        Hex(new EntryPayload.NodesLabelled([agent], [new("k", "v")], warrant))
+            .ShouldBe("fa0316" + "0a0128" + "1206" + "0a016b" + "120176" + "1a" + WarrantBytes);
+    }
+
+    [Fact]
     public void Payload_HandoverAsked_IsTheseBytes() =>
         Hex(new EntryPayload.HandoverAsked(new NodeId(0), new Warrant("a", "b", 300)))
             .ShouldBe("7a0d" + "0800" + "1209" + "0a0161" + "120162" + "18ac02");

@@ -1,0 +1,132 @@
+using System.Collections.Immutable;
+using ClusterRas.Fabric;
+using ClusterRas.Node.Agents;
+using ClusterRas.Protocol;
+using ClusterRas.Transport;
+
+namespace ClusterRas.Node.Tests;
+
+public class AgentTableTests
+{
+    private static readonly NodeId Agent = new(40);
+    private static readonly BootId Boot = new(77);
+    private static readonly ImmutableArray<byte> NewKey = [.. Enumerable.Repeat((byte)1, 32)];
+    private static readonly ImmutableArray<byte> OldKey = [.. Enumerable.Repeat((byte)2, 32)];
+
+    private static readonly Topology Servers = Topology.Create(
+        "site",
+        [TopologyNode.OfAgent(new NodeId(0), "s0", [Address("10.0.0.100"), Address("10.1.0.100")])]
+    );
+
+    private readonly AgentTable table;
+    private IncidentBook book = IncidentBook.Empty;
+    private Instant now = new(1_000_000_000);
+    private AgentState probeFinds = AgentState.Unreachable;
+    private int probes;
+    private long index;
+
+    public AgentTableTests()
+    {
+        table = new(new NodeId(0), [NewKey, OldKey], Probe, 8, now);
+        Commit(new EntryPayload.AgentRegistered(Agent, "cn1", [Address("10.0.0.1"), Address("10.1.0.1")], ""));
+        Commit(new EntryPayload.Joined(Agent, new Life(Boot, 1), new DiskId(40)));
+    }
+
+    [Fact]
+    public void Agent_ThatStops_IsUnreachableAfterFiveSecondsAndNotBefore()
+    {
+        Receive(Beat()).ShouldBeTrue();
+
+        After(1.75).ShouldBeNull();
+        After(3).ShouldBe(AgentState.Late);
+        After(0.25).ShouldBe(AgentState.Unreachable);
+
+        Receive(Beat()).ShouldBeTrue();
+        After(0.25).ShouldBeNull();
+    }
+
+    [Fact]
+    public void Server_ThatLostHeartbeats_AbstainsForOneTimeout()
+    {
+        Receive(Beat());
+        After(4);
+        table.Abstain(now);
+
+        After(4.75).ShouldBe(AgentState.Late);
+        After(0.25).ShouldBe(AgentState.Unreachable);
+    }
+
+    [Fact]
+    public void Agent_ThatStaysDown_IsProbedLessOften_AndItsAnswerIsSeen()
+    {
+        Receive(Beat());
+        After(600);
+        probes = 0;
+        probeFinds = AgentState.Refused;
+
+        After(120).ShouldBe(AgentState.Refused);
+        probes.ShouldBe(2);
+    }
+
+    [Fact]
+    public void Agent_HeardOnOneOfTwoRails_IsDegraded()
+    {
+        AgentState? state = null;
+        for (var beat = 0; beat < 8; beat++)
+        {
+            Receive(Beat());
+            state = After(1);
+        }
+
+        state.ShouldBe(AgentState.Degraded);
+    }
+
+    [Fact]
+    public void Heartbeat_ThatIsForgedReplayedOrMisaddressed_IsNotTaken()
+    {
+        var first = Beat();
+        Receive(first, AgentKeys.Heartbeat(OldKey, "site", Agent, Boot)).ShouldBeTrue();
+        After(1);
+
+        Receive(first).ShouldBeFalse();
+        Receive(Beat(), AgentKeys.Heartbeat(NewKey, "site", new NodeId(41), Boot)).ShouldBeFalse();
+        Receive(Beat() with { Server = new NodeId(1) }).ShouldBeFalse();
+        Commit(new EntryPayload.Joined(Agent, new Life(new BootId(78), 2), new DiskId(40)));
+        After(0.25);
+        Receive(Beat()).ShouldBeFalse();
+    }
+
+    private static HostPort Address(string host) =>
+        HostPort.TryParse(host, 7400, out var address) ? address : throw new ArgumentException(host);
+
+    private Task<AgentState> Probe(EquatableArray<HostPort> addresses)
+    {
+        probes++;
+        return Task.FromResult(probeFinds);
+    }
+
+    private AgentHeartbeat Beat() =>
+        new(Agent, Boot, new NodeId(0), new Die(0), (ulong)now.Nanoseconds, PanicReportingState.Armed, false);
+
+    private bool Receive(AgentHeartbeat beat, byte[]? key = null)
+    {
+        var bytes = new byte[AgentHeartbeat.Length];
+        beat.Write(bytes, key ?? AgentKeys.Heartbeat(NewKey, "site", beat.Node, beat.Boot));
+        return table.Receive(bytes, book, Servers, now) is not null;
+    }
+
+    private void Commit(EntryPayload payload) =>
+        book = book.Apply(new(new LogIndex(++index), new Term(1), payload), now);
+
+    private AgentState? After(double seconds)
+    {
+        AgentState? state = null;
+        for (var left = seconds; left > 0; left -= 0.25)
+        {
+            now += TimeSpan.FromSeconds(0.25);
+            state = table.Observe(book, Servers, now).Find(Agent)?.State;
+        }
+
+        return state;
+    }
+}

@@ -1,0 +1,145 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol.Tests;
+
+public class AgentRegistryTests
+{
+    private static readonly Warrant Operator = new("anna", "", 0);
+
+    private readonly AgentSite site = new();
+
+    [Fact]
+    public void Join_AfterAReboot_KeepsTheIdAndCountsTheBoot()
+    {
+        var node = site.Join("cn1", "10.9.0.1");
+        site.Join("cn1", "10.9.0.1").ShouldBe(node);
+        site.Book.Lives[node].Current.Tag.ShouldBe(1);
+
+        site.Join("cn1", "10.9.0.1", boot: 2).ShouldBe(node);
+
+        node.Value.ShouldBe(Limits.NodeCountMax);
+        site.Book.Lives[node].Current.Tag.ShouldBe(2);
+        site.Cluster.Machines[site.Follower].Nodes.FindHost("10.9.0.1")!.Name.ShouldBe("cn1");
+    }
+
+    [Fact]
+    public void Join_ThatWouldTakeOverANode_ChangesNothing()
+    {
+        var node = site.Join("cn1", "10.9.0.1");
+        var other = site.Join("cn2", "10.9.0.2");
+        site.Run(0.5);
+        var before = site.Book;
+        var claiming = site.Request("cn1", "10.9.0.1") with { Source = "10.9.0.9" };
+
+        site.Ask(site.Request("cn1", "10.9.0.9", boot: 2)).ShouldContain("bound to other addresses");
+        site.Ask(claiming).ShouldContain("not one of its addresses");
+        site.Ask(site.Request("cn1", "10.9.0.2", boot: 2) with { Holder = other }).ShouldContain("not that of cn1");
+        site.Ask(site.Request("cn3", "10.9.0.1")).ShouldContain("belongs to another node");
+        site.Ask(site.Request(site.Cluster.Topology.Nodes[0].Name, "10.9.0.9")).ShouldContain("is a server");
+
+        site.Book.Agents.ShouldBeSameAs(before.Agents);
+        site.Book.Lives[node].ShouldBe(before.Lives[node]);
+    }
+
+    [Fact]
+    public void Join_WithItsCredential_MayMove()
+    {
+        var node = site.Join("cn1", "10.9.0.1");
+
+        site.Ask(site.Request("cn1", "10.9.0.7", boot: 2) with { Holder = node }).ShouldBe("");
+
+        site.Book.Agents.At("10.9.0.7").ShouldBe([node]);
+        site.Book.Agents.At("10.9.0.1").ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void Join_DelayedPastALaterBoot_DoesNotEndIt()
+    {
+        var node = site.Join("cn1", "10.9.0.1");
+        var delayed = site.Request("cn1", "10.9.0.1", boot: 2);
+        site.Join("cn1", "10.9.0.1", boot: 3);
+
+        site.Ask(delayed).ShouldBe(AgentRules.Retry);
+        site.Ask(site.Request("cn1", "10.9.0.1", boot: 1)).ShouldContain("has ended");
+
+        site.Book.Lives[node].Current.Boot.ShouldBe(new BootId(5003));
+    }
+
+    [Fact]
+    public void Remove_ClosesItsIncident_KeepsItsName_AndNeverReusesItsId()
+    {
+        var node = site.Join("cn1", "10.9.0.1");
+        site.See(node, AgentState.Unreachable);
+        site.Run(3);
+        site.Book.OpenFatal(node).ShouldNotBeNull();
+
+        site.Ask(new EntryPayload.AgentsRemoved([node], Operator)).ShouldBe("");
+        site.Run(2);
+
+        site.Book.Open.ShouldBeEmpty();
+        site.Cluster.Machines[0].Nodes.NameOf(node).ShouldBe("cn1");
+        site.Join("cn1", "10.9.0.5").Value.ShouldBe(node.Value + 1);
+    }
+
+    [Fact]
+    public void Topology_ThatTakesAnAgentsNameOrPort_IsRefused()
+    {
+        site.Join("cn1", "10.9.0.1");
+        var now = site.Cluster.Files[0];
+        string Apply(Topology next) =>
+            site.Ask(new EntryPayload.MapChanged(0, [now.Digest.ToString()], TopologyFile.Write(next), [], Operator));
+        var added = site.Cluster.MapOf([0, 1, 2, 3]).Nodes[3] with { Name = "cn1" };
+
+        Apply(Topology.Create("mini", [.. now.Nodes, added], now.ControlGroup, tuning: now.Tuning))
+            .ShouldContain("cn1 is an agent");
+        Apply(Topology.Create("mini", now.Nodes)).ShouldContain("agent_port cannot change");
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Snapshot_OfAnyHistory_ReplaysToTheSameRegistry(int seed)
+    {
+        var random = new Random(seed);
+        var (book, log) = (IncidentBook.Empty, new List<Entry>());
+        for (var index = 1; index <= 400; index++)
+        {
+            EquatableArray<NodeId> some = [.. book.Agents.Active.Keys.Where(_ => random.Next(4) == 0)];
+            var moved = some.Count > 0 && random.Next(2) == 0 ? some[0] : book.Agents.NextId;
+            EntryPayload payload = random.Next(8) switch
+            {
+                0 => new EntryPayload.AgentsRemoved(some, Operator),
+                1 or 2 => new EntryPayload.NodesLabelled(
+                    some,
+                    random.Next(3) == 0 ? [] : [new("rack", $"r{index}")],
+                    Operator
+                ),
+                _ => new EntryPayload.AgentRegistered(
+                    moved,
+                    $"cn{moved.Value}",
+                    [AgentSite.Address($"10.0.{index / 200}.{index % 200}")],
+                    ""
+                ),
+            };
+            log.Add(new Entry(new LogIndex(index), new Term(1), payload));
+            book = book.Apply(log[^1], default);
+            if (index % 50 == 0)
+            {
+                (book, var retained) = book.Retain(10);
+                log.RemoveAll(entry => !retained.Contains(entry.Index));
+                Describe(KeeperBed.Fold(log).Agents).ShouldBe(Describe(book.Agents));
+            }
+        }
+
+        static string[] Describe(AgentRegistry agents) =>
+            [
+                $"{agents.NextId}",
+                .. agents
+                    .Active.Values.Concat(agents.Former.Values)
+                    .Select(agent =>
+                        $"{agent.Name} {agent.Index} {agent.RemovedAt} {string.Join(',', agents.LabelsOf(agent.Node))} {agents.Find(agent.Name)?.Node} {agents.At(agent.Addresses[0].Host).Length}"
+                    ),
+            ];
+    }
+}

@@ -1,0 +1,137 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol.Tests;
+
+/// <summary>Three servers that take agents. The test plays each server's agent monitor.</summary>
+internal sealed class AgentSite
+{
+    private readonly Dictionary<(int Server, NodeId Node), (AgentState State, Instant HeardAt)> missed = [];
+    private ulong nonce;
+
+    public AgentSite(ProtocolOptions? options = null)
+    {
+        Cluster = new MiniCluster(3, dies: 1, options: options);
+        var tuning = new Tuning([new(ClusterOption.AgentPort, 7401)]);
+        var topology = Topology.Create("mini", Cluster.Topology.Nodes, tuning: tuning);
+        foreach (var node in Enumerable.Range(0, 3))
+        {
+            (Cluster.Files[node], Cluster.SupportedLevels[node]) = (topology, FeatureLevels.Supported);
+            Cluster.Start(node);
+        }
+
+        Cluster
+            .RunUntil(() =>
+                Cluster.Running.All(node =>
+                    Cluster.Machines[node].Book is { Lives.Count: 3, FeatureLevel: >= FeatureLevels.Agents }
+                )
+            )
+            .ShouldBeTrue();
+    }
+
+    public MiniCluster Cluster { get; }
+
+    public IncidentBook Book => Cluster.Machines[Cluster.Master].Book;
+
+    public int Follower => Cluster.Running.First(node => node != Cluster.Master);
+
+    /// <summary>These servers run, but make no observations.</summary>
+    public HashSet<int> Mute { get; } = [];
+
+    public static HostPort Address(string host) =>
+        HostPort.TryParse(host, 7400, out var address) ? address : throw new ArgumentException(host);
+
+    public EntryPayload.AgentJoinRequested Request(string name, string host, int boot = 1) =>
+        new(
+            name,
+            [Address(host)],
+            host,
+            new BootId((UInt128)(5000 + boot)),
+            Book.Agents.Find(name) is { } known ? Book.Lives[known.Node].CurrentIndex : default,
+            null,
+            "token"
+        );
+
+    public NodeId Join(string name, string host, int boot = 1)
+    {
+        Ask(Request(name, host, boot)).ShouldBe("");
+        return Book.Agents.Find(name)!.Node;
+    }
+
+    /// <returns>The refusal; empty: committed.</returns>
+    public string Ask(EntryPayload request) => Answer(asked => new Input.Asked(asked, request));
+
+    public string AskDeath(IncidentId incident) => Answer(asked => new Input.DeathAsked(new(asked, incident, 600_000)));
+
+    /// <summary>From now on these servers, or all, find the agent so. Null: they hear it.</summary>
+    public void See(NodeId node, AgentState? state, params int[] servers)
+    {
+        foreach (var server in servers.Length > 0 ? servers : [0, 1, 2])
+        {
+            var heardAt = missed.Remove((server, node), out var known)
+                ? known.HeardAt
+                : Cluster.Now - AgentTiming.SilentAfter;
+            if (state is { } found)
+            {
+                missed[(server, node)] = (found, heardAt);
+            }
+        }
+    }
+
+    public void Run(double seconds)
+    {
+        for (var left = seconds; left > 0; left -= 0.5)
+        {
+            foreach (var server in Cluster.Running.Except(Mute))
+            {
+                var sights =
+                    from one in missed
+                    where one.Key.Server == server
+                    orderby one.Key.Node.Value
+                    select new AgentSight(
+                        one.Key.Node,
+                        one.Value.State,
+                        (long)(Cluster.Now - one.Value.HeardAt).TotalMilliseconds
+                    );
+                var seen = new AgentObservation(Cluster.Status(server).CommitIndex, [.. sights]);
+                Cluster.Give(server, new Input.AgentsObserved(seen, Cluster.Now));
+            }
+
+            Cluster.Run(Math.Min(left, 0.5));
+        }
+    }
+
+    public Report Report(NodeId agent, NodeId witness, EventKind kind, ReportDoor origin, long? windowMs = null)
+    {
+        var life = Book.Lives[agent].Current;
+        var id = ReportId.ForNonce(witness, life.Boot, origin, kind, ++nonce);
+        var waiter = windowMs is null ? Waiter.Nobody : Waiter.Ours;
+        return new(
+            new Words(id, null, null, agent, life.Boot, life.Tag, waiter, windowMs, null),
+            Cluster.Now,
+            windowMs is { } ms ? Cluster.Now + TimeSpan.FromMilliseconds(ms) : null
+        );
+    }
+
+    private string Answer(Func<ulong, Input> input)
+    {
+        var (asked, from, server) = (++nonce, Cluster.Effects.Count, Follower);
+        Cluster.Give(server, input(asked));
+        for (var round = 0; round < 200; round++)
+        {
+            Run(0.05);
+            if (
+                Cluster
+                    .Effects.Skip(from)
+                    .Select(one => one.Effect)
+                    .OfType<Effect.Granted>()
+                    .FirstOrDefault(one => one.Nonce == asked) is
+                { } answer
+            )
+            {
+                return answer.Refusal;
+            }
+        }
+
+        return "no answer";
+    }
+}
