@@ -60,25 +60,22 @@ internal sealed class Sightings
         CancellationToken stop
     )
     {
-        while (Stopwatch.GetElapsedTime(killedAt) < limit)
+        List<TimeSpan> times = [];
+        var wait = new Wait(limit - Stopwatch.GetElapsedTime(killedAt), (int)LookAgainAfter.TotalMilliseconds, stop);
+        return await wait.TryAsync(AllKnow) ? new Detection(times.Min(), times.Max()) : null;
+
+        Task<bool> AllKnow()
         {
             lock (gate)
             {
-                var times = survivors
+                times = survivors
                     .Select(o => seen.GetValueOrDefault((o, subject)))
                     .Where(last => last.IsGone && last.At > killedAt)
                     .Select(last => Stopwatch.GetElapsedTime(killedAt, last.At))
                     .ToList();
-                if (times.Count == survivors.Count)
-                {
-                    return new Detection(times.Min(), times.Max());
-                }
+                return Task.FromResult(times.Count == survivors.Count);
             }
-
-            await Task.Delay(LookAgainAfter, stop);
         }
-
-        return null;
     }
 
     private void Forget(Func<(int Observer, int Subject), bool> isMeant)

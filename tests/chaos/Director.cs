@@ -178,14 +178,12 @@ internal sealed class Director(
             result.Findings.Add(new("L3", $"the cluster does not agree: {await fleet.TroubleAsync(stop)}"));
         }
 
-        var start = Stopwatch.GetTimestamp();
-        LedgerVerdict verdict;
-        do
-        {
-            // Closing entries may still be on their way to the last node; L3 gives them 10 s.
-            await Task.Delay(200, stop);
-            verdict = fleet.JudgeLedgers(panics);
-        } while (verdict.Findings.Count > 0 && Stopwatch.GetElapsedTime(start) < LedgersAgreeWithin);
+        // Closing entries may still be on their way to the last node; L3 gives them 10 s.
+        LedgerVerdict verdict = null!;
+        await Task.Delay(200, stop);
+        await new Wait(LedgersAgreeWithin, 200, stop).TryAsync(() =>
+            Task.FromResult((verdict = fleet.JudgeLedgers(panics)).Findings.Count == 0)
+        );
 
         var known = Results.SelectMany(r => r.Findings).ToHashSet();
         result.Findings.AddRange(verdict.Findings.Where(f => !known.Contains(f)));

@@ -143,8 +143,12 @@ internal sealed class TrialRunner(
     private async Task GapAsync(Play play)
     {
         var (w, m) = (play.Cast[Actor.Witness].Number, play.Cast[Actor.Master].Number);
-        var start = Stopwatch.GetTimestamp();
-        while (Stopwatch.GetElapsedTime(start) < GapWithin)
+        if (!await new Wait(GapWithin, 2, stop).TryAsync(() => Task.FromResult(TakeGap())))
+        {
+            play.Trial.NotCounted = "no gap between heartbeats that is long enough";
+        }
+
+        bool TakeGap()
         {
             if (
                 tap.Newest(w, m, play.Die, HeartbeatEvery) is { } there
@@ -157,14 +161,12 @@ internal sealed class TrialRunner(
                     play.Gap = (w, m);
                     play.Trial.LastBeatAt = Math.Max(there.At, back.At);
                     play.Trial.NextDueAt = due;
-                    return;
+                    return true;
                 }
             }
 
-            await Task.Delay(2, stop);
+            return false;
         }
-
-        play.Trial.NotCounted = "no gap between heartbeats that is long enough";
     }
 
     private async Task PanicAsync(Step.Panic panic, Play play)
@@ -215,33 +217,29 @@ internal sealed class TrialRunner(
     {
         var old = play.Cast[Actor.Master];
         var limit = TimeSpan.FromSeconds(20);
-        while (Stopwatch.GetElapsedTime(play.EndedAt) < limit)
+        var isElected = await new Wait(limit - Stopwatch.GetElapsedTime(play.EndedAt), 20, stop).TryAsync(async () =>
+            await fleet.AskAsync(play.Cast[Actor.Bystander], stop) is { Master: { } master } view
+            && master != old.Number
+            && view.Term > play.Cast.Picture.Term
+        );
+        if (!isElected)
         {
-            var from = play.Cast[Actor.Bystander];
-            if (
-                await fleet.AskAsync(from, stop) is { Master: { } master } view
-                && master != old.Number
-                && view.Term > play.Cast.Picture.Term
-            )
-            {
-                play.Trial.Succession = Stopwatch.GetElapsedTime(play.EndedAt);
-                if (play.Trial.Succession > SucceedWithin)
-                {
-                    play.Trial.Findings.Add(
-                        new(
-                            "L4",
-                            $"the new master came {play.Trial.Succession.Value.TotalSeconds:0.00} s after {old.Name} had ended"
-                        )
-                    );
-                }
-
-                return;
-            }
-
-            await Task.Delay(20, stop);
+            play.Trial.Findings.Add(
+                new("L4", $"no new master within {limit.TotalSeconds:0} s after {old.Name} had ended")
+            );
+            return;
         }
 
-        play.Trial.Findings.Add(new("L4", $"no new master within {limit.TotalSeconds:0} s after {old.Name} had ended"));
+        play.Trial.Succession = Stopwatch.GetElapsedTime(play.EndedAt);
+        if (play.Trial.Succession > SucceedWithin)
+        {
+            play.Trial.Findings.Add(
+                new(
+                    "L4",
+                    $"the new master came {play.Trial.Succession.Value.TotalSeconds:0.00} s after {old.Name} had ended"
+                )
+            );
+        }
     }
 
     private async Task MendAsync(Play play)
