@@ -6,7 +6,7 @@ namespace ClusterRas.Ctl.Maps;
 internal static class HostTable
 {
     /// <summary>The table's hosts; null if the text has no header.</summary>
-    public static List<InventoryEntry>? Read(SourceText source, HostList list, ProblemList problems)
+    public static List<InventoryEntry>? Read(SourceText source, HostLines list, ProblemList problems)
     {
         // A line with two known headings wins over a first line with only one, which may be a title.
         var candidates = TableHeader.Candidates(source, ",;\t| ").ToList();
@@ -37,14 +37,14 @@ internal static class HostTable
 
     private static IEnumerable<InventoryEntry> ReadPreamble(
         IEnumerable<Said<string>> lines,
-        HostList list,
+        HostLines list,
         ProblemList problems
     )
     {
         foreach (var line in lines)
         {
             var key = line.Value.Split('=')[0].Trim(' ', '"');
-            if (Inventory.CommonKeys.Contains(key) && list.ReadLine(HostList.Fields(line)) is { Name: null } settings)
+            if (Inventory.CommonKeys.Contains(key) && list.ReadLine(HostLines.Fields(line)) is { Name: null } settings)
             {
                 yield return settings;
             }

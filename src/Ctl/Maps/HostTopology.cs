@@ -65,7 +65,7 @@ internal static class HostTopology
 
         foreach (var host in hosts)
         {
-            inventory.Add(HostList.ReadArguments(new(host, new SourceText(host, Encoding.UTF8.GetBytes(host)).At(0))));
+            inventory.Add(HostLines.ReadArguments(new(host, new SourceText(host, Encoding.UTF8.GetBytes(host)).At(0))));
         }
 
         var reading = inventory.Build(Limits.NodeCountMax);

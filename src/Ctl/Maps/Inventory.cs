@@ -89,7 +89,7 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options)
                 "export a spreadsheet as CSV in UTF-8"
             );
         }
-        else if (HostList.Lines(source).FirstOrDefault(IsSlurmNode) is [var first, ..])
+        else if (HostLines.Lines(source).FirstOrDefault(IsSlurmNode) is [var first, ..])
         {
             problems.Add(
                 first.At,
@@ -101,7 +101,7 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options)
         }
         else
         {
-            var list = new HostList(ipv6IsEid, problems);
+            var list = new HostLines(ipv6IsEid, problems);
             Add(HostTable.Read(source, list, problems) ?? list.Read(source));
         }
 

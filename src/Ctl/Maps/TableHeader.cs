@@ -38,6 +38,6 @@ internal sealed record TableHeader(List<Said<string>> Cells, List<Said<string>> 
 
     private static IEnumerable<List<Said<string>>> Read(Place start, char separator, ProblemList problems) =>
         separator == ' '
-            ? HostList.Lines(start.Text).Where(fields => fields[0].At.Offset >= start.Offset)
+            ? HostLines.Lines(start.Text).Where(fields => fields[0].At.Offset >= start.Offset)
             : CsvRows.Read(start, separator, problems);
 }

@@ -7,7 +7,7 @@ namespace ClusterRas.Ctl.Maps;
 
 /// <summary>Parses lists without a header: <c>NAME ADDRESS... KEY=VALUE...</c>, <c>NAME=ADDRESS</c> and /etc/hosts lines.</summary>
 /// <param name="ipv6IsEid">Whether an IPv6 address without brackets after a name is an eid.</param>
-internal sealed partial class HostList(bool ipv6IsEid, ProblemList problems)
+internal sealed partial class HostLines(bool ipv6IsEid, ProblemList problems)
 {
     private readonly List<InventoryEntry> hostsFileLines = [];
     private readonly HashSet<InventoryEntry> explicitLines = [];
@@ -147,7 +147,7 @@ internal sealed partial class HostList(bool ipv6IsEid, ProblemList problems)
         if (
             stems.LastIndexOf(stems[0]) > 0
             || written.Count > 3
-            || (isOnlyLine && (written.Count > 2 || written.Exists(value => HostRange.IsRange(value.Value))))
+            || (isOnlyLine && (written.Count > 2 || written.Exists(value => HostList.IsRange(value.Value))))
         )
         {
             return written.ConvertAll(host =>
