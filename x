@@ -349,7 +349,7 @@ filter_of() {
         rest:*.Daemon.Tests) printf '%s\n' --filter-not-class "${quick_daemon_tests[@]}" ;;
         quick:*.Master.Tests) printf '%s\n' --filter-not-namespace '*.Crash' ;;
         rest:*.Master.Tests) printf '%s\n' --filter-namespace '*.Crash' ;;
-        upgrade:*) printf '%s\n' --explicit only ;;
+        upgrade:*) printf '%s\n' --explicit only --parallel none ;;
         long:*.Daemon.Tests) printf '%s\n' --filter-class '*.KilledMasterTests' '*.MixedWiresTests' '*.BacklogTests' ;;
         long:*.Simulation.Tests) printf '%s\n' --filter-class '*.SeedTests' ;;
         long:*.Browser.Tests) printf '%s\n' --explicit only ;;
