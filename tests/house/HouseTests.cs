@@ -16,6 +16,7 @@ public partial class HouseTests
     {
         ["Fabric"] = 0,
         ["Files"] = 0,
+        ["Processes"] = 0,
         ["Wire"] = 0,
         ["Protocol"] = 1,
         ["Sentry"] = 1,

@@ -1,6 +1,5 @@
-using System.ComponentModel;
-using System.Diagnostics;
 using ClusterRas.Ctl.Text;
+using ClusterRas.Processes;
 
 namespace ClusterRas.Ctl.Serial;
 
@@ -32,15 +31,11 @@ internal static class ShellCrash
         try
         {
             // The connection dies with the node. Until then ssh must stay, or the command could be cut short.
-            using var process = Process.Start(
-                new ProcessStartInfo(ssh, ["-n", "-T", "-o", "ServerAliveInterval=5", "--", login, command])
-                {
-                    RedirectStandardOutput = true,
-                    RedirectStandardError = true,
-                }
-            )!;
+            using var process = ProcessRunner.Start(
+                new(ssh, ["-n", "-T", "-o", "ServerAliveInterval=5", "--", login, command])
+            );
             process.BeginOutputReadLine();
-            using var onTimeout = limit.Token.Register(process.Kill);
+            using var onTimeout = limit.Token.Register(() => ProcessRunner.Kill(process));
             var last = "";
             while (await process.StandardError.ReadLineAsync(limit.Token).ConfigureAwait(false) is { } line)
             {
@@ -54,7 +49,7 @@ internal static class ShellCrash
 
             return $"ssh {Printable.Of(login)}: {(last.Length > 0 ? last : "it ended without crashing the node")}";
         }
-        catch (Win32Exception)
+        catch (IOException)
         {
             return "cannot run ssh; install it, or use --manual";
         }

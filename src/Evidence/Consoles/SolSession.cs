@@ -1,8 +1,8 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Text;
 using ClusterRas.Evidence.ConmanFiles;
 using ClusterRas.Fabric;
+using ClusterRas.Processes;
 
 namespace ClusterRas.Evidence.Consoles;
 
@@ -21,11 +21,11 @@ internal sealed class SolSession(Process process) : IConsoleSession
         SolSession? session = null;
         try
         {
-            session = new SolSession(Process.Start(Command(bmc, login))!);
+            session = new SolSession(ProcessRunner.Start(Command(bmc, login)));
             await session.WaitActiveAsync(stop).ConfigureAwait(false);
             return session;
         }
-        catch (Exception error) when (error is IOException or Win32Exception or OperationCanceledException)
+        catch (Exception error) when (error is IOException or OperationCanceledException)
         {
             if (session is not null)
             {
@@ -41,7 +41,7 @@ internal sealed class SolSession(Process process) : IConsoleSession
     }
 
     /// <summary>Secrets go in the environment, because every user can read a command line.</summary>
-    public static ProcessStartInfo Command(HostPort bmc, BmcLogin login) =>
+    public static ProcessCommand Command(HostPort bmc, BmcLogin login) =>
         new(
             "/bin/sh",
             [
@@ -56,9 +56,8 @@ internal sealed class SolSession(Process process) : IConsoleSession
             ]
         )
         {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            Environment = { ["IPMITOOL_PASSWORD"] = login.Password, ["IPMI_KGKEY"] = login.Key },
+            Environment = [("IPMITOOL_PASSWORD", login.Password), ("IPMI_KGKEY", login.Key)],
+            Error = null,
         };
 
     public ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken stop) =>
@@ -78,7 +77,7 @@ internal sealed class SolSession(Process process) : IConsoleSession
         }
         catch (Exception error) when (error is IOException or OperationCanceledException)
         {
-            process.Kill();
+            ProcessRunner.Kill(process);
         }
 
         process.StandardOutput.Dispose();

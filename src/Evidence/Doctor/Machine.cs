@@ -19,7 +19,8 @@ internal sealed partial class Machine
         Options = options;
         Deadline = deadline;
         Files = new(options.Root);
-        Programs = new(Files, options.IsLive, deadline);
+        // The deadline comes first; the timeout is for callers without one.
+        Programs = new(Files, options.IsLive, options.Timeout + TimeSpan.FromSeconds(5), deadline);
         Systemd = new(this);
         Image = new(this);
         _scripts = new(() => KdumpScripts.Read(Files.Text));

@@ -15,15 +15,14 @@ internal static class AnalysisRunner
     public static AnalysisResult Run(string core, AnalysisSettings settings, CancellationToken stop)
     {
         var files = new HostFiles("/");
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
         try
         {
             // The sandbox gets this very file, although its user may not be able to open it.
             using var file = DumpScanner.Open(core);
             var limits = settings with { MemoryMib = (int)Math.Min(settings.MemoryMib, AvailableMib(files)) };
             var clock = Stopwatch.StartNew();
-            deadline.CancelAfter(TimeSpan.FromSeconds(limits.Seconds) + Grace);
-            var output = new HostPrograms(files, isLive: true, deadline.Token).Run(
+            var timeout = TimeSpan.FromSeconds(limits.Seconds) + Grace;
+            var output = new HostPrograms(files, isLive: true, timeout, stop).Run(
                 "sh",
                 [
                     "-c",

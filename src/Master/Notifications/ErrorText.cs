@@ -22,7 +22,7 @@ internal static class ErrorText
     )
     {
         var body = await response.Content.ReadAsStreamAsync(CancellationToken.None).ConfigureAwait(false);
-        var text = await ReadAsync(body, drains: false, limit).ConfigureAwait(false);
+        var text = await ReadAsync(body, limit).ConfigureAwait(false);
         foreach (
             var secret in SecretsOf(request)
                 .Where(static one => one.Length > 1)
@@ -38,19 +38,18 @@ internal static class ErrorText
     public static string Clip(string text) => FreeText.Clip(text.Trim());
 
     /// <summary>Returns what has arrived when the text ends, breaks off or is cancelled.</summary>
-    /// <param name="drains">Reads and discards the rest, so that the writer does not block.</param>
-    public static async Task<string> ReadAsync(Stream stream, bool drains, CancellationToken limit)
+    private static async Task<string> ReadAsync(Stream stream, CancellationToken limit)
     {
         using var kept = new MemoryStream();
         var buffer = new byte[4096];
         try
         {
             while (
-                (drains || kept.Length < ReadMax)
+                kept.Length < ReadMax
                 && await stream.ReadAsync(buffer, limit).ConfigureAwait(false) is > 0 and var count
             )
             {
-                kept.Write(buffer, 0, kept.Length < ReadMax ? count : 0);
+                kept.Write(buffer, 0, count);
             }
         }
         catch (Exception error) when (error is IOException or OperationCanceledException or HttpRequestException)

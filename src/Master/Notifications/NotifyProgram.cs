@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
-using System.Diagnostics;
 using ClusterRas.Master.Handlers;
+using ClusterRas.Processes;
 
 namespace ClusterRas.Master.Notifications;
 
@@ -9,8 +8,6 @@ namespace ClusterRas.Master.Notifications;
 public sealed class NotifyProgram(ImmutableArray<string> command, TimeSpan timeout, TimeProvider time)
     : INotificationDelivery
 {
-    private static readonly TimeSpan OutputWait = TimeSpan.FromSeconds(1);
-
     /// <inheritdoc />
     public bool IsAtMostOnce => true;
 
@@ -25,55 +22,26 @@ public sealed class NotifyProgram(ImmutableArray<string> command, TimeSpan timeo
         CancellationToken stop
     )
     {
-        Process process;
-        try
+        // Only a test reports the output; otherwise it goes to the daemon's log.
+        OutputLimit? kept = notification.TestId is null ? null : OutputLimit.Default;
+        var program = ProcessCommand.ViaShell(command) with
         {
-            process = Process.Start(Start(notification))!;
-        }
-        catch (Win32Exception error)
-        {
-            return new DeliveryOutcome(false, $"{command[0]} could not be started: {error.Message}");
-        }
-
-        using (process)
-        {
-            using var limit = new CancellationTokenSource(timeout, time);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
-            using var reading = new CancellationTokenSource();
-            var output = Task.WhenAll(
-                (notification.TestId is null ? [] : new[] { process.StandardError, process.StandardOutput }).Select(
-                    pipe => ErrorText.ReadAsync(pipe.BaseStream, drains: true, reading.Token)
-                )
-            );
-            DeliveryOutcome outcome;
-            try
-            {
-                await process.WaitForExitAsync(either.Token).ConfigureAwait(false);
-                var code = process.ExitCode;
-                outcome = new DeliveryOutcome(code == 0, ForeignProgram.Describe(code));
-            }
-            catch (OperationCanceledException) when (!stop.IsCancellationRequested)
-            {
-                outcome = new DeliveryOutcome(false, $"killed after the timeout of {timeout.TotalMilliseconds:F0} ms");
-            }
-            finally
-            {
-                ForeignProgram.Kill(process);
-
-                // A background child may keep the pipes open.
-                reading.CancelAfter(OutputWait);
-                await output.ConfigureAwait(false);
-            }
-
-            var said = string.Join('\n', await output.ConfigureAwait(false));
-            return outcome.IsTaken ? outcome : outcome with { Response = ErrorText.Clip(said) };
-        }
+            Environment = Variables(notification),
+            Output = kept,
+            Error = kept,
+        };
+        var run = await ProcessRunner.RunAsync(program, timeout, stop, time).ConfigureAwait(false);
+        var summary =
+            run.IsTimedOut ? $"killed after the timeout of {timeout.TotalMilliseconds:F0} ms"
+            : run.StartError is not null ? $"{command[0]} {run.Summary}"
+            : run.Summary;
+        return run.ExitCode == 0
+            ? new DeliveryOutcome(true, summary)
+            : new DeliveryOutcome(false, summary) { Response = ErrorText.Clip($"{run.Error}\n{run.Output}") };
     }
 
-    private ProcessStartInfo Start(Notification notification)
+    private static IEnumerable<(string, string)> Variables(Notification notification)
     {
-        var start = ForeignProgram.NewStart(command);
-        start.RedirectStandardOutput = start.RedirectStandardError = notification.TestId is not null;
         foreach (
             var (name, value) in new[]
             {
@@ -96,9 +64,7 @@ public sealed class NotifyProgram(ImmutableArray<string> command, TimeSpan timeo
         )
         {
             // What a node says of itself may hold anything, and an environment cannot.
-            start.Environment[$"CLUSTERRAS_{name.ToUpperInvariant()}"] = value.Replace('\0', ' ');
+            yield return ($"CLUSTERRAS_{name.ToUpperInvariant()}", value.Replace('\0', ' '));
         }
-
-        return start;
     }
 }

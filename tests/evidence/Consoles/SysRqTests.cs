@@ -85,9 +85,9 @@ public sealed class SysRqTests
         HostPort.TryParse("127.0.0.1:623", out var bmc).ShouldBeTrue();
         var command = SolSession.Command(bmc, new ConsolePorts([], [], "").LoginOf(console, bmc.Host));
 
-        string.Join(' ', command.ArgumentList)
+        string.Join(' ', command.Arguments)
             .ShouldEndWith("sh -I lanplus -E -H 127.0.0.1 -p 623 -U ops -K sol activate");
-        (command.Environment["IPMITOOL_PASSWORD"], command.Environment["IPMI_KGKEY"]).ShouldBe(("hunt", "kgkey"));
+        command.Environment.ShouldBe([("IPMITOOL_PASSWORD", "hunt"), ("IPMI_KGKEY", "kgkey")]);
     }
 
     private static Incident Silent(int index = 1, params string[] steps) =>

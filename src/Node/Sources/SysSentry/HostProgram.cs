@@ -1,6 +1,5 @@
-using System.ComponentModel;
-using System.Diagnostics;
 using ClusterRas.Fabric;
+using ClusterRas.Processes;
 
 namespace ClusterRas.Node.Sources;
 
@@ -10,29 +9,12 @@ internal static class HostProgram
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
 
     /// <returns>Why it failed; null if it succeeded.</returns>
-    public static string? Run(string path, params string[] arguments)
-    {
-        try
+    public static string? Run(string path, params string[] arguments) =>
+        ProcessRunner.Run(new(path, arguments), Limit) switch
         {
-            using var process = Process.Start(
-                new ProcessStartInfo(path, arguments) { RedirectStandardError = true, RedirectStandardOutput = true }
-            )!;
-            process.BeginOutputReadLine();
-            using var stderr = process.StandardError;
-            var errors = stderr.ReadToEndAsync();
-            if (!process.WaitForExit(Limit))
-            {
-                process.Kill();
-                return $"{path} did not finish within {Limit.TotalSeconds} s";
-            }
-
-            return process.ExitCode == 0
-                ? null
-                : $"{path} exited with status {process.ExitCode}: {(errors.Wait(Limit) ? Spelling.Plain(errors.Result.Trim(), 300) : "")}";
-        }
-        catch (Win32Exception error)
-        {
-            return $"cannot run {path}: {LibC.Describe(error.NativeErrorCode)}";
-        }
-    }
+            { ExitCode: 0 } => null,
+            { StartError: { } error } => $"cannot run {path}: {error}",
+            { IsTimedOut: true } => $"{path} did not finish within {Limit.TotalSeconds} s",
+            var result => $"{path} exited with status {result.ExitCode}: {Spelling.Plain(result.Error.Trim(), 300)}",
+        };
 }
