@@ -23,9 +23,6 @@ internal sealed class ReceiveLane(UrmaSession session, bool isBulk, int window) 
     /// <summary>How many have been taken.</summary>
     public uint Taken => Volatile.Read(ref taken);
 
-    /// <summary>How many may come before the peer is told that some have been taken.</summary>
-    public int Window => window;
-
     /// <summary>Nobody is at work.</summary>
     public bool IsIdle
     {

@@ -30,7 +30,7 @@ public sealed class SqliteTests : IDisposable
             .Bind(3, "")
             .Bind(4, new byte[] { 0, 255, 7 })
             .Bind(5, ReadOnlySpan<byte>.Empty)
-            .BindNull(6)
+            .Bind(6, (long?)null)
             .Bind(7, true)
             .Run();
 

@@ -17,8 +17,6 @@ internal sealed class SqliteStatement(SqliteConnection connection, Ado.SqliteCom
 
     internal SqliteStatement Bind(int place, ReadOnlySpan<byte> value) => Set(place, value.ToArray());
 
-    internal SqliteStatement BindNull(int place) => Set(place, null);
-
     /// <summary>True: there is a row. After false or an exception the statement can be bound and run again.</summary>
     internal bool Step()
     {

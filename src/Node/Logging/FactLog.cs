@@ -7,11 +7,6 @@ namespace ClusterRas.Node;
 /// <summary>Turns facts into log lines, with the topology's names in place of numbers. The only place that does.</summary>
 internal sealed class FactLog(ILogger log, CurrentMap map)
 {
-    private readonly Dictionary<string, long> dropped = [];
-
-    /// <summary>Frames that made no sense, by reason.</summary>
-    public IReadOnlyDictionary<string, long> Dropped => dropped;
-
     /// <summary>Writes one fact; called by the loop alone.</summary>
     public void Write(Fact fact)
     {
@@ -150,8 +145,7 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
             case Fact.DecisionStale stale:
                 log.DecisionStale(Named(stale.What));
                 break;
-            case Fact.FrameDropped frame:
-                dropped[frame.Reason] = dropped.GetValueOrDefault(frame.Reason) + 1;
+            case Fact.FrameDropped:
                 break;
             case Fact.EntryCommitted committed:
                 WriteEntry(committed.Entry);

@@ -5,9 +5,6 @@ namespace ClusterRas.Node.Sources;
 /// <summary>A place where words come from, and where the answer goes back to.</summary>
 internal interface IEventSource : IAsyncDisposable
 {
-    /// <summary>For logs: the path, or what it is.</summary>
-    string Name { get; }
-
     /// <summary>Number of this source in this process: <see cref="DeviceRef.Source"/> of its words.</summary>
     int Number { get; }
 

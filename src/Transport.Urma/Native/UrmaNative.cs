@@ -38,7 +38,6 @@ internal static unsafe partial class UrmaNative
 
     /// <summary>Where a device's path begins, right behind its name.</summary>
     public const int DevicePathOffset = DeviceNameBytes;
-    public const int DeviceTypeOffset = 4160;
     public const int ContextAsyncFdOffset = 20;
 
     [LibraryImport(Library, EntryPoint = "urma_init", SetLastError = true)]

@@ -79,7 +79,6 @@ internal sealed unsafe partial class UrmaPort : IDisposable
         this.context = context;
         this.receiveSlots = receiveSlots;
         this.sendSlots = sendSlots;
-        Die = die;
         Eid = eid;
         memoryBytes = (nuint)(receiveSlots + sendSlots) * SlotBytes;
         memory = (byte*)NativeMemory.AlignedAlloc(memoryBytes, SlotBytes);
@@ -97,9 +96,6 @@ internal sealed unsafe partial class UrmaPort : IDisposable
                 ? null
                 : new Thread(WatchDevice) { IsBackground = true, Name = $"urma {die} device" };
     }
-
-    /// <summary>Which rail of this node it is.</summary>
-    public Die Die { get; }
 
     /// <summary>This node's address on it.</summary>
     public Eid Eid { get; }

@@ -10,12 +10,8 @@ internal static unsafe partial class UvbNative
     public const string Library = "cras_uvb";
 
     public const uint VersionMajor = 1;
-    public const uint Sender = 0x2000_0000;
     public const uint Receiver = 0x1000_0000;
     public const uint CnaMask = 0xff_ffff;
-
-    [LibraryImport(Library, EntryPoint = "cras_uvb_version")]
-    public static partial uint Version();
 
     [LibraryImport(Library, EntryPoint = "cras_uvb_open", StringMarshalling = StringMarshalling.Utf8)]
     public static partial int Open(string path, uint cna, nint* handle);

@@ -92,8 +92,6 @@ internal sealed class ProductRunner : IEffectRunner
     /// <summary>Acks go to the model of the kernel.</summary>
     private sealed class Device(RunnerWorld world) : IEventSource
     {
-        public string Name => "simulated device";
-
         public int Number => 1;
 
         public void Start(Action<Input> into) { }

@@ -42,9 +42,6 @@ internal sealed class KernelWitness(
     private bool isAdmitSet;
 
     /// <inheritdoc />
-    public string Name => "kernel datagrams";
-
-    /// <inheritdoc />
     public int Number => number;
 
     /// <inheritdoc />

@@ -24,6 +24,8 @@ internal sealed class KernelMessages(
     ILogger log
 ) : IEventSource
 {
+    private const string Name = "urma";
+
     /// <summary>Of each node a panic and a reboot on two DIEs.</summary>
     private const int HeldMax = Limits.NodeCountMax * Limits.DieCountMax * 2;
 
@@ -40,9 +42,6 @@ internal sealed class KernelMessages(
     private readonly OrderedDictionary<(EventKind Kind, Eid Eid), Held> held = [];
     private Action<Input> into = static _ => { };
     private long refused;
-
-    /// <inheritdoc />
-    public string Name => "urma";
 
     /// <inheritdoc />
     public int Number => number;

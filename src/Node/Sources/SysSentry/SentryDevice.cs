@@ -44,7 +44,7 @@ internal sealed class SentryDevice : IEventSource
         desk = new ReleaseDesk(options, clock, counters, Tell, log);
     }
 
-    /// <inheritdoc />
+    /// <summary>The path of the device.</summary>
     public string Name => options.Path;
 
     /// <inheritdoc />
