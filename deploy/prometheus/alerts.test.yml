@@ -181,3 +181,34 @@ tests:
           - *west
           - exp_labels: { severity: critical, cluster_name: lab, node: n3, state: told }
             exp_annotations: { summary: "n3 reported a panic, reboot or power-off" }
+  # One alert for each state of agents, however many servers see it, and none for agents in maintenance.
+  - interval: 1m
+    input_series:
+      - { series: 'clusterras_cluster_info{instance="a",cluster_name="lab"}', values: "1x10" }
+      - { series: 'clusterras_cluster_info{instance="b",cluster_name="lab"}', values: "1x10" }
+      - { series: 'clusterras_agents{instance="a",state="up",maintenance="false"}', values: "9000x10" }
+      - { series: 'clusterras_agents{instance="a",state="panicked",maintenance="false"}', values: "500x10" }
+      - { series: 'clusterras_agents{instance="b",state="panicked",maintenance="false"}', values: "499x10" }
+      - { series: 'clusterras_agents{instance="a",state="silent",maintenance="false"}', values: "0x10" }
+      - { series: 'clusterras_agents{instance="a",state="silent",maintenance="true"}', values: "40x10" }
+      - { series: 'clusterras_agents{instance="a",state="agent_down",maintenance="false"}', values: "2x10" }
+      - { series: 'clusterras_agents_panic_reporting{instance="a",state="armed",maintenance="false"}', values: "8997x10" }
+      - { series: 'clusterras_agents_panic_reporting{instance="a",state="no_netpoll",maintenance="false"}', values: "3x10" }
+      - { series: 'clusterras_health_problem{instance="a",code="agents_failed",severity="warning"}', values: "1x10" }
+    alert_rule_test:
+      - { eval_time: 8m, alertname: ClusterRasHealthProblem, exp_alerts: [] }
+      - eval_time: 8m
+        alertname: ClusterRasAgentsDied
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster_name: lab, state: panicked }
+            exp_annotations: { summary: "Agents in the state panicked: 500; run rasctl nodes --state panicked" }
+      - eval_time: 8m
+        alertname: ClusterRasAgentsNotUp
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster_name: lab, state: agent_down }
+            exp_annotations: { summary: "Agents in the state agent_down: 2; run rasctl nodes --state agent_down" }
+      - eval_time: 8m
+        alertname: ClusterRasAgentsNotArmed
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster_name: lab, state: no_netpoll }
+            exp_annotations: { summary: "Agents that would not report a panic (no_netpoll): 3; rasctl status shows the fix" }

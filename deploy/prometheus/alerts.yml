@@ -27,6 +27,15 @@ groups:
           or on (job, cluster, instance) clusterras_panic_reporting_state
       - record: instance:clusterras_health_problem:named
         expr: clusterras_health_problem * on (job, cluster, instance) group_left (cluster_name) clusterras_cluster_info
+      # Agents are counted, not named. These two leave out the agents in maintenance.
+      - record: state:clusterras_agents:max
+        expr: >-
+          max by (job, cluster, cluster_name, state)
+          (clusterras_agents{maintenance="false"} * on (job, cluster, instance) group_left (cluster_name) clusterras_cluster_info)
+      - record: state:clusterras_agents_panic_reporting:max
+        expr: >-
+          max by (job, cluster, cluster_name, state)
+          (clusterras_agents_panic_reporting{maintenance="false"} * on (job, cluster, instance) group_left (cluster_name) clusterras_cluster_info)
 
       # The nodes in "rasctl maintenance". Their alerts wait until it ends.
       - record: node:clusterras_node_maintenance:max
@@ -38,7 +47,7 @@ groups:
       - alert: ClusterRasHealthProblem
         expr: >-
           max by (job, cluster, cluster_name, code, node, severity) (instance:clusterras_health_problem:named{code!~
-          "open_incident|storage_stalled|no_spare_voter|panic_reporting|certificate_expiring"}) == 1
+          "open_incident|storage_stalled|no_spare_voter|panic_reporting|certificate_expiring|agents_(failed|down|unreachable|degraded|panic_reporting)"}) == 1
           unless on (job, cluster, cluster_name, code) label_replace(
           max by (job, cluster, cluster_name) (instance:clusterras_master_known:named) == 0, "code", "no_master", "", "")
           unless on (job, cluster, cluster_name, node) node:clusterras_node_maintenance:max
@@ -52,6 +61,23 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.node }} {{ if eq $labels.state `silent` }}is unresponsive{{ else }}reported a panic, reboot or power-off{{ end }}"
+      - alert: ClusterRasAgentsDied
+        expr: state:clusterras_agents:max{state=~"silent|panicked|rebooting|powered_off"} > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "Agents in the state {{ $labels.state }}: {{ $value }}; run rasctl nodes --state {{ $labels.state }}"
+      - alert: ClusterRasAgentsNotUp
+        expr: state:clusterras_agents:max{state=~"degraded|unknown|agent_down|unreachable"} > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Agents in the state {{ $labels.state }}: {{ $value }}; run rasctl nodes --state {{ $labels.state }}"
+      - alert: ClusterRasAgentsNotArmed
+        expr: state:clusterras_agents_panic_reporting:max{state!~"armed|degraded|send_only|disabled|unknown"} > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Agents that would not report a panic ({{ $labels.state }}): {{ $value }}; rasctl status shows the fix"
       - alert: ClusterRasNoMaster
         expr: max by (job, cluster, cluster_name) (instance:clusterras_master_known:named) == 0
         for: 5s

@@ -89,6 +89,7 @@ public sealed class ConsoleHost : IAsyncDisposable
                 await Json(context, await feed.LinksAsync().ConfigureAwait(false), ConsoleJson.Default.LinksView)
                     .ConfigureAwait(false)
         );
+        app.MapGet("/api/nodes", new NodesEndpoint(source).GetAsync);
         app.MapGet("/api/incidents", IncidentsAsync);
         app.MapGet("/api/incidents/{id}", IncidentAsync);
         app.MapGet("/metrics", MetricsAsync);

@@ -65,6 +65,9 @@ internal sealed class HelpPage : SynchronousCommandLineAction
             "rasctl fleet" or "rasctl fleet status" or "rasctl fleet events" or "rasctl fleet forget" => Commands
                 .FleetCommands
                 .Help,
+            "rasctl nodes" or "rasctl nodes list" or "rasctl nodes label" or "rasctl nodes remove" => Commands
+                .NodesCommands
+                .Help,
             "rasctl health" => (
                 [
                     ("rasctl health", "as a Nagios or Icinga check"),
@@ -94,7 +97,10 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                 "The message is marked as a drill but routed like a real incident, so it can page."
             ),
             "rasctl maintenance" => (
-                [("rasctl maintenance n03 --for 30m", "no notifications about n03 for 30 minutes")],
+                [
+                    ("rasctl maintenance n03 --for 30m", "no notifications about n03 for 30 minutes"),
+                    ("rasctl maintenance 'cn[001-400]' --for 4h", "one window for a range of nodes"),
+                ],
                 ""
             ),
             "rasctl logs" or "rasctl logs explain" => (

@@ -21,6 +21,10 @@ internal sealed class NodeNames
         }
     }
 
+    /// <summary>Each name, or a shortened host list if there are more than a topology can have.</summary>
+    public static string Join(string separator, IReadOnlyCollection<string> names) =>
+        names.Count <= Fabric.Limits.NodeCountMax ? string.Join(separator, names) : Fabric.HostList.Compress(names, 80);
+
     /// <summary>The name; where the view gives none, the number as <c>#3</c>.</summary>
     public string Of(uint node, string given = "") =>
         given.Length > 0 ? given

@@ -61,6 +61,7 @@ internal static class Rasctl
         root.Add(new InitCommand(asking, surroundings).Create());
         root.Add(StatusCommand.Create(asking, surroundings));
         root.Add(HealthCommand.Create(asking, surroundings));
+        root.Add(new NodesCommands(asking, surroundings).Create());
         root.Add(new Doctor.DoctorCommand(asking, surroundings).Create());
         root.Add(new FleetCommands(asking, surroundings).Create());
         root.Add(TopCommand.Create(asking, surroundings));

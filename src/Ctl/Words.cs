@@ -39,7 +39,34 @@ internal static class Words
             ActKind.NodeAction => "node_action",
             ActKind.Release => "release",
             ActKind.Init => "init",
+            ActKind.Label => "label",
+            ActKind.Remove => "remove",
             _ => Number((int)kind),
+        };
+
+    public static string Of(NodeState state) =>
+        state switch
+        {
+            NodeState.Unspecified => "",
+            NodeState.Up => "up",
+            NodeState.Degraded => "degraded",
+            NodeState.Unknown => "unknown",
+            NodeState.AgentDown => "agent_down",
+            NodeState.Unreachable => "unreachable",
+            NodeState.Silent => "silent",
+            NodeState.Panicked => "panicked",
+            NodeState.Rebooting => "rebooting",
+            NodeState.PoweredOff => "powered_off",
+            _ => Number((int)state),
+        };
+
+    public static string Of(NodeRole role) =>
+        role switch
+        {
+            NodeRole.Unspecified => "",
+            NodeRole.Server => "server",
+            NodeRole.Agent => "agent",
+            _ => Number((int)role),
         };
 
     public static string Of(NoticeMoment moment) =>

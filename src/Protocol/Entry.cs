@@ -205,9 +205,18 @@ public abstract record EntryPayload
         Warrant Warrant
     ) : EntryPayload
     {
+        /// <summary>Further nodes, ascending and above <see cref="Node"/>. Needs <see cref="FeatureLevels.Agents"/>.</summary>
+        public EquatableArray<NodeId> MoreNodes { get; init; }
+
+        /// <summary>The nodes that it names, ascending; empty: it covers every node.</summary>
+        public EquatableArray<NodeId> AllNodes => Node is { } first ? [first, .. MoreNodes] : [];
+
         /// <summary>This incident falls under it, while it lasts.</summary>
         public bool Covers(Incident incident) =>
-            (Node is null || Node == incident.Victim) && (Kinds.Count == 0 || Kinds.Contains(incident.Kind));
+            Includes(incident.Victim) && (Kinds.Count == 0 || Kinds.Contains(incident.Kind));
+
+        /// <summary>It names this node, or none.</summary>
+        public bool Includes(NodeId node) => Node is null || Node == node || MoreNodes.AsSpan().BinarySearch(node) >= 0;
     }
 
     /// <summary>A mute ends before its time.</summary>

@@ -100,6 +100,7 @@ public sealed class AccessibilityTests(Browser browser) : PageBed(browser)
         return
         [
             "#/",
+            "#/nodes",
             "#/readiness",
             "#/links",
             "#/incidents",

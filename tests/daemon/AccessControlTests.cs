@@ -17,10 +17,10 @@ public sealed partial class AccessControlTests : IDisposable
     {
         [AccessRole.Node] = "Open Bulk StoreText FindConsole RelayRead RelaySysRq RelayAttach RelayAnalysis",
         [AccessRole.Viewer] =
-            "Watch GetStatus ListIncidents GetIncident ConfirmDeath ListMutes ListActs GetText GetTopology GetSettings ReadConsole CheckNode CheckCluster Check List ServerReflectionInfo",
+            "Watch GetStatus ListIncidents GetIncident ConfirmDeath ListMutes ListNodes ListActs GetText GetTopology GetSettings ReadConsole CheckNode CheckCluster Check List ServerReflectionInfo",
         [AccessRole.Reporter] = "Report Subscribe Complete",
         [AccessRole.Operator] =
-            "CloseIncident ReleaseActions Drill Transfer Drain Mute Unmute VerifyLedger Test SendSysRq AttachLog AnalyzeDump",
+            "CloseIncident ReleaseActions Drill Transfer Drain Mute Unmute LabelNodes VerifyLedger Test SendSysRq AttachLog AnalyzeDump",
     };
 
     /// <summary>RPCs that any node may call on another.</summary>

@@ -144,6 +144,10 @@ public static class Samples
             "incident 7 of the same node"
         ),
         new EntryPayload.Muted(null, [], 1_700_000_000_123, false, new Warrant("", "", 0)),
+        new EntryPayload.Muted(new NodeId(1), [], 1, true, new Warrant("", "", 0))
+        {
+            MoreNodes = [new(2), new(20_031)],
+        },
         new EntryPayload.Muted(
             new NodeId(0),
             [EventKind.Silent, EventKind.LinkChange],

@@ -99,7 +99,7 @@ public sealed class ConsoleFeed(ConsoleSource source, Moments moments, TimeProvi
         LinkPicture.Of(await source.Read().ConfigureAwait(false), source.TellWire);
 
     /// <summary>The list of incidents, as it is now.</summary>
-    /// <param name="before">The closed ones before this one; null: the newest, and all that are open.</param>
+    /// <param name="before">The ones before this one; null: the newest, and all open ones of servers.</param>
     public async Task<IReadOnlyList<IncidentSummary>> IncidentsAsync(long? before)
     {
         var status = await source.Read().ConfigureAwait(false);

@@ -58,23 +58,32 @@ public static class ClusterPicture
         )
         {
             Problems = [.. problems.Select(HealthPicture.View)],
+            Agents = NodesPicture.Agents(status),
         };
     }
 
-    /// <summary>The incidents that a page is told, oldest first: all open ones, and the newest that are closed.</summary>
+    /// <summary>The incidents that a page is told, oldest first: the newest, and all open ones of servers.</summary>
     public static IEnumerable<Incident> Shown(NodeStatus status)
     {
         var book = status.Book;
-        var open = book.Open.Values.SelectMany(ids => ids, (_, id) => book.Incidents[id]);
+        var open = book
+            .Open.TakeWhile(node => !node.Key.IsAgent)
+            .SelectMany(node => node.Value, (_, id) => book.Incidents[id]);
         return book.NewestFirst()
             .Take(IncidentsMax)
             .UnionBy(open, incident => incident.Id)
             .OrderBy(incident => incident.Id);
     }
 
-    /// <summary>The next closed ones before an incident, oldest first; open ones are told anyway.</summary>
+    /// <summary>The next ones before an incident, oldest first, without the open ones of servers.</summary>
     public static IReadOnlyList<Incident> Older(NodeStatus status, long before) =>
-        [.. status.Book.NewestFirst(before).Where(incident => !incident.IsOpen).Take(OlderMax).Reverse()];
+        [
+            .. status
+                .Book.NewestFirst(before)
+                .Where(incident => !incident.IsOpen || incident.Victim.IsAgent)
+                .Take(OlderMax)
+                .Reverse(),
+        ];
 
     /// <summary>The map.</summary>
     public static TopologyView Topology(NodeStatus status)

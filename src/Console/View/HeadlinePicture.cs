@@ -25,6 +25,15 @@ internal static class HeadlinePicture
             .GroupBy(member => member.Label, member => member.Name)
             .Select(group => Sentence(group.Key, [.. group], status.Of(status.Node)))
             .ToList();
+        var agents = AgentSummary.Of(status) is { Count: > 0 } any ? any : null;
+        if (agents?.Count - agents?.Up is > 0 and var others)
+        {
+            isBad |= agents!.States.Any(group => group.State.Severity() == Level.Bad);
+            sentences.Add(
+                $"{others} of {AgentSummary.Agents(agents.Count)} {(others == 1 ? "needs" : "need")} attention."
+            );
+        }
+
         if (quorum.CanLose <= 0 && status.Store is null)
         {
             sentences.Add(
@@ -42,7 +51,7 @@ internal static class HeadlinePicture
         }
 
         return sentences.Count == 0
-            ? new(Level.Good, $"The cluster is healthy: all {members.Count} nodes are up.")
+            ? new(Level.Good, $"The cluster is healthy: all {members.Count + (agents?.Count ?? 0)} nodes are up.")
             : new(isBad ? Level.Bad : Level.Weak, string.Join(' ', sentences));
     }
 

@@ -10,7 +10,8 @@ public sealed record ProblemView(string Severity, string Code, string? Node, str
 public static class HealthPicture
 {
     /// <summary>Critical problems come first.</summary>
-    public static List<HealthProblem> Of(NodeStatus status) => HealthJudgement.Of(Facts(status), [.. status.Problems]);
+    public static List<HealthProblem> Of(NodeStatus status) =>
+        HealthJudgement.Of(Facts(status), [.. status.Problems, .. AgentSummary.Of(status)?.Problems() ?? []]);
 
     internal static ProblemView View(HealthProblem problem) =>
         new(problem.Level.ToString().ToLowerInvariant(), problem.Code, problem.Node, problem.Message, problem.Fix);

@@ -75,8 +75,14 @@ public static class HistoryPicture
             ),
             EntryPayload.Muted muted => (
                 (muted.IsMaintenance ? "started maintenance of " : "muted ")
-                    + (muted.Node is { } quiet ? status.Of(quiet) : "all nodes"),
+                    + (muted.Node is null ? "all nodes" : ActNodes.Of(muted, status.Of)),
                 muted.Warrant,
+                ""
+            ),
+            EntryPayload.AgentsRemoved removed => ($"removed {ActNodes.Of(removed, status.Of)}", removed.Warrant, ""),
+            EntryPayload.NodesLabelled labelled => (
+                $"set the labels of {ActNodes.Of(labelled, status.Of)} to {ActNodes.Labels(labelled)}",
+                labelled.Warrant,
                 ""
             ),
             EntryPayload.Audited audited => (

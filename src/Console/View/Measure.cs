@@ -115,6 +115,23 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
             (status, _) =>
                 status.Map.Topology.Nodes.Select(node => new Sample(Maintenance(status, node.Id), ("node", node.Name)))
         ),
+        new(
+            "clusterras.agents",
+            "",
+            "Agents by state, as this node sees them. Absent in a cluster without agents.",
+            (status, _) => Agents<NodeState>(status, node => status.StateOf(node), NodeStates.Name)
+        ),
+        new(
+            "clusterras.agents_panic_reporting",
+            "",
+            "Agents that are up or degraded, by panic reporting state.",
+            (status, _) =>
+                Agents<PanicReportingState>(
+                    status,
+                    node => status.StateOf(node).IsRunning() ? status.PanicReporting.Of(node) : null,
+                    state => PanicReportingPicture.OfAgents(state).State
+                )
+        ),
         One(
             "clusterras.in_maintenance",
             "1 if this node is in maintenance.",
@@ -231,10 +248,39 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
     {
         var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         return status.Book.NoticeRules.Mutes.Values.Any(mute =>
-            mute.IsMaintenance && (mute.Node ?? node) == node && mute.UntilUnixMs > now
+            mute.IsMaintenance && mute.Includes(node) && mute.UntilUnixMs > now
         )
             ? 1
             : 0;
+    }
+
+    /// <summary>Two series for each state, in and out of maintenance, however many agents there are.</summary>
+    private static IEnumerable<Sample> Agents<TState>(
+        NodeStatus status,
+        Func<Fabric.NodeId, TState?> stateOf,
+        Func<TState, string> nameOf
+    )
+        where TState : struct, Enum
+    {
+        if (AgentSummary.Of(status) is null)
+        {
+            return [];
+        }
+
+        var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        var windows = status
+            .Book.NoticeRules.Mutes.Values.Where(mute => mute.IsMaintenance && mute.UntilUnixMs > now)
+            .ToList();
+        var counts = status.Book.Agents.Active.Keys.CountBy(node => (stateOf(node), IsCovered(node))).ToDictionary();
+        return from state in Enum.GetValues<TState>()
+            from maintenance in (bool[])[false, true]
+            select new Sample(
+                counts.GetValueOrDefault((state, maintenance)),
+                ("state", nameOf(state)),
+                ("maintenance", maintenance ? "true" : "false")
+            );
+
+        bool IsCovered(Fabric.NodeId node) => windows.Count > 0 && windows.Exists(window => window.Includes(node));
     }
 
     private static QuorumView Quorum(NodeStatus status) => ClusterPicture.Quorum(status);

@@ -68,7 +68,7 @@ public sealed record HandlerView(
 /// <param name="Version">Of that node's program.</param>
 /// <param name="OtherVersions">Who is heard and runs another version, with both; empty: nobody.</param>
 /// <param name="ClockDifferences">Who is heard and whose wall clock differs from the master's, and by how much; empty: nobody.</param>
-/// <param name="IncidentsShown">So many of the newest incidents are told, and all open ones.</param>
+/// <param name="IncidentsShown">So many of the newest incidents are told, with all open ones of servers.</param>
 /// <param name="IncidentsHeld">So many does the ledger hold.</param>
 /// <param name="Addresses">Where consoles of this cluster are, the serving node's first: a page whose node dies goes on to the next.</param>
 public sealed record OverviewView(
@@ -97,6 +97,10 @@ public sealed record OverviewView(
 {
     /// <summary>The health judgement; critical problems first.</summary>
     public IReadOnlyList<ProblemView> Problems { get; init; } = [];
+
+    /// <summary>Absent if the cluster has no agents and takes none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public AgentsView? Agents { get; init; }
 }
 
 /// <summary>What one node last heard of another over one rail, by its own heartbeats.</summary>
@@ -311,6 +315,7 @@ public sealed record AgeView(string Node, long UnixMs, string? Master, long? Mas
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true)]
 [JsonSerializable(typeof(OverviewView))]
 [JsonSerializable(typeof(LinksView))]
+[JsonSerializable(typeof(NodesView))]
 [JsonSerializable(typeof(IncidentSummary))]
 [JsonSerializable(typeof(IncidentView))]
 [JsonSerializable(typeof(ElectionsView))]

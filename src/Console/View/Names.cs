@@ -6,8 +6,7 @@ namespace ClusterRas.Console.View;
 /// <summary>What numbers and enumerations are called on the page.</summary>
 internal static class Names
 {
-    public static string Of(this NodeStatus status, NodeId node) =>
-        FormerNode.NameOf(node, status.Map.Topology, status.Map.Former);
+    public static string Of(this NodeStatus status, NodeId node) => status.Nodes.NameOf(node);
 
     public static string Of(EventKind kind) =>
         kind switch

@@ -24,6 +24,23 @@ public static class PanicReportingPicture
             : view;
     }
 
+    /// <summary>A state with the reason and fix that apply to agents, which have no cluster key and no rasd.json.</summary>
+    public static PanicReportingView OfAgents(PanicReportingState state) =>
+        state switch
+        {
+            PanicReportingState.Disabled => Of(state) with
+            {
+                Fix =
+                    "in /etc/clusterras/agent.json, add module to sources and panic to events, then restart rasd-agent",
+            },
+            PanicReportingState.NoPeers => Of(state) with
+            {
+                Reason = "no server can receive the report",
+                Fix = "check the agent's routes to the servers",
+            },
+            _ => Of(state),
+        };
+
     private static PanicReportingView Of(PanicReportingState state) =>
         state switch
         {

@@ -41,7 +41,7 @@ function bytes(size) {
  */
 function recurrence(id, same) {
   if (same.count < 2) return ["No other incident has this signature."];
-  const where = same.nodes.length > 1 ? `on ${same.nodes.length} nodes (${same.nodes.join(", ")})` : `${same.count} times on this node`;
+  const where = same.nodes.length > 1 ? `on ${same.nodes.length} nodes (${same.nodes.slice(0, 32).join(", ")}${same.nodes.length > 32 ? ", …" : ""})` : `${same.count} times on this node`;
   const links = same.incidents.filter((other) => other !== id).map((other) => h("a", { href: `#/incidents/${other}` }, `incident ${other}`));
   return [`Same crash ${where}: `, ...links.flatMap((link) => [", ", link]).slice(1), same.count > same.incidents.length ? ", …" : ""];
 }

@@ -4,6 +4,7 @@ import { Overview } from "./overview.js";
 import { Fleet, hasFleet } from "./fleet.js";
 import { Links } from "./links.js";
 import { Incident, Incidents } from "./incidents.js";
+import { Nodes } from "./nodes.js";
 import { Readiness } from "./readiness.js";
 import { Audit, Elections, Topology } from "./records.js";
 import { Serial } from "./serial.js";
@@ -12,6 +13,7 @@ import { time, duration } from "./words.js";
 
 const pages = [
   ["", "Overview", Overview, "overview"],
+  ["nodes", "Nodes", Nodes, "overview"],
   ["readiness", "Readiness", Readiness, "overview"],
   ["links", "Links", Links, "links"],
   ["incidents", "Incidents", Incidents, "overview"],
@@ -81,7 +83,7 @@ function Page() {
       h(
         "nav",
         { "aria-label": "Pages" },
-        pages.filter(([path]) => path !== "fleet" || hasFleet()).map(([path, title]) =>
+        pages.filter(([path]) => (path !== "fleet" || hasFleet()) && (path !== "nodes" || state.overview?.agents)).map(([path, title]) =>
           h(
             "a",
             { key: path, href: `#/${path}`, "aria-current": path === found[0] ? "page" : null },

@@ -1,6 +1,7 @@
 import { h } from "./preact.js";
 import { badge, empty, mark, table, duration } from "./words.js";
 import { label } from "./labels.js";
+import { agentSummary } from "./nodes.js";
 import { problems } from "./problems.js";
 import { panicReporting } from "./reporting.js";
 import { state } from "./store.js";
@@ -37,6 +38,8 @@ const fact = (name, value, note) =>
 export function Overview() {
   const o = state.overview;
   const open = [...state.incidents.values()].filter((one) => one.open).reverse();
+  // The page holds only the newest incidents of agents.
+  const unlisted = (o.agents ? o.openIncidents : open.length) - Math.min(open.length, 12);
   const quorum = o.quorum.canLose < 0 ? "Bad" : o.quorum.canLose === 0 ? "Weak" : "Good";
   const voters = `${o.quorum.live} of ${o.quorum.voters} voters available`;
   return [
@@ -64,10 +67,11 @@ export function Overview() {
         o.outbox ? `pending reports: ${o.outbox}` : "no pending reports",
       ),
     ),
-    h("h2", null, "Nodes"),
+    h("h2", null, o.agents ? "Servers" : "Nodes"),
     h("ul", { class: "nodes" }, o.members.map(member)),
+    o.agents && [h("h2", null, "Agents"), agentSummary(o.agents)],
     h("h2", null, "Open incidents"),
-    open.length
+    open.length || unlisted > 0
       ? h(
           "ul",
           { class: "open" },
@@ -82,10 +86,10 @@ export function Overview() {
               one.message && h("code", { class: "excerpt", title: one.message }, one.message),
             ),
           ),
-          open.length > 12 && h("li", null, h("a", { href: "#/incidents" }, `and ${open.length - 12} more`)),
+          unlisted > 0 && h("li", null, h("a", { href: "#/incidents" }, `and ${unlisted} more`)),
         )
       : empty("None."),
-    h("h2", null, "Panic reporting"),
+    h("h2", null, o.agents ? "Panic reporting on servers" : "Panic reporting"),
     panicReporting(o.members),
     h("h2", null, "Handlers"),
     o.handlers.length

@@ -18,7 +18,7 @@ export const state = {
   topology: null,
   audit: null,
   incidents: new Map(),
-  older: new Map(), // closed ones from before those
+  older: new Map(), // from before those; never updated
   incidentsChanged: 0, // counts changes of the two
   age: null, // { node, unixMs, master, masterHeardMs, aheadOfMasterMs }
   heardAt: 0, // performance.now() of the last word of any node
@@ -52,6 +52,10 @@ let at = 0;
 let stream = null;
 let watchdog = 0;
 let round = 0;
+let openIncidents = 0;
+
+/** The stream carries every open incident of a server. All others are paged. */
+const isPaged = (incident) => !incident.open || (state.overview?.agents && !state.overview.members.some((one) => one.name === incident.victim));
 
 // After a node falls silent the next address of the last list is tried at once; after a whole round, each second.
 function next(why) {
@@ -159,6 +163,12 @@ export function connect() {
     // The list is the serving node's, its own addresses first; this tab stays where it is in it.
     addresses = [...new Set([home, ...failoverAddresses(overview.addresses), origin])];
     at = addresses.indexOf(origin);
+    // The stream would not say that one of the older incidents has closed.
+    if (overview.openIncidents < openIncidents && [...state.older.values()].some((one) => one.open)) {
+      state.older.clear();
+      state.incidentsChanged += 1;
+    }
+    openIncidents = overview.openIncidents;
   });
   for (const name of ["links", "elections", "topology", "audit"]) part(name);
   opened.addEventListener(
@@ -169,7 +179,7 @@ export function connect() {
       state.incidentsChanged += 1;
       if (state.incidents.size > incidentsKept) {
         for (const [id, old] of state.incidents) {
-          if (!old.open) {
+          if (isPaged(old)) {
             state.incidents.delete(id);
             break;
           }
@@ -223,9 +233,9 @@ export function allIncidents() {
   return sorted;
 }
 
-// The closed ones before the oldest closed one that the page holds. True: there are more than before.
+// The page of incidents before the oldest paged one. True: there are more than before.
 export async function fetchOlder() {
-  const before = Math.min(...allIncidents().filter((one) => !one.open).map((one) => one.id));
+  const before = Math.min(...allIncidents().filter(isPaged).map((one) => one.id));
   if (!Number.isFinite(before)) return false;
   const answer = await get(state.source, `incidents?before=${before}`);
   if (!answer.ok) throw new Error(`${hostOf(state.source)} returned HTTP ${answer.status}`);

@@ -154,6 +154,11 @@ internal sealed class AskingOptions
         map.FindHost(name)
         ?? throw RefusedException.Usage(
             $"--node: {path} has no node \"{name}\"; it has {string.Join(", ", map.Nodes.Select(n => n.Name))}."
+                + (
+                    map.Tuning[ClusterOption.AgentPort] == 0
+                        ? ""
+                        : " Only servers answer rasctl; for an agent, see rasctl nodes."
+                )
         );
 
     private static ImmutableArray<Door> InOrder(Topology map, string hostName)

@@ -80,9 +80,5 @@ internal sealed record SurvivingNodes(ImmutableArray<string> Survivors, Immutabl
     }
 
     private static ImmutableArray<string> Names(string text) =>
-        [
-            .. text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-                .Distinct()
-                .Order(StringComparer.Ordinal),
-        ];
+        [.. HostArgument.Servers(text).Distinct().Order(StringComparer.Ordinal)];
 }

@@ -68,7 +68,7 @@ internal static class AuditCommand
                     to.Number("until_unix_ms", act.UntilUnixMs > 0 ? act.UntilUnixMs : null);
                     to.Number("mute", act.Mute > 0 ? act.Mute : null);
                     to.Number("said_unix_ms", act.HasSaidUnixMs ? act.SaidUnixMs : null);
-                    if (act.Kind is ActKind.NodeAction or ActKind.Release)
+                    if (act.Kind is ActKind.NodeAction or ActKind.Release or ActKind.Label)
                     {
                         to.Word("detail", act.Detail);
                     }

@@ -34,9 +34,7 @@ internal static class ClusterInitCommand
         command.SetAction(
             async (parsed, stop) =>
             {
-                var missing = parsed
-                    .GetValue(without)!
-                    .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+                var missing = HostArgument.Servers(parsed.GetValue(without)!);
                 using var asked = await Reach
                     .AnyAsync(Plan(asking, parsed, surroundings, missing), surroundings, stop)
                     .ConfigureAwait(false);

@@ -14,7 +14,7 @@ internal static class DrainCommand
 
     public static Command Create(AskingOptions asking, Surroundings surroundings)
     {
-        var node = new Argument<string>("NODE") { Description = "A running node" };
+        var node = new Argument<string>("NODE") { Description = "A running server" };
         var off = new Option<bool>("--off") { Description = "Cancel the drain" };
         var signing = new Signing();
         var command = new Command("drain", "Move a node's vote and master role to other nodes before stopping it.")

@@ -10,6 +10,8 @@ namespace ClusterRas.Ctl.Commands;
 /// <summary><c>rasctl drill KIND VICTIM</c>.</summary>
 internal static class DrillCommand
 {
+    private const int VictimsMax = 1000;
+
     public static Command Create(AskingOptions asking, Surroundings surroundings) =>
         new("drill", "Inject a test event. Handlers run.")
         {
@@ -26,7 +28,11 @@ internal static class DrillCommand
         Surroundings surroundings
     )
     {
-        var victim = new Argument<string>("VICTIM") { Description = "The node that the event is about" };
+        var victim = new Argument<string>("VICTIM")
+        {
+            Description =
+                $"The node that the event is about, or a host list of up to {VictimsMax} that are drilled in turn",
+        };
         var windowMs = WholeNumber.Option("--window-ms", "N", 1, Limits.WindowMsMax);
         windowMs.Description = "Time allowed for the ack, in milliseconds. Default: no window";
         var text = new Option<string?>("--text") { Description = "Message to store with the event", HelpName = "TEXT" };
@@ -34,12 +40,9 @@ internal static class DrillCommand
         command.SetAction(
             async (parsed, stop) =>
             {
-                var request = new DrillRequest
-                {
-                    VictimNodeName = parsed.GetValue(victim) ?? "",
-                    Kind = kind,
-                    Text = parsed.GetValue(text) ?? "",
-                };
+                var hosts = parsed.GetValue(victim) ?? "";
+                var victims = hosts.AsSpan().ContainsAny('[', ',') ? HostArgument.Expand(hosts, VictimsMax) : [hosts];
+                var request = new DrillRequest { Kind = kind, Text = parsed.GetValue(text) ?? "" };
                 if (parsed.GetValue(windowMs) is { } window)
                 {
                     request.WindowMs = (ulong)window;
@@ -48,21 +51,52 @@ internal static class DrillCommand
                 using var asked = await Reach
                     .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
-                var reply = await asked
-                    .CallAsync(
-                        (client, options) => client.DrillAsync(request, options),
-                        TimeSpan.FromMilliseconds(request.WindowMs),
-                        "rasctl events list shows whether the drill was recorded; rasctl status lists the nodes",
-                        stop
-                    )
-                    .ConfigureAwait(false);
-                return Write(asking.IsJson(parsed), surroundings, asked, request, reply);
+                if (victims.Count > 1)
+                {
+                    await RequireAllAsync(asked, victims, stop).ConfigureAwait(false);
+                }
+
+                foreach (var node in victims)
+                {
+                    request.VictimNodeName = node;
+                    var reply = await asked
+                        .CallAsync(
+                            (client, options) => client.DrillAsync(request, options),
+                            TimeSpan.FromMilliseconds(request.WindowMs),
+                            "rasctl events list shows whether the drill was recorded; rasctl status lists the nodes",
+                            stop
+                        )
+                        .ConfigureAwait(false);
+                    Write(asking.IsJson(parsed), surroundings, asked, request, reply);
+                }
+
+                return ExitCode.Done;
             }
         );
         return command;
     }
 
-    private static int Write(
+    /// <summary>Handlers run for each drill, so a mistyped range must start none.</summary>
+    private static async Task RequireAllAsync(ReachedNode asked, List<string> victims, CancellationToken stop)
+    {
+        var unknown = victims.Except(asked.Status.Members.Select(static member => member.NodeName)).ToList();
+        if (unknown.Count > 0 && asked.Status.Agents is not null)
+        {
+            var found = await asked
+                .ListNodesAsync(new() { Hosts = HostList.Compress(unknown) }, VictimsMax, stop)
+                .ConfigureAwait(false);
+            unknown = [.. unknown.Except(found.Nodes.Select(static node => node.Name))];
+        }
+
+        if (unknown.Count > 0)
+        {
+            throw RefusedException.No(
+                $"no node {HostList.Compress(unknown)}; nothing was injected\n  rasctl nodes lists the nodes"
+            );
+        }
+    }
+
+    private static void Write(
         bool isJson,
         Surroundings surroundings,
         ReachedNode asked,
@@ -108,7 +142,5 @@ internal static class DrillCommand
             Page.On(surroundings)
                 .Line($"incident {reply.Incident}: {title}, {answer}, {left}; injected at {asked.Name}");
         }
-
-        return ExitCode.Done;
     }
 }

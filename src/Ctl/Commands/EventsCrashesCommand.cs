@@ -84,7 +84,7 @@ internal static class EventsCrashesCommand
             sheet.Add(
                 Printable.Of(last.Signature),
                 $"{group.Count}",
-                Printable.Of(string.Join(',', group.NodeNames)),
+                Printable.Of(NodeNames.Join(",", group.NodeNames)),
                 $"{last.Id}",
                 last.HasOpenedUnixMs ? Spans.Time(last.OpenedUnixMs) : "",
                 Printable.Of(last.Cause)

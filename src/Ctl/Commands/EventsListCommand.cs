@@ -21,7 +21,11 @@ internal static class EventsListCommand
     {
         var open = new Option<bool>("--open") { Description = "Only open incidents" };
         var closed = new Option<bool>("--closed") { Description = "Only closed incidents" };
-        var victim = new Option<string?>("--victim") { Description = "Only incidents of this node", HelpName = "NAME" };
+        var victim = new Option<string?>("--victim")
+        {
+            Description = "Only incidents of this node or host list",
+            HelpName = "NAME",
+        };
         var count = WholeNumber.Option("--count", "N", 1, CountMax);
         count.Description = $"Maximum number of incidents. Default: {CountDefault}";
         string[] kinds = [.. Enum.GetValues<EventKind>().Select(Words.Of).Where(name => name.Length > 0)];

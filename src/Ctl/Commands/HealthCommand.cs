@@ -62,7 +62,7 @@ internal static class HealthCommand
     {
         if (problems.Count == 0)
         {
-            var count = status.Members.Count;
+            var count = status.Members.Count + (status.Agents?.Count ?? 0);
             page.Line(
                 Printable.Of($"OK: master is {new NodeNames(status).Of(status.Master)}, {count} of {count} nodes up"),
                 Tone.Good
@@ -89,6 +89,7 @@ internal static class HealthCommand
             json.Word("health", level.ToString().ToLowerInvariant());
             json.Word("node", status.NodeName);
             StatusJson.WriteMaster(json, status.Master, new NodeNames(status));
+            NodesJson.Write(json, status.Agents);
             json.List(
                 "problems",
                 problems,

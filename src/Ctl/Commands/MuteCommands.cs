@@ -33,7 +33,10 @@ internal static class MuteCommands
 
     public static Command Maintenance(AskingOptions asking, Surroundings surroundings)
     {
-        var node = new Argument<string>("NODE") { Description = "The node under maintenance" };
+        var node = new Argument<string>("NODE")
+        {
+            Description = "The node under maintenance, or a host list such as cn[001-100]",
+        };
         var span = SpanOption();
         var signing = new Signing();
         var command = new Command("maintenance", "Mute a node's notifications during planned work.") { node, span };
@@ -57,7 +60,7 @@ internal static class MuteCommands
     {
         var node = new Option<string?>("--node")
         {
-            Description = "Mute only this node. Default: all",
+            Description = "Mute only this node or host list. Default: all",
             HelpName = "NODE",
         };
         var kinds = new Option<string[]>("--kind")

@@ -106,10 +106,27 @@ internal sealed class FenceAgent
         return action switch
         {
             "validate-all" => Task.FromResult("The parameters are valid"),
-            "list" => Task.FromResult(string.Join('\n', agent.topology.Nodes.Select(node => $"{node.Name},"))),
+            "list" => agent.ListAsync(stop),
             "monitor" => agent.MonitorAsync(stop),
             _ => agent.OffAsync(parameters[parameters["plug"].Length > 0 ? "plug" : "nodename"], stop),
         };
+    }
+
+    private bool HasAgents => topology.Tuning[Fabric.ClusterOption.AgentPort] != 0;
+
+    private async Task<string> ListAsync(CancellationToken stop)
+    {
+        var names = topology.Nodes.Select(node => node.Name);
+        if (HasAgents)
+        {
+            using var asked = await ConnectAsync(stop).ConfigureAwait(false);
+            var agents = await asked
+                .ListNodesAsync(new() { Role = NodeRole.Agent }, int.MaxValue, stop)
+                .ConfigureAwait(false);
+            names = names.Concat(agents.Nodes.Select(node => node.Name));
+        }
+
+        return string.Join('\n', names.Select(name => $"{name},"));
     }
 
     // It needs no master: an election must not make Pacemaker stop the device just before it is used.
@@ -162,15 +179,16 @@ internal sealed class FenceAgent
     private string? NodeOf(string target)
     {
         var name = Fabric.HostName.Normalize(target);
-        return
-            name.Length > 0
+        return name.Length > 0
             && topology.FindHost(target) is { } node
             && (
                 !name.Contains('.', StringComparison.Ordinal)
                 || node.Name == name
                 || node.Dies.Any(die => die.Grpc.Host == name)
             )
-            ? node.Name
+                ? node.Name
+            // Only the servers know the agents.
+            : HasAgents && Fabric.DnsLabel.IsValid(name) ? name
             : null;
     }
 

@@ -37,6 +37,7 @@ internal static class StatusJson
         json.Number("feature_level", status.FeatureLevel?.Level);
         json.Number("supported_feature_level", status.FeatureLevel?.Supported);
         json.WordList("feature_level_held_back_by", status.FeatureLevel?.HeldBackByNodeNames ?? []);
+        NodesJson.Write(json, status.Agents);
         if (withLists)
         {
             json.List("members", status.Members, WriteMember);

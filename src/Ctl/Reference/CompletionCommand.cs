@@ -117,15 +117,14 @@ internal static class CompletionCommand
         var next = command.Arguments.FirstOrDefault(argument =>
             (before.GetResult(argument)?.Tokens.Count ?? 0) < argument.Arity.MaximumNumberOfValues
         );
-        return next is null
-            ? command.Subcommands.Where(child => !child.Hidden).Select(child => child.Name)
-            : Values(next, next.Name);
+        var children = command.Subcommands.Where(child => !child.Hidden).Select(child => child.Name);
+        return next is null ? children : children.Concat(Values(next, next.Name));
 
         IEnumerable<string> Values(Symbol symbol, string? placeholder) =>
             placeholder switch
             {
-                "NODE" or "NODES" or "VICTIM" => nodes(),
-                "ID" or "N" or "MS" or "NAME" or "SPAN" or "TEXT" or "TIME" => [],
+                "NODE" or "NODES" or "VICTIM" or "HOSTLIST" => nodes(),
+                "ID" or "N" or "MS" or "NAME" or "SPAN" or "TEXT" or "TIME" or "LABEL" or "KEY[=VALUE]" => [],
                 _ => symbol.GetCompletions(CompletionContext.Empty).Select(item => item.Label).DefaultIfEmpty(Files),
             };
     }

@@ -63,6 +63,12 @@ internal sealed class KdumpTestCommand(AskingOptions asking, Surroundings surrou
 
     private static async Task<string?> AskDoctorAsync(ReachedNode asked, string name, CancellationToken stop)
     {
+        if (!asked.Status.Members.Any(member => member.NodeName == name))
+        {
+            // Servers cannot run an agent's checks.
+            return null;
+        }
+
         var client = new Readiness.ReadinessClient(asked.Channel);
         var reply = await asked
             .CallAsync(
@@ -92,7 +98,7 @@ internal sealed class KdumpTestCommand(AskingOptions asking, Surroundings surrou
         using var asked = await SerialCalls
             .ReachAsync(asking.Plan(parsed, surroundings), name, surroundings, stop)
             .ConfigureAwait(false);
-        var target = SerialCalls.MemberOf(asked.Status, name);
+        var target = await SerialCalls.FindAsync(asked, name, stop).ConfigureAwait(false);
         if (
             (Objection(asked.Status, target) ?? await AskDoctorAsync(asked, name, stop).ConfigureAwait(false)) is
             { } objection

@@ -33,9 +33,8 @@ internal static class SysRqCommand
                 using var asked = await SerialCalls
                     .ReachAsync(asking.Plan(parsed, surroundings), name, surroundings, stop)
                     .ConfigureAwait(false);
-                await options
-                    .ConfirmAsync(parsed, SerialCalls.MemberOf(asked.Status, name).NodeName, key, stop)
-                    .ConfigureAwait(false);
+                var target = await SerialCalls.FindAsync(asked, name, stop).ConfigureAwait(false);
+                await options.ConfirmAsync(parsed, target.NodeName, key, stop).ConfigureAwait(false);
                 var reply = await options.SendAsync(parsed, asked, name, key, stop).ConfigureAwait(false);
                 foreach (
                     var line in asking.IsJson(parsed)

@@ -143,7 +143,7 @@ internal static class EvidenceText
 
         var where =
             group.NodeNames.Count > 1
-                ? $"on {group.NodeNames.Count} nodes ({string.Join(", ", group.NodeNames)})"
+                ? $"on {group.NodeNames.Count} nodes ({NodeNames.Join(", ", group.NodeNames)})"
                 : $"{group.Count} times on this node";
         return $", same crash {where}: incidents {string.Join(", ", group.Incidents)}{(group.Count > group.Incidents.Count ? ", ..." : "")}";
     }

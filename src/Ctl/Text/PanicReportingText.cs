@@ -19,7 +19,10 @@ internal static class PanicReportingText
 
         if (known.TrueForAll(view => view.State == PanicReportingState.Disabled))
         {
-            page.Line($"kernel   panic reporting disabled; {Printable.Of(known[0].Fix)}", Tone.Quiet);
+            page.Line(
+                $"kernel   panic reporting disabled{(status.Agents is null ? "" : " on the servers")}; {Printable.Of(known[0].Fix)}",
+                Tone.Quiet
+            );
             return;
         }
 
@@ -28,7 +31,7 @@ internal static class PanicReportingText
             var view = group.Key;
             var nodes =
                 groups.Count == 1
-                    ? "all nodes"
+                    ? (status.Agents is null ? "all nodes" : "all servers")
                     : string.Join(", ", group.Select(member => names.Of(member.Node, member.NodeName)));
             var reason = view.State == PanicReportingState.Armed ? "" : $" ({view.Reason})";
             page.Line(
@@ -42,7 +45,7 @@ internal static class PanicReportingText
         }
     }
 
-    private static Tone ToneOf(PanicReportingState state) =>
+    public static Tone ToneOf(PanicReportingState state) =>
         state switch
         {
             PanicReportingState.Armed => Tone.Good,

@@ -32,6 +32,10 @@ internal static class StatusText
         WriteVersions(page, status);
         WriteFeatureLevel(page, status);
         PanicReportingText.Write(page, status, names);
+        if (status.Agents is { } agents)
+        {
+            NodesText.Write(page, agents);
+        }
 
         if (status.Etcd is not null)
         {

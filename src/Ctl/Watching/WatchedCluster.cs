@@ -14,6 +14,7 @@ internal sealed class WatchedCluster
     private StorageCondition storage = StorageCondition.Sound;
     private ulong newest;
     private string askedNode = "";
+    private string agents = "";
 
     /// <summary>Takes an update in.</summary>
     /// <returns>What is new, a line each; empty: nothing that people look for.</returns>
@@ -39,6 +40,7 @@ internal sealed class WatchedCluster
                 break;
             case WatchUpdate.UpdateOneofCase.Status:
                 TakeStorage(update.Status, asked, lines);
+                TakeAgents(update.Status, lines);
                 break;
             case WatchUpdate.UpdateOneofCase.Handler:
                 TakeHandler(update.Handler, names, lines);
@@ -66,8 +68,13 @@ internal sealed class WatchedCluster
         if (isFirst)
         {
             var up = status.Members.Count(member => member.Health is Health.Up);
-            var open = state.Incidents.Count(incident => incident.State == IncidentState.Open);
-            lines.Add(new WatchLine($"asked {asked}: {up} of {status.Members.Count} nodes up, open incidents: {open}"));
+            var open =
+                state.Incidents.Count(incident => incident.State == IncidentState.Open) + state.IncidentsFollowing;
+            lines.Add(
+                new WatchLine(
+                    $"asked {asked}: {up} of {status.Members.Count} {(status.Agents is null ? "nodes" : "servers")} up, open incidents: {open}"
+                )
+            );
         }
 
         TakeMaster(status.Master ?? new MasterView(), names, lines);
@@ -87,6 +94,7 @@ internal sealed class WatchedCluster
         }
 
         TakeStorage(status, asked, lines);
+        TakeAgents(status, lines);
         var before = newest;
         foreach (var incident in state.Incidents.OrderBy(incident => incident.Id))
         {
@@ -181,6 +189,17 @@ internal sealed class WatchedCluster
             var reason = status.StorageReason.Length > 0 ? $": {Printable.Of(status.StorageReason)}" : "";
             var tone = storage == StorageCondition.Sound ? Tone.Good : Tone.Bad;
             lines.Add(new WatchLine($"storage of {asked} is {Words.Plain(Words.Of(storage))}{reason}", tone));
+        }
+    }
+
+    private void TakeAgents(Status status, List<WatchLine> lines)
+    {
+        if (status.Agents is { Count: > 0 } view && NodesText.Counts(view.States) is var counts && counts != agents)
+        {
+            agents = counts;
+            lines.Add(
+                new WatchLine($"agents: {counts}", view.States is [{ State: NodeState.Up }] ? Tone.Good : Tone.Uneasy)
+            );
         }
     }
 

@@ -31,7 +31,7 @@ internal static class HangRules
         : health == NodeHealth.AgentDown ? "the node's kernel refuses connections, so only rasd is down"
         : health is NodeHealth.Up or NodeHealth.Degraded ? "the node is sending heartbeats"
         : mutes.Mutes.Values.Any(mute =>
-            mute.IsMaintenance && mute.UntilUnixMs > nowUnixMs && (mute.Node ?? incident.Victim) == incident.Victim
+            mute.IsMaintenance && mute.UntilUnixMs > nowUnixMs && mute.Includes(incident.Victim)
         )
             ? "the node is in maintenance"
         : null;

@@ -21,7 +21,12 @@ internal sealed class ReadinessService(NodeOptions options, CurrentMap map, Loca
         await CheckAsync(request.Node, context.CancellationToken).ConfigureAwait(false) is { Length: > 0 } nodes
             ? new() { Nodes = { nodes } }
             : throw new RpcException(
-                new(StatusCode.NotFound, $"the topology has no node {Spelling.Shown(request.Node)}")
+                new(
+                    StatusCode.NotFound,
+                    map.Nodes.Agents.Find(request.Node) is null
+                        ? $"the topology has no node {Spelling.Shown(request.Node)}"
+                        : $"{request.Node} is an agent, which servers cannot check; run rasctl doctor on it"
+                )
             );
 
     /// <summary>Checks the named node, or all if the name is empty.</summary>

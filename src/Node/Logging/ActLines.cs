@@ -28,6 +28,46 @@ internal static partial class ActLines
         long index
     );
 
+    /// <summary group="Operators">An operator removed agents. Their names are free again.</summary>
+    /// <remarks>rasctl audit.</remarks>
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        EventName = "operator.remove",
+        Message = "{By} removed the agents {Nodes}: {Why} (entry {Index})"
+    )]
+    public static partial void AgentsRemoved(this ILogger log, string by, string nodes, string why, long index);
+
+    /// <summary group="Operators">An operator changed the labels of some nodes.</summary>
+    /// <remarks>rasctl nodes.</remarks>
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        EventName = "operator.label",
+        Message = "{By} set the labels of {Nodes} to {Labels}: {Why} (entry {Index})"
+    )]
+    public static partial void NodesLabelled(
+        this ILogger log,
+        string by,
+        string nodes,
+        string labels,
+        string why,
+        long index
+    );
+
+    /// <summary group="Agents">A new agent is in the log, or a known one has new addresses.</summary>
+    /// <remarks>rasctl nodes.</remarks>
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        EventName = "agents.registered",
+        Message = "Agent {Node} is registered at {Addresses} with the join token of serial {Serial} (entry {Index})"
+    )]
+    public static partial void AgentRegistered(
+        this ILogger log,
+        string node,
+        string addresses,
+        string serial,
+        long index
+    );
+
     /// <summary group="Operators">An operator bootstrapped the cluster without some control nodes. They become voters
     /// when they start.</summary>
     /// <remarks>If one is rejected, it holds another cluster's data: move its data directory aside.</remarks>

@@ -1,3 +1,4 @@
+using ClusterRas.Console.View;
 using ClusterRas.Fabric;
 using ClusterRas.Node.Attachments;
 using ClusterRas.Protocol;
@@ -168,6 +169,26 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
             case EntryPayload.Joined joined:
                 log.NodeJoined(Name(joined.Node), joined.Life.Boot, joined.Life.Tag, entry.Index.Value);
                 break;
+            case EntryPayload.AgentRegistered agent:
+                log.AgentRegistered(agent.Name, string.Join(", ", agent.Addresses), agent.Token, entry.Index.Value);
+                break;
+            case EntryPayload.AgentsRemoved removed:
+                log.AgentsRemoved(
+                    removed.Warrant.By,
+                    ActNodes.Of(removed, Name),
+                    removed.Warrant.Why,
+                    entry.Index.Value
+                );
+                break;
+            case EntryPayload.NodesLabelled labelled:
+                log.NodesLabelled(
+                    labelled.Warrant.By,
+                    ActNodes.Of(labelled, Name),
+                    ActNodes.Labels(labelled),
+                    labelled.Warrant.Why,
+                    entry.Index.Value
+                );
+                break;
             case EntryPayload.Opened opened:
                 log.IncidentOpened(entry.Index.Value, opened.Kind, Name(opened.Victim), entry.Term.Value);
                 break;
@@ -243,7 +264,7 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
             case EntryPayload.Muted muted:
                 log.MuteAsked(
                     muted.Warrant.By,
-                    muted.Node is { } quiet ? Name(quiet) : "all nodes",
+                    muted.Node is null ? "all nodes" : ActNodes.Of(muted, Name),
                     DateTimeOffset.FromUnixTimeMilliseconds(muted.UntilUnixMs),
                     muted.Warrant.Why,
                     entry.Index.Value

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using ClusterRas.Console.View;
 using ClusterRas.Protocol;
 using V1 = ClusterRas.Wire.V1;
 
@@ -41,9 +42,19 @@ internal static class ActView
                 break;
             case EntryPayload.Muted muted:
                 shown.Kind = muted.IsMaintenance ? V1.ActKind.Maintenance : V1.ActKind.Mute;
-                shown.NodeName = muted.Node is { } quiet ? view.Name(quiet) : "";
+                shown.NodeName = ActNodes.Of(muted, view.Name);
                 shown.UntilUnixMs = (ulong)muted.UntilUnixMs;
                 Sign(shown, muted.Warrant);
+                break;
+            case EntryPayload.AgentsRemoved removed:
+                shown.Kind = V1.ActKind.Remove;
+                shown.NodeName = ActNodes.Of(removed, view.Name);
+                Sign(shown, removed.Warrant);
+                break;
+            case EntryPayload.NodesLabelled labelled:
+                shown.Kind = V1.ActKind.Label;
+                (shown.NodeName, shown.Detail) = (ActNodes.Of(labelled, view.Name), ActNodes.Labels(labelled));
+                Sign(shown, labelled.Warrant);
                 break;
             case EntryPayload.Unmuted unmuted:
                 shown.Kind = V1.ActKind.Unmute;

@@ -35,6 +35,7 @@ internal static class ApiRegistration
             .AddSingleton<DeathQuestions>()
             .AddSingleton<RecoveryDoor>()
             .AddSingleton<ClusterService>()
+            .AddSingleton<NodesService>()
             .AddSingleton(provider => new EventsService(
                 provider.GetRequiredService<NodeOptions>().Node.Id,
                 provider.GetRequiredService<CurrentMap>(),
@@ -56,6 +57,7 @@ internal static class ApiRegistration
         routes.MapGrpcService<ClusterService>();
         routes.MapGrpcService<Collectors.DumpAnalysis.DumpAnalysisService>();
         routes.MapGrpcService<EventsService>();
+        routes.MapGrpcService<NodesService>();
         routes.MapGrpcService<ReadinessService>();
         routes.MapGrpcService<NotificationsService>();
         routes.MapGrpcService<Sources.SentryDriversService>();
@@ -75,6 +77,7 @@ internal static class ApiRegistration
             Wire.V1.DumpAnalysis.Descriptor,
             Wire.V1.Events.Descriptor,
             Wire.V1.Link.Descriptor,
+            Wire.V1.Nodes.Descriptor,
             Wire.V1.Readiness.Descriptor,
             Wire.V1.Notifications.Descriptor,
             Wire.V1.SentryDrivers.Descriptor,

@@ -43,7 +43,7 @@ internal sealed class ClusterService(
     )
     {
         var status = await feed.ReadAsync().ConfigureAwait(false);
-        NodeId? victim = request.VictimNodeName.Length == 0 ? null : AnyNode(request.VictimNodeName);
+        var isVictim = request.VictimNodeName.Length == 0 ? null : status.Nodes.Matcher(request.VictimNodeName);
         var count = request.Count == 0 ? IncidentsDefault : (int)Math.Min(request.Count, IncidentsMax);
         var kinds = request.Kinds.Select(EventsService.AnyKind).ToHashSet();
         var byTime = request.HasSinceUnixMs || request.HasUntilUnixMs;
@@ -57,7 +57,7 @@ internal sealed class ClusterService(
             .Book.NewestFirst(request.Before is 0 or > long.MaxValue ? long.MaxValue : (long)request.Before)
             .Where(incident =>
                 (!request.HasState || incident.IsOpen == (request.State == V1.IncidentState.Open))
-                && (victim is null || incident.Victim == victim)
+                && (isVictim is null || isVictim(incident.Victim))
                 && (kinds.Count == 0 || kinds.Contains(incident.Kind))
             );
         var wanted = matching
@@ -95,7 +95,7 @@ internal sealed class ClusterService(
     public override Task<V1.ConfirmDeathReply> ConfirmDeath(
         V1.ConfirmDeathRequest request,
         ServerCallContext context
-    ) => deaths.AskAsync(Node(request.NodeName).Id, request.MaxAgeMs, context.CancellationToken);
+    ) => deaths.AskAsync(map.Nodes.Monitored(request.NodeName).Id, request.MaxAgeMs, context.CancellationToken);
 
     /// <inheritdoc />
     public override async Task<V1.CloseIncidentReply> CloseIncident(
@@ -119,7 +119,7 @@ internal sealed class ClusterService(
     /// <inheritdoc />
     public override async Task<V1.DrillReply> Drill(V1.DrillRequest request, ServerCallContext context)
     {
-        var victim = Node(request.VictimNodeName);
+        var victim = map.Nodes.Monitored(request.VictimNodeName);
         var kind = EventsService.Kind(request.Kind);
         var windowMs = EventsService.Window(request.HasWindowMs, request.WindowMs);
         var ending = await words
@@ -157,7 +157,8 @@ internal sealed class ClusterService(
     /// <inheritdoc />
     public override async Task<V1.TransferReply> Transfer(V1.TransferRequest request, ServerCallContext context)
     {
-        var to = request.ToNodeName.Length == 0 ? null : Node(request.ToNodeName);
+        var to =
+            request.ToNodeName.Length == 0 ? null : map.Nodes.Server(request.ToNodeName, "only a server can be master");
         var (refusal, after) = await handover
             .MoveAsync(to?.Id, Signed(request.By, request.Why), HandoverWithin, context.CancellationToken)
             .ConfigureAwait(false);
@@ -176,7 +177,10 @@ internal sealed class ClusterService(
     /// <inheritdoc />
     public override async Task<V1.DrainReply> Drain(V1.DrainRequest request, ServerCallContext context)
     {
-        var node = Node(request.NodeName);
+        var node = map.Nodes.Server(
+            request.NodeName,
+            "only servers are drained; for planned work use rasctl maintenance"
+        );
         var (refusal, after) = await drain
             .AskAsync(node.Id, request.Off, Signed(request.By, request.Why), DrainWithin, context.CancellationToken)
             .ConfigureAwait(false);
@@ -200,8 +204,7 @@ internal sealed class ClusterService(
     public override Task<V1.MuteReply> Mute(V1.MuteRequest request, ServerCallContext context)
     {
         var mute = request.Mute ?? new V1.Mute();
-        NodeId? node = mute.NodeName.Length == 0 ? null : Node(mute.NodeName).Id;
-        return mutes.MuteAsync(node, mute, Signed(mute.By, mute.Why), context.CancellationToken);
+        return mutes.MuteAsync(mute, Signed(mute.By, mute.Why), context.CancellationToken);
     }
 
     /// <inheritdoc />
@@ -268,7 +271,7 @@ internal sealed class ClusterService(
     /// <inheritdoc />
     public override Task<V1.InitReply> Init(V1.InitRequest request, ServerCallContext context) =>
         recovery.FoundAsync(
-            [.. request.WithoutNodeNames.Select(name => Node(name).Id)],
+            [.. request.WithoutNodeNames.Select(name => map.Nodes.Server(name, "only servers vote").Id)],
             Signed(request.By, request.Why),
             context.CancellationToken
         );
@@ -336,22 +339,10 @@ internal sealed class ClusterService(
     private static string By(string given) =>
         Security.Caller.AuditName ?? (given.Length is > 0 and <= ByCharsMax ? given : "operator");
 
-    /// <summary>Also a node that only an earlier map had: what happened to it stays.</summary>
-    private NodeId AnyNode(string name) => map.Find(name) ?? Node(name).Id;
-
     private async Task<Incident> FindAsync(ulong id)
     {
         var status = await feed.ReadAsync().ConfigureAwait(false);
         return status.Book.Incidents.GetValueOrDefault(new IncidentId(new LogIndex((long)id)))
             ?? throw new RpcException(new Status(StatusCode.NotFound, $"no incident {id} on this node"));
     }
-
-    private TopologyNode Node(string name) =>
-        map.Topology.FindNode(name)
-        ?? throw new RpcException(
-            new Status(
-                StatusCode.NotFound,
-                $"no node \"{name}\" in the topology; expected one of: {string.Join(", ", map.Topology.Nodes.Select(node => node.Name))}"
-            )
-        );
 }

@@ -189,10 +189,13 @@ internal sealed class EventsService(
         switch (request.VictimCase)
         {
             case V1.ReportRequest.VictimOneofCase.NodeName:
-                return map.Topology.FindNode(request.NodeName) is { } node
+                return map.Nodes.FindNode(request.NodeName) is { } node
                     ? (node.Id, null, null)
                     : throw new RpcException(
-                        new Status(StatusCode.NotFound, $"no node \"{request.NodeName}\" in the topology")
+                        new Status(
+                            StatusCode.NotFound,
+                            $"no node \"{request.NodeName}\" in the topology{(map.Nodes.Agents.Active.IsEmpty ? "" : " or among the agents")}"
+                        )
                     );
             case V1.ReportRequest.VictimOneofCase.Eid:
                 return Eid.TryParse(request.Eid, out var eid)

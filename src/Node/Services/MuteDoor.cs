@@ -11,8 +11,18 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, WishDesk wishes
     /// <summary>So much later than now is an error of the caller's clock or of his units.</summary>
     private static readonly TimeSpan LongestMute = TimeSpan.FromDays(366);
 
-    public async Task<V1.MuteReply> MuteAsync(NodeId? node, V1.Mute wish, Warrant warrant, CancellationToken stop)
+    public async Task<V1.MuteReply> MuteAsync(V1.Mute wish, Warrant warrant, CancellationToken stop)
     {
+        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var nodes = wish.NodeName.Length == 0 ? [] : status.Nodes.All(wish.NodeName);
+        if (nodes.Count > 1 && status.Book.FeatureLevel < FeatureLevels.Agents)
+        {
+            throw Refused(
+                StatusCode.FailedPrecondition,
+                $"a mute of several nodes needs feature level {FeatureLevels.Agents}; mute them one by one, or upgrade the nodes that rasctl status names"
+            );
+        }
+
         var now = DateTimeOffset.UtcNow;
         var until = (long)Math.Min(wish.UntilUnixMs, long.MaxValue);
         if (until <= now.ToUnixTimeMilliseconds() || until > (now + LongestMute).ToUnixTimeMilliseconds())
@@ -24,14 +34,17 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, WishDesk wishes
         }
 
         var entry = new EntryPayload.Muted(
-            node,
+            nodes.Count == 0 ? null : nodes[0],
             new([.. wish.Kinds.Distinct().Select(EventsService.AnyKind)]),
             until,
             wish.Maintenance,
             warrant
-        );
+        )
+        {
+            MoreNodes = [.. nodes.Skip(1)],
+        };
         await AskAsync(entry, stop).ConfigureAwait(false);
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
         return status.Book.NoticeRules.IndexOf(entry) is { } index
             ? new V1.MuteReply { Mute = Of(index, entry) }
             : throw Refused(StatusCode.FailedPrecondition, "another operator has already removed the mute");
@@ -84,7 +97,7 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, WishDesk wishes
         var mute = new V1.Mute
         {
             Id = (ulong)index.Value,
-            NodeName = muted.Node is { } node ? view.Name(node) : "",
+            NodeName = HostList.Compress(muted.AllNodes.Select(view.Name)),
             UntilUnixMs = (ulong)muted.UntilUnixMs,
             Maintenance = muted.IsMaintenance,
             By = muted.Warrant.By,

@@ -128,6 +128,11 @@ internal sealed class RecoveryDoor(
             );
         }
 
+        if (request.LostNodeNames.FirstOrDefault(name => map.Find(name) is { IsAgent: true }) is { } agent)
+        {
+            throw Refused($"{agent} is an agent, and recovery is only about servers");
+        }
+
         var unknown = request.LostNodeNames.Where(name => map.Find(name) is null).ToArray();
         if (unknown.Length > 0)
         {

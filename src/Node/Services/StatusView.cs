@@ -36,6 +36,7 @@ internal sealed class StatusView(CurrentMap map, string version, Func<LinkId, st
             FirstStartWaits = status.FirstStartWaits ?? "",
             Etcd = status.Store is { } store ? new V1.EtcdView { Problem = store.Problem ?? "" } : null,
             Health = new V1.HealthView { Problems = { HealthPicture.Of(status).Select(Problem) } },
+            Agents = NodeMessages.Agents(status),
             FeatureLevel = new V1.FeatureLevelView
             {
                 Level = (uint)status.Book.FeatureLevel,
@@ -342,7 +343,7 @@ internal sealed class StatusView(CurrentMap map, string version, Func<LinkId, st
         return view;
     }
 
-    private static V1.LifeView Of(Life life) =>
+    public static V1.LifeView Of(Life life) =>
         new()
         {
             Boot = life.Boot == default ? "" : life.Boot.Value.ToString("x32", CultureInfo.InvariantCulture),

@@ -6,6 +6,9 @@ namespace ClusterRas.Node.Services;
 /// <summary>What one watcher has been told, so that it is told only what has changed.</summary>
 internal sealed class Watcher(StatusView view, int closedIncidents)
 {
+    // Thousands of incidents in one message would exceed a client's limit.
+    private const int AgentIncidentsInState = 500;
+
     private readonly Dictionary<uint, V1.MemberView> members = [];
     private readonly Dictionary<(uint Peer, uint Die, V1.TransportKind), V1.LinkView> links = [];
     private readonly Dictionary<string, V1.HandlerView> handlers = [];
@@ -22,10 +25,16 @@ internal sealed class Watcher(StatusView view, int closedIncidents)
         var now = view.Of(status);
         var isFirst = sequence == 0;
         var updates = new List<V1.WatchUpdate>();
+        List<Incident> following = [];
         if (isFirst)
         {
-            var state = new V1.WatchState { Status = now.Clone() };
-            state.Incidents.AddRange(FirstIncidents(status).Select(view.Of));
+            var first = FirstIncidents(status).ToList();
+            following =
+            [
+                .. first.Where(incident => incident.IsOpen && incident.Victim.IsAgent).Skip(AgentIncidentsInState),
+            ];
+            var state = new V1.WatchState { Status = now.Clone(), IncidentsFollowing = (uint)following.Count };
+            state.Incidents.AddRange(first.ExceptBy(following.Select(one => one.Id), one => one.Id).Select(view.Of));
             updates.Add(new V1.WatchUpdate { State = state });
         }
 
@@ -40,6 +49,7 @@ internal sealed class Watcher(StatusView view, int closedIncidents)
         {
             // All of it was in the state.
             updates.RemoveRange(1, updates.Count - 1);
+            updates.AddRange(following.Select(incident => new V1.WatchUpdate { Incident = view.Of(incident) }));
         }
 
         foreach (var update in updates)

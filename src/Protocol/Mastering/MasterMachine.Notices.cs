@@ -58,6 +58,8 @@ internal sealed partial class MasterMachine
                 // Never refused: the request must stay pending on its node, which may open the next incident.
                 DeclareChannel(declared);
                 return "";
+            case EntryPayload.Muted { MoreNodes.Count: > 0 } when Book.FeatureLevel < FeatureLevels.Agents:
+                return $"this needs feature level {FeatureLevels.Agents}";
             case EntryPayload.Muted muted:
                 return Appended.Audit.Find(muted) is not null ? "" : Take(muted);
             case EntryPayload.Unmuted unmuted:

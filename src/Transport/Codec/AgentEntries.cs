@@ -125,7 +125,7 @@ internal static class AgentEntries
         return new(check.Index(wire.Covers, "covers"), [.. sights]);
     }
 
-    private static EquatableArray<NodeId> Nodes(IList<uint> wire, ref FieldCheck check)
+    public static EquatableArray<NodeId> Nodes(IList<uint> wire, ref FieldCheck check)
     {
         var nodes = new NodeId[check.Fits(wire.Count, EntryPayload.NodesMax, "nodes") ? wire.Count : 0];
         for (var at = 0; at < nodes.Length; at++)

@@ -39,6 +39,7 @@ internal static class NoticeEntries
             UntilUnixMs = (ulong)Math.Max(0, muted.UntilUnixMs),
             Maintenance = muted.IsMaintenance,
             Warrant = warrant,
+            MoreNodes = { muted.MoreNodes.Select(static node => (uint)node.Value) },
         };
         if (muted.Node is { } node)
         {
@@ -53,12 +54,26 @@ internal static class NoticeEntries
         return wire;
     }
 
-    public static EntryPayload.Muted Read(V1.Muted wire, Warrant warrant, ref FieldCheck check) =>
-        new(
+    public static EntryPayload.Muted Read(V1.Muted wire, Warrant warrant, ref FieldCheck check)
+    {
+        if (
+            wire
+                .MoreNodes.Where((node, at) => !wire.HasNode || node <= (at == 0 ? wire.Node : wire.MoreNodes[at - 1]))
+                .Any()
+        )
+        {
+            check.Refuse("the nodes of a mute do not ascend");
+        }
+
+        return new(
             wire.HasNode ? check.Monitored(true, wire.Node, "node") : null,
             LogReader.Kinds(wire.Kinds, ref check),
             check.Index(wire.UntilUnixMs, "until_unix_ms").Value,
             wire.Maintenance,
             warrant
-        );
+        )
+        {
+            MoreNodes = AgentEntries.Nodes(wire.MoreNodes, ref check),
+        };
+    }
 }

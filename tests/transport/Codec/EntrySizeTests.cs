@@ -49,7 +49,10 @@ public sealed class EntrySizeTests
         );
         yield return new EntryPayload.Founded(Samples.Cluster, voters, Warrant);
         yield return new EntryPayload.Recovered(1, new Term(long.MaxValue), voters[0], voters, Warrant);
-        yield return new EntryPayload.Muted(Node, handler.Kinds, CodecLimits.UnixMsMax, true, Warrant);
+        yield return new EntryPayload.Muted(Node, handler.Kinds, CodecLimits.UnixMsMax, true, Warrant)
+        {
+            MoreNodes = [.. Enumerable.Range(1_000_000, EntryPayload.NodesMax - 1).Select(id => new NodeId(id))],
+        };
         yield return new EntryPayload.SilenceSeen(
             Incident,
             Times(Limits.NodeCountMax, Node),

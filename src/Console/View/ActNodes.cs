@@ -1,0 +1,37 @@
+using System.Runtime.CompilerServices;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Console.View;
+
+/// <summary>The nodes of a mute, a removal or a change of labels, as a host list.</summary>
+public static class ActNodes
+{
+    /// <summary>Where the list is cut for people.</summary>
+    public const int ShortLength = 400;
+
+    // The console lists the audit log on every change, and an entry can name 20,000 nodes.
+    private static readonly ConditionalWeakTable<EntryPayload, string> Lists = [];
+
+    /// <summary>Cut after about <see cref="ShortLength"/> characters; empty: the entry names no node.</summary>
+    public static string Of(EntryPayload act, Func<NodeId, string> nameOf) =>
+        Nodes(act) switch
+        {
+            [] => "",
+            [var only] => nameOf(only),
+            var nodes => Lists.GetValue(act, _ => HostList.Compress(nodes.Select(nameOf), ShortLength)),
+        };
+
+    /// <summary>The labels that the nodes have after the entry, separated by commas.</summary>
+    public static string Labels(EntryPayload.NodesLabelled act) =>
+        act.Labels.Count == 0 ? "none" : string.Join(',', act.Labels);
+
+    private static EquatableArray<NodeId> Nodes(EntryPayload act) =>
+        act switch
+        {
+            EntryPayload.Muted muted => muted.AllNodes,
+            EntryPayload.AgentsRemoved removed => removed.Nodes,
+            EntryPayload.NodesLabelled labelled => labelled.Nodes,
+            _ => [],
+        };
+}

@@ -1,0 +1,159 @@
+using System.Runtime.CompilerServices;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Console.View;
+
+/// <summary>The agents that are in one state.</summary>
+/// <param name="Hosts">A host list, cut after about <see cref="AgentSummary.HostsLengthMax"/> characters; empty if the state is no problem.</param>
+public sealed record AgentGroup<TState>(TState State, int Count, string Hosts);
+
+/// <summary>All agents in a few lines. Its size does not depend on their number.</summary>
+/// <param name="States">The states that any agent is in.</param>
+/// <param name="PanicReporting">Of the running agents only.</param>
+public sealed record AgentSummary(
+    int Count,
+    IReadOnlyList<AgentGroup<NodeState>> States,
+    IReadOnlyList<AgentGroup<PanicReportingState>> PanicReporting
+)
+{
+    /// <summary>Where a group's host list is cut.</summary>
+    public const int HostsLengthMax = 120;
+
+    // Watchers, the console and the health judgement read each status several times.
+    private static readonly ConditionalWeakTable<AgentRegistry, Cached> Last = [];
+
+    /// <summary>Null: the cluster has no agents and takes none.</summary>
+    public static AgentSummary? Of(NodeStatus status)
+    {
+        var book = status.Book;
+        if (book.Agents.Active.IsEmpty && status.Map.Topology.Tuning[ClusterOption.AgentPort] == 0)
+        {
+            return null;
+        }
+
+        object?[] inputs = [book.Lives, book.Incidents, status.AgentsSeen, status.PanicReporting.Agents];
+        if (
+            !Last.TryGetValue(book.Agents, out var cached)
+            || !cached.Inputs.SequenceEqual(inputs, ReferenceEqualityComparer.Instance)
+        )
+        {
+            Last.AddOrUpdate(book.Agents, cached = new(inputs, Summarize(status)));
+        }
+
+        return cached.Summary;
+    }
+
+    /// <summary>The agents that are up on every rail.</summary>
+    public int Up => States.FirstOrDefault(static group => group.State == NodeState.Up)?.Count ?? 0;
+
+    /// <summary>At most one problem for each cause, however many agents have it.</summary>
+    public IEnumerable<HealthProblem> Problems()
+    {
+        var groups = States.Where(static group => group.Hosts.Length > 0).Reverse();
+        foreach (var same in groups.GroupBy(static group => Cause(group.State)))
+        {
+            var filter = string.Concat(same.Select(static group => $" --state {group.State.Name()}"));
+            yield return same.Key with
+            {
+                Message = string.Join(
+                    "; ",
+                    same.Select(static group => $"{Agents(group.Count)} {Words(group.State)}: {group.Hosts}")
+                ),
+                Fix = $"{same.Key.Fix}; list them with rasctl nodes{filter}",
+            };
+        }
+
+        var unarmed = PanicReporting
+            .Where(static group => group.Hosts.Length > 0)
+            .OrderByDescending(static group => group.Count)
+            .Select(static group => (group.Count, group.Hosts, View: PanicReportingPicture.OfAgents(group.State)))
+            .ToList();
+        if (unarmed is [{ View: var most }, ..])
+        {
+            yield return HealthProblem.Warning(
+                "agents_panic_reporting",
+                null,
+                string.Join(
+                    "; ",
+                    unarmed.Select(static group =>
+                        $"panic reporting on {Agents(group.Count)} ({group.Hosts}): {group.View.Reason}"
+                    )
+                ),
+                $"{most.Fix}; list them with rasctl nodes --panic-reporting {most.State}"
+            );
+        }
+    }
+
+    internal static string Agents(int count) => count == 1 ? "1 agent" : $"{count} agents";
+
+    private static HealthProblem Cause(NodeState state) =>
+        state switch
+        {
+            NodeState.Degraded => HealthProblem.Warning("agents_degraded", null, "", "check their links"),
+            NodeState.AgentDown => HealthProblem.Warning("agents_down", null, "", "start rasd-agent on them"),
+            NodeState.Unknown or NodeState.Unreachable => HealthProblem.Warning(
+                "agents_unreachable",
+                null,
+                "",
+                "check the network and the agent port"
+            ),
+            _ => HealthProblem.Warning("agents_failed", null, "", "see rasctl events list --open"),
+        };
+
+    private static string Words(NodeState state) =>
+        state switch
+        {
+            NodeState.Degraded => "not reachable on every rail",
+            NodeState.Unknown => "not heard yet",
+            NodeState.AgentDown => "without a running rasd",
+            NodeState.PoweredOff => "powered off",
+            _ => state.Name(),
+        };
+
+    private static AgentSummary Summarize(NodeStatus status)
+    {
+        var states = new Tally<NodeState>(static state => state != NodeState.Up);
+        var reporting = new Tally<PanicReportingState>(static state =>
+            PanicReportingPicture.OfAgents(state).Level is Level.Weak or Level.Bad
+        );
+        foreach (var (node, agent) in status.Book.Agents.Active)
+        {
+            var state = status.StateOf(node);
+            states.Add(state, agent.Name);
+            if (state.IsRunning())
+            {
+                reporting.Add(status.PanicReporting.Of(node), agent.Name);
+            }
+        }
+
+        return new(status.Book.Agents.Active.Count, states.Groups(), reporting.Groups());
+    }
+
+    private sealed record Cached(object?[] Inputs, AgentSummary Summary);
+
+    /// <summary>Counts agents by state, and keeps their names only for the states that are problems.</summary>
+    private sealed class Tally<TState>(Func<TState, bool> isProblem)
+        where TState : struct, Enum
+    {
+        private readonly Dictionary<TState, (int Count, List<string>? Names)> groups = [];
+
+        public void Add(TState state, string name)
+        {
+            var (count, names) = groups.TryGetValue(state, out var known) ? known : (0, isProblem(state) ? [] : null);
+            names?.Add(name);
+            groups[state] = (count + 1, names);
+        }
+
+        public List<AgentGroup<TState>> Groups() =>
+            [
+                .. groups
+                    .OrderBy(static group => group.Key)
+                    .Select(static group => new AgentGroup<TState>(
+                        group.Key,
+                        group.Value.Count,
+                        HostList.Compress(group.Value.Names ?? [], HostsLengthMax)
+                    )),
+            ];
+    }
+}

@@ -1,0 +1,82 @@
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Console.View;
+
+/// <summary>How many nodes are in one state.</summary>
+/// <param name="Hosts">A host list that may be cut; empty: not listed.</param>
+public sealed record NodeGroupView(string State, Level Level, int Count, string Hosts);
+
+/// <summary>The overview's summary of the agents.</summary>
+/// <param name="PanicReporting">Of the running agents only.</param>
+public sealed record AgentsView(
+    int Count,
+    IReadOnlyList<NodeGroupView> States,
+    IReadOnlyList<NodeGroupView> PanicReporting
+);
+
+/// <summary>One row of the node list.</summary>
+/// <param name="Role">server or agent.</param>
+/// <param name="Labels">Each is KEY=VALUE.</param>
+public sealed record NodeRow(
+    string Name,
+    string Role,
+    string State,
+    Level Level,
+    IReadOnlyList<string> Addresses,
+    string Kernel,
+    string PanicReporting,
+    IReadOnlyList<string> Labels,
+    long? OpenIncident
+);
+
+/// <summary>One page of the node list.</summary>
+/// <param name="States">The matching nodes of all pages.</param>
+public sealed record NodesView(IReadOnlyList<NodeRow> Nodes, bool More, IReadOnlyList<NodeGroupView> States);
+
+/// <summary>The node list and the summary of the agents, for the console.</summary>
+public static class NodesPicture
+{
+    /// <summary>One page.</summary>
+    public static NodesView Of(NodeStatus status, NodeQuery query)
+    {
+        var page = query.Run(status);
+        return new(
+            [.. page.Nodes.Select(node => Row(status, node))],
+            page.More,
+            [.. page.Counts.Select(static group => Group(new(group.State, group.Count, "")))]
+        );
+    }
+
+    internal static AgentsView? Agents(NodeStatus status) =>
+        AgentSummary.Of(status) is { } agents
+            ? new(
+                agents.Count,
+                [.. agents.States.Select(Group)],
+                [
+                    .. from same in agents.PanicReporting
+                    let view = PanicReportingPicture.OfAgents(same.State)
+                    select new NodeGroupView(view.State, view.Level, same.Count, same.Hosts),
+                ]
+            )
+            : null;
+
+    private static NodeGroupView Group(AgentGroup<NodeState> group) =>
+        new(group.State.Name(), group.State.Severity(), group.Count, group.Hosts);
+
+    private static NodeRow Row(NodeStatus status, TopologyNode node)
+    {
+        var state = status.StateOf(node.Id);
+        return new(
+            node.Name,
+            node.Id.IsAgent ? "agent" : "server",
+            state.Name(),
+            state.Severity(),
+            [.. node.Dies.Select(static die => die.Grpc.ToString())],
+            NodeQuery.KernelOf(status, node.Id),
+            PanicReportingPicture.Of(status, node.Id).State,
+            [.. status.Book.Agents.LabelsOf(node.Id).Select(static label => label.ToString())],
+            status.Book.OpenFatal(node.Id)?.Id.Index.Value
+        );
+    }
+}

@@ -1,0 +1,135 @@
+// The node list (#/nodes or #/nodes/STATE), and the overview's summary of the agents. The server filters and pages.
+import { Component, h } from "./preact.js";
+import { get, state } from "./store.js";
+import { badge, empty, table } from "./words.js";
+
+/** @typedef {{ state: string, level: string, count: number, hosts: string }} Group */
+
+const refreshMs = 2000;
+const states = ["up", "degraded", "unknown", "agent_down", "unreachable", "silent", "panicked", "rebooting", "powered_off"];
+
+/** @param {string} name */
+const stateLabel = (name) => ({ agent_down: "rasd down", silent: "unresponsive" })[name] ?? name.replaceAll("_", " ");
+
+/** @param {{ count: number, states: Group[], panicReporting: Group[] }} agents */
+export function agentSummary(agents) {
+  if (!agents.count) return empty("No agent has joined.");
+  const row = (key, name, group) =>
+    h("tr", { key }, h("td", null, name), h("td", { class: "number" }, group.count), h("td", null, group.hosts || "–"));
+  return table(
+    `${agents.count} in all`,
+    ["State", "Count", "Nodes"],
+    [
+      ...agents.states.map((group) =>
+        row(group.state, h("a", { href: `#/nodes/${group.state}` }, badge(group.level, stateLabel(group.state))), group),
+      ),
+      ...agents.panicReporting.map((group) =>
+        row(`reporting ${group.state}`, badge(group.level, `panic reporting: ${stateLabel(group.state)}`), group),
+      ),
+    ],
+  );
+}
+
+const nodeRow = (node) =>
+  h(
+    "tr",
+    { key: node.name },
+    h("td", null, node.name),
+    h("td", null, node.role),
+    h("td", null, badge(node.level, stateLabel(node.state))),
+    h("td", null, node.addresses.join(", ")),
+    h("td", null, node.kernel || "–"),
+    h("td", null, stateLabel(node.panicReporting)),
+    h("td", null, node.labels.join(", ") || "–"),
+    h("td", { class: "number" }, node.openIncident ? h("a", { href: `#/incidents/${node.openIncident}` }, node.openIncident) : "–"),
+  );
+
+class NodeList extends Component {
+  state = { page: null, problem: "" };
+  filter = { hosts: "", label: "", role: "", state: this.props.initialState };
+  /** @type {string[]} The last name of each earlier page. */
+  cursors = [];
+  requests = 0;
+  timer = 0;
+
+  componentDidMount() {
+    this.load();
+  }
+
+  componentWillUnmount() {
+    this.requests += 1;
+    clearTimeout(this.timer);
+  }
+
+  async load() {
+    clearTimeout(this.timer);
+    const request = ++this.requests;
+    const result = await this.read().catch(() => ({ problem: "Cannot load the nodes: rasd is unreachable." }));
+    // An answer to an earlier filter may arrive last.
+    if (request !== this.requests) return;
+    this.setState(result);
+    this.timer = setTimeout(() => this.load(), refreshMs);
+  }
+
+  async read() {
+    const query = new URLSearchParams({ ...this.filter, after: this.cursors.at(-1) ?? "" });
+    const answer = await get(state.source, `nodes?${query}`);
+    if (answer.ok) return { page: await answer.json(), problem: "" };
+    return { page: null, problem: answer.status === 400 ? await answer.text() : `Cannot load the nodes (HTTP ${answer.status}).` };
+  }
+
+  /** @param {string[]} cursors */
+  turn(cursors) {
+    this.cursors = cursors;
+    this.load();
+  }
+
+  form() {
+    const set = (name) => (event) => {
+      this.filter[name] = event.target.value.trim();
+      this.turn([]);
+    };
+    const input = (title, name, placeholder) => h("label", null, title, h("input", { type: "search", placeholder, oninput: set(name) }));
+    const choice = (title, name, values) =>
+      h(
+        "label",
+        null,
+        title,
+        h("select", { value: this.filter[name], onchange: set(name) }, ["", ...values].map((value) => h("option", { value }, stateLabel(value) || "all"))),
+      );
+    return h(
+      "form",
+      { class: "filter", role: "search", onsubmit: (event) => event.preventDefault() },
+      input("Names", "hosts", "cn[001-100],login"),
+      input("Label", "label", "rack=r12"),
+      choice("State", "state", states),
+      choice("Role", "role", ["server", "agent"]),
+    );
+  }
+
+  render() {
+    const { page, problem } = this.state;
+    const button = (text, disabled, cursors) => h("button", { type: "button", disabled, onclick: () => this.turn(cursors()) }, text);
+    const counts = page?.states.map((group) => `${group.count} ${stateLabel(group.state)}`).join(", ");
+    return [
+      h("h1", null, "Nodes"),
+      this.form(),
+      h("p", { class: "lead", "aria-live": "polite" }, problem || (page ? counts || "No matching nodes." : "Loading…")),
+      page?.nodes.length > 0 &&
+        table("Nodes by name", ["Name", "Role", "State", "Addresses", "Kernel", "Panic reporting", "Labels", "Incident"], page.nodes.map(nodeRow)),
+      (page?.more || this.cursors.length > 0) &&
+        h(
+          "p",
+          { class: "actions more" },
+          button("Previous", !this.cursors.length, () => this.cursors.slice(0, -1)),
+          `Page ${this.cursors.length + 1}`,
+          button("Next", !page?.more, () => [...new Set([...this.cursors, page.nodes.at(-1).name])]),
+        ),
+    ];
+  }
+}
+
+export function Nodes() {
+  const initialState = states.find((name) => location.hash === `#/nodes/${name}`) ?? "";
+  return h(NodeList, { key: initialState, initialState });
+}

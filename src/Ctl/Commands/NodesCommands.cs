@@ -1,0 +1,151 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Json;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Fabric;
+using ClusterRas.Wire.V1;
+using Grpc.Core;
+
+namespace ClusterRas.Ctl.Commands;
+
+/// <summary><c>rasctl nodes</c>, with <c>label</c> and <c>remove</c>.</summary>
+internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundings)
+{
+    // One change may take an entry for each of thousands of nodes.
+    private static readonly TimeSpan CommitWithin = TimeSpan.FromSeconds(30);
+
+    public static ((string Line, string Says)[] Examples, string Notes) Help { get; } =
+        (
+            [
+                ("rasctl nodes --state panicked --state silent", "the nodes that have failed"),
+                ("rasctl nodes label 'cn[001-040]' rack=r1 spare-", "set one label and remove another"),
+                ("rasctl nodes --label rack=r1 --hostlist", "cn[001-040], for pdsh or rasctl maintenance"),
+                ("rasctl nodes remove 'cn[039-040]'", "stop monitoring two agents that are off"),
+            ],
+            ""
+        );
+
+    public Command Create()
+    {
+        var nodes = new NodesListCommand(asking, surroundings).Create(
+            "nodes",
+            "List, label and remove servers and agents."
+        );
+        nodes.Add(new NodesListCommand(asking, surroundings).Create("list", "The same as rasctl nodes."));
+        nodes.Add(Label());
+        nodes.Add(Remove());
+        return nodes;
+    }
+
+    private static void AddChange(LabelNodesRequest request, string change)
+    {
+        if (change.Split('=', 2) is [var key, var value])
+        {
+            request.Set.Add(new NodeLabel { Key = key, Value = value });
+        }
+        else
+        {
+            request.RemoveKeys.Add(
+                change.EndsWith('-')
+                    ? change[..^1]
+                    : throw RefusedException.Usage(
+                        $"LABEL is {Spelling.Shown(change)}; expected KEY=VALUE, or KEY- to remove it."
+                    )
+            );
+        }
+    }
+
+    private Command Label()
+    {
+        var hosts = new Argument<string>("HOSTLIST") { Description = "Servers or agents, such as cn[001-100]" };
+        var changes = new Argument<string[]>("LABEL")
+        {
+            Description = "KEY=VALUE sets a label; KEY- removes it",
+            Arity = ArgumentArity.OneOrMore,
+        };
+        var signing = new Signing();
+        var command = new Command("label", "Set or remove labels.") { hosts, changes };
+        signing.AddTo(command);
+        command.SetAction(
+            async (parsed, stop) =>
+            {
+                var request = new LabelNodesRequest
+                {
+                    Hosts = HostArgument.Checked(parsed.GetRequiredValue(hosts)),
+                    By = signing.By(parsed),
+                    Why = signing.Why(parsed),
+                };
+                Array.ForEach(parsed.GetRequiredValue(changes), change => AddChange(request, change));
+                var reply = await CallAsync(parsed, (client, options) => client.LabelNodesAsync(request, options), stop)
+                    .ConfigureAwait(false);
+                return Write(parsed, "changed the labels of", reply.Hosts, reply.Count);
+            }
+        );
+        return command;
+    }
+
+    private Command Remove()
+    {
+        var hosts = new Argument<string>("HOSTLIST") { Description = "Agents, such as cn[001-100]" };
+        var force = new Option<bool>("--force")
+        {
+            Description = "Also remove running agents. They join again while their token is valid",
+        };
+        var signing = new Signing();
+        var command = new Command("remove", "Stop monitoring agents, close their incidents and free their names.")
+        {
+            hosts,
+            force,
+        };
+        signing.AddTo(command);
+        command.SetAction(
+            async (parsed, stop) =>
+            {
+                var request = new RemoveNodesRequest
+                {
+                    Hosts = HostArgument.Checked(parsed.GetRequiredValue(hosts)),
+                    Force = parsed.GetValue(force),
+                    By = signing.By(parsed),
+                    Why = signing.Why(parsed),
+                };
+                var reply = await CallAsync(
+                        parsed,
+                        (client, options) => client.RemoveNodesAsync(request, options),
+                        stop
+                    )
+                    .ConfigureAwait(false);
+                return Write(parsed, "removed", reply.Hosts, reply.Count);
+            }
+        );
+        return command;
+    }
+
+    private async Task<T> CallAsync<T>(
+        ParseResult parsed,
+        Func<Nodes.NodesClient, CallOptions, AsyncUnaryCall<T>> call,
+        CancellationToken stop
+    )
+    {
+        using var asked = await Reach
+            .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
+            .ConfigureAwait(false);
+        return await asked
+            .CallAsync(
+                (_, options) => call(new(asked.Channel), options),
+                CommitWithin,
+                "check the nodes: rasctl nodes",
+                stop
+            )
+            .ConfigureAwait(false);
+    }
+
+    private int Write(ParseResult parsed, string done, string hosts, uint count)
+    {
+        surroundings.Out.WriteLine(
+            asking.IsJson(parsed) ? NodesJson.Of(hosts, count)
+            : count == 0 ? "nothing changed"
+            : $"{done} {NodesText.Counted(count, "node")}: {Printable.Of(hosts)}"
+        );
+        return ExitCode.Done;
+    }
+}

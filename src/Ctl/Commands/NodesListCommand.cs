@@ -1,0 +1,109 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Json;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Fabric;
+using ClusterRas.Wire.V1;
+
+namespace ClusterRas.Ctl.Commands;
+
+/// <summary><c>rasctl nodes</c> and <c>rasctl nodes list</c>, which do the same.</summary>
+internal sealed class NodesListCommand(AskingOptions asking, Surroundings surroundings)
+{
+    private const int LimitDefault = 100;
+    private const int LimitMax = 100_000;
+
+    private static readonly Dictionary<string, NodeState> States = ByWord<NodeState>(Words.Of);
+    private static readonly Dictionary<string, NodeRole> Roles = ByWord<NodeRole>(Words.Of);
+    private static readonly Dictionary<string, PanicReportingState> Reporting = ByWord<PanicReportingState>(Words.Of);
+
+    private readonly Argument<string?> hosts = new("HOSTLIST")
+    {
+        Description = "Only these nodes, such as cn[001-100],login",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+    private readonly Option<string[]> states = new("--state")
+    {
+        Description = $"Only this state: {string.Join(", ", States.Keys)}; repeatable",
+        HelpName = "STATE",
+    };
+    private readonly Option<string?> role = new("--role") { Description = "Only server or agent", HelpName = "ROLE" };
+    private readonly Option<string[]> labels = new("--label")
+    {
+        Description = "Only with this label, or with any value of KEY; repeatable",
+        HelpName = "KEY[=VALUE]",
+    };
+    private readonly Option<string[]> reporting = new("--panic-reporting")
+    {
+        Description = "Only this panic reporting state, such as module_missing; repeatable",
+        HelpName = "STATE",
+    };
+    private readonly Option<int?> limit = WholeNumber.Option("--limit", "N", 1, LimitMax);
+    private readonly Option<bool> hostList = new("--hostlist")
+    {
+        Description = "Print all matching names as one host list",
+    };
+
+    public Command Create(string name, string description)
+    {
+        states.AcceptOnlyFromAmong([.. States.Keys]);
+        role.AcceptOnlyFromAmong([.. Roles.Keys]);
+        reporting.AcceptOnlyFromAmong([.. Reporting.Keys]);
+        limit.Description = $"Maximum number of nodes. Default: {LimitDefault}";
+        var command = new Command(name, description) { hosts, states, role, labels, reporting, limit, hostList };
+        command.SetAction(RunAsync);
+        return command;
+    }
+
+    private static Dictionary<string, T> ByWord<T>(Func<T, string> word)
+        where T : struct, Enum => Enum.GetValues<T>().Where(value => word(value).Length > 0).ToDictionary(word);
+
+    private static NodeLabel Filter(string text) =>
+        text.Split('=', 2) is var parts && DnsLabel.IsValid(parts[0]) && parts.Skip(1).All(SiteLabel.IsValid)
+            ? new() { Key = parts[0], Value = parts.ElementAtOrDefault(1) ?? "" }
+            : throw RefusedException.Usage($"--label takes KEY or KEY=VALUE, not {Spelling.Shown(text)}.");
+
+    private async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
+    {
+        var request = new ListNodesRequest
+        {
+            Hosts = parsed.GetValue(hosts) is { } text ? HostArgument.Checked(text) : "",
+            States = { (parsed.GetValue(states) ?? []).Select(word => States[word]) },
+            Role = Roles.GetValueOrDefault(parsed.GetValue(role) ?? ""),
+            Labels = { (parsed.GetValue(labels) ?? []).Select(Filter) },
+            PanicReporting = { (parsed.GetValue(reporting) ?? []).Select(word => Reporting[word]) },
+        };
+        var wanted = parsed.GetValue(limit) ?? (parsed.GetValue(hostList) ? LimitMax : LimitDefault);
+        using var asked = await Reach
+            .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
+            .ConfigureAwait(false);
+        var reply = await asked.ListNodesAsync(request, wanted, stop).ConfigureAwait(false);
+        if (!reply.HasAgeMs)
+        {
+            surroundings.Note($"{asked.Title} has no master; this list may be out of date.");
+        }
+
+        if (parsed.GetValue(hostList))
+        {
+            var list = HostList.Compress(reply.Nodes.Select(static node => node.Name));
+            surroundings.Out.WriteLine(
+                asking.IsJson(parsed) ? NodesJson.Of(list, (uint)reply.Nodes.Count) : Printable.Of(list)
+            );
+        }
+        else if (asking.IsJson(parsed))
+        {
+            surroundings.Out.WriteLine(NodesJson.Of(asked.Name, reply));
+        }
+        else
+        {
+            NodesText.Write(Page.On(surroundings), reply);
+        }
+
+        if (reply.More && !asking.IsJson(parsed))
+        {
+            surroundings.Note($"showing the first {reply.Nodes.Count}; use --limit N for more.");
+        }
+
+        return ExitCode.Done;
+    }
+}

@@ -1,0 +1,85 @@
+using System.Text.Json;
+using ClusterRas.Wire.V1;
+
+namespace ClusterRas.Ctl.Json;
+
+/// <summary>The node list, and the agents' part of the status.</summary>
+internal static class NodesJson
+{
+    public static string Of(string asked, ListNodesReply reply) =>
+        JsonLine.Of(json =>
+        {
+            json.Word("node", asked);
+            json.Number("age_ms", reply.HasAgeMs ? reply.AgeMs : null);
+            json.WriteNumber("count", reply.States.Sum(static group => group.Count));
+            json.List("states", reply.States, static (to, group) => Write(to, Words.Of(group.State), group.Count));
+            json.WriteBoolean("more", reply.More);
+            json.List("nodes", reply.Nodes, Write);
+        });
+
+    public static string Of(string hosts, uint count) =>
+        JsonLine.Of(json =>
+        {
+            json.WriteString("hosts", hosts);
+            json.WriteNumber("count", count);
+        });
+
+    /// <summary>The field <c>agents</c>, unless the cluster has none and takes none.</summary>
+    public static void Write(Utf8JsonWriter json, AgentsView? agents)
+    {
+        if (agents is null)
+        {
+            return;
+        }
+
+        json.WriteStartObject("agents");
+        json.WriteNumber("count", agents.Count);
+        json.List(
+            "states",
+            agents.States,
+            static (to, group) =>
+            {
+                Write(to, Words.Of(group.State), group.Count);
+                to.Word("hosts", group.Hosts);
+            }
+        );
+        json.List(
+            "panic_reporting",
+            agents.PanicReporting,
+            static (to, group) =>
+            {
+                Write(to, Words.Of(group.PanicReporting?.State ?? default), group.Count);
+                to.Word("hosts", group.Hosts);
+                to.Word("reason", group.PanicReporting?.Reason);
+                to.Word("fix", group.PanicReporting?.Fix);
+            }
+        );
+        json.WriteEndObject();
+    }
+
+    private static void Write(Utf8JsonWriter json, string state, uint count)
+    {
+        json.Word("state", state);
+        json.WriteNumber("count", count);
+    }
+
+    private static void Write(Utf8JsonWriter json, NodeView node)
+    {
+        json.WriteString("name", node.Name);
+        json.WriteNumber("id", node.Id);
+        json.Word("role", Words.Of(node.Role));
+        json.Word("state", Words.Of(node.State));
+        json.WordList("addresses", node.Addresses);
+        json.Word("kernel", node.Kernel);
+        json.Word("panic_reporting", Words.Of(node.PanicReporting));
+        json.WriteStartObject("labels");
+        foreach (var label in node.Labels)
+        {
+            json.WriteString(label.Key, label.Value);
+        }
+
+        json.WriteEndObject();
+        json.Number("open_incident", node.HasOpenIncident ? node.OpenIncident : null);
+        StatusJson.WriteLife(json, node.Life);
+    }
+}

@@ -1,0 +1,76 @@
+using ClusterRas.Wire.V1;
+
+namespace ClusterRas.Ctl.Text;
+
+/// <summary>The node list, and the agents' lines of the status.</summary>
+internal static class NodesText
+{
+    public static void Write(Page page, ListNodesReply reply)
+    {
+        if (reply.Nodes.Count == 0)
+        {
+            page.Line("no node matches");
+            return;
+        }
+
+        var sheet = new Sheet("NODE", "ROLE", "STATE", "ADDRESSES", "KERNEL", "PANIC REPORTING", "LABELS", "INCIDENT");
+        foreach (var node in reply.Nodes)
+        {
+            sheet.Add(
+                Printable.Of(node.Name),
+                Words.Of(node.Role),
+                new Cell(Words.Of(node.State), ToneOf(node.State)),
+                Printable.Of(string.Join(',', node.Addresses)),
+                Printable.Of(node.Kernel),
+                new Cell(Words.Of(node.PanicReporting), PanicReportingText.ToneOf(node.PanicReporting)),
+                Printable.Of(string.Join(',', node.Labels.Select(static label => $"{label.Key}={label.Value}"))),
+                node.HasOpenIncident ? new Cell($"{node.OpenIncident}", Tone.Bad) : ""
+            );
+        }
+
+        page.Table(sheet);
+        page.Line($"{Counted((uint)reply.States.Sum(static group => group.Count), "node")}: {Counts(reply.States)}");
+    }
+
+    public static void Write(Page page, AgentsView agents)
+    {
+        page.Line(agents.Count == 0 ? "agents   none has joined" : $"agents   {agents.Count}: {Counts(agents.States)}");
+        foreach (var group in agents.States.Where(static group => group.Hosts.Length > 0))
+        {
+            page.Line($"         {Words.Of(group.State)}: {Printable.Of(group.Hosts)}", ToneOf(group.State));
+        }
+
+        var reporting = agents
+            .PanicReporting.Select(static group => (View: group.PanicReporting ?? new(), group.Count, group.Hosts))
+            .ToList();
+        if (reporting.Count > 0)
+        {
+            var counts = reporting.Select(static group => $"{group.Count} {Words.Of(group.View.State)}");
+            page.Line($"         panic reporting: {string.Join(", ", counts)}");
+        }
+
+        foreach (var (view, _, hosts) in reporting.Where(static group => group.Hosts.Length > 0))
+        {
+            page.Line(
+                Printable.Of($"         {Words.Of(view.State)}: {hosts} ({view.Reason})"),
+                PanicReportingText.ToneOf(view.State)
+            );
+            page.Line($"         fix: {Printable.Of(view.Fix)}");
+        }
+    }
+
+    /// <summary>"9998 up, 2 panicked".</summary>
+    public static string Counts(IEnumerable<NodeGroup> states) =>
+        string.Join(", ", states.Select(static group => $"{group.Count} {Words.Of(group.State)}"));
+
+    public static string Counted(uint count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
+
+    private static Tone ToneOf(NodeState state) =>
+        state switch
+        {
+            NodeState.Up => Tone.Good,
+            NodeState.Degraded => Tone.Uneasy,
+            NodeState.Unknown => Tone.Quiet,
+            _ => Tone.Bad,
+        };
+}

@@ -1,0 +1,71 @@
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+using Grpc.Core;
+
+namespace ClusterRas.Node.Services;
+
+/// <summary>Resolves the node names and host lists of requests, or fails the call with the reason.</summary>
+internal static class NodeResolver
+{
+    private const int ShownLength = 200;
+
+    /// <summary>A server or an agent.</summary>
+    public static TopologyNode Monitored(this SiteDirectory site, string name) =>
+        site.FindNode(name) ?? throw NotFound(site, name);
+
+    /// <param name="whyNot">Completes "NAME is an agent, and ...".</param>
+    public static TopologyNode Server(this SiteDirectory site, string name, string whyNot) =>
+        site.Monitored(name) is { Id.IsAgent: false } server
+            ? server
+            : throw new RpcException(new(StatusCode.FailedPrecondition, $"{name} is an agent, and {whyNot}"));
+
+    /// <summary>Every node of a host list, by ascending id.</summary>
+    public static EquatableArray<NodeId> All(this SiteDirectory site, string hosts)
+    {
+        var names = Checked(() => HostList.Parse(hosts).Expand(EntryPayload.NodesMax));
+        var nodes = names.ConvertAll(name => site.Members.FindNode(name)?.Id ?? site.Agents.Find(name)?.Node);
+        return nodes.Contains(null)
+            ? throw NotFound(site, Shown(names.Where((_, at) => nodes[at] is null)))
+            : [.. nodes.Select(static node => node!.Value).Order()];
+    }
+
+    /// <summary>Tests for the nodes of a host list, removed ones too. A single name must be known.</summary>
+    public static Func<NodeId, bool> Matcher(this SiteDirectory site, string hosts)
+    {
+        var (list, known) = (Parse(hosts), site.FindEver(hosts));
+        return known is null && !hosts.AsSpan().ContainsAny('[', ',')
+            ? throw NotFound(site, hosts)
+            : node => node == known || list.Contains(site.NameOf(node));
+    }
+
+    public static HostList Parse(string hosts) => Checked(() => HostList.Parse(hosts));
+
+    /// <summary>A host list that is short enough for an error message.</summary>
+    public static string Shown(IEnumerable<string> names) => HostList.Compress(names, ShownLength);
+
+    private static T Checked<T>(Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (FormatException error)
+        {
+            throw new RpcException(new(StatusCode.InvalidArgument, $"invalid host list: {error.Message}"));
+        }
+    }
+
+    private static RpcException NotFound(SiteDirectory site, string name)
+    {
+        var shown = name.Length > 2 * ShownLength ? name[..ShownLength] : name;
+        var servers = string.Join(", ", site.Members.Nodes.Select(static node => node.Name));
+        return new(
+            new Status(
+                StatusCode.NotFound,
+                site.Agents.Active.IsEmpty
+                    ? $"no node \"{shown}\" in the topology; expected one of: {servers}"
+                    : $"no server or agent \"{shown}\"; rasctl nodes lists them"
+            )
+        );
+    }
+}

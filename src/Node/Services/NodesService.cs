@@ -1,0 +1,154 @@
+using ClusterRas.Console.View;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+using Grpc.Core;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Node.Services;
+
+/// <summary>Lists, labels and removes servers and agents.</summary>
+internal sealed class NodesService(StatusFeed feed, WishDesk requests, CoreGateway core) : V1.Nodes.NodesBase
+{
+    // Well below the audit log's length, in which a server finds that its request was committed.
+    private const int EntriesAtOnce = 32;
+
+    public override async Task<V1.ListNodesReply> ListNodes(V1.ListNodesRequest request, ServerCallContext context)
+    {
+        var query = Query(request);
+        var status = await feed.ReadAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false);
+        var page = query.Run(status);
+        var reply = new V1.ListNodesReply
+        {
+            Nodes = { page.Nodes.Select(node => NodeMessages.Of(status, node)) },
+            More = page.More,
+            States =
+            {
+                page.Counts.Select(static group =>
+                    NodeMessages.Of(new AgentGroup<NodeState>(group.State, group.Count, ""))
+                ),
+            },
+        };
+        if (status.MasterHeardAgo is { } age)
+        {
+            reply.AgeMs = (ulong)Math.Max(0, age.TotalMilliseconds);
+        }
+
+        return reply;
+    }
+
+    public override async Task<V1.LabelNodesReply> LabelNodes(V1.LabelNodesRequest request, ServerCallContext context)
+    {
+        var stop = context.CancellationToken;
+        var site = (await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false)).Nodes;
+        var entries = Labelling(site, request, ClusterService.Signed(request.By, request.Why));
+        foreach (var batch in entries.Chunk(EntriesAtOnce))
+        {
+            await Task.WhenAll(batch.Select(entry => CommitAsync(entry, stop))).ConfigureAwait(false);
+        }
+
+        var changed = entries.SelectMany(static entry => entry.Nodes).Select(site.NameOf).ToList();
+        return new() { Hosts = HostList.Compress(changed), Count = (uint)changed.Count };
+    }
+
+    public override async Task<V1.RemoveNodesReply> RemoveNodes(
+        V1.RemoveNodesRequest request,
+        ServerCallContext context
+    )
+    {
+        var status = await feed.ReadAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false);
+        var agents = Removable(status, request);
+        var entry = new EntryPayload.AgentsRemoved(agents, ClusterService.Signed(request.By, request.Why));
+        await CommitAsync(entry, context.CancellationToken).ConfigureAwait(false);
+        return new() { Hosts = HostList.Compress(agents.Select(status.Nodes.NameOf)), Count = (uint)agents.Count };
+    }
+
+    /// <summary>One entry for each resulting set of labels, without the nodes that have theirs already.</summary>
+    internal static List<EntryPayload.NodesLabelled> Labelling(
+        SiteDirectory site,
+        V1.LabelNodesRequest request,
+        Warrant warrant
+    )
+    {
+        var added = request.Set.Select(static label => new NodeLabel(label.Key, label.Value)).ToList();
+        List<string> keys = [.. added.Select(static label => label.Key), .. request.RemoveKeys];
+        var problem =
+            keys.Count is 0 or > 2 * NodeLabel.CountMax ? $"set or remove 1 to {2 * NodeLabel.CountMax} labels"
+            : !keys.TrueForAll(DnsLabel.IsValid) ? $"a label's key must be {DnsLabel.Form}"
+            : !added.TrueForAll(static label => label.IsValid) ? $"a label's value must be {SiteLabel.Form}"
+            : keys.Distinct().Count() < keys.Count ? "a label's key is given twice"
+            : null;
+        if (problem is not null)
+        {
+            throw Refused(StatusCode.InvalidArgument, problem);
+        }
+
+        var entries = site.All(request.Hosts)
+            .Where(node => After(node) != site.Agents.LabelsOf(node))
+            // The hash code of a label set covers only its ends, so its text is the key.
+            .GroupBy(node => After(node).ToString())
+            .Select(same => new EntryPayload.NodesLabelled([.. same], After(same.First()), warrant))
+            .ToList();
+        return entries.Find(static entry => entry.Labels.Count > NodeLabel.CountMax) is { } full
+            ? throw Refused(
+                StatusCode.FailedPrecondition,
+                $"{NodeResolver.Shown(full.Nodes.Select(site.NameOf))} would have more than {NodeLabel.CountMax} labels; nothing was changed"
+            )
+            : entries;
+
+        EquatableArray<NodeLabel> After(NodeId node) =>
+            [
+                .. site
+                    .Agents.LabelsOf(node)
+                    .Where(label => !keys.Contains(label.Key))
+                    .Concat(added)
+                    .OrderBy(static label => label.Key, StringComparer.Ordinal),
+            ];
+    }
+
+    internal static EquatableArray<NodeId> Removable(NodeStatus status, V1.RemoveNodesRequest request)
+    {
+        var site = status.Nodes;
+        var nodes = site.All(request.Hosts);
+        Refuse(static node => !node.IsAgent, "servers are removed from the topology, with rasctl topology apply");
+        Refuse(
+            node => !request.Force && status.HealthOf(node) is not (NodeHealth.AgentDown or NodeHealth.Unheard),
+            "rasd may still be running there; stop it first, or use --force"
+        );
+        return nodes;
+
+        void Refuse(Func<NodeId, bool> isRefused, string why)
+        {
+            if (NodeResolver.Shown(nodes.Where(isRefused).Select(site.NameOf)) is { Length: > 0 } hosts)
+            {
+                throw Refused(StatusCode.FailedPrecondition, $"cannot remove {hosts}: {why}. Nothing was removed");
+            }
+        }
+    }
+
+    private static NodeQuery Query(V1.ListNodesRequest request) =>
+        request.Labels.Count > NodeLabel.CountMax
+            ? throw Refused(StatusCode.InvalidArgument, $"a filter has at most {NodeLabel.CountMax} labels")
+            : new()
+            {
+                Hosts = request.Hosts.Length == 0 ? null : NodeResolver.Parse(request.Hosts),
+                States = [.. request.States.Distinct().Select(static state => (NodeState)state)],
+                PanicReporting =
+                [
+                    .. request.PanicReporting.Distinct().Select(static state => (PanicReportingState)state),
+                ],
+                IsAgent = request.Role == V1.NodeRole.Unspecified ? null : request.Role == V1.NodeRole.Agent,
+                Labels = [.. request.Labels.Select(static label => new NodeLabel(label.Key, label.Value))],
+                After = request.After,
+                Count = request.Count == 0 ? new NodeQuery().Count : (int)Math.Min(request.Count, NodeQuery.CountMax),
+            };
+
+    private static RpcException Refused(StatusCode code, string why) => new(new Status(code, why));
+
+    private async Task CommitAsync(EntryPayload entry, CancellationToken stop)
+    {
+        if (await requests.AskAsync(entry, core.Post, stop).ConfigureAwait(false) is { Length: > 0 } refusal)
+        {
+            throw Refused(StatusCode.FailedPrecondition, refusal);
+        }
+    }
+}
