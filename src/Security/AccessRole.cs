@@ -1,6 +1,6 @@
 namespace ClusterRas.Security;
 
-/// <summary>What a credential permits. From <see cref="Viewer"/> up, each role includes the ones before it.</summary>
+/// <summary>What a credential permits. From <see cref="Viewer"/> to <see cref="Admin"/>, each role includes the ones before it.</summary>
 public enum AccessRole
 {
     /// <summary>Opens peer links as the named node.</summary>
@@ -17,6 +17,12 @@ public enum AccessRole
 
     /// <summary>Changes the topology and recovers the cluster.</summary>
     Admin,
+
+    /// <summary>A token that only lets agents join.</summary>
+    Join,
+
+    /// <summary>An agent, which speaks only for its own node. Servers issue this role; the CA does not.</summary>
+    Agent,
 }
 
 /// <summary>Role names as certificates, tokens and the command line spell them.</summary>
@@ -24,6 +30,9 @@ public static class AccessRoles
 {
     /// <summary>The lower-case name.</summary>
     public static string Name(this AccessRole role) => role.ToString().ToLowerInvariant();
+
+    /// <summary>It is good only for the Agents service, includes no other role and is included in none.</summary>
+    public static bool IsForAgents(this AccessRole role) => role is AccessRole.Join or AccessRole.Agent;
 
     /// <summary>The role of this name, or null.</summary>
     public static AccessRole? Parse(string? name) =>
@@ -34,6 +43,7 @@ public static class AccessRoles
             "reporter" or "handler" => AccessRole.Reporter,
             "operator" => AccessRole.Operator,
             "admin" => AccessRole.Admin,
+            "join" => AccessRole.Join,
             _ => null,
         };
 }

@@ -94,12 +94,7 @@ public sealed class CertificateAuthority(X509Certificate2 issuer, string cluster
                 Issuer = TokenIssuer,
                 Audience = credential.Cluster,
                 Expires = credential.Expires.UtcDateTime,
-                Claims = new Dictionary<string, object>
-                {
-                    ["sub"] = credential.Name,
-                    ["role"] = credential.Role.Name(),
-                    ["jti"] = credential.Serial,
-                },
+                Claims = ClaimsOf(credential),
                 SigningCredentials = issuer.GetECDsaPrivateKey() is { } ecdsa
                     ? new(new ECDsaSecurityKey(ecdsa), $"ES{Math.Min(ecdsa.KeySize, 512)}")
                     : new(new RsaSecurityKey(issuer.GetRSAPrivateKey()), SecurityAlgorithms.RsaSha256),
@@ -124,6 +119,23 @@ public sealed class CertificateAuthority(X509Certificate2 issuer, string cluster
             KeyIdentifier
         );
         return PemEncoding.WriteString("X509 CRL", der) + "\n";
+    }
+
+    private static Dictionary<string, object> ClaimsOf(Credential credential)
+    {
+        var claims = new Dictionary<string, object>
+        {
+            ["sub"] = credential.Name,
+            ["role"] = credential.Role.Name(),
+            ["jti"] = credential.Serial,
+        };
+        if (credential.Role == AccessRole.Join)
+        {
+            claims["names"] = string.Join(' ', credential.Scope?.Names ?? []);
+            claims["networks"] = string.Join(' ', credential.Scope?.Networks ?? []);
+        }
+
+        return claims;
     }
 
     // The leading digit keeps it a positive DER integer of fixed length.

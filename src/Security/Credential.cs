@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Serialization;
 
 namespace ClusterRas.Security;
 
@@ -9,6 +10,10 @@ public sealed record Credential(string Cluster, AccessRole Role, string Name, st
     /// <summary>How long before its expiry a credential is reported.</summary>
     public static readonly TimeSpan WarnBefore = TimeSpan.FromDays(30);
 
+    /// <summary>The limits of a join token; null for other credentials.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JoinScope? Scope { get; init; }
+
     /// <summary>Reads the subject <c>O=cluster, OU=role, CN=name</c>. Does not verify the certificate.</summary>
     public static Credential Of(X509Certificate2 certificate)
     {
@@ -18,7 +23,7 @@ public sealed record Credential(string Cluster, AccessRole Role, string Name, st
             .ToLookup(part => part.GetSingleElementType().Value, part => part.GetSingleElementValue());
         return
             Single("2.5.4.10") is { } cluster
-            && AccessRoles.Parse(Single("2.5.4.11")) is { } role
+            && AccessRoles.Parse(Single("2.5.4.11")) is { } role and not AccessRole.Join
             && Single("2.5.4.3") is { } name
             ? new(
                 cluster,

@@ -8,8 +8,11 @@ namespace ClusterRas.Security;
 /// <summary>Verifies certificates and tokens against a directory's CA file and revocation list. Never uses the network or the system's CAs.</summary>
 public sealed class TrustStore
 {
-    /// <summary>The longest token that is parsed.</summary>
+    /// <summary>The longest token of a client.</summary>
     public const int TokenCharsMax = 2048;
+
+    /// <summary>The longest token that is parsed. A join token carries its names and networks.</summary>
+    public const int JoinTokenCharsMax = 8192;
 
     private readonly string? cluster;
     private readonly HashSet<string> revoked;
@@ -112,7 +115,7 @@ public sealed class TrustStore
     /// <exception cref="CredentialException">It is not valid.</exception>
     public async Task<Credential> VerifyAsync(string token)
     {
-        var handler = new JsonWebTokenHandler { MaximumTokenSizeInBytes = TokenCharsMax };
+        var handler = new JsonWebTokenHandler { MaximumTokenSizeInBytes = JoinTokenCharsMax };
         var result = await handler.ValidateTokenAsync(token, tokens.Value).ConfigureAwait(false);
         if (
             result is { IsValid: true, SecurityToken: JsonWebToken jwt }
@@ -121,7 +124,8 @@ public sealed class TrustStore
             && Credential.IsName(jwt.Subject)
         )
         {
-            return RequireCurrent(new(cluster!, role, jwt.Subject, jwt.Id, jwt.ValidTo), "token");
+            var scope = role == AccessRole.Join ? new JoinScope(ListOf(jwt, "names"), ListOf(jwt, "networks")) : null;
+            return RequireCurrent(new(cluster!, role, jwt.Subject, jwt.Id, jwt.ValidTo) { Scope = scope }, "token");
         }
 
         throw new CredentialException(
@@ -130,6 +134,12 @@ public sealed class TrustStore
                 : "the token is incomplete or was not issued for this cluster"
         );
     }
+
+    // Required, so that a limit in another format does not read as no limit.
+    private static string[] ListOf(JsonWebToken jwt, string claim) =>
+        jwt.TryGetPayloadValue(claim, out object? value) && value is string text
+            ? text.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            : throw new CredentialException($"a join token needs the claim \"{claim}\", as one string");
 
     private Credential RequireCurrent(Credential credential, string kind) =>
         revoked.Contains(credential.Serial)

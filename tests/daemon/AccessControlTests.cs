@@ -18,6 +18,7 @@ public sealed partial class AccessControlTests : IDisposable
         [AccessRole.Node] = "Open Bulk StoreText FindConsole RelayRead RelaySysRq RelayAttach RelayAnalysis",
         [AccessRole.Viewer] =
             "Watch GetStatus ListIncidents GetIncident ConfirmDeath ListMutes ListNodes ListActs GetText GetTopology GetSettings ReadConsole CheckNode CheckCluster Check List ServerReflectionInfo",
+        [AccessRole.Join] = "Join",
         [AccessRole.Reporter] = "Report Subscribe Complete",
         [AccessRole.Operator] =
             "CloseIncident ReleaseActions Drill Transfer Drain Mute Unmute LabelNodes VerifyLedger Test SendSysRq AttachLog AnalyzeDump",
@@ -75,7 +76,7 @@ public sealed partial class AccessControlTests : IDisposable
         }
 
         await RefusedAsync(
-            new("only on that node|cannot speak for", files.KeyPair("n3/tls/node")),
+            new("only on that node|cannot speak for|needs (join|agent)", files.KeyPair("n3/tls/node")),
             rpcs.Where(rpc => !BetweenNodes.Contains(rpc.Name)),
             StatusCode.PermissionDenied,
             HttpStatusCode.Forbidden
@@ -94,10 +95,20 @@ public sealed partial class AccessControlTests : IDisposable
             }
         }
 
+        var join = Logins(ours, AccessRole.Join, "has the role join|subject is not");
+        await RefusedAsync(join[0], rpcs, StatusCode.Unauthenticated, HttpStatusCode.Unauthorized);
+        await RefusedAsync(
+            join[1],
+            rpcs.Where(rpc => rpc.Name != "Join"),
+            StatusCode.PermissionDenied,
+            HttpStatusCode.Forbidden
+        );
         (await StateAsync()).ShouldBe(before);
 
         // The same requests pass with the lowest documented role, and do change the state.
-        foreach (var rpc in rpcs.OrderBy(rpc => RoleOf(rpc) == AccessRole.Node))
+        foreach (
+            var rpc in rpcs.Where(rpc => !RoleOf(rpc).IsForAgents()).OrderBy(rpc => RoleOf(rpc) == AccessRole.Node)
+        )
         {
             using var http = Client(
                 RoleOf(rpc) == AccessRole.Node ? new("", files.KeyPair("n2/tls/node")) : Logins(ours, RoleOf(rpc))[0]
@@ -127,7 +138,10 @@ public sealed partial class AccessControlTests : IDisposable
         using var http = Client(login);
         foreach (var rpc in rpcs)
         {
-            var status = await CallAsync(http, rpc);
+            // A failed login to the Agents service ends its connection.
+            using var own =
+                rpc.Service == Agents.Descriptor && code == StatusCode.Unauthenticated ? Client(login) : null;
+            var status = await CallAsync(own ?? http, rpc);
             status.StatusCode.ShouldBe(code, $"{rpc.FullName} ({login.Reason}): {status}");
             status.Detail.ShouldMatch(login.Reason);
         }
@@ -187,7 +201,10 @@ public sealed partial class AccessControlTests : IDisposable
     private HttpClient Client(Login login)
     {
         var handler = files.Handler(login.Certificate);
-        var from = new IPEndPoint(new IPAddress([127, 9, 9, (byte)++clients]), 0);
+        var from = new IPEndPoint(
+            new IPAddress([127, 9, (byte)(9 + (++clients / 200)), (byte)(1 + (clients % 200))]),
+            0
+        );
         handler.ConnectCallback = async (context, stop) =>
         {
             var tcp = new System.Net.Sockets.TcpClient(from) { NoDelay = true };
@@ -207,11 +224,13 @@ public sealed partial class AccessControlTests : IDisposable
     }
 
     private static AccessRole RoleOf(MethodDescriptor rpc) =>
-        Needs
-            .Where(need => need.Value.Split(' ').Contains(rpc.Name))
-            .Select(need => need.Key)
-            .DefaultIfEmpty(AccessRole.Admin)
-            .Single();
+        rpc.Service == Agents.Descriptor && rpc.Name != "Join"
+            ? AccessRole.Agent
+            : Needs
+                .Where(need => need.Value.Split(' ').Contains(rpc.Name))
+                .Select(need => need.Key)
+                .DefaultIfEmpty(AccessRole.Admin)
+                .Single();
 
     private static List<MethodDescriptor> Rpcs()
     {

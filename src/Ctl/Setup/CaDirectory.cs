@@ -147,11 +147,19 @@ internal sealed class CaDirectory : IDisposable
         SetupFiles.Write(directory, $"{stem}.crt", certificate);
     }
 
-    public string IssueToken(AccessRole role, string name, int days)
+    public string IssueToken(AccessRole role, string name, int days, JoinScope? scope = null)
     {
-        var credential = Authority.NewCredential(role, name, TimeSpan.FromDays(days));
+        var credential = Authority.NewCredential(role, name, TimeSpan.FromDays(days)) with { Scope = scope };
+        var token = Authority.SignToken(credential);
+        if (token.Length > TrustStore.JoinTokenCharsMax)
+        {
+            throw new CredentialException(
+                $"the token would have {token.Length} characters, and the limit is {TrustStore.JoinTokenCharsMax}; use ranges or globs, such as cn[001-500] or cn*"
+            );
+        }
+
         Record(new("token", credential, []));
-        return Authority.SignToken(credential);
+        return token;
     }
 
     public void Revoke(IEnumerable<string> serials) =>

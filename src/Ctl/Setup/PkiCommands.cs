@@ -16,21 +16,29 @@ internal sealed class PkiCommands(AskingOptions asking, Surroundings surrounding
 
     public Command Token()
     {
-        var shared = new SetupOptions();
+        var (shared, scope) = (new SetupOptions(isForToken: true), new JoinScopeOptions());
         var create = new Command("create", "Print a new bearer token. rasctl pki shows and revokes tokens.")
         {
             shared.Name,
             shared.Role,
+            scope.Names,
+            scope.Networks,
             shared.Days,
         };
-        return new("token", "Tokens for the console, Prometheus and API clients.")
+        return new("token", "Tokens for the console, Prometheus, API clients and agents.")
         {
             WithCa(
                 create,
                 shared,
                 (parsed, ca) =>
                 {
-                    var token = ca.IssueToken(shared.RoleOf(parsed), shared.NameOf(parsed), shared.DaysOf(parsed));
+                    var role = shared.RoleOf(parsed);
+                    var token = ca.IssueToken(
+                        role,
+                        shared.NameOf(parsed),
+                        shared.DaysOf(parsed),
+                        scope.Read(parsed, role)
+                    );
                     output.Done(parsed, "token", token, token);
                 }
             ),

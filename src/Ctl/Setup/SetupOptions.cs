@@ -10,10 +10,12 @@ internal sealed class SetupOptions
 {
     private const string CaDefault = $"{Bundles.DirectoryDefault}/{Bundles.CaName}";
 
-    public SetupOptions()
+    public SetupOptions(bool isForToken = false)
     {
         Days.Description = $"Days until it expires. Default: {CaDirectory.DaysDefault}";
-        Role.AcceptOnlyFromAmong("viewer", "reporter", "handler", "operator", "admin");
+        string[] roles = ["viewer", "reporter", "handler", "operator", "admin"];
+        Role.AcceptOnlyFromAmong(isForToken ? [.. roles, "join"] : roles);
+        Role.Description += isForToken ? "; join for agents" : "";
     }
 
     public Option<string?> Ca { get; } =

@@ -106,7 +106,8 @@ internal sealed class EvidenceSink(
                 return $"no incident {id}";
             }
 
-            attachment = AttachmentBounds.Fit(attachment) with { Collector = status.Node };
+            var collector = attachment.Collector.IsAgent ? attachment.Collector : status.Node;
+            attachment = AttachmentBounds.Fit(attachment) with { Collector = collector };
             var current = AttachmentRules.Current(incident, attachment);
             if (current is not null && attachment.Claim != 0)
             {

@@ -37,6 +37,9 @@ internal static class HostingRegistration
     {
         web.UseKestrelCore();
         web.UseSockets(sockets => sockets.SetForLinks(logs.CreateLogger("link")));
+
+        // A peer's SYN must not be dropped while a site's agents connect.
+        web.UseSockets(sockets => sockets.Backlog = 4096);
         web.ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;

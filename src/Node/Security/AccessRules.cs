@@ -28,6 +28,8 @@ internal static class AccessRules
             // These only answer "not found".
             null => AccessRole.Viewer,
             [_, var method] when method.StartsWith("{unimplemented", StringComparison.Ordinal) => AccessRole.Viewer,
+            ["clusterras.v1.Agents", "Join"] when Caller.Of(context).Agent is null => AccessRole.Join,
+            ["clusterras.v1.Agents", _] => AccessRole.Agent,
             ["clusterras.v1.Attachments", "GetText"] => AccessRole.Viewer,
             ["clusterras.v1.Attachments", "AttachLog"] => AccessRole.Operator,
             ["clusterras.v1.Attachments", "StoreText"] => AccessRole.Node,

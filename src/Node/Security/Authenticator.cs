@@ -1,3 +1,4 @@
+using ClusterRas.Node.Agents;
 using ClusterRas.Security;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
@@ -6,7 +7,12 @@ using Microsoft.AspNetCore.Http.Features;
 namespace ClusterRas.Node.Security;
 
 /// <summary>Middleware that identifies the <see cref="Caller"/> by bearer token or client certificate, and applies its limits.</summary>
-internal sealed class Authenticator(CertificateWatcher certificates, CallerLimits limits, NodeOptions options)
+internal sealed class Authenticator(
+    CertificateWatcher certificates,
+    CallerLimits limits,
+    AgentLogin agents,
+    NodeOptions options
+)
 {
     private const string Bearer = "Bearer ";
 
@@ -25,22 +31,31 @@ internal sealed class Authenticator(CertificateWatcher certificates, CallerLimit
         Caller.AuditName = caller.Name;
         if (caller is { Credential: null, IsInsecure: false })
         {
+            DrainIfAgent();
             await (limits.TryAttempt(connection) ? next(context) : Task.CompletedTask).ConfigureAwait(false);
             return;
         }
 
-        if (!limits.TryRequest(connection, caller))
+        if (limits.CountRequest(connection, caller) is { } reason)
         {
-            var reason =
-                $"a credential may have {CallerLimits.ConnectionsPerCaller} connections and {CallerLimits.RequestsPerSecond} requests a second";
+            DrainIfAgent();
             await Refusals.WriteAsync(context, StatusCode.ResourceExhausted, reason).ConfigureAwait(false);
             return;
         }
 
-        using var lease = caller.Credential is { } held
+        using var lease = caller is { Credential: { } held, Agent: null }
             ? certificates.Watch(held, trust, VerifyAsync, connection.Close)
             : null;
         await next(context).ConfigureAwait(false);
+
+        // Thousands of refused agents must not hold their places until they time out.
+        void DrainIfAgent()
+        {
+            if (connection.Owner is null && context.Request.Path.StartsWithSegments("/clusterras.v1.Agents"))
+            {
+                connection.Drain();
+            }
+        }
 
         async Task<Caller> IdentifyAsync()
         {
@@ -56,6 +71,11 @@ internal sealed class Authenticator(CertificateWatcher certificates, CallerLimit
 
             try
             {
+                if (token?.StartsWith(AgentCredentials.Prefix, StringComparison.Ordinal) == true)
+                {
+                    return agents.Identify(token);
+                }
+
                 var credential = await VerifyAsync(trust).ConfigureAwait(false);
                 return new(credential)
                 {

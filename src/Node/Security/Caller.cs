@@ -26,13 +26,26 @@ internal sealed record Caller(Credential? Credential, string Failure = "")
     /// <summary>The token that it presented.</summary>
     public string? Token { get; init; }
 
+    /// <summary>The node whose agent credential it presented.</summary>
+    public Agents.AgentIdentity? Agent { get; init; }
+
+    /// <summary>It presented a join token or an agent credential.</summary>
+    public bool IsAgent => Credential?.Role.IsForAgents() == true;
+
+    /// <summary>This server cannot check its credential yet; another may.</summary>
+    public bool IsUndecided { get; init; }
+
     public string? Name => IsLocalRoot ? $"root@{Credential?.Name}" : Credential?.Name;
 
     public static Caller Of(HttpContext context) =>
         context.Features.Get<Caller>() ?? throw new InvalidOperationException("The request was not authenticated.");
 
     public bool Has(AccessRole role) =>
-        IsInsecure || IsLocalRoot || (role == AccessRole.Node ? Credential?.Role == role : Credential?.Role >= role);
+        role.IsForAgents() || IsAgent
+            ? Credential?.Role == role
+            : IsInsecure
+                || IsLocalRoot
+                || (role == AccessRole.Node ? Credential?.Role == role : Credential?.Role >= role);
 
     // The generated one would print the token.
     public override string ToString() => Name ?? "anonymous";

@@ -68,7 +68,11 @@ internal sealed class ConsoleLogin(
             var form = await context.Request.ReadFormAsync(context.RequestAborted).ConfigureAwait(false);
             // A token copied from a terminal may be wrapped.
             var token = string.Concat(form["token"].ToString().Where(letter => !char.IsWhiteSpace(letter)));
-            await certificates.Current.Trust.VerifyAsync(token).ConfigureAwait(false);
+            if ((await certificates.Current.Trust.VerifyAsync(token).ConfigureAwait(false)).Role.IsForAgents())
+            {
+                throw new CredentialException("a join token is only for agents");
+            }
+
             context.Response.Cookies.Append(cookieName, tickets.Create(token), Cookie);
             context.Response.Redirect("./");
         }

@@ -26,12 +26,17 @@ internal sealed class Refusals(ILoggerFactory logs) : IAuthorizationMiddlewareRe
         var address = context.Features.GetRequiredFeature<CallerConnection>().Address;
         if (authorizeResult.Succeeded)
         {
-            if (needed >= AccessRole.Operator && caller.Name is { } name)
+            if (needed is AccessRole.Operator or AccessRole.Admin && caller.Name is { } name)
             {
                 log.PrivilegedCall(name, context.Request.Path.Value, address);
             }
 
             return next(context);
+        }
+
+        if (caller.IsUndecided)
+        {
+            return WriteAsync(context, StatusCode.Unavailable, caller.Failure);
         }
 
         if (
@@ -48,7 +53,7 @@ internal sealed class Refusals(ILoggerFactory logs) : IAuthorizationMiddlewareRe
         {
             (null, _) => caller.Failure,
             (_, null) => "no role may make this request",
-            ({ Role: AccessRole.Node }, _) =>
+            ({ Role: AccessRole.Node }, not (AccessRole.Join or AccessRole.Agent)) =>
                 $"the certificate of node {caller.Name} works as a login only on that node",
             ({ } held, { } role) =>
                 $"{held.Name} has the role {held.Role.Name()}, but this request needs {role.Name()}",
@@ -79,6 +84,7 @@ internal sealed class Refusals(ILoggerFactory logs) : IAuthorizationMiddlewareRe
         {
             StatusCode.Unauthenticated => StatusCodes.Status401Unauthorized,
             StatusCode.PermissionDenied => StatusCodes.Status403Forbidden,
+            StatusCode.Unavailable => StatusCodes.Status503ServiceUnavailable,
             _ => StatusCodes.Status429TooManyRequests,
         };
         response.Headers.WWWAuthenticate = "Bearer";

@@ -12,7 +12,12 @@ internal static class SecurityRegistration
             ? services
             : services
                 .AddSingleton(provider => new CertificateWatcher(certificate, provider.Logger("tls")))
-                .AddSingleton(provider => new CallerLimits(provider.Logger("auth")))
+                .AddSingleton(provider => new CallerLimits(
+                    new KnownAddresses(provider.GetRequiredService<CurrentMap>()),
+                    ProcessLimits.ConnectionsPerAddress(),
+                    provider.Logger("auth")
+                ))
+                .AddSingleton<AgentLogin>()
                 .AddSingleton<TlsListener>()
                 .AddSingleton<Authenticator>()
                 .AddSingleton<SessionTickets>()

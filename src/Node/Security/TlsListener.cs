@@ -8,10 +8,25 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 namespace ClusterRas.Node.Security;
 
 /// <summary>Adds TLS to a listener. Plaintext passes too, so that <see cref="Authenticator"/> can explain its refusal or apply <c>--insecure</c>.</summary>
-internal sealed class TlsListener(CertificateWatcher certificates, CallerLimits limits)
+internal sealed class TlsListener(CertificateWatcher certificates, CallerLimits limits) : IDisposable
 {
     private const byte HandshakeRecord = 0x16;
+    private const int HandshakesAtOnce = 16;
+
     private static readonly TimeSpan AuthenticateWithin = TimeSpan.FromSeconds(10);
+
+    /// <summary>A slow client gives up its turn after this, and its handshake goes on.</summary>
+    private static readonly TimeSpan TurnLasts = TimeSpan.FromMilliseconds(100);
+
+    // Hundreds of handshakes at once would delay the peers' frames, which share the thread pool.
+    private readonly SemaphoreSlim agentTurns = new(HandshakesAtOnce);
+    private readonly SemaphoreSlim unknownTurns = new(HandshakesAtOnce);
+
+    public void Dispose()
+    {
+        agentTurns.Dispose();
+        unknownTurns.Dispose();
+    }
 
     public void AddTo(ListenOptions listen)
     {
@@ -21,14 +36,26 @@ internal sealed class TlsListener(CertificateWatcher certificates, CallerLimits 
         ConnectionDelegate? plaintext = null;
         listen.Use(tls => connection => AcceptAsync(connection, tls, plaintext!));
         listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => new(HandshakeOptions()) });
-        listen.Use(next => plaintext = next);
+        listen.Use(next =>
+        {
+            plaintext = next;
+            return connection =>
+            {
+                connection.Features.Get<CallerConnection>()?.Handshaken.TrySetResult();
+                return next(connection);
+            };
+        });
     }
 
     private async Task AcceptAsync(ConnectionContext connection, ConnectionDelegate tls, ConnectionDelegate plaintext)
     {
         var caller = new CallerConnection(connection);
         connection.Features.Set(caller);
-        limits.Add(caller);
+        if (!limits.Add(caller))
+        {
+            return;
+        }
+
         using var deadline = new Timer(
             _ => CloseIfAnonymous(caller),
             null,
@@ -40,13 +67,40 @@ internal sealed class TlsListener(CertificateWatcher certificates, CallerLimits 
             var first = await PeekAsync(connection).ConfigureAwait(false);
             if (first is not null && (first != HandshakeRecord || limits.TryAttempt(caller)))
             {
-                await (first == HandshakeRecord ? tls : plaintext)(connection).ConfigureAwait(false);
+                var serve =
+                    first != HandshakeRecord ? plaintext(connection)
+                    : caller.Group == CallerGroup.Known ? tls(connection)
+                    : HandshakeInTurnAsync(connection, caller, tls);
+                await serve.ConfigureAwait(false);
             }
         }
         finally
         {
             limits.Remove(caller);
         }
+    }
+
+    private async Task HandshakeInTurnAsync(
+        ConnectionContext connection,
+        CallerConnection caller,
+        ConnectionDelegate tls
+    )
+    {
+        var turns = caller.Group == CallerGroup.Agent ? agentTurns : unknownTurns;
+        await turns.WaitAsync().ConfigureAwait(false);
+        Task serving;
+        try
+        {
+            serving = connection.ConnectionClosed.IsCancellationRequested ? Task.CompletedTask : tls(connection);
+            Task done = Task.WhenAny(serving, caller.Handshaken.Task);
+            await done.WaitAsync(TurnLasts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        finally
+        {
+            turns.Release();
+        }
+
+        await serving.ConfigureAwait(false);
     }
 
     private static void CloseIfAnonymous(CallerConnection caller)

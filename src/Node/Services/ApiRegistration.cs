@@ -46,6 +46,9 @@ internal static class ApiRegistration
                 new SubscribedHandlers(TimeProvider.System),
                 provider.GetRequiredService<CoreGateway>().Post
             ))
+            .AddSingleton<Agents.AgentJoins>()
+            .AddSingleton<Agents.AgentReports>()
+            .AddSingleton<Agents.AgentEvidence>()
             .AddSingleton<HealthService>()
             .AddSingleton(_ => new ReflectionServiceImpl(Descriptors()))
             .AddSingleton(_ => new ReflectionV1ServiceImpl(Descriptors()));
@@ -53,6 +56,7 @@ internal static class ApiRegistration
 
     public static void MapGrpcApi(this IEndpointRouteBuilder routes)
     {
+        routes.MapGrpcService<Agents.AgentsService>();
         routes.MapGrpcService<Attachments.AttachmentsService>();
         routes.MapGrpcService<ClusterService>();
         routes.MapGrpcService<Collectors.DumpAnalysis.DumpAnalysisService>();
@@ -72,6 +76,7 @@ internal static class ApiRegistration
     // Listed rather than discovered at run time, so that NativeAOT keeps them.
     private static Google.Protobuf.Reflection.ServiceDescriptor[] Descriptors() =>
         [
+            Wire.V1.Agents.Descriptor,
             Wire.V1.Attachments.Descriptor,
             Wire.V1.Cluster.Descriptor,
             Wire.V1.DumpAnalysis.Descriptor,

@@ -1,0 +1,57 @@
+using System.CommandLine;
+using System.Net;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Security;
+
+namespace ClusterRas.Ctl.Setup;
+
+/// <summary>The options that limit a join token.</summary>
+internal sealed class JoinScopeOptions
+{
+    public Option<string[]> Names { get; } =
+        new("--names")
+        {
+            HelpName = "PATTERN",
+            Description = "Only these nodes may join, such as cn[001-500] or gpu*; may be repeated",
+        };
+
+    public Option<string[]> Networks { get; } =
+        new("--networks")
+        {
+            HelpName = "CIDR",
+            Description = "Only addresses in this network may join; may be repeated",
+        };
+
+    /// <summary>Null for the other roles.</summary>
+    public JoinScope? Read(ParseResult parsed, AccessRole role)
+    {
+        var names = parsed.GetValue(Names) ?? [];
+        string[] networks = [.. (parsed.GetValue(Networks) ?? []).SelectMany(list => list.Split(',')).Select(Network)];
+        if (role != AccessRole.Join)
+        {
+            return names.Length + networks.Length == 0
+                ? null
+                : throw RefusedException.Usage("--names and --networks are only for --role join.");
+        }
+
+        return names.FirstOrDefault(name => !NamePattern.IsValid(name)) is { } wrong
+            ? throw RefusedException.Usage(
+                $"--names \"{Printable.Of(wrong)}\": expected short host names in lower case, with *, ? or ascending ranges, such as cn[001-500]."
+            )
+            : new(names, networks);
+    }
+
+    // The framework also takes 10/8, octal numbers and host bits, which would be mistakes here.
+    private static string Network(string text) =>
+        IPNetwork.TryParse(text, out var network)
+        && !network.BaseAddress.IsIPv4MappedToIPv6
+        && (
+            text.Contains(':', StringComparison.Ordinal)
+                ? IPAddress.Parse(text.Split('/')[0]).Equals(network.BaseAddress)
+                : text == network.ToString()
+        )
+            ? network.ToString()
+            : throw RefusedException.Usage(
+                $"--networks \"{Printable.Of(text)}\": expected a network without host bits, such as 10.1.0.0/16 or fd00:1::/64."
+            );
+}

@@ -1,0 +1,203 @@
+using System.Text;
+using System.Threading.RateLimiting;
+using ClusterRas.Evidence;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+using ClusterRas.Transport;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Node.Agents;
+
+/// <summary>Serves the collectors that run on an agent. Each sees and changes only its own node's boots and incidents.</summary>
+internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, WishDesk requests, CoreGateway core)
+    : IDisposable
+{
+    private const int OutagesMax = 8;
+    private const int CatchUpChecks = 20;
+
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
+
+    // Attachments are large and slow, and have their own queue.
+    private readonly ConcurrencyLimiter attachments = AgentCall.Limiter(running: 8, waiting: 64);
+    private readonly ConcurrencyLimiter boots = AgentCall.Limiter(running: 32, waiting: 256);
+    private readonly AgentRateLimit rate = new("attachments and boot records");
+
+    public void Dispose()
+    {
+        attachments.Dispose();
+        boots.Dispose();
+    }
+
+    public static V1.AgentHistory HistoryOf(IncidentBook book, NodeId node, NodeId? master)
+    {
+        var lives = book.Lives[node];
+        var history = new V1.AgentHistory
+        {
+            FeatureLevel = (uint)book.FeatureLevel,
+            Current = AgentCall.Write(lives.Current),
+            CurrentIndex = (ulong)lives.CurrentIndex.Value,
+            Previous = lives.Previous is { } previous ? AgentCall.Write(previous) : null,
+            PreviousIndex = (ulong)(lives.PreviousIndex?.Value ?? 0),
+            Details = book.Boots.Of(node, lives.Current.Boot) is { } boot
+                ? BootEntries.Write(boot.Details, null)
+                : null,
+            Outages = { book.OutagesOf(node).Where(static one => !one.IsDrill).TakeLast(OutagesMax).Select(Write) },
+        };
+        if (master is { } known)
+        {
+            history.Master = (uint)known.Value;
+        }
+
+        return history;
+    }
+
+    public async Task DescribeBootAsync(V1.BootDetails wire, AgentIdentity agent, CancellationToken stop)
+    {
+        var book = map.Book;
+        var lives = book.Lives[agent.Node];
+        if (lives.CurrentIndex.Value > agent.Joined.Value)
+        {
+            throw AgentCall.Refused("the credential is from an earlier boot; join first");
+        }
+
+        var details = new BootDetails(Field(wire.Kernel), wire.Taint, Field(wire.Model), Field(wire.Firmware));
+        if (book.Boots.Of(agent.Node, lives.Current.Boot)?.Details != details)
+        {
+            var uptimeMs = (long)AgentCall.Age(wire.UptimeMs).TotalMilliseconds;
+            var request = new EntryPayload.BootDescribed(agent.Node, lives.Current.Boot, details, uptimeMs);
+            await CommitAsync(boots, agent.Node, limit => ProposeAsync(request, limit), stop).ConfigureAwait(false);
+        }
+
+        static string Field(string text) => AgentCall.Line(text, BootDetails.MaxFieldBytes);
+    }
+
+    public Task RecordUncleanEndAsync(V1.AgentUncleanEnd wire, NodeId node, CancellationToken stop)
+    {
+        var ended = AgentCall.Read(wire.Ended, map.Book.Lives[node]);
+        var request = UncleanEnd.Request(node, ended, (long)AgentCall.Age(wire.AgeMs).TotalMilliseconds);
+        return CommitAsync(boots, node, limit => ProposeAsync(request, limit), stop);
+    }
+
+    public Task AttachAsync(V1.AgentAttachRequest request, NodeId node, CancellationToken stop)
+    {
+        if (request.Attachment is not { } wire || !IsFromAgent(wire.Type, wire.Source))
+        {
+            throw AgentCall.Denied("an agent may attach only its pstore records, boot times and watchdog resets");
+        }
+
+        if (Encoding.UTF8.GetByteCount(request.Text) > Attachment.MaxTextBytes)
+        {
+            throw AgentCall.Invalid($"a text has at most {Attachment.MaxTextBytes} bytes");
+        }
+
+        var id = new IncidentId(new LogIndex((long)request.Incident));
+        var attachment = new Attachment(wire.Type, wire.Source, (long)wire.UnixMs, wire.Summary)
+        {
+            Name = wire.Name,
+            Location = wire.Location,
+            Cause = wire.Cause,
+            Signature = wire.Signature,
+            Note = wire.Note,
+            Collector = node,
+        };
+        return CommitAsync(
+            attachments,
+            node,
+            async limit =>
+            {
+                await RequireOwnAsync(id, node, limit).ConfigureAwait(false);
+                return await sink.AttachAsync(id, attachment, request.Text, limit).ConfigureAwait(false) ?? "";
+            },
+            stop
+        );
+    }
+
+    private static bool IsFromAgent(string type, string source) =>
+        (source, type)
+            is
+                (AttachmentSources.Host, AttachmentTypes.Boot or AttachmentTypes.Watchdog)
+                or
+                (
+                    AttachmentSources.Pstore,
+                    AttachmentTypes.KernelLog
+                        or AttachmentTypes.Console
+                        or AttachmentTypes.StackTrace
+                );
+
+    private static V1.AgentOutage Write(Incident incident)
+    {
+        var outage = new V1.AgentOutage
+        {
+            Incident = (ulong)incident.Id.Index.Value,
+            Kind = (V1.EventKind)incident.Kind,
+            Life = AgentCall.Write(incident.Life),
+            Closed = (V1.CloseReason)(incident.Closed ?? 0),
+            ClosedIndex = (ulong)(incident.ClosedAt?.Value ?? 0),
+            FoundAtBoot = incident.IsFoundAtBoot,
+            Outlived = incident.IsOutlived,
+
+            // The others may name other nodes, or the site's console servers and dump stores.
+            Attachments =
+            {
+                incident
+                    .Attachments.Select(static record => record.Attachment)
+                    .Where(static one => IsFromAgent(one.Type, one.Source))
+                    .Select(AttachmentEntries.Write),
+            },
+        };
+        if (incident.OpenedUnixMs is { } opened)
+        {
+            outage.OpenedUnixMs = (ulong)opened;
+        }
+
+        if (incident.ClosedUnixMs is { } closed)
+        {
+            outage.ClosedUnixMs = (ulong)closed;
+        }
+
+        return outage;
+    }
+
+    /// <summary>Waits briefly, because the agent may know the incident from a server that is ahead. Another node's is refused like a missing one.</summary>
+    private async Task RequireOwnAsync(IncidentId id, NodeId node, CancellationToken stop)
+    {
+        for (var check = 0; map.Book.Incidents.GetValueOrDefault(id)?.Victim != node; check++)
+        {
+            if (check == CatchUpChecks)
+            {
+                throw AgentCall.Denied($"this node has no incident {id}");
+            }
+
+            await Task.Delay(RetryDelay / 2, stop).ConfigureAwait(false);
+        }
+    }
+
+    private async Task CommitAsync(
+        ConcurrencyLimiter limiter,
+        NodeId node,
+        Func<CancellationToken, Task<string>> commit,
+        CancellationToken stop
+    )
+    {
+        AgentCall.RequireMaster(map);
+        rate.Take(node);
+        if (
+            await limiter.RunAsync(AgentCall.CommitWithin, commit, stop).ConfigureAwait(false) is
+            { Length: > 0 } refusal
+        )
+        {
+            throw AgentCall.Refused(refusal);
+        }
+    }
+
+    private async Task<string> ProposeAsync(EntryPayload request, CancellationToken stop)
+    {
+        string refusal;
+        while ((refusal = await requests.AskAsync(request, core.Post, stop).ConfigureAwait(false)) == AgentRules.Retry)
+        {
+            await Task.Delay(RetryDelay, stop).ConfigureAwait(false);
+        }
+
+        return refusal;
+    }
+}

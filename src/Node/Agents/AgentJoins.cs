@@ -1,0 +1,229 @@
+using System.Globalization;
+using System.Net;
+using System.Threading.RateLimiting;
+using ClusterRas.Fabric;
+using ClusterRas.Node.Security;
+using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Protocol;
+using Google.Protobuf;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Node.Agents;
+
+/// <summary>Registers agents and their boots, and hands out their credentials and keys.</summary>
+internal sealed class AgentJoins(
+    NodeOptions options,
+    CurrentMap map,
+    StatusFeed feed,
+    WishDesk requests,
+    CoreGateway core,
+    ILoggerFactory logs
+) : IDisposable
+{
+    private const int VersionBytesMax = 64;
+
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
+
+    // The core scans its pending requests at every step.
+    private readonly ConcurrencyLimiter joins = AgentCall.Limiter(running: 64, waiting: 512);
+    private readonly AgentRateLimit rate = new("new boots or addresses");
+    private readonly ILogger log = logs.CreateLogger("agents");
+
+    public void Dispose() => joins.Dispose();
+
+    public async Task<V1.AgentJoinReply> JoinAsync(
+        V1.AgentJoinRequest wire,
+        Caller caller,
+        IPAddress source,
+        CancellationToken stop
+    )
+    {
+        var request = Read(wire, caller, source);
+        RequireScope(request, caller);
+        AgentCall.RequireMaster(map);
+        if (ReplyIfJoined(request) is { } renewed)
+        {
+            return renewed;
+        }
+
+        var reply = await joins
+            .RunAsync(AgentCall.CommitWithin, limit => CommitAsync(request, limit), stop)
+            .ConfigureAwait(false);
+        var version = AgentCall.Line(wire.Version, VersionBytesMax);
+        log.AgentAdmitted(request.Name, request.Source, request.Boot, version);
+        return reply;
+    }
+
+    private static EntryPayload.AgentJoinRequested Read(V1.AgentJoinRequest wire, Caller caller, IPAddress source)
+    {
+        if (!DnsLabel.IsValid(wire.Name))
+        {
+            throw AgentCall.Invalid($"the name must be {DnsLabel.Form}");
+        }
+
+        if (
+            wire.Boot.Length != 32
+            || !UInt128.TryParse(wire.Boot, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var boot)
+            || boot == 0
+        )
+        {
+            throw AgentCall.Invalid("the boot id must be 32 hex digits, not all zero");
+        }
+
+        EquatableArray<HostPort> addresses = [.. wire.Addresses.Take(Limits.DieCountMax + 1).Select(ReadAddress)];
+        if (
+            addresses.Count is 0 or > Limits.DieCountMax
+            || (addresses is [var one, var other] && (one.Host == other.Host || one.IsLoopback != other.IsLoopback))
+        )
+        {
+            // A server that probed its own loopback would never find the node silent.
+            throw AgentCall.Invalid("an agent has one or two different IP addresses; both or neither may be loopback");
+        }
+
+        var token = caller.Agent is null ? caller.Credential!.Serial : "";
+        return new(wire.Name, addresses, AgentCall.HostOf(source), new(boot), default, caller.Agent?.Node, token);
+    }
+
+    private static HostPort ReadAddress(string text) =>
+        HostPort.TryParse(text, out var address)
+        && !address.IsLinkLocal
+        && IPEndPoint.TryParse(text, out var parsed)
+        && !parsed.Address.IsIPv4MappedToIPv6
+            ? address
+            : throw AgentCall.Invalid(
+                "an address must be IP:PORT, and not a wildcard, multicast, link-local or IPv4-mapped one"
+            );
+
+    private void RequireScope(EntryPayload.AgentJoinRequested request, Caller caller)
+    {
+        var (holder, scope) = (caller.Name, caller.Credential!.Scope);
+        var outside = request
+            .Addresses.Select(static address => address.Host)
+            .Prepend(request.Source)
+            .FirstOrDefault(host => scope?.Admits(IPAddress.Parse(host.Split('%')[0])) == false);
+        var reason =
+            caller.Agent is { } agent && agent.Name != request.Name
+                ? $"the credential is that of {holder}, not of {request.Name}"
+            : scope?.Admits(request.Name) == false ? $"the join token {holder} does not admit the name {request.Name}"
+            : outside is not null ? $"the join token {holder} does not admit the address {outside}"
+            : null;
+        if (reason is not null)
+        {
+            log.AgentRefused(request.Name, request.Source, reason);
+            throw AgentCall.Denied(reason);
+        }
+    }
+
+    private async Task<V1.AgentJoinReply> CommitAsync(EntryPayload.AgentJoinRequested request, CancellationToken stop)
+    {
+        while (true)
+        {
+            AgentCall.RequireMaster(map);
+            if (ReplyIfJoined(request) is { } reply)
+            {
+                return reply;
+            }
+
+            var book = map.Book;
+            var lives = book.Agents.Find(request.Name) is { } known
+                ? await CheckAsync(known).ConfigureAwait(false)
+                : null;
+            var refusal = await requests
+                .AskAsync(request with { After = lives?.CurrentIndex ?? default }, core.Post, stop)
+                .ConfigureAwait(false);
+            if (refusal == AgentRules.Retry)
+            {
+                await Task.Delay(RetryDelay, stop).ConfigureAwait(false);
+            }
+            else if (refusal.Length > 0)
+            {
+                throw Refuse(request, refusal);
+            }
+        }
+
+        // Returns the boots that were checked: the master refuses the request if another has joined since.
+        async Task<NodeLives?> CheckAsync(AgentRecord known)
+        {
+            var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+            var lives = status.Book.Lives.GetValueOrDefault(known.Node);
+            if (
+                lives?.Current.Boot != request.Boot
+                && status.HeardAgo(known.Node) - status.AgentsSeenAgo <= AgentTiming.LateAfter
+            )
+            {
+                throw AgentCall.Unavailable($"another boot of {request.Name} is still sending heartbeats");
+            }
+
+            rate.Take(known.Node);
+            return lives;
+        }
+    }
+
+    /// <summary>Null: the log lacks the node, its addresses or its boot. Throws if the log rules the join out.</summary>
+    private V1.AgentJoinReply? ReplyIfJoined(EntryPayload.AgentJoinRequested request)
+    {
+        var (book, servers) = (map.Book, map.Topology);
+        if (book.FeatureLevel < FeatureLevels.Agents)
+        {
+            // A new cluster raises its level shortly after it has elected a master.
+            throw AgentCall.Unavailable($"agents need feature level {FeatureLevels.Agents}; see rasctl status");
+        }
+
+        return AgentRules.WhyNot(book, servers, request) is { } reason ? throw Refuse(request, reason)
+            : book.Agents.Find(request.Name) is { } agent
+            && agent.Addresses == request.Addresses
+            && book.Lives.GetValueOrDefault(agent.Node) is { } lives
+            && lives.Current.Boot == request.Boot
+                ? Reply(book, servers, agent, lives)
+            : null;
+    }
+
+    private Grpc.Core.RpcException Refuse(EntryPayload.AgentJoinRequested request, string reason)
+    {
+        log.AgentRefused(request.Name, request.Source, reason);
+        return AgentCall.Refused(reason);
+    }
+
+    private V1.AgentJoinReply Reply(IncidentBook book, Topology servers, AgentRecord agent, NodeLives lives)
+    {
+        var (key, node, life) = (options.ClusterKeys[0], agent.Node, lives.Current);
+        var expires = DateTimeOffset.UtcNow + AgentCredentials.Lifetime;
+        var reply = new V1.AgentJoinReply
+        {
+            Cluster = servers.Cluster,
+            Node = (uint)node.Value,
+            Life = AgentCall.Write(life),
+            Credential = AgentCredentials.Issue(
+                new(node, agent.Name, lives.CurrentIndex, expires),
+                AgentCredentials.ClusterOf(book),
+                key
+            ),
+            RenewAfterMs = (ulong)AgentCredentials.RenewAfter.TotalMilliseconds,
+            HeartbeatKey = ByteString.CopyFrom(AgentKeys.Heartbeat(key, servers.Cluster, node, life.Boot)),
+            KernelKey = ByteString.CopyFrom(BootKey.Derive(key, servers.Cluster, node, life)),
+            Servers =
+            {
+                servers.Nodes.Select(static server => new V1.AgentServer
+                {
+                    Node = (uint)server.Id.Value,
+                    Name = server.Name,
+                    Addresses = { server.Dies.Select(static die => die.Grpc.ToString()) },
+                }),
+            },
+            AgentPort = (uint)servers.Tuning[ClusterOption.AgentPort],
+            Revision = AgentKeys.Revision(servers, key),
+            History = AgentEvidence.HistoryOf(book, node, map.Master),
+        };
+        if (servers.Ub.Timeouts.PanicMs is { } panicMs)
+        {
+            reply.PanicMs = (uint)panicMs;
+        }
+
+        if (servers.Ub.Timeouts.KernelRebootMs is { } rebootMs)
+        {
+            reply.KernelRebootMs = (uint)rebootMs;
+        }
+
+        return reply;
+    }
+}

@@ -1,0 +1,58 @@
+using ClusterRas.Fabric;
+using ClusterRas.Node.Security;
+using Grpc.Core;
+using Microsoft.AspNetCore.Http.Features;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Node.Agents;
+
+/// <summary>The RPCs that agents call. The node that a call is about comes only from its credential.</summary>
+internal sealed class AgentsService(
+    NodeOptions options,
+    CurrentMap map,
+    AgentJoins joins,
+    AgentReports reports,
+    AgentEvidence evidence
+) : V1.Agents.AgentsBase
+{
+    public override Task<V1.AgentJoinReply> Join(V1.AgentJoinRequest request, ServerCallContext context) =>
+        joins.JoinAsync(
+            request,
+            CallerOf(context),
+            context.GetHttpContext().Features.GetRequiredFeature<CallerConnection>().Address,
+            context.CancellationToken
+        );
+
+    public override Task<V1.AgentReportReply> Report(V1.AgentReportRequest request, ServerCallContext context) =>
+        reports.ReportAsync(request, AgentOf(context).Node, context.CancellationToken);
+
+    public override Task<V1.AgentHistory> GetHistory(V1.AgentHistoryRequest request, ServerCallContext context) =>
+        Task.FromResult(AgentEvidence.HistoryOf(map.Book, AgentOf(context).Node, map.Master));
+
+    public override Task<V1.AgentDone> DescribeBoot(V1.BootDetails request, ServerCallContext context) =>
+        DoneAsync(evidence.DescribeBootAsync(request, AgentOf(context), context.CancellationToken));
+
+    public override Task<V1.AgentDone> RecordUncleanEnd(V1.AgentUncleanEnd request, ServerCallContext context) =>
+        DoneAsync(evidence.RecordUncleanEndAsync(request, AgentOf(context).Node, context.CancellationToken));
+
+    public override Task<V1.AgentDone> Attach(V1.AgentAttachRequest request, ServerCallContext context) =>
+        DoneAsync(evidence.AttachAsync(request, AgentOf(context).Node, context.CancellationToken));
+
+    private static async Task<V1.AgentDone> DoneAsync(Task call)
+    {
+        await call.ConfigureAwait(false);
+        return new();
+    }
+
+    private AgentIdentity AgentOf(ServerCallContext context) =>
+        CallerOf(context).Agent ?? throw AgentCall.Denied("this request needs an agent's credential");
+
+    // Without TLS, no access rule has run.
+    private Caller CallerOf(ServerCallContext context) =>
+        map.Topology.Tuning[ClusterOption.AgentPort] == 0
+            ? throw AgentCall.Refused("this cluster takes no agents: set limits.agent_port in its topology")
+        : context.GetHttpContext().Features.Get<Caller>() is { Credential: not null } caller
+        && !options.ClusterKeys.IsEmpty
+            ? caller
+        : throw AgentCall.Refused("this server takes no agents, because it has no TLS certificate or no cluster key");
+}
