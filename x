@@ -554,7 +554,7 @@ case $verb in
         find_sqlite
         build && compile_ahead "${ahead[@]}" || exit
         [ "$bench" != evidence ] || compile_ahead Ctl rasctl || exit
-        [ "$bench" != fleet ] || compile_ahead Ctl rasctl || exit
+        [[ $bench != fleet && $bench != site ]] || compile_ahead Ctl rasctl || exit
         [ ! -x "bench/$bench/run" ] || exec "bench/$bench/run" "$@"
         exec "$(program "$name")" "$@" ;;
     help | -h | --help) usage ;;

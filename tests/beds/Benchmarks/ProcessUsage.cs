@@ -1,15 +1,17 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 
-namespace ClusterRas.GrowthBench;
+namespace ClusterRas.Beds.Benchmarks;
 
-internal sealed partial class ProcessUsage(int pid)
+public sealed partial class ProcessUsage(int pid)
 {
     /// <summary>From the process's CPU clock: the 10 ms ticks of /proc are too coarse for single events.</summary>
     public double CpuMs =>
         GetCpuClock(pid, out var clock) == 0 && GetTime(clock, out var time) == 0
             ? (time.Seconds * 1e3) + (time.Nanoseconds / 1e6)
             : throw new BedFailedException($"cannot read the CPU clock of process {pid}");
+
+    public double RssMiB => Field("smaps_rollup", "Rss:") / 1024.0;
 
     public double PssMiB => Field("smaps_rollup", "Pss:") / 1024.0;
 

@@ -1,0 +1,73 @@
+using System.Collections.Concurrent;
+using System.Net;
+
+namespace ClusterRas.Beds.Agents;
+
+/// <summary>Real <c>rasd agent</c> processes, each on its own loopback address and with no source of this machine.</summary>
+public sealed class RealAgents(SiteCluster cluster, int count) : IDisposable
+{
+    private const int StartsAtOnce = 8;
+
+    private readonly ConcurrentBag<ChildProcess> processes = [];
+
+    public IReadOnlyList<string> Names { get; } = [.. Enumerable.Range(1, count).Select(number => $"real{number:000}")];
+
+    public IReadOnlyList<IPAddress> Addresses { get; } =
+    [.. Enumerable.Range(1, count).Select(number => new IPAddress([127, 81, 0, (byte)number]))];
+
+    public IReadOnlyCollection<ChildProcess> Processes => processes;
+
+    /// <summary>Returns when all have joined.</summary>
+    /// <param name="onLine">Receives their logs.</param>
+    public Task StartAsync(Action<string>? onLine = null) =>
+        Parallel.ForEachAsync(
+            Names.Zip(Addresses),
+            new ParallelOptions { MaxDegreeOfParallelism = StartsAtOnce },
+            async (agent, _) => await StartAsync(agent.First, agent.Second, onLine)
+        );
+
+    public void Dispose()
+    {
+        foreach (var process in processes)
+        {
+            process.Dispose();
+        }
+    }
+
+    private async Task StartAsync(string name, IPAddress address, Action<string>? onLine)
+    {
+        var folder = Directory.CreateDirectory(Path.Combine(cluster.Home, name)).FullName;
+        var joined = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Rasd.NewBootId($"{folder}/boot_id");
+        var process = Rasd.Start(
+            [
+                "agent",
+                .. cluster.Addresses.Select(server => $"--server={server}"),
+                $"--ca={cluster.CaFile}",
+                $"--token-file={cluster.JoinTokenFile}",
+                $"--name={name}",
+                $"--listen={address}",
+                $"--data={folder}/data",
+                $"--boot-id-file={folder}/boot_id",
+                "--sources",
+                "",
+            ],
+            new() { OnLine = Read },
+            Programs.HostRasd
+        );
+        processes.Add(process);
+        if (await Task.WhenAny(joined.Task, process.Completion, Task.Delay(TimeSpan.FromMinutes(2))) != joined.Task)
+        {
+            throw new BedFailedException($"{name} has not joined: {process.LastLine}");
+        }
+
+        void Read(string line)
+        {
+            onLine?.Invoke($"{name}: {line}");
+            if (line.Contains("agent.joined", StringComparison.Ordinal))
+            {
+                joined.TrySetResult();
+            }
+        }
+    }
+}
