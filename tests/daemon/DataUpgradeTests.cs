@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using ClusterRas.Beds;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Daemon.Tests;
@@ -10,9 +9,9 @@ public sealed class DataUpgradeTests : IDisposable
 {
     private const string KnownIssue = "Update the example driver";
 
-    private static readonly string SiteRules = Path.GetFullPath(
-        "../../../../tests/fixtures/0.2.0/kernel-log-rules.json",
-        AppContext.BaseDirectory
+    private static readonly string SiteRules = Path.Combine(
+        Programs.Root,
+        "tests/fixtures/0.2.0/kernel-log-rules.json"
     );
 
     // A short log, so that the release writes a snapshot.
@@ -52,7 +51,17 @@ public sealed class DataUpgradeTests : IDisposable
         await files.PkiAsync("revoke", "prometheus");
         await cluster.UntilAsync(
             "the release's token is revoked",
-            async () => await ScrapeAsync(cluster[1], token) == HttpStatusCode.Unauthorized
+            async () =>
+            {
+                try
+                {
+                    return await ScrapeAsync(cluster[1], token) == HttpStatusCode.Unauthorized;
+                }
+                catch (HttpRequestException)
+                {
+                    return false; // The revocation closes the token's connections.
+                }
+            }
         );
 
         // Alone, n1 can know the crash only from the backup.
