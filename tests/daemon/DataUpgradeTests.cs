@@ -17,7 +17,7 @@ public sealed class DataUpgradeTests : IDisposable
     // A short log, so that the release writes a snapshot.
     private readonly RealCluster cluster = new(nodeCount: 3, tuning: new([new(ClusterOption.LogEntriesMax, 256)]));
     private Release old = null!;
-    private string[] login = [];
+    private string[] rasctlOptions = ["--timeout", "30000"];
 
     public void Dispose() => cluster.Dispose();
 
@@ -31,7 +31,7 @@ public sealed class DataUpgradeTests : IDisposable
         var revoked = await OldRasctlAsync("token", "create", "leaver", "--role", "admin", "--ca", files.In("ca"));
         await OldRasctlAsync("pki", "revoke", "leaver", "--ca", files.In("ca"));
         cluster.Nodes.ToList().ForEach(files.Enable);
-        login = ["--credentials", files.Admin];
+        rasctlOptions = [.. rasctlOptions, "--credentials", files.Admin];
         var crash = await StartOldAndCrashAsync();
         var backup = Path.Combine(cluster.Folder, "backup.db");
         await OldRasctlAsync("ledger", "backup", backup, "--node", "n1");
@@ -178,11 +178,11 @@ public sealed class DataUpgradeTests : IDisposable
         ).Ending.ShouldBe(ReportEnding.Acked);
 
     private Task<string> OldRasctlAsync(params string[] arguments) =>
-        old.RasctlAsync([.. arguments, .. login, "--topology", cluster.TopologyPath]);
+        old.RasctlAsync([.. arguments, .. rasctlOptions, "--topology", cluster.TopologyPath]);
 
     private async Task<string> RasctlAsync(params string[] arguments)
     {
-        var run = await Rasctl.RunAsync(cluster.TopologyPath, [.. arguments, .. login]);
+        var run = await Rasctl.RunAsync(cluster.TopologyPath, [.. arguments, .. rasctlOptions]);
         run.Status.ShouldBe(0, run.Error);
         return run.Out;
     }
