@@ -36,6 +36,15 @@ run_mark() {
     mark "$node" "$incident" "${cause//[\"\'\\|]/ }"
 }
 
+# The status, with the agents among its members. They are read afterwards from the same server, so they are at least as new.
+read_status() {
+    local status
+    status=$(rasctl status --json)
+    jq -e '.agents' <<<"$status" >/dev/null || { echo "$status" && return; }
+    { echo "$status" && rasctl nodes --role agent --limit 100000 --json --node "$(jq -r .node <<<"$status")"; } |
+        jq -cs '.[1].nodes as $agents | .[0] | {master, commit_index, members: (.members + [$agents[] | {name, health: .state, open_incident}])}'
+}
+
 # has_rejoined STATUS NODE INCIDENT. An incident's number is its log index, so a lagging rasd is not trusted.
 has_rejoined() {
     jq -e --arg node "$2" --argjson incident "$3" '
@@ -56,7 +65,7 @@ run_release() {
     [[ -n $marks ]] || return 0
     # An incident can close just before the node's first heartbeat arrives.
     for _ in 1 2 3 4 5; do
-        status=$(rasctl status --json)
+        status=$(read_status)
         if [[ -z ${CLUSTERRAS_VICTIM-} ]] || has_rejoined "$status" "$CLUSTERRAS_VICTIM" 0; then break; fi
         sleep 0.5
     done

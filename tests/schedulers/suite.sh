@@ -188,3 +188,23 @@ is_free n1
 passed "unknown nodes are skipped and bad calls are refused"
 
 further_steps
+
+jq '.limits.agent_port = 7401' topology.json >agents.json
+admin topology apply agents.json --yes >>report.log
+rasctl token create site --role join >join-token 2>>report.log
+join_agent() {
+    spawn agent rasd agent --server 127.0.0.11 --ca cluster/admin/ca.crt --token-file join-token --name other1 \
+        --listen 127.0.0.14 --data agent-data --sources kmsg --kmsg /dev/null
+    eventually shows '.nodes[0].state == "up"' nodes other1
+}
+unhold other1
+join_agent
+stop agent
+eventually shows '.nodes[0].state == "agent_down"' nodes other1
+mark other1 1 2>>mark.log
+release
+is_marked other1 1 panic
+join_agent
+release
+is_free other1
+passed "an agent's mark is removed once the agent is up"

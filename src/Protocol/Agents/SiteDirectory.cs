@@ -1,5 +1,4 @@
 using System.Collections;
-using System.Net;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
@@ -35,8 +34,8 @@ public sealed class SiteDirectory(Topology members, EquatableArray<FormerNode> f
     public TopologyNode? FindHost(string hostName) =>
         members.FindHost(hostName)
         ?? (
-            IPAddress.TryParse(hostName, out var address)
-                ? agents.At(address.ToString()) is [var only]
+            HostPort.TryParse(hostName, TopologyDie.GrpcPortDefault, out var address) && !address.IsName
+                ? agents.At(address.Host) is [var only]
                     ? FindNode(only)
                     : null
                 : Describe(agents.Find(HostName.FirstLabel(hostName)))
