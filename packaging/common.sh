@@ -104,12 +104,14 @@ rasd_man_page() {
 
 write_file() { mkdir -p "${1%/*}" && cat >"$1"; }
 
-# stage_unit TREE PREFIX
-stage_unit() {
-    local unit program=${2%/}/bin/rasd
-    unit=$(<"$root/deploy/systemd/rasd.service")
+# stage_units TREE PREFIX
+stage_units() {
+    local name unit program=${2%/}/bin/rasd
     [[ $program != *' '* ]] || program=\"$program\"
-    write_file "$1/lib/systemd/system/rasd.service" <<<"${unit%%/usr/bin/rasd*}${program//%/%%}${unit#*/usr/bin/rasd}"
+    for name in rasd.service rasd-agent.service; do
+        unit=$(<"$root/deploy/systemd/$name")
+        write_file "$1/lib/systemd/system/$name" <<<"${unit%%/usr/bin/rasd*}${program//%/%%}${unit#*/usr/bin/rasd}"
+    done
 }
 
 # stage_schedulers TREE PREFIX
@@ -135,7 +137,7 @@ stage_programs() {
     require "$compiler" build-essential
     "$root/native/crash-notify/build" "$1/libexec/clusterras/crash-notify" "$compiler"
     install -t "$1/libexec/clusterras" "$root/native/crash-notify/kdump-refresh"
-    stage_unit "$1" "$2"
+    stage_units "$1" "$2"
     stage_schedulers "$1" "$2"
     install -D -m 644 -t "$1/lib/systemd/logind.conf.d" "$root"/deploy/systemd/logind.conf.d/*
     rasd_man_page | gzip -9n | write_file "$share/man/man8/rasd.8.gz"

@@ -40,12 +40,12 @@ cp -a "%{staged}/programs/." "%{staged}/module/." "%{buildroot}"
 if [ -d /run/systemd/system ]; then
     systemctl daemon-reload || :
     systemctl kill --signal=HUP systemd-logind.service 2>/dev/null || :
-    systemctl try-restart rasd.service || :
+    systemctl try-restart rasd.service rasd-agent.service || :
 fi
 
 %preun
 if [ "$1" = 0 ]; then
-    systemctl disable --now rasd.service || :
+    systemctl disable --now rasd.service rasd-agent.service || :
     # kdump cannot rebuild its initramfs while extra_bins names a missing file.
     [ ! -e /etc/systemd/system/clusterras-kdump.path ] || rasctl kdump setup --no-notifier --apply || :
 fi

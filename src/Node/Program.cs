@@ -1,6 +1,7 @@
 using System.CommandLine;
 using ClusterRas.Master;
 using ClusterRas.Node;
+using ClusterRas.Node.AgentMode;
 
 var root = new RootCommand(
     "The ClusterRas daemon: reports this node's panics, reboots and other events to the cluster."
@@ -14,6 +15,7 @@ var restore = new Option<string?>("--restore")
 var check = new Option<bool>("--check") { Description = "Check the options and the topology, and exit." };
 root.Add(restore);
 root.Add(check);
+root.Add(AgentCommand.Create());
 root.SetAction(async parsed =>
 {
     var (options, problems) = NodeOptionsReader.Read(commandLine.Read(parsed));

@@ -17,11 +17,13 @@ public interface IHostNetwork
     IPAddress? SourceFor(IPAddress peer);
 }
 
-internal sealed class HostNetwork : IHostNetwork
+/// <summary>This machine's network.</summary>
+public sealed class HostNetwork : IHostNetwork
 {
     private const int AfInet = 2;
     private const int SockStream = 1;
 
+    /// <inheritdoc />
     public IPAddress[] Resolve(string name)
     {
         // Not System.Net.Dns: for the machine's own name it adds the addresses of all interfaces, including container bridges.
@@ -51,10 +53,11 @@ internal sealed class HostNetwork : IHostNetwork
         return [.. addresses.Distinct()];
     }
 
+    /// <inheritdoc />
     public bool IsLocal(IPAddress address) =>
         LocalAddress(address, socket => socket.Bind(new IPEndPoint(address, 0))) is not null;
 
-    // Connecting a UDP socket selects a route and sends nothing.
+    /// <summary>Connecting a UDP socket selects a route and sends nothing.</summary>
     public IPAddress? SourceFor(IPAddress peer) =>
         LocalAddress(peer, socket => socket.Connect(peer, Fabric.TopologyDie.GrpcPortDefault));
 

@@ -10,16 +10,7 @@ public sealed class NodeFileReader
     internal static readonly JsonMemberForm Version = new("version", "the number 1", "1");
 
     /// <summary>The members of the file.</summary>
-    internal static readonly JsonMemberForm[] Forms =
-    [
-        Version,
-        .. NodeOption.All.Select(option => new JsonMemberForm(
-            option.Name,
-            option.Expected,
-            option.Example,
-            Required: false
-        )),
-    ];
+    internal static readonly JsonMemberForm[] Forms = FormsOf(NodeOption.All);
 
     internal static readonly JsonMemberForm ListenDie = new("die", "0 or 1", "0");
     internal static readonly JsonMemberForm ListenAddress = new("address", "host:port", "\"10.0.0.1:7400\"");
@@ -49,8 +40,10 @@ public sealed class NodeFileReader
     private static readonly JsonMemberForm TextItem = new("member", "a non-empty string", "\"...\"");
 
     private readonly ProblemList problems;
+    private readonly JsonMemberForm[] members;
 
-    private NodeFileReader(ProblemList problems) => this.problems = problems;
+    private NodeFileReader(ProblemList problems, JsonMemberForm[] members) =>
+        (this.problems, this.members) = (problems, members);
 
     /// <summary>True: it looks like such a file, and not like a map.</summary>
     public static bool IsNodeFile(ReadOnlySpan<byte> utf8) =>
@@ -59,9 +52,42 @@ public sealed class NodeFileReader
         && !file.Members.Exists(member => member.Name is "nodes" or "cluster")
         && file.Members.Exists(member => NodeOption.All.Any(option => option.Name == member.Name));
 
+    /// <summary>It looks like the file of an agent.</summary>
+    public static bool IsAgentFile(ReadOnlySpan<byte> utf8) =>
+        JsonTree.TryParse(new SourceText("", utf8), out var root, out _)
+        && root is JsonTree.Object file
+        && !file.Members.Exists(member => member.Name is "nodes" or "cluster" or "topology" or "channels")
+        && file.Members.Exists(member => member.Name is "servers" or "token_file" or "ca");
+
     /// <summary>Reads a file's bytes. Never throws on what they hold.</summary>
     /// <returns>The file without what is wrong with it; and every problem.</returns>
-    public static (NodeFile File, ImmutableArray<TopologyProblem> Problems) Read(ReadOnlySpan<byte> utf8, string path)
+    public static (NodeFile File, ImmutableArray<TopologyProblem> Problems) Read(
+        ReadOnlySpan<byte> utf8,
+        string path
+    ) => Read(utf8, path, isAgent: false);
+
+    /// <summary>The same for the file of an agent, of which only <see cref="NodeFile.Values"/> is set.</summary>
+    public static (NodeFile File, ImmutableArray<TopologyProblem> Problems) ReadAgent(
+        ReadOnlySpan<byte> utf8,
+        string path
+    ) => Read(utf8, path, isAgent: true);
+
+    private static JsonMemberForm[] FormsOf(ImmutableArray<NodeOption> options) =>
+        [
+            Version,
+            .. options.Select(option => new JsonMemberForm(
+                option.Name,
+                option.Expected,
+                option.Example,
+                Required: false
+            )),
+        ];
+
+    private static (NodeFile File, ImmutableArray<TopologyProblem> Problems) Read(
+        ReadOnlySpan<byte> utf8,
+        string path,
+        bool isAgent
+    )
     {
         var text = new SourceText(path, utf8);
         var problems = new ProblemList(text);
@@ -72,7 +98,7 @@ public sealed class NodeFileReader
         }
         else if (root is JsonTree.Object tree)
         {
-            file = new NodeFileReader(problems).Read(tree);
+            file = new NodeFileReader(problems, isAgent ? FormsOf(AgentFile.Options) : Forms).Read(tree, isAgent);
         }
         else
         {
@@ -80,7 +106,9 @@ public sealed class NodeFileReader
                 root.Offset,
                 TopologyProblemCode.WrongType,
                 $"the file is {root.Shown}",
-                "an object with version, topology and data",
+                isAgent
+                    ? "an object with version, servers, ca and token_file"
+                    : "an object with version, topology and data",
                 "put braces around the members"
             );
         }
@@ -88,18 +116,23 @@ public sealed class NodeFileReader
         return (file, problems.InOrderOfText());
     }
 
-    private NodeFile Read(JsonTree.Object tree)
+    private NodeFile Read(JsonTree.Object tree, bool isAgent)
     {
-        var file = new JsonMembers(JsonMembers.WithoutSchema(tree, problems), "file", Forms, problems);
+        var file = new JsonMembers(JsonMembers.WithoutSchema(tree, problems), "file", members, problems);
         CheckVersion(file);
-        var listen = Once(ReadListen(file), one => one.Die, "die");
+        var listen = isAgent ? [] : Once(ReadListen(file), one => one.Die, "die");
         var values = ImmutableDictionary.CreateBuilder<string, ImmutableArray<Said<string>>>();
-        foreach (var option in NodeOption.All)
+        foreach (var option in isAgent ? AgentFile.Options : NodeOption.All)
         {
             if (ReadValues(file, option, listen) is { } found)
             {
                 values[option.Name] = [.. found];
             }
+        }
+
+        if (isAgent)
+        {
+            return new NodeFile { Values = values.ToImmutable() };
         }
 
         return new NodeFile
@@ -179,7 +212,7 @@ public sealed class NodeFileReader
         return null;
     }
 
-    private static JsonMemberForm Form(string name) => Array.Find(Forms, form => form.Name == name)!;
+    private JsonMemberForm Form(string name) => Array.Find(members, form => form.Name == name)!;
 
     private void CheckVersion(JsonMembers file)
     {

@@ -59,14 +59,20 @@ public static class Schemas
         );
 
     /// <summary>Of the file of one <c>rasd</c>.</summary>
-    public static string OfNode() =>
+    public static string OfNode() => Of("ClusterRas node configuration; rasd's flags override it", NodeOption.All);
+
+    /// <summary>Of the file of <c>rasd agent</c>.</summary>
+    public static string OfAgent() =>
+        Of("ClusterRas agent configuration; the flags of rasd agent override it", AgentFile.Options);
+
+    private static string Of(string title, IEnumerable<NodeOption> options) =>
         Text(
             File(
-                "ClusterRas node configuration; rasd's flags override it",
+                title,
                 ["version"],
                 [
                     ("version", new JsonObject { ["const"] = NodeFile.FormatVersion }),
-                    .. NodeOption.All.Select(option => (option.Name, FormOf(option))),
+                    .. options.Select(option => (option.Name, FormOf(option))),
                 ]
             )
         );

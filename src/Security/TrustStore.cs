@@ -21,9 +21,13 @@ public sealed class TrustStore
     /// <summary>Reads the files.</summary>
     /// <param name="cluster">The cluster that credentials must name; null: any.</param>
     public TrustStore(string directory, string? cluster)
+        : this(directory, PemFiles.Authorities, cluster) { }
+
+    /// <summary>The same for a CA file of another name.</summary>
+    public TrustStore(string directory, string authorities, string? cluster)
     {
         this.cluster = cluster;
-        Authorities = PemFiles.Certificates(Path.Combine(directory, PemFiles.Authorities));
+        Authorities = PemFiles.Certificates(Path.Combine(directory, authorities));
         revoked = RevocationList.Read(Path.Combine(directory, PemFiles.Revocations));
         tokens = new(() =>
             new TokenValidationParameters

@@ -29,6 +29,7 @@ internal static class AgentChecks
                         $"{NodeFile.PathDefault} is missing or names no topology, so default windows are assumed",
                         "run rasctl init; if rasd is configured elsewhere, use rasctl doctor --node NAME"
                     )
+                : machine.Agent.IsAgent ? AgentModeChecks.Joined(machine, machine.Agent)
                 : machine.Systemd.CheckService("rasd.service");
             var typos = (machine.Agent?.Skip ?? [])
                 .Except(CheckCatalog.Ids)
@@ -37,7 +38,7 @@ internal static class AgentChecks
         }
         catch (InvalidDataException error)
         {
-            return Fail(error.Message, $"rasctl config check {NodeFile.PathDefault}");
+            return Fail(error.Message, $"rasctl config check {AgentFile.PathInUse(machine.Files.Exists)}");
         }
     }
 
@@ -117,6 +118,11 @@ internal static class AgentChecks
             return NoSettings;
         }
 
+        if (agent.IsAgent)
+        {
+            return Skip("an agent has no cluster key");
+        }
+
         var count = agent.KeyCount;
         if (agent.KeyPath is { } path && machine.Files.Bytes(path) is not null)
         {
@@ -149,6 +155,11 @@ internal static class AgentChecks
         if (machine.Agent is not { } agent)
         {
             return NoSettings;
+        }
+
+        if (agent.IsAgent)
+        {
+            return Skip("an agent has no certificate");
         }
 
         if (agent.TlsDirectory is not { } directory)

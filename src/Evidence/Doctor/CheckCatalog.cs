@@ -1,6 +1,10 @@
 namespace ClusterRas.Evidence.Doctor;
 
-internal sealed record Check(string Id, string Title, Func<Machine, Finding> Run);
+internal sealed record Check(string Id, string Title, Func<Machine, Finding> Run)
+{
+    /// <summary>It is left out of the report where it is skipped.</summary>
+    public bool IsOptional { get; init; }
+}
 
 /// <summary>Every check. Scripts depend on the ids, so an id is never reused.</summary>
 public static class CheckCatalog
@@ -13,6 +17,7 @@ public static class CheckCatalog
         new("CR04", "Cluster key", AgentChecks.ClusterKey),
         new("CR05", "Node certificate", AgentChecks.Certificate),
         new("CR06", "Cluster health", AgentChecks.Health),
+        new("CR07", "Capacity for agents", AgentModeChecks.ServerCapacity) { IsOptional = true },
         new("KD01", "crashkernel parameter", CrashKernelChecks.Parameter),
         new("KD02", "Crash memory reserved", CrashKernelChecks.Reserved),
         new("KD03", "Crash memory size", CrashKernelChecks.Size),

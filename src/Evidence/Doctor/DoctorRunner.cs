@@ -17,7 +17,7 @@ public sealed class DoctorRunner
 
     private readonly ConcurrentDictionary<string, Task<Finding>> _started = new();
 
-    /// <summary>Returns a result for every check, at most two seconds after the timeout.</summary>
+    /// <summary>Returns a result for every check that is not optional, at most two seconds after the timeout.</summary>
     public async Task<IReadOnlyList<CheckResult>> RunAsync(DoctorOptions options, CancellationToken stop)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -36,14 +36,24 @@ public sealed class DoctorRunner
         stop.ThrowIfCancellationRequested();
         return
         [
-            .. CheckCatalog.All.Zip(
-                tasks,
-                (check, task) =>
-                {
-                    var finding = task.IsCompleted ? task.Result : TimedOut(machine);
-                    return new CheckResult(check.Id, check.Title, finding.Status, Cut(finding.Seen), Cut(finding.Fix));
-                }
-            ),
+            .. CheckCatalog
+                .All.Zip(
+                    tasks,
+                    (check, task) =>
+                    {
+                        var finding = task.IsCompleted ? task.Result : TimedOut(machine);
+                        return check.IsOptional && finding.Status == CheckStatus.Skip
+                            ? null
+                            : new CheckResult(
+                                check.Id,
+                                check.Title,
+                                finding.Status,
+                                Cut(finding.Seen),
+                                Cut(finding.Fix)
+                            );
+                    }
+                )
+                .OfType<CheckResult>(),
         ];
     }
 

@@ -4,21 +4,21 @@ using ClusterRas.Options;
 
 namespace ClusterRas.Node;
 
-/// <summary>The flags of <c>rasd</c> and their help, generated from <see cref="NodeOption.All"/>.</summary>
+/// <summary>The flags of <c>rasd</c> and their help, generated from <see cref="NodeOption.All"/> or <see cref="AgentFile.Options"/>.</summary>
 internal sealed class NodeCommandLine
 {
     private readonly Dictionary<string, Option> flags = [];
-    private readonly Option<string?> config = new("--config")
-    {
-        HelpName = "FILE",
-        Description = $"The configuration file; flags override it. Default: {NodeFile.PathDefault}, if it exists.",
-    };
+    private readonly Option<string?> config = new("--config") { HelpName = "FILE" };
+    private readonly bool isAgent;
 
     /// <summary>Adds the flags to a command.</summary>
-    public NodeCommandLine(Command command)
+    public NodeCommandLine(Command command, bool isAgent = false)
     {
+        this.isAgent = isAgent;
+        config.Description =
+            $"The configuration file; flags override it. Default: {(isAgent ? AgentFile.PathDefault : NodeFile.PathDefault)}, if it exists.";
         command.Add(config);
-        foreach (var option in NodeOption.All)
+        foreach (var option in isAgent ? AgentFile.Options : NodeOption.All)
         {
             command.Add(flags[option.Name] = FlagOf(option));
         }
@@ -32,7 +32,10 @@ internal sealed class NodeCommandLine
                 .Select(flag => KeyValuePair.Create(flag.Key, ValuesOf(flag.Value, parsed)))
                 .Where(given => !given.Value.IsEmpty)
                 .ToImmutableDictionary()
-        );
+        )
+        {
+            IsAgent = isAgent,
+        };
 
     private static ImmutableArray<string> ValuesOf(Option flag, ParseResult parsed) =>
         flag switch

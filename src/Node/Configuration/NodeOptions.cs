@@ -7,7 +7,7 @@ using ClusterRas.Security;
 namespace ClusterRas.Node;
 
 /// <summary>What one <c>rasd</c> is told at its start; checked, with every mistake at once, by <see cref="NodeOptionsReader"/>.</summary>
-internal sealed record NodeOptions
+internal sealed record NodeOptions : LocalOptions
 {
     /// <summary>The map; the same on every node.</summary>
     public required Topology Topology { get; init; }
@@ -20,12 +20,6 @@ internal sealed record NodeOptions
 
     /// <summary>This node.</summary>
     public required TopologyNode Node { get; init; }
-
-    /// <summary>Folder of the ledger; made if missing.</summary>
-    public required string DataFolder { get; init; }
-
-    /// <summary>The memory storage that holds <see cref="DataFolder"/>, such as "tmpfs"; null: it survives a reboot.</summary>
-    public string? VolatileStorage { get; init; }
 
     /// <summary>From <c>--vote</c> and the storage.</summary>
     public VotePreference VotePreference { get; init; } = VotePreference.Voter;
@@ -54,24 +48,6 @@ internal sealed record NodeOptions
     /// <summary>Driver arming and xalarm.</summary>
     public Sources.SentryOptions Sentry { get; init; } = new();
 
-    /// <summary>The enabled host sources.</summary>
-    public ImmutableHashSet<HostSource> Sources { get; init; } = [];
-
-    /// <summary>The kinds that host sources report: those of <c>--events</c> if it is given, otherwise all.</summary>
-    public ImmutableHashSet<EventKind> HostEvents { get; init; } = [.. EventWords.All.Select(known => known.Kind)];
-
-    /// <summary>When the kernel module waits for the ack of a panic.</summary>
-    public Sources.KernelModule.PanicWait PanicWait { get; init; }
-
-    /// <summary>How much of the kernel log the module sends after a panic.</summary>
-    public int PanicLogKib { get; init; }
-
-    /// <summary>The kernel log device.</summary>
-    public string KmsgPath { get; init; } = "";
-
-    /// <summary>Site rules, netconsole and pstore.</summary>
-    public Collectors.KernelLogs.KernelLogSettings KernelLogs { get; init; } = new([], null, []);
-
     /// <summary>Up to two cluster keys of 32 bytes. The first signs; both verify.</summary>
     public ImmutableArray<ImmutableArray<byte>> ClusterKeys { get; init; } = [];
 
@@ -80,9 +56,6 @@ internal sealed record NodeOptions
 
     /// <summary>Callers without TLS have full access, on any address.</summary>
     public bool IsInsecure { get; init; }
-
-    /// <summary>Ids of doctor checks that are left out.</summary>
-    public ImmutableArray<string> DoctorSkip { get; init; } = [];
 
     /// <summary>The root directory that the doctor examines.</summary>
     public string DoctorRoot { get; init; } = "/";
@@ -99,14 +72,8 @@ internal sealed record NodeOptions
     /// <summary>QMP, fence_kdump and the watchdog's boot status.</summary>
     public Options.MachineOptions Machines { get; init; } = Options.MachineOptions.None;
 
-    /// <summary>This boot.</summary>
-    public required BootId Boot { get; init; }
-
     /// <summary>The file that keeps this boot's tag, whatever becomes of the data folder.</summary>
     public required string TagPath { get; init; }
-
-    /// <summary>True: what is ordinary is logged, too.</summary>
-    public bool IsVerbose { get; init; }
 
     /// <summary>New file that receives what the core was given and decided; null: none.</summary>
     public string? RecordPath { get; init; }

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
-using System.Text;
 using ClusterRas.Fabric;
 using ClusterRas.Options;
 using ClusterRas.Protocol;
@@ -55,10 +54,8 @@ internal sealed class NodeOptionsReader
         };
         var listen = node is null ? [] : listening.For(node, problems);
         var sentry = Sources.SentryOptions.Read(raw, problems);
-        var events = ReadSet(raw, "events");
-        var sources = (ReadSet(raw, "sources") ?? [])
-            .Select(name => Enum.Parse<HostSource>(name, ignoreCase: true))
-            .ToImmutableHashSet();
+        var events = raw.Set("events", problems);
+        var sources = LocalOptions.ReadSources(raw, problems);
         var keys = ReadKeys(
             raw,
             sources.Contains(HostSource.Module) ? $"{raw.NameOf("sources")}: module"
@@ -85,7 +82,7 @@ internal sealed class NodeOptionsReader
         var channels = ChannelOptionsReader.Read(raw.Text("notifications"), raw.NameOf("notifications"), problems);
         CheckFile(topology, raw);
         var bootIdPath = raw.Text("boot_id_file") ?? NodeOption.Of("boot_id_file").Default;
-        var boot = ReadBootId(bootIdPath);
+        var boot = LocalOptions.ReadBootId(bootIdPath, problems);
         var machines = MachineOptions.Read(
             name => raw.List(name),
             topology,
@@ -144,8 +141,8 @@ internal sealed class NodeOptionsReader
                 Sentry = sentry,
                 Devices =
                     sentry.ManagesDrivers && raw.List("devices").IsEmpty ? [sentry.DevicePath] : raw.List("devices"),
-                EventsOn = KindsOf(events ?? (sentry.ManagesDrivers ? NodeOption.EventWords : [])),
-                HostEvents = KindsOf(events ?? NodeOption.EventWords),
+                EventsOn = LocalOptions.KindsOf(events ?? (sentry.ManagesDrivers ? NodeOption.EventWords : [])),
+                HostEvents = LocalOptions.KindsOf(events ?? NodeOption.EventWords),
                 Sources = sources,
                 PanicWait = panicWait,
                 PanicLogKib = panicLogKib,
@@ -240,29 +237,6 @@ internal sealed class NodeOptionsReader
         return null;
     }
 
-    /// <returns>Null: the option is not set.</returns>
-    private ImmutableArray<string>? ReadSet(RawOptions raw, string name)
-    {
-        if (raw.Text(name) is not { } text)
-        {
-            return null;
-        }
-
-        var choices = NodeOption.Of(name).Choices;
-        var values = text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-        foreach (var unknown in values.Except([.. choices, "all"]))
-        {
-            problems.Add(
-                $"{raw.NameOf(name)} {Spelling.Plain(unknown, int.MaxValue)}: no such kind; expected all, or some of {string.Join(',', choices)}"
-            );
-        }
-
-        return values.Contains("all") ? choices : [.. choices.Intersect(values)];
-    }
-
-    private static ImmutableHashSet<EventKind> KindsOf(ImmutableArray<string> names) =>
-        [.. EventWords.All.Where(known => names.Contains(known.Word)).Select(known => known.Kind)];
-
     private NodeCertificate? ReadTls(RawOptions raw, Topology? topology, TopologyNode? node)
     {
         try
@@ -341,25 +315,5 @@ internal sealed class NodeOptionsReader
                     }
                 ),
             ];
-    }
-
-    private BootId ReadBootId(string path)
-    {
-        if (InputFile.Refusal(path, out var content) is { } refusal)
-        {
-            problems.Add($"{Spelling.Plain(path, int.MaxValue)}: cannot be read: {refusal}; expected this boot's id");
-            return default;
-        }
-
-        var text = Encoding.ASCII.GetString(content).Trim();
-        if (Guid.TryParseExact(text, "D", out var id))
-        {
-            Span<byte> bytes = stackalloc byte[16];
-            id.TryWriteBytes(bytes, bigEndian: true, out _);
-            return new BootId(System.Buffers.Binary.BinaryPrimitives.ReadUInt128BigEndian(bytes));
-        }
-
-        problems.Add($"{path}: found {Spelling.Shown(text)}; expected a boot id, 8-4-4-4-12 hex digits");
-        return default;
     }
 }

@@ -12,6 +12,11 @@ internal sealed record RawOptions(string? FilePath, ImmutableDictionary<string, 
     /// <summary>The file, without the node, addresses and handlers that flags override; null: there is none.</summary>
     public NodeFile? File { get; private init; }
 
+    /// <summary>They are those of <see cref="AgentFile.Options"/>; any other is not set.</summary>
+    public bool IsAgent { get; init; }
+
+    private string PathDefault => IsAgent ? AgentFile.PathDefault : NodeFile.PathDefault;
+
     /// <summary>The option's value, with lists comma-separated; null: not set.</summary>
     public string? Text(string name) => Find(name) is { } values ? string.Join(',', values) : null;
 
@@ -29,7 +34,7 @@ internal sealed record RawOptions(string? FilePath, ImmutableDictionary<string, 
             return null;
         }
 
-        var option = NodeOption.Of(name);
+        var option = Declared(name);
         if (int.TryParse(text, out var value) && value >= option.Minimum && value <= option.Maximum)
         {
             return value;
@@ -48,7 +53,7 @@ internal sealed record RawOptions(string? FilePath, ImmutableDictionary<string, 
             return default;
         }
 
-        var option = NodeOption.Of(name);
+        var option = Declared(name);
         if (option.Choices.Contains(text))
         {
             return Enum.Parse<T>(text, ignoreCase: true);
@@ -58,28 +63,48 @@ internal sealed record RawOptions(string? FilePath, ImmutableDictionary<string, 
         return default;
     }
 
+    /// <summary>The values of a set; null: it is not set. Unknown values are added to the problems.</summary>
+    public ImmutableArray<string>? Set(string name, List<string> problems)
+    {
+        if (Text(name) is not { } text)
+        {
+            return null;
+        }
+
+        var choices = Declared(name).Choices;
+        var values = text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        foreach (var unknown in values.Except([.. choices, "all"]))
+        {
+            problems.Add(
+                $"{NameOf(name)} {Spelling.Plain(unknown, int.MaxValue)}: no such kind; expected all, or some of {string.Join(',', choices)}"
+            );
+        }
+
+        return values.Contains("all") ? choices : [.. choices.Intersect(values)];
+    }
+
     /// <summary>How errors refer to an option: by its flag, or by its line in the file.</summary>
     public string NameOf(string name) =>
         !Flags.ContainsKey(name) && InFile(name) is [var first, ..]
             ? FormattableString.Invariant($"{first.At.Text.Path}:{first.At.Line}: {name}")
-            : NodeOption.Of(name).Flag;
+            : Declared(name).Flag;
 
     /// <summary>Reads the configuration file and adds its errors to <paramref name="problems"/>.</summary>
     public RawOptions WithFile(List<string> problems)
     {
-        if (FilePath is null && !System.IO.File.Exists(NodeFile.PathDefault))
+        if (FilePath is null && !System.IO.File.Exists(PathDefault))
         {
             return this;
         }
 
-        var path = FilePath ?? NodeFile.PathDefault;
+        var path = FilePath ?? PathDefault;
         if (InputFile.Refusal(path, out var bytes) is { } refusal)
         {
             problems.Add($"--config \"{path}\" cannot be read: {refusal}; expected a node configuration file");
             return this;
         }
 
-        var (file, found) = NodeFileReader.Read(bytes, path);
+        var (file, found) = IsAgent ? NodeFileReader.ReadAgent(bytes, path) : NodeFileReader.Read(bytes, path);
         problems.AddRange(found.Select(problem => problem.ToString()));
         return this with
         {
@@ -92,6 +117,9 @@ internal sealed record RawOptions(string? FilePath, ImmutableDictionary<string, 
         };
     }
 
+    private NodeOption Declared(string name) =>
+        (IsAgent ? AgentFile.Options.FirstOrDefault(option => option.Name == name) : null) ?? NodeOption.Of(name);
+
     private ImmutableArray<string>? Find(string name)
     {
         if (Flags.TryGetValue(name, out var values))
@@ -100,8 +128,8 @@ internal sealed record RawOptions(string? FilePath, ImmutableDictionary<string, 
         }
 
         var folder =
-            NodeOption.Of(name).Kind is NodeOptionKind.Path or NodeOptionKind.Paths && File is not null
-                ? Path.GetDirectoryName(Path.GetFullPath(FilePath ?? NodeFile.PathDefault))
+            Declared(name).Kind is NodeOptionKind.Path or NodeOptionKind.Paths && File is not null
+                ? Path.GetDirectoryName(Path.GetFullPath(FilePath ?? PathDefault))
                 : null;
         return InFile(name)
             ?.Select(one => folder is null ? one.Value : Path.Combine(folder, one.Value))

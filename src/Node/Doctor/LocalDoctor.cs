@@ -1,5 +1,6 @@
 using ClusterRas.Console.View;
 using ClusterRas.Evidence.Doctor;
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using Microsoft.Extensions.Hosting;
 
@@ -14,6 +15,14 @@ internal sealed class LocalDoctor(NodeOptions options, StatusFeed feed, IHostApp
     private readonly SharedResult<IReadOnlyList<CheckResult>> _results = new(TimeSpan.FromSeconds(5));
 
     public Task<IReadOnlyList<CheckResult>> CheckAsync(CancellationToken stop) => _results.GetAsync(RunAsync, stop);
+
+    private static bool HasNetAdmin()
+    {
+        const int capNetAdmin = 12;
+        var mask = File.ReadLines("/proc/self/status")
+            .FirstOrDefault(line => line.StartsWith("CapEff:", StringComparison.Ordinal));
+        return mask is not null && ((Convert.ToUInt64(mask.Split(':')[1].Trim(), 16) >> capNetAdmin) & 1) != 0;
+    }
 
     private async Task<IReadOnlyList<CheckResult>> RunAsync()
     {
@@ -36,6 +45,10 @@ internal sealed class LocalDoctor(NodeOptions options, StatusFeed feed, IHostApp
             Problems = HealthPicture.Of(status),
             KeyCount = options.ClusterKeys.Length,
             Skip = options.DoctorSkip,
+            TakesAgents = topology.Tuning[ClusterOption.AgentPort] != 0,
+            AgentAddresses = status.Book.Agents.Active.Values.Sum(one => one.Addresses.Count),
+            UsesIPv6 = options.Listen[0].Host.Contains(':', StringComparison.Ordinal),
+            HasNetAdmin = HasNetAdmin(),
             Arming = new(
                 status.PanicReporting.Of(status.Node) switch
                 {

@@ -10,6 +10,13 @@ internal static class SystemdWatchdog
     private static readonly ServiceState Alive = new("WATCHDOG=1");
 
     public static IServiceCollection AddSystemdWatchdog(this IServiceCollection services) =>
+        services.AddSystemdWatchdog(provider => provider.GetRequiredService<CoreGateway>().AskAsync((_, _) => true));
+
+    /// <param name="probe">Completes if the process is healthy.</param>
+    public static IServiceCollection AddSystemdWatchdog(
+        this IServiceCollection services,
+        Func<IServiceProvider, Task> probe
+    ) =>
         Interval(
             Environment.GetEnvironmentVariable("WATCHDOG_USEC"),
             Environment.GetEnvironmentVariable("WATCHDOG_PID")
@@ -17,12 +24,7 @@ internal static class SystemdWatchdog
             is { } interval
             ? services.AddWorker(
                 (provider, stop) =>
-                    FeedAsync(
-                        () => provider.GetRequiredService<CoreGateway>().AskAsync((_, _) => true),
-                        provider.GetRequiredService<ISystemdNotifier>(),
-                        interval,
-                        stop
-                    )
+                    FeedAsync(() => probe(provider), provider.GetRequiredService<ISystemdNotifier>(), interval, stop)
             )
             : services;
 

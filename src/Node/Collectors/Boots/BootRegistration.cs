@@ -1,3 +1,4 @@
+using ClusterRas.Node.Sources;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Collectors.Boots;
@@ -15,23 +16,18 @@ internal static partial class BootRegistration
 
     private static async Task RunAsync(IServiceProvider provider, CancellationToken stop)
     {
-        var feed = provider.GetRequiredService<StatusFeed>();
+        var local = provider.GetRequiredService<ILocalNode>();
         var host = new HostBoot();
         while (true)
         {
-            var status = await feed.WatchAsync(stop).FirstAsync(CanDescribe, stop).ConfigureAwait(false);
+            var (node, boot, recorded) = await local.ReadBootAsync(stop).ConfigureAwait(false);
             var details = host.Read();
             var isRecorded =
-                status.Book.Boots.Of(status.Node, status.Life.Boot)?.Details == details
-                || await ProposeAsync(provider, new(status.Node, status.Life.Boot, details, host.UptimeMs), stop)
-                    .ConfigureAwait(false);
+                recorded == details
+                || await ProposeAsync(provider, new(node, boot, details, host.UptimeMs), stop).ConfigureAwait(false);
             await Task.Delay(isRecorded ? CheckEvery : CheckEvery / 10, stop).ConfigureAwait(false);
         }
     }
-
-    private static bool CanDescribe(NodeStatus status) =>
-        status is { Master: not null, Book.FeatureLevel: >= FeatureLevels.Safeguards }
-        && status.Book.Lives.GetValueOrDefault(status.Node)?.Current.Boot == status.Life.Boot;
 
     private static async Task<bool> ProposeAsync(
         IServiceProvider provider,
@@ -44,8 +40,8 @@ internal static partial class BootRegistration
         try
         {
             var refusal = await provider
-                .GetRequiredService<WishDesk>()
-                .AskAsync(request, provider.GetRequiredService<CoreGateway>().Post, limit.Token)
+                .GetRequiredService<ILocalNode>()
+                .RequestAsync(request, limit.Token)
                 .ConfigureAwait(false);
             if (refusal.Length == 0)
             {

@@ -5,10 +5,11 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Node.Collectors.Boots;
 
 /// <summary>Notes on disk that this boot runs, and has the cluster record earlier boots that ended uncleanly without an incident.</summary>
+/// <param name="readLife">An agent knows its boot counter only when it has joined.</param>
 /// <param name="lostPrevious">The data directory is volatile and was empty, so nothing shows how the previous boot ended.</param>
 internal sealed partial class UncleanBoots(
     string path,
-    Life life,
+    Func<CancellationToken, Task<Life>> readLife,
     bool lostPrevious,
     IEvidenceSink sink,
     Func<EntryPayload, CancellationToken, Task<string>> ask,
@@ -28,6 +29,7 @@ internal sealed partial class UncleanBoots(
     private readonly Stopwatch running = Stopwatch.StartNew();
     private List<UnfinishedBoot> earlier = [];
     private Task disk = Task.CompletedTask;
+    private Life life;
     private bool hasFailed;
 
     /// <summary>Completes when earlier boots have the incidents that they are going to get from here.</summary>
@@ -38,6 +40,7 @@ internal sealed partial class UncleanBoots(
     /// <summary>Runs until cancelled, which counts as an orderly stop.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
+        life = await readLife(stop).ConfigureAwait(false);
         try
         {
             await OnDisk(Load).WaitAsync(stop).ConfigureAwait(false);

@@ -1,4 +1,6 @@
 using ClusterRas.Evidence;
+using ClusterRas.Node.Sources;
+using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Collectors.Boots;
 
@@ -7,20 +9,25 @@ internal static class UncleanBootsRegistration
     /// <summary>Incidents for earlier boots whose end the cluster missed.</summary>
     public static IServiceCollection AddUncleanBoots(this IServiceCollection services, CoreState state)
     {
-        var path = Path.Combine(state.Options.DataFolder, "boots");
-        var (life, lostPrevious) = (state.Life, state.IsLedgerNew && state.Options.VolatileStorage is not null);
-        return services
+        var life = Task.FromResult(state.Life);
+        return services.AddUncleanBoots(state.Options, _ => life, state.IsLedgerNew);
+    }
+
+    /// <param name="isDataNew">The data directory was empty at the start.</param>
+    public static IServiceCollection AddUncleanBoots(
+        this IServiceCollection services,
+        LocalOptions options,
+        Func<CancellationToken, Task<Life>> readLife,
+        bool isDataNew
+    ) =>
+        services
             .AddSingleton(provider => new UncleanBoots(
-                path,
-                life,
-                lostPrevious,
+                Path.Combine(options.DataFolder, "boots"),
+                readLife,
+                isDataNew && options.VolatileStorage is not null,
                 provider.GetRequiredService<IEvidenceSink>(),
-                (request, stop) =>
-                    provider
-                        .GetRequiredService<WishDesk>()
-                        .AskAsync(request, provider.GetRequiredService<CoreGateway>().Post, stop),
+                provider.GetRequiredService<ILocalNode>().RequestAsync,
                 provider.Logger("rasd")
             ))
             .AddWorker((provider, stop) => provider.GetRequiredService<UncleanBoots>().RunAsync(stop));
-    }
 }

@@ -17,15 +17,7 @@ internal static class KernelLogRegistration
     {
         if (!options.Sources.IsEmpty || options.Sentry.ManagesDrivers)
         {
-            services.AddWorker(
-                (provider, stop) =>
-                    new PreviousBoot(
-                        options,
-                        provider.GetRequiredService<IEvidenceSink>(),
-                        provider.GetRequiredService<KernelLogClassifier>(),
-                        provider.Logger("source")
-                    ).RunAsync(stop)
-            );
+            services.AddPreviousBoot(options);
         }
 
         if (options.KernelLogs.Netconsole is { } netconsole)
@@ -79,6 +71,18 @@ internal static class KernelLogRegistration
 
         return services.AddSingleton(_ => new KernelLogClassifier(options.KernelLogs.Rules));
     }
+
+    /// <summary>Evidence for the incident that ended the previous boot. It needs the classifier.</summary>
+    public static IServiceCollection AddPreviousBoot(this IServiceCollection services, LocalOptions options) =>
+        services.AddWorker(
+            (provider, stop) =>
+                new PreviousBoot(
+                    options,
+                    provider.GetRequiredService<IEvidenceSink>(),
+                    provider.GetRequiredService<KernelLogClassifier>(),
+                    provider.Logger("source")
+                ).RunAsync(stop)
+        );
 
     private static Task OnThread(Action run) =>
         Task.Factory.StartNew(run, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);

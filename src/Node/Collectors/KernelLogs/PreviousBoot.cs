@@ -7,21 +7,25 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Node.Collectors.KernelLogs;
 
 /// <summary>Adds this boot's time and kernel, and the pstore records, to the incident that ended the previous boot.</summary>
-internal sealed class PreviousBoot(NodeOptions options, IEvidenceSink sink, KernelLogClassifier classifier, ILogger log)
+internal sealed class PreviousBoot(
+    LocalOptions options,
+    IEvidenceSink sink,
+    KernelLogClassifier classifier,
+    ILogger log
+)
 {
     /// <summary>A witness can report late, and a pstore driver can load late.</summary>
     private static readonly int[] RetrySeconds = [0, 2, 10, 50];
 
     public async Task RunAsync(CancellationToken stop)
     {
-        var self = options.Node.Id;
         var joined = await sink.WatchViewAsync(stop)
             .FirstOrDefaultAsync(
-                status => status.Book.Lives.GetValueOrDefault(self)?.Current.Boot == options.Boot,
+                status => status.Book.Lives.GetValueOrDefault(status.Node)?.Current.Boot == options.Boot,
                 stop
             )
             .ConfigureAwait(false);
-        if (joined?.Book.Lives[self].Previous is not { } previous)
+        if (joined?.Book.Lives[joined.Node].Previous is not { } previous)
         {
             return;
         }
@@ -43,7 +47,7 @@ internal sealed class PreviousBoot(NodeOptions options, IEvidenceSink sink, Kern
         {
             await Task.Delay(TimeSpan.FromSeconds(seconds), stop).ConfigureAwait(false);
             var book = (await sink.ViewAsync(stop).ConfigureAwait(false)).Book;
-            if (IncidentMatch.OfBoot(book, self, previous.Boot) is not { } incident)
+            if (IncidentMatch.OfBoot(book, joined.Node, previous.Boot) is not { } incident)
             {
                 continue;
             }

@@ -30,8 +30,12 @@ internal static class MachinesRegistration
             );
         }
 
-        return services.AddWorker((provider, stop) => ReportResetAsync(options.Machines.WatchdogSysfs, provider, stop));
+        return services.AddWatchdogBootStatus(options.Machines.WatchdogSysfs);
     }
+
+    /// <summary>Reports that a watchdog ended the previous boot.</summary>
+    public static IServiceCollection AddWatchdogBootStatus(this IServiceCollection services, string sysfs) =>
+        services.AddWorker((provider, stop) => ReportResetAsync(sysfs, provider, stop));
 
     private static void AddCollector(
         this IServiceCollection services,

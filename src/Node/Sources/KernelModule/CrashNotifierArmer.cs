@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text;
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.Kdump;
@@ -9,12 +8,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Node.Sources.KernelModule;
 
 /// <summary>Keeps the crash-kernel notifier's settings file current. Stopping leaves it in place.</summary>
-internal sealed partial class CrashNotifierArmer(
-    string dataFolder,
-    ImmutableArray<byte> clusterKey,
-    Func<Task<NodeStatus>> readStatus,
-    ILogger log
-)
+internal sealed partial class CrashNotifierArmer(string dataFolder, ILocalNode local, ILogger log)
 {
     private const int NoSpace = 28;
     private const int QuotaExceeded = 122;
@@ -49,8 +43,8 @@ internal sealed partial class CrashNotifierArmer(
         var written = "";
         do
         {
-            var status = await readStatus().WaitAsync(stop).ConfigureAwait(false);
-            var text = CrashNotifierConfig.Format(status, clusterKey, host => hosts.Of(host, status.At));
+            var view = await local.ReadArmingAsync(stop).ConfigureAwait(false);
+            var text = CrashNotifierConfig.Format(view, host => hosts.Of(host, view.At));
             if (text == written)
             {
                 continue;

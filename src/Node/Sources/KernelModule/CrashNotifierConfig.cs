@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using System.Net;
 using ClusterRas.Fabric;
-using ClusterRas.Protocol;
 using static System.FormattableString;
 
 namespace ClusterRas.Node.Sources.KernelModule;
@@ -10,17 +8,12 @@ namespace ClusterRas.Node.Sources.KernelModule;
 internal static class CrashNotifierConfig
 {
     /// <summary>The text does not depend on health or mastership, because a change can cost an initramfs rebuild.</summary>
-    public static string Format(NodeStatus status, ImmutableArray<byte> clusterKey, Func<string, IPAddress[]> resolve)
+    public static string Format(IArmingView view, Func<string, IPAddress[]> resolve)
     {
-        var topology = status.Map.Topology;
-        var self = topology.FindNode(status.Node);
-        var window = self is null ? null : topology.TimeoutsOf(self).PanicMs;
-
         // Voters first: no ack is possible unless most of them are up.
         var peers =
-            from peer in topology.Nodes
-            where self is not null && peer.Id != status.Node
-            orderby status.Voters.Any(voter => voter.Node == peer.Id) descending
+            from peer in view.Peers
+            orderby view.IsVoter(peer.Id) descending
             from die in peer.Dies
             from address in resolve(die.Grpc.Host)
                 .Where(address => !address.IsIPv6LinkLocal)
@@ -30,11 +23,11 @@ internal static class CrashNotifierConfig
         return Invariant(
             $"""
             # Written by rasd. The key is valid only for this node and boot.
-            node {status.Node.Value}
-            boot {status.Life.Boot.Value:x32}
-            counter {status.Life.Tag}
-            key {Convert.ToHexStringLower(BootKey.Derive(clusterKey, topology.Cluster, status.Node, status.Life))}
-            window_ms {window ?? BlockingTimeouts.MsDefault}
+            node {view.Node.Value}
+            boot {view.Life.Boot.Value:x32}
+            counter {view.Life.Tag}
+            key {Convert.ToHexStringLower(view.Key)}
+            window_ms {view.Windows.PanicMs ?? BlockingTimeouts.MsDefault}
             {string.Concat(peers.Take(ModuleConfig.TargetsMax).Order(StringComparer.Ordinal))}
             """
         );

@@ -6,12 +6,8 @@ namespace ClusterRas.Node.Sources.KernelModule;
 
 internal static class KernelModuleRegistration
 {
-    /// <summary>The witness for other nodes' kernels and, if enabled, the arming of this node's module and crash kernel.</summary>
-    public static IServiceCollection AddKernelModule(
-        this IServiceCollection services,
-        NodeOptions options,
-        ImmutableArray<HostPort> listening
-    )
+    /// <summary>The arming of this node's module and crash kernel, if enabled.</summary>
+    public static IServiceCollection AddKernelArming(this IServiceCollection services, LocalOptions options)
     {
         if (options.Sources.Contains(HostSource.Module))
         {
@@ -19,10 +15,8 @@ internal static class KernelModuleRegistration
                 (provider, stop) =>
                     new ModuleArmer(
                         options,
-                        listening,
-                        provider.GetRequiredService<PanicReportingTracker>(),
+                        provider.GetRequiredService<ILocalNode>(),
                         provider.GetRequiredService<ShutdownWait>(),
-                        provider.GetRequiredService<StatusFeed>().ReadAsync,
                         provider.Logger("source")
                     ).RunAsync(stop)
             );
@@ -33,15 +27,35 @@ internal static class KernelModuleRegistration
             services
                 .AddSingleton(provider => new CrashNotifierArmer(
                     options.DataFolder,
-                    options.ClusterKeys[0],
-                    provider.GetRequiredService<StatusFeed>().ReadAsync,
+                    provider.GetRequiredService<ILocalNode>(),
                     provider.Logger("source")
                 ))
                 .AddProblemSource(provider => provider.GetRequiredService<CrashNotifierArmer>().Problems)
                 .AddWorker((provider, stop) => provider.GetRequiredService<CrashNotifierArmer>().RunAsync(stop));
         }
 
+        return services;
+    }
+
+    /// <summary>A member's arming, and the witness for other nodes' kernels.</summary>
+    public static IServiceCollection AddKernelModule(
+        this IServiceCollection services,
+        NodeOptions options,
+        ImmutableArray<HostPort> listening
+    )
+    {
         return services
+            .AddKernelArming(options)
+            .AddSingleton<ILocalNode>(provider => new MemberNode(
+                options,
+                listening,
+                provider.GetRequiredService<StatusFeed>(),
+                provider.GetRequiredService<CurrentMap>(),
+                provider.GetRequiredService<PanicReportingTracker>(),
+                provider.GetRequiredService<ShutdownWait>(),
+                provider.GetRequiredService<WishDesk>(),
+                provider.GetRequiredService<CoreGateway>()
+            ))
             .AddSingleton(provider => new PanicReportingTracker(
                 options.Node.Id,
                 options.ClusterKeys,

@@ -1,20 +1,11 @@
-using System.Collections.Immutable;
 using System.Text.Json;
 using ClusterRas.Evidence.Doctor;
-using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Sources.KernelModule;
 
 /// <summary>Keeps the kernel module armed as the topology, routes and neighbours change. Stopping leaves it armed.</summary>
-internal sealed partial class ModuleArmer(
-    NodeOptions options,
-    ImmutableArray<HostPort> listening,
-    PanicReportingTracker tracker,
-    ShutdownWait shutdown,
-    Func<Task<NodeStatus>> readStatus,
-    ILogger log
-)
+internal sealed partial class ModuleArmer(LocalOptions options, ILocalNode node, ShutdownWait shutdown, ILogger log)
 {
     private static readonly TimeSpan CheckEvery = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SafeguardsEvery = TimeSpan.FromSeconds(5);
@@ -22,7 +13,7 @@ internal sealed partial class ModuleArmer(
 
     private (ModuleAbsence? Why, Instant At)? absence;
     private (PanicSafeguards Found, Instant At)? safeguards;
-    private (NodeStatus Status, List<ModuleTarget> Targets)? last;
+    private (IArmingView View, List<ModuleTarget> Targets)? last;
 
     /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -33,10 +24,10 @@ internal sealed partial class ModuleArmer(
         {
             do
             {
-                var status = await readStatus().WaitAsync(stop).ConfigureAwait(false);
+                var view = await node.ReadArmingAsync(stop).ConfigureAwait(false);
                 try
                 {
-                    Publish(Arm(status, planner ??= new TargetPlanner(listening, tracker)));
+                    Publish(Arm(view, planner ??= new TargetPlanner()));
                 }
                 catch (Exception error) when (error is not OutOfMemoryException)
                 {
@@ -57,9 +48,9 @@ internal sealed partial class ModuleArmer(
     {
         try
         {
-            if (last is var (status, targets) && ModuleDevice.IsLoaded)
+            if (last is var (view, targets) && ModuleDevice.IsLoaded)
             {
-                ModuleDevice.Apply(Configure(status, targets, isStopping: true));
+                ModuleDevice.Apply(Configure(view, targets, isStopping: true));
             }
         }
         catch (IOException error)
@@ -68,53 +59,50 @@ internal sealed partial class ModuleArmer(
         }
     }
 
-    private ModuleConfig Configure(NodeStatus status, List<ModuleTarget> targets, bool isStopping = false)
+    private ModuleConfig Configure(IArmingView view, List<ModuleTarget> targets, bool isStopping = false)
     {
-        if (safeguards is not { } known || status.At - known.At >= SafeguardsEvery)
+        if (safeguards is not { } known || view.At - known.At >= SafeguardsEvery)
         {
-            safeguards = known = (PanicSafeguards.Read(), status.At);
+            safeguards = known = (PanicSafeguards.Read(), view.At);
         }
 
-        var topology = status.Map.Topology;
         var wait = WaitPolicy.Of(
-            topology.FindNode(status.Node) is { } self ? topology.TimeoutsOf(self) : default,
+            view.Windows,
             options.PanicWait,
             known.Found,
             shutdown.Delay,
-            shutdown.CanAckKernel(status, isStopping)
+            view.CanAckReboot(isStopping)
         );
-        var key = BootKey.Derive(options.ClusterKeys[0], topology.Cluster, status.Node, status.Life);
-        return new(status.Node, status.Life, key, wait, options.HostEvents, targets) { LogKib = options.PanicLogKib };
+        return new(view.Node, view.Life, view.Key, wait, options.HostEvents, targets) { LogKib = options.PanicLogKib };
     }
 
-    private ArmingResult Arm(NodeStatus status, TargetPlanner planner)
+    private ArmingResult Arm(IArmingView view, TargetPlanner planner)
     {
         if (!ModuleDevice.IsLoaded)
         {
-            if (absence is not { } known || status.At - known.At >= AbsenceEvery)
+            if (absence is not { } known || view.At - known.At >= AbsenceEvery)
             {
-                absence = known = (ModuleAbsence.Explain(), status.At);
+                absence = known = (ModuleAbsence.Explain(), view.At);
             }
 
             return new(PanicReportingState.ModuleMissing, known.Why is { } why ? $"{why.Cause}; {why.Fix}" : "");
         }
 
-        var topology = status.Map.Topology;
-        if (topology.FindNode(status.Node) is null || topology.Nodes.Length == 1)
+        if (!view.Peers.Any())
         {
             last = null;
-            ModuleDevice.Apply(Configure(status, []));
+            ModuleDevice.Apply(Configure(view, []));
             return new(PanicReportingState.NoPeers, "the topology gives this node no peer");
         }
 
-        var (targets, results) = planner.Plan(status);
+        var (targets, results) = planner.Plan(view);
         var (note, waits) = ("", true);
 
         // With no path at the moment, the targets that the module already has are better than none.
         if ((targets.Count > 0 ? targets : last?.Targets) is { } kept)
         {
-            last = (status, kept);
-            var config = Configure(status, kept);
+            last = (view, kept);
+            var config = Configure(view, kept);
             var (links, isNew, abi) = ModuleDevice.Apply(config);
             waits = config.Wait.Panic is not { Ms: 0, Reason: NoWaitReason.Watchdog };
             note =
@@ -135,7 +123,7 @@ internal sealed partial class ModuleArmer(
                             target.Rail,
                             target.InterfaceName,
                             link,
-                            planner.WhyNoWitness(status, target.Peer, target.Rail)
+                            view.WhyNoWitness(target.Peer, target.Rail)
                         )
                 )
             );
@@ -149,12 +137,12 @@ internal sealed partial class ModuleArmer(
 
     private void Publish(ArmingResult result)
     {
-        if (result == tracker.Local)
+        if (result == node.PanicReporting)
         {
             return;
         }
 
-        tracker.Local = result;
+        node.PanicReporting = result;
         var state = JsonNamingPolicy.SnakeCaseLower.ConvertName(result.State.ToString());
         LogState(
             log,

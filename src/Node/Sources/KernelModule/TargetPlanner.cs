@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Net;
 using System.Net.NetworkInformation;
 using ClusterRas.Fabric;
@@ -7,11 +6,8 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Node.Sources.KernelModule;
 
 /// <summary>Chooses the peers that the kernel reports to, and finds the path to each. Not thread-safe.</summary>
-/// <param name="listening">This node's address on each rail.</param>
-internal sealed class TargetPlanner(ImmutableArray<HostPort> listening, PanicReportingTracker tracker) : IDisposable
+internal sealed class TargetPlanner : IDisposable
 {
-    private static readonly TimeSpan HeardWithin = TimeSpan.FromSeconds(10);
-
     private readonly RoutingTable routes = new();
     private readonly HostAddresses hosts = new();
 
@@ -19,27 +15,25 @@ internal sealed class TargetPlanner(ImmutableArray<HostPort> listening, PanicRep
     private readonly Dictionary<(NodeId Peer, Die Rail), (Route Route, PhysicalAddress Mac)> lastNextHops = [];
 
     /// <summary>The targets, best first, and for each rail why some peers are not among them.</summary>
-    public (List<ModuleTarget> Targets, List<RailResult> Problems) Plan(NodeStatus status)
+    public (List<ModuleTarget> Targets, List<RailResult> Problems) Plan(IArmingView view)
     {
-        var peers = status
-            .Map.Topology.Nodes.Where(peer => peer.Id != status.Node)
-            .OrderByDescending(peer => peer.Dies.Any(die => WhyNoWitness(status, peer, die.Die) is null))
-            .ThenByDescending(peer => peer.Id == status.Master)
-            .ThenByDescending(peer => status.Voters.Any(voter => voter.Node == peer.Id));
+        var peers = view
+            .Peers.OrderByDescending(peer => peer.Dies.Any(die => view.WhyNoWitness(peer, die.Die) is null))
+            .ThenByDescending(peer => peer.Id == view.Master)
+            .ThenByDescending(peer => view.IsVoter(peer.Id));
         var targets = new List<ModuleTarget>();
         var problems = new List<RailResult>();
-        var paths = peers.SelectMany(peer => peer.Dies.Take(listening.Length), (peer, die) => (peer, die));
-        if (status.Store is not null)
+        var paths = peers.SelectMany(peer => peer.Dies.Take(view.Listening.Length), (peer, die) => (peer, die));
+        if (view.SpreadsTargets)
         {
-            // With etcd any one survivor can ack, so each peer gets a target, on alternating rails, before any gets two.
             paths = paths
-                .OrderBy(path => WhyNoWitness(status, path.peer, path.die.Die) is not null)
-                .ThenBy(path => (path.peer.Id.Value + path.die.Die.Value) % listening.Length);
+                .OrderBy(path => view.WhyNoWitness(path.peer, path.die.Die) is not null)
+                .ThenBy(path => (path.peer.Id.Value + path.die.Die.Value) % view.Listening.Length);
         }
 
         foreach (var (peer, die) in paths)
         {
-            if (targets.Count < ModuleConfig.TargetsMax && Find(peer, die, status.At, problems) is { } target)
+            if (targets.Count < ModuleConfig.TargetsMax && Find(peer, die, view, problems) is { } target)
             {
                 targets.Add(target);
             }
@@ -48,26 +42,14 @@ internal sealed class TargetPlanner(ImmutableArray<HostPort> listening, PanicRep
         return (targets, problems);
     }
 
-    /// <summary>Why a peer would not ack a datagram on this rail now; null: it would.</summary>
-    public string? WhyNoWitness(NodeStatus status, TopologyNode peer, Die rail)
-    {
-        var within = HeardWithin + status.Options.SuspectAfter;
-        var isHeard = status.Links.Any(link =>
-            link.Link.Peer == peer.Id && link.Link.Die == rail && link.HeardAgo < within
-        );
-        return !isHeard || tracker.LastBootOf(peer.Id) is null ? $"no heartbeat from {peer.Name}"
-            : !tracker.CanVerifyUs(peer.Id) ? $"{peer.Name} does not have this node's cluster key"
-            : null;
-    }
-
     /// <inheritdoc />
     public void Dispose() => routes.Dispose();
 
-    private ModuleTarget? Find(TopologyNode peer, TopologyDie die, Instant now, List<RailResult> problems)
+    private ModuleTarget? Find(TopologyNode peer, TopologyDie die, IArmingView view, List<RailResult> problems)
     {
-        var own = listening[die.Die.Value];
+        var own = view.Listening[die.Die.Value];
         var local = IPAddress.Parse(own.Host);
-        var remote = hosts.Of(die.Grpc.Host, now).MaxBy(address => address.AddressFamily == local.AddressFamily);
+        var remote = hosts.Of(die.Grpc.Host, view.At).MaxBy(address => address.AddressFamily == local.AddressFamily);
         if (remote is null)
         {
             return Skip(PanicReportingState.NoPeers, $"{die.Grpc.Host} is not resolved");

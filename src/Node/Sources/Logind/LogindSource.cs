@@ -1,3 +1,4 @@
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
 using Microsoft.Win32.SafeHandles;
@@ -6,13 +7,11 @@ using Tmds.DBus.Protocol;
 namespace ClusterRas.Node.Sources.Logind;
 
 /// <summary>Reports the shutdowns that logind announces, and delays each until its ack or the end of its window.</summary>
-/// <param name="windowMs">The reboot window of the current topology.</param>
 internal sealed class LogindSource(
     string busAddress,
-    Func<int> windowMs,
+    ILocalNode node,
     IHostReporter reporter,
     ShutdownWait shutdown,
-    StatusFeed feed,
     ILogger log
 )
 {
@@ -144,7 +143,7 @@ internal sealed class LogindSource(
         );
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var ack = reporter.ReportAsync(report, stop);
-        var isAlone = feed.WatchAsync(ended.Token).AnyAsync(shutdown.HasLostQuorum, ended.Token).AsTask();
+        var isAlone = node.WhenNobodyCanAckAsync(ended.Token);
         await Task.WhenAny(ack, isAlone).ConfigureAwait(false);
         await ended.CancelAsync().ConfigureAwait(false);
         var acked = ack is { IsCompletedSuccessfully: true, Result: true };
@@ -161,7 +160,7 @@ internal sealed class LogindSource(
 
     private long CappedWindowMs(long limitMs)
     {
-        var wanted = windowMs();
+        var wanted = node.Windows.KernelRebootMs ?? BlockingTimeouts.MsDefault;
         if (limitMs < wanted)
         {
             LogindLog.Capped(log, limitMs, wanted);

@@ -1,0 +1,38 @@
+namespace ClusterRas.Node.AgentMode;
+
+/// <summary>The agent's newest session. Thread-safe.</summary>
+internal sealed class CurrentSession(LocalOptions options)
+{
+    private readonly TaskCompletionSource joined = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile AgentSession? last;
+    private volatile AgentSession? rejected;
+
+    /// <summary>Of this boot or an earlier one; null: none.</summary>
+    public AgentSession? Last
+    {
+        get => last;
+        set
+        {
+            last = value;
+            if (Value is not null)
+            {
+                joined.TrySetResult();
+            }
+        }
+    }
+
+    /// <summary>Null: the agent has not joined in this boot.</summary>
+    public AgentSession? Value => last is { } session && session.Life.Boot == options.Boot ? session : null;
+
+    /// <summary>A server did not accept the credential.</summary>
+    public bool IsRejected => last is { } session && session == rejected;
+
+    public void Reject(AgentSession session) => rejected = session;
+
+    /// <summary>Waits until the agent has joined in this boot.</summary>
+    public async Task<AgentSession> WaitAsync(CancellationToken stop)
+    {
+        await joined.Task.WaitAsync(stop).ConfigureAwait(false);
+        return last!;
+    }
+}

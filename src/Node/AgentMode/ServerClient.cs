@@ -1,0 +1,161 @@
+using System.Net;
+using System.Net.Sockets;
+using Grpc.Core;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Node.AgentMode;
+
+/// <summary>Makes each call at whichever server takes it. Thread-safe.</summary>
+internal sealed class ServerClient(
+    AgentOptions options,
+    CurrentSession session,
+    ServerNames names,
+    AgentRails rails,
+    ServerContact contact,
+    ServerConnections connections
+)
+{
+    /// <summary>A report that waits longer for its handlers goes on waiting at the next server.</summary>
+    private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(10);
+
+    private volatile IPEndPoint? lastAnswered;
+
+    // Shared by all calls, so that a caller that gives up and calls again does not start the back-off anew.
+    private int failures;
+    private long notBeforeMs;
+
+    /// <summary>The call would fail again at any server.</summary>
+    public static bool IsRefusal(RpcException error) =>
+        error.StatusCode
+            is StatusCode.Unauthenticated
+                or StatusCode.PermissionDenied
+                or StatusCode.FailedPrecondition
+                or StatusCode.InvalidArgument
+                or StatusCode.NotFound;
+
+    /// <summary>Calls with the agent's credential until a server answers, waiting for a join if need be.</summary>
+    /// <param name="isUrgent">Something waits for it, so it is retried at short intervals.</param>
+    /// <exception cref="RpcException">The request was refused.</exception>
+    public async Task<T> CallAsync<T>(
+        Func<V1.Agents.AgentsClient, CallOptions, AsyncUnaryCall<T>> call,
+        CancellationToken stop,
+        bool isUrgent = false
+    )
+    {
+        for (var attempt = 0; ; attempt++)
+        {
+            var waitMs =
+                !isUrgent ? Volatile.Read(ref notBeforeMs) - ServerContact.NowMs
+                : attempt == 0 ? 0
+                : RetryDelay.Ms(attempt, 200, 2000);
+            await Task.Delay(TimeSpan.FromMilliseconds(Math.Max(0, waitMs)), stop).ConfigureAwait(false);
+            var joined = await session.WaitAsync(stop).ConfigureAwait(false);
+            try
+            {
+                var reply = await TryEachAsync(joined.Reply.Credential, call, stop).ConfigureAwait(false);
+                Volatile.Write(ref failures, 0);
+                return reply;
+            }
+            catch (RpcException error) when (!IsRefusal(error) || error.StatusCode == StatusCode.Unauthenticated)
+            {
+                if (error.StatusCode == StatusCode.Unauthenticated)
+                {
+                    session.Reject(joined);
+                }
+
+                var delayMs = RetryDelay.Ms(Interlocked.Increment(ref failures), 250, 30_000);
+                Volatile.Write(ref notBeforeMs, ServerContact.NowMs + delayMs);
+            }
+        }
+    }
+
+    /// <summary>Tries each address of each server once.</summary>
+    /// <exception cref="RpcException">A server refused the request, or none answered; its detail says why.</exception>
+    public async Task<T> TryEachAsync<T>(
+        string bearer,
+        Func<V1.Agents.AgentsClient, CallOptions, AsyncUnaryCall<T>> call,
+        CancellationToken stop
+    )
+    {
+        var reasons = new SortedSet<string>(StringComparer.Ordinal);
+        var isAllRefused = true;
+        foreach (var (server, source) in Candidates())
+        {
+            try
+            {
+                var client = new V1.Agents.AgentsClient(connections.To(server, source));
+                using var running = call(
+                    client,
+                    new(new() { { "authorization", $"Bearer {bearer}" } }, DateTime.UtcNow + AttemptTimeout, stop)
+                );
+                var reply = await running.ResponseAsync.ConfigureAwait(false);
+                lastAnswered = server;
+                return reply;
+            }
+            catch (RpcException error)
+            {
+                stop.ThrowIfCancellationRequested();
+                lastAnswered = null;
+                if (IsRefusal(error))
+                {
+                    throw;
+                }
+
+                var cause = error.Status.DebugException?.GetBaseException();
+                isAllRefused &= cause is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
+                reasons.Add($"{server}: {Explain(error, cause, source)}");
+            }
+        }
+
+        if (isAllRefused && reasons.Count > 0)
+        {
+            contact.NoteAllRefused();
+        }
+
+        throw new RpcException(
+            new(
+                StatusCode.Unavailable,
+                reasons.Count > 0
+                    ? string.Join("; ", reasons)
+                    : "no server's name resolves to an address that has a route"
+            )
+        );
+    }
+
+    private static string Explain(RpcException error, Exception? cause, IPAddress source) =>
+        cause is SocketException { SocketErrorCode: SocketError.AddressNotAvailable }
+            ? $"{source} is not an address of this machine"
+        : cause is TimeoutException || error.StatusCode == StatusCode.DeadlineExceeded ? "no answer"
+        : error.StatusCode == StatusCode.Unimplemented ? "its release takes no agents"
+        : (cause?.Message ?? error.Status.Detail).TrimEnd('.');
+
+    /// <summary>Those that answer heartbeats first, then the one that may still be connected, and otherwise in random order.</summary>
+    private List<(IPEndPoint Server, IPAddress Source)> Candidates()
+    {
+        var own = rails.All;
+        var learned =
+            from server in session.Last?.Servers ?? []
+            from die in server.Dies
+            select (
+                die.Grpc,
+                Rail: own.ElementAtOrDefault(die.Die.Value),
+                IsHeard: contact.IsHeard(server.Id, die.Die)
+            );
+        var candidates =
+            from known in learned.Concat(
+                options.Servers.Select(static server => (Grpc: server, Rail: (Rail?)null, IsHeard: false))
+            )
+            from address in names.Of(known.Grpc)
+            let rail = known.Rail?.Ip.AddressFamily == address.AddressFamily ? known.Rail : rails.Towards(address)
+            where rail is not null
+            select (Server: new IPEndPoint(address, known.Grpc.Port), Source: rail.Ip, known.IsHeard);
+        return
+        [
+            .. candidates
+                .DistinctBy(static one => one.Server)
+                .Shuffle()
+                .OrderBy(one => (!one.IsHeard, !one.Server.Equals(lastAnswered)))
+                .Select(static one => (one.Server, one.Source)),
+        ];
+    }
+}

@@ -1,0 +1,59 @@
+using System.Collections.Immutable;
+using ClusterRas.Fabric;
+using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Sources;
+
+/// <summary>A cluster member, as its local sources see it.</summary>
+internal sealed class MemberNode(
+    NodeOptions options,
+    ImmutableArray<HostPort> listening,
+    StatusFeed feed,
+    CurrentMap map,
+    PanicReportingTracker tracker,
+    ShutdownWait shutdown,
+    WishDesk requests,
+    CoreGateway core
+) : ILocalNode
+{
+    public BlockingTimeouts Windows
+    {
+        get
+        {
+            var topology = map.Topology;
+            return topology.TimeoutsOf(topology.FindNode(options.Node.Name) ?? options.Node);
+        }
+    }
+
+    public ArmingResult PanicReporting
+    {
+        get => tracker.Local;
+        set => tracker.Local = value;
+    }
+
+    public async Task<IArmingView> ReadArmingAsync(CancellationToken stop) =>
+        new MemberArmingView(
+            await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false),
+            listening,
+            options.ClusterKeys[0],
+            tracker,
+            shutdown
+        );
+
+    public Task WhenNobodyCanAckAsync(CancellationToken stop) =>
+        feed.WatchAsync(stop).AnyAsync(shutdown.HasLostQuorum, stop).AsTask();
+
+    public async Task<(NodeId Node, BootId Boot, BootDetails? Recorded)> ReadBootAsync(CancellationToken stop)
+    {
+        var status = await feed.WatchAsync(stop).FirstAsync(CanDescribe, stop).ConfigureAwait(false);
+        return (status.Node, status.Life.Boot, status.Book.Boots.Of(status.Node, status.Life.Boot)?.Details);
+    }
+
+    public Task<string> RequestAsync(EntryPayload request, CancellationToken stop) =>
+        requests.AskAsync(request, core.Post, stop);
+
+    private static bool CanDescribe(NodeStatus status) =>
+        status is { Master: not null, Book.FeatureLevel: >= FeatureLevels.Safeguards }
+        && status.Book.Lives.GetValueOrDefault(status.Node)?.Current.Boot == status.Life.Boot;
+}
