@@ -13,9 +13,12 @@ internal sealed class CrashStory : IDisposable
     private readonly TestFolder folder = new();
     private readonly Prng chance;
     private readonly Storm storm;
+    private readonly bool batches;
 
-    public CrashStory(ulong seed)
+    /// <param name="batches">Table updates wait for the default delay, so log writes overtake them. Otherwise they are written at once.</param>
+    public CrashStory(ulong seed, bool batches = false)
     {
+        this.batches = batches;
         (chance, storm) = (new Prng(seed ^ 0xD15C), new Storm(seed));
         Disk = new WatchedDisk(folder.Path);
     }
@@ -31,20 +34,22 @@ internal sealed class CrashStory : IDisposable
     public Func<DiskCall, DiskAnswer> Refuse { get; set; } = _ => DiskAnswer.Done;
 
     /// <summary>Small enough for many checkpoints in a short story.</summary>
-    public static LedgerOptions OptionsFor(string folder) =>
-        new()
+    public static LedgerOptions OptionsFor(string folder, bool batches = false)
+    {
+        var options = new LedgerOptions
         {
             Folder = folder,
             RetryEvery = TimeSpan.FromMilliseconds(1),
-            ShowWithin = TimeSpan.Zero,
             CheckpointPages = 24,
         };
+        return batches ? options : options with { ShowWithin = TimeSpan.Zero };
+    }
 
     /// <summary>Writes so many more, opening and closing the ledger around them. After a failure of the ledger the rest is left out.</summary>
     /// <param name="readsFor">An operator's transaction is open for so many of them, and no checkpoint gets past it.</param>
     public void Live(int writeCount, int readsFor = 0)
     {
-        var opening = Ledger.Open(OptionsFor(folder.Path), WireCodec.Instance);
+        var opening = Ledger.Open(OptionsFor(folder.Path, batches), WireCodec.Instance);
         DiskId = opening.State.Disk;
         var told = new Told();
         using (var ledger = opening.Ledger)

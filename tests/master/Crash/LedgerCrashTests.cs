@@ -3,14 +3,19 @@ namespace ClusterRas.Master.Tests.Crash;
 /// <summary>The power may go at any point: what was told as persisted is there, and the rest is a whole number of writes.</summary>
 public sealed class LedgerCrashTests(ITestOutputHelper output)
 {
-    [Fact]
-    public void Ledger_PowerGoesAtAnyPoint_HoldsAllThatWasToldAndNoPartOfAWrite()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Ledger_PowerGoesAtAnyPoint_HoldsAllThatWasToldAndNoPartOfAWrite(bool batches)
     {
-        var check = Check(story =>
-        {
-            story.Live(35);
-            story.Live(15);
-        });
+        var check = Check(
+            story =>
+            {
+                story.Live(18);
+                story.Live(7);
+            },
+            batches
+        );
 
         check.Findings.ShouldBeEmpty();
         check.ImageCount.ShouldBeGreaterThan(500);
@@ -55,10 +60,10 @@ public sealed class LedgerCrashTests(ITestOutputHelper output)
         hows.ShouldContain(how => check.Findings[0].Contains(how, StringComparison.Ordinal));
     }
 
-    private CrashCheck Check(Action<CrashStory> live)
+    private CrashCheck Check(Action<CrashStory> live, bool batches = false)
     {
         var seed = CrashSeed.Draw(output);
-        using var story = new CrashStory(seed);
+        using var story = new CrashStory(seed, batches);
         live(story);
         story.Failure.ShouldBeNull();
         var operations = story.Disk.Operations;

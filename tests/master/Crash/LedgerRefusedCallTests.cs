@@ -7,7 +7,7 @@ namespace ClusterRas.Master.Tests.Crash;
 public sealed class LedgerRefusedCallTests(ITestOutputHelper output)
 {
     private const int WriteCount = 14;
-    private const int RunsMax = 30;
+    private const int RunsMax = 15;
     private const int PointsOneIn = 15;
 
     [Fact]
@@ -94,9 +94,22 @@ public sealed class LedgerRefusedCallTests(ITestOutputHelper output)
     private void EachCall(Func<DiskCall, DiskAnswer> refuse, bool writesHalf, Action<CrashStory> expect)
     {
         var seed = CrashSeed.Draw(output);
+        EachCall(seed, batches: false, refuse, writesHalf, expect);
+        EachCall(seed, batches: true, refuse, writesHalf, expect);
+    }
+
+    private void EachCall(
+        ulong seed,
+        bool batches,
+        Func<DiskCall, DiskAnswer> refuse,
+        bool writesHalf,
+        Action<CrashStory> expect
+    )
+    {
         var calls = 0;
         Play(
             seed,
+            batches,
             call =>
             {
                 calls += refuse(call) != DiskAnswer.Done ? 1 : 0;
@@ -113,6 +126,7 @@ public sealed class LedgerRefusedCallTests(ITestOutputHelper output)
             var refused = false;
             Play(
                 seed,
+                batches,
                 call =>
                 {
                     var answer = refuse(call);
@@ -140,9 +154,15 @@ public sealed class LedgerRefusedCallTests(ITestOutputHelper output)
         refusals.ShouldBeGreaterThan(runs / 2, "a run groups its writes a little otherwise, but not so much");
     }
 
-    private static void Play(ulong seed, Func<DiskCall, DiskAnswer> refuse, bool writesHalf, Action<CrashStory> expect)
+    private static void Play(
+        ulong seed,
+        bool batches,
+        Func<DiskCall, DiskAnswer> refuse,
+        bool writesHalf,
+        Action<CrashStory> expect
+    )
     {
-        using var story = new CrashStory(seed);
+        using var story = new CrashStory(seed, batches);
         story.Live(1);
         story.Refuse = refuse;
         story.Disk.WritesHalf = writesHalf;
