@@ -2,7 +2,7 @@ using ClusterRas.EtcdE2e;
 
 (string Name, bool Quick, Func<Lab, Task> RunAsync, string Summary)[] scenarios =
 [
-    ("master-killed", false, MasterScenarios.KilledAsync, "a panic is acked while the master is replaced"),
+    ("master-killed", true, MasterScenarios.KilledAsync, "a panic is acked while the master is replaced"),
     ("master-paused", true, MasterScenarios.PausedAsync, "a deposed master resumes and commits nothing stale"),
     ("two-nodes", false, MasterScenarios.TwoNodesAsync, "each of two nodes acks the panic of its master"),
     ("fifteen-of-sixteen", true, MasterScenarios.FifteenAsync, "15 of 16 nodes panic at once and all are acked"),
@@ -15,7 +15,7 @@ using ClusterRas.EtcdE2e;
     ("commands", false, MasterScenarios.CommandsAsync, "transfer, drain, topology changes; voter commands refuse"),
     ("etcd-leader-killed", false, OutageScenarios.LeaderAsync, "etcd's leader is killed, and then a member hangs"),
     ("etcd-away", true, OutageScenarios.AwayAsync, "no ack without etcd; the outbox is delivered afterwards"),
-    ("unknown-outcome", false, OutageScenarios.UnknownOutcomeAsync, "etcd commits, but its answer is lost"),
+    ("unknown-outcome", true, OutageScenarios.UnknownOutcomeAsync, "etcd commits, but its answer is lost"),
     ("quota", false, OutageScenarios.QuotaAsync, "another client fills etcd's quota"),
     ("compaction", true, DataScenarios.CompactionAsync, "snapshots, compacted history and low request limits"),
     ("migration", true, DataScenarios.MigrationAsync, "an embedded cluster moves to etcd with its incidents"),
