@@ -26,7 +26,7 @@ public sealed class TopicTests
     [Fact]
     public void Oracle_ThatLooksForSomething_AsksForATopicThatHasIt()
     {
-        IOracle[] oracles = [.. Judges.All(new ProtocolOptions()), .. Judges.OfAnyRhythm(new ProtocolOptions())];
+        var oracles = AllOracles();
         var registers = oracles.SelectMany(oracle => oracle.Reads).Distinct();
         oracles
             .SelectMany(oracle => NeverShown(oracle.GetType(), oracle.Sees))
@@ -41,10 +41,9 @@ public sealed class TopicTests
 
     [Fact]
     public void Oracle_ThatIsWritten_IsSworn() =>
-        Judges
-            .All(new ProtocolOptions())
-            .UnionBy(Judges.OfAnyRhythm(new ProtocolOptions()), oracle => oracle.GetType())
+        AllOracles()
             .Select(oracle => oracle.GetType())
+            .Distinct()
             .Append(typeof(TrueTuning))
             .ShouldBe(
                 typeof(IOracle).Assembly.GetTypes().Where(type => type.IsClass && type.IsAssignableTo(typeof(IOracle))),
@@ -75,6 +74,12 @@ public sealed class TopicTests
         }
 
         seen.ShouldContain(one => one is Sighting.Took && !one.Topic.HasFlag(Topic.Step));
+    }
+
+    private static IOracle[] AllOracles()
+    {
+        var options = new ProtocolOptions();
+        return [.. Judges.All(options), .. Judges.OfAnyRhythm(options), .. Judges.OfStore(options)];
     }
 
     private static IEnumerable<string> NeverShown(Type reader, Topic sees) =>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterRas.Protocol;
 using ClusterRas.Simulator.Faults;
+using ClusterRas.Simulator.Store;
 
 namespace ClusterRas.Simulator;
 
@@ -13,8 +14,8 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
 {
     public const string Usage =
         "usage: ./x sim [seed] [--count N] [--for 30s|5m|8h [--at-least N]] [--nodes 2..32] [--dies 1|2] [--from S] "
-        + "[--with FAULT]... [--first] [--cores N] [--coverage] [--report] [--succession] [--own-timing]\n"
-        + "       ./x sim SEED --minimise [--nodes 2..32] [--dies 1|2] [--succession] [--own-timing]\n"
+        + "[--with FAULT]... [--first] [--cores N] [--coverage] [--report] [--succession | --store] [--own-timing] [--level N]\n"
+        + "       ./x sim SEED --minimise [--nodes 2..32] [--dies 1|2] [--succession | --store] [--own-timing] [--level N]\n"
         + "       ./x sim --detection [--count N] [--nodes 3|5|16] [--from S]\n"
         + "       ./x sim --scenario NAME|FILE\n"
         + "docs/simulator.md describes the options.";
@@ -59,21 +60,36 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
     /// <summary>Seeds stand for short lives in which the master dies, and not for those with all faults.</summary>
     public bool Succession { get; init; }
 
+    /// <summary>Seeds stand for clusters on a model of etcd.</summary>
+    public bool UsesStore { get; init; }
+
+    /// <summary>Null: drawn by seed.</summary>
+    public int? FeatureLevel { get; init; }
+
     /// <summary>Each life has rhythms of its own, and not those of a profile.</summary>
     public bool HasOwnTiming { get; init; }
 
     /// <summary>The life that a seed stands for on this command line.</summary>
     public FaultPlan PlanOf(ulong seed)
     {
-        var plan = Succession
-            ? SuccessionPlanner.Draw(seed, NodeCount, DieCount)
+        var plan =
+            Succession ? SuccessionPlanner.Draw(seed, NodeCount, DieCount)
+            : UsesStore ? StorePlanner.Draw(seed, NodeCount, DieCount)
             : FaultPlanner.Draw(seed, NodeCount, DieCount);
+        plan = plan with { FeatureLevel = FeatureLevel ?? plan.FeatureLevel };
         return HasOwnTiming ? OwnTiming.Retime(plan) : plan;
     }
 
     /// <summary>How such a life went, with the line that plays it again.</summary>
     public string ReportOf(ClusterLife life) =>
-        life.Report(NodeCount, DieCount, (Succession ? " --succession" : "") + (HasOwnTiming ? " --own-timing" : ""));
+        life.Report(
+            NodeCount,
+            DieCount,
+            (Succession ? " --succession" : "")
+                + (UsesStore ? " --store" : "")
+                + (HasOwnTiming ? " --own-timing" : "")
+                + (FeatureLevel is null ? "" : $" --level {FeatureLevel}")
+        );
 
     /// <summary>Null: this is no command line of ours.</summary>
     public static Arguments? Parse(IReadOnlyList<string> words)
@@ -96,6 +112,12 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
                     break;
                 case "--succession":
                     next = parsed with { Succession = true };
+                    break;
+                case "--store":
+                    next = parsed with { UsesStore = true };
+                    break;
+                case "--level" when TryCount(value, out var level) && level <= FeatureLevels.Supported:
+                    (next, i) = (parsed with { FeatureLevel = level }, i + 1);
                     break;
                 case "--own-timing":
                     next = parsed with { HasOwnTiming = true };
@@ -154,6 +176,10 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
             is { Minimise: true, Seed: null }
                 or { CountMin: > 0, For: null }
                 or { Detection: true, NodeCount: not (null or 3 or 5 or 16) }
+                or { UsesStore: true, Succession: true }
+                or { UsesStore: true, Coverage: true }
+                or ({ UsesStore: true } or { FeatureLevel: not null })
+                and ({ Detection: true } or { Scenario: not null })
                 or { HasOwnTiming: true, Detection: true }
                 or { HasOwnTiming: true, Scenario: not null }
         )
@@ -171,7 +197,8 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
                 : CountDefault,
 
             // Coverage is a rate among seeds as they come.
-            KindLivesMin = parsed is { Count: 0, For: null, With.Count: 0, Coverage: false, Succession: false }
+            KindLivesMin = parsed
+                is { Count: 0, For: null, With.Count: 0, Coverage: false, Succession: false, UsesStore: false }
                 ? KindLivesDefault
                 : 0,
         };

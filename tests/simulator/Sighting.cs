@@ -63,6 +63,18 @@ internal abstract record Sighting(TimeSpan At, NodeId Node, Topic Topic = Topic.
     /// <summary>A write is on disk.</summary>
     internal sealed record Stored(TimeSpan At, NodeId Node, DiskWrite Write) : Sighting(At, Node, Topic.Stored);
 
+    /// <summary>The external store has applied a node's swap.</summary>
+    /// <param name="HasSnapshot">It holds the snapshot that the head names, if any.</param>
+    /// <param name="IsAnswered">False: the node is told that its request failed.</param>
+    internal sealed record Swapped(
+        TimeSpan At,
+        NodeId Node,
+        StoreHead Head,
+        EquatableArray<Entry> Entries,
+        bool HasSnapshot,
+        bool IsAnswered
+    ) : Sighting(At, Node);
+
     /// <summary>A node's kernel begins to claim that something happens to it.</summary>
     internal sealed record Claimed(TimeSpan At, NodeId Node, Life Life, EventKind Kind, int WindowMs)
         : Sighting(At, Node);

@@ -29,6 +29,7 @@ internal sealed class Transcript(TextWriter writer)
             Sighting.Decided decided => $"?  {Tell(decided.Effect)}",
             Sighting.Done done => $"-> {Tell(done.Effect)}",
             Sighting.Stored stored => $"[] {stored.Write}",
+            Sighting.Swapped swapped => $"[] in the store{(swapped.IsAnswered ? "" : ", unanswered")}: {swapped.Head}",
             Sighting.Claimed claimed => $"!! {claimed.Life} claims {claimed.Kind}, window {claimed.WindowMs} ms",
             Sighting.Shown shown => $"<< {shown.Record}",
             Sighting.AckWritten ack => $">> {ack.Report} {ack.Outcome}",

@@ -1,4 +1,5 @@
 using ClusterRas.Fabric;
+using ClusterRas.Simulator.Store;
 using ClusterRas.Simulator.World;
 
 namespace ClusterRas.Simulator.Faults;
@@ -44,6 +45,28 @@ internal abstract partial record Fault
         {
             cluster.Network.Begin(this);
             return true;
+        }
+    }
+
+    /// <summary>These nodes have trouble with the external store.</summary>
+    internal sealed record StoreFault(TimeSpan At, TimeSpan For, NodeSet Nodes, StoreTrouble Trouble) : Fault(At)
+    {
+        /// <summary>The node that is master when it begins has the trouble too.</summary>
+        public bool WithMaster { get; init; }
+
+        internal override string Kind => $"store: {Trouble}";
+
+        internal override Fault BegunAt(TimeSpan now, NodeId master) =>
+            this with
+            {
+                At = now,
+                Nodes = WithMaster ? Nodes.With(master) : Nodes,
+            };
+
+        internal override bool Begin(Cluster cluster)
+        {
+            cluster.Store?.Faults.Add(this with { For = cluster.EndOf(At + For) - At });
+            return cluster.Store is not null;
         }
     }
 

@@ -1,4 +1,5 @@
 using ClusterRas.Fabric;
+using ClusterRas.Protocol;
 using ClusterRas.Simulator.World;
 
 namespace ClusterRas.Simulator.Faults;
@@ -44,12 +45,19 @@ internal abstract partial record Fault
         {
             if (host.Kernel is null && cluster.IsKeptByOthers(host.Node) && host.Disk.Forget(EntryCount) && !IsKept)
             {
-                cluster.Agenda.After(EmptiedAfter, () => Empty(cluster, host));
+                var disk = host.Disk.Image.Disk;
+                cluster.Agenda.After(EmptiedAfter, () => Empty(cluster, host, disk));
             }
         }
 
-        private static void Empty(Cluster cluster, Host host)
+        private static void Empty(Cluster cluster, Host host, DiskId disk)
         {
+            if (cluster.Plan.FeatureLevel >= FeatureLevels.DiskRenewal && host.Disk.Image.Disk != disk)
+            {
+                // The node has taken a new disk id, so it needs no operator.
+                return;
+            }
+
             if (cluster.Now > cluster.Plan.End - SettlesWithin)
             {
                 // Nobody could know of it before the end, where all is to be calm.
@@ -63,7 +71,7 @@ internal abstract partial record Fault
             }
             else
             {
-                cluster.Agenda.After(TimeSpan.FromSeconds(1), () => Empty(cluster, host));
+                cluster.Agenda.After(TimeSpan.FromSeconds(1), () => Empty(cluster, host, disk));
             }
         }
     }
@@ -85,7 +93,7 @@ internal abstract partial record Fault
             }
 
             host.PowerOff("its disk is changed", DiskChangeTakes);
-            var foreign = ForeignLog.Draw(new Protocol.Prng(Seed), cluster.Topology);
+            var foreign = ForeignLog.Draw(new Prng(Seed), cluster.Topology);
             if (host.Disk.Exchange(foreign) is { } own)
             {
                 cluster.Agenda.At(cluster.EndOf(cluster.Now + For), () => GiveBack(host, foreign, own));

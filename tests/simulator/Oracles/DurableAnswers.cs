@@ -80,7 +80,7 @@ internal sealed class DurableAnswers : IOracle
     }
 
     // A sync OOM is answered by its own node at once; an unknown victim has nothing to commit.
-    private static string? Answered(
+    internal static string? Answered(
         NodeId node,
         ReportId report,
         IncidentId? incident,

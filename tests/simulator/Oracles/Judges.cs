@@ -3,6 +3,7 @@ using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Simulator.Faults;
 using ClusterRas.Simulator.Faults.Episodes;
+using ClusterRas.Simulator.Store;
 
 namespace ClusterRas.Simulator.Oracles;
 
@@ -38,7 +39,8 @@ internal sealed class Judges
 
     /// <summary>Those whose promises hold in a life.</summary>
     public static Judges Sworn(FaultPlan plan) =>
-        FaultPlan.Has<Fault.RecoveredApart>(plan.Faults) ? new(plan.Shape, new DriverRules(), new SeparateHalves())
+        plan.UsesStore ? new(plan.Shape, OfStore(plan.Options))
+        : FaultPlan.Has<Fault.RecoveredApart>(plan.Faults) ? new(plan.Shape, new DriverRules(), new SeparateHalves())
         : FaultPlan.Has<Fault.LossyRecovery>(plan.Faults)
             ? new(
                 plan.Shape,
@@ -54,6 +56,17 @@ internal sealed class Judges
             plan.Shape,
             [new TrueTuning(plan.Profile.Tuning), .. plan.IsRetimed ? OfRetimed(plan) : All(plan.Options)]
         );
+
+    /// <summary>For a cluster on the store model: safety only.</summary>
+    public static IOracle[] OfStore(ProtocolOptions options) =>
+        [
+            new DriverRules(),
+            new StoreElection(),
+            new StoreDurability(),
+            new LogMatching(),
+            new SnapshotBook(options),
+            new OneIncident(),
+        ];
 
     // In one episode all have a quick rhythm again before anybody dies.
     private static IOracle[] OfRetimed(FaultPlan plan)

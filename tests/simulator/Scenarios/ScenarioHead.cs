@@ -1,4 +1,5 @@
 using ClusterRas.Fabric;
+using ClusterRas.Protocol;
 using ClusterRas.Simulator.Faults;
 
 namespace ClusterRas.Simulator.Scenarios;
@@ -21,6 +22,12 @@ internal sealed record ScenarioHead(
 {
     /// <summary>Not said: the default.</summary>
     public string? Profile { get; init; }
+
+    /// <summary>Not said: the first.</summary>
+    public int? FeatureLevel { get; init; }
+
+    /// <summary>Not said: no.</summary>
+    public bool? UsesStore { get; init; }
 
     /// <summary>Not said: nobody.</summary>
     public NodeSet? CompactsSoon { get; init; }
@@ -53,6 +60,8 @@ internal sealed record ScenarioHead(
         )
         {
             Profile = plan.Profile == TimingProfile.Default ? null : plan.Profile.Name,
+            FeatureLevel = plan.FeatureLevel == FeatureLevels.Initial ? null : plan.FeatureLevel,
+            UsesStore = plan.UsesStore ? true : null,
             CompactsSoon = plan.CompactsSoon == default ? null : plan.CompactsSoon,
             OutboxMax = tables?.OutboxMax,
             ClosedIncidentsMax = tables?.ClosedIncidentsMax,

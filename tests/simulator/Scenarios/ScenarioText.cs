@@ -124,6 +124,13 @@ internal static partial class ScenarioText
                 );
             }
 
+            if (head?.FeatureLevel is < FeatureLevels.Initial or > FeatureLevels.Supported)
+            {
+                mistakes.Add(
+                    $"FeatureLevel={head.FeatureLevel}: expected {FeatureLevels.Initial} to {FeatureLevels.Supported}"
+                );
+            }
+
             if (head is null && mistakes.Count == 0)
             {
                 mistakes.Add("line 1: there is no line that begins with life");
@@ -153,7 +160,9 @@ internal static partial class ScenarioText
                 head.LogEntriesMax
             )
             {
-                OnRealLedger = FaultPlan.IsOnRealLedger(head.Seed),
+                OnRealLedger = head.UsesStore != true && FaultPlan.IsOnRealLedger(head.Seed),
+                FeatureLevel = head.FeatureLevel ?? FeatureLevels.Initial,
+                UsesStore = head.UsesStore ?? false,
                 Profile = profile,
                 CompactsSoon = head.CompactsSoon ?? default,
                 Tables = head.Tables(),

@@ -8,7 +8,10 @@ namespace ClusterRas.Simulator.World;
 /// <summary>One run of the agent: a machine of the protocol, the loop that drives it and the hands that carry out.</summary>
 internal sealed class AgentProcess
 {
+    public const string DiskIdLost = "its disk id is lost";
+
     private static readonly Input.Woke Woke = new();
+    private static readonly TimeSpan RestartsWithin = TimeSpan.FromMilliseconds(200);
     private readonly Cluster cluster;
     private readonly Host host;
     private readonly Prng chance;
@@ -29,6 +32,7 @@ internal sealed class AgentProcess
     private bool paused;
     private bool stepping;
     private bool hasBegun;
+    private bool renewsDiskId;
     private int crashAfter = -1;
     private readonly NoticeSender? notices;
     private TimeSpan pauseBeforeEffectsUntil;
@@ -36,7 +40,11 @@ internal sealed class AgentProcess
     public AgentProcess(Cluster cluster, Host host, HostKernel kernel, Prng chance)
     {
         (this.cluster, this.host, this.chance) = (cluster, host, chance);
-        identity = new NodeIdentity(host.Node, host.Life, chance.NextBits());
+        identity = new NodeIdentity(host.Node, host.Life, chance.NextBits())
+        {
+            SupportedFeatureLevel = cluster.Plan.FeatureLevel,
+            UsesStore = cluster.Plan.UsesStore,
+        };
         stored = host.Disk.Read();
         steps = new StepSightings(cluster, host.Node);
         order = new EffectOrder(cluster.Plan.Shape, chance.Fork());
@@ -44,6 +52,10 @@ internal sealed class AgentProcess
         notices = NoticeSender.IsIn(cluster.Plan.Seed)
             ? new NoticeSender(cluster, host, this, new Prng(identity.Seed))
             : null;
+        Collector =
+            cluster.Plan.FeatureLevel >= FeatureLevels.Attachments
+                ? new AttachmentCollector(cluster, host, this, new Prng(~identity.Seed))
+                : null;
         wake = new WakeUp(OnWake);
         timersFirst = identity.Seed % 2 == 0;
         inbox = new Inbox(cluster.Agenda, identity.Seed % 4 < 2 ? cluster.Options.BeatsGather : null, TakeWhatCame);
@@ -88,6 +100,9 @@ internal sealed class AgentProcess
 
     /// <summary>Tells people of incidents; null: nobody does in this life.</summary>
     public NoticeSender? Notices => notices;
+
+    /// <summary>Null: the nodes do not support attachments.</summary>
+    public AttachmentCollector? Collector { get; }
 
     /// <summary>The map that it says it runs with; null: it does not answer now.</summary>
     public MapStatus? Map => ended || paused || stepping || !hasBegun ? null : machine.Map;
@@ -319,6 +334,32 @@ internal sealed class AgentProcess
         {
             CarryOutAll();
         }
+
+        // Releases below that level keep a lost disk id.
+        if (!renewsDiskId && identity.SupportedFeatureLevel >= FeatureLevels.DiskRenewal && machine.NeedsNewDiskId)
+        {
+            renewsDiskId = true;
+            cluster.Agenda.After(chance.Below(RestartsWithin), RenewDiskId);
+        }
+    }
+
+    // As rasd does: once its handlers have ended, the core restarts on the same data under another id.
+    private void RenewDiskId()
+    {
+        if (ended)
+        {
+            return;
+        }
+
+        if (paused || cluster.Now < host.BusyUntil || cluster.Now < host.Disk.StalledUntil)
+        {
+            cluster.Agenda.After(RestartsWithin, RenewDiskId);
+            return;
+        }
+
+        host.KillAgent(DiskIdLost, closes: true);
+        host.Disk.RenewId();
+        host.StartAgentAfter(chance.Below(RestartsWithin));
     }
 
     private void CarryOutAll()

@@ -4,6 +4,7 @@ using ClusterRas.Simulator.Coverage;
 using ClusterRas.Simulator.Faults;
 using ClusterRas.Simulator.Moments;
 using ClusterRas.Simulator.Oracles;
+using ClusterRas.Simulator.Store;
 
 namespace ClusterRas.Simulator.World;
 
@@ -45,6 +46,7 @@ internal sealed class Cluster : IDisposable
         Network = new Network(this, chance.Fork());
         Operator = new Operator(this, chance.Fork());
         hosts = [.. Topology.Nodes.Select(node => new Host(this, node.Id, chance.Fork()))];
+        Store = plan.UsesStore ? new StoreModel(batchMax: chance.Chance(1, 2) ? 2 : int.MaxValue) : null;
     }
 
     public FaultPlan Plan { get; }
@@ -61,6 +63,9 @@ internal sealed class Cluster : IDisposable
     public Network Network { get; }
 
     public Operator Operator { get; }
+
+    /// <summary>Null: the cluster runs the embedded Raft.</summary>
+    public StoreModel? Store { get; }
 
     /// <summary>What a fault may wait for.</summary>
     public NextSights Next { get; }
@@ -186,9 +191,9 @@ internal sealed class Cluster : IDisposable
 
     private void CountSuccessions()
     {
-        if (Plan.Profile != TimingProfile.Default || Plan.IsRetimed)
+        if (Plan.Profile != TimingProfile.Default || Plan.IsRetimed || Plan.UsesStore)
         {
-            // L4 is about the default rhythms.
+            // L4 is about the default rhythms and the embedded Raft.
             return;
         }
 

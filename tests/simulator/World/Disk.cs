@@ -123,6 +123,10 @@ internal sealed class Disk(Cluster cluster, Host host, DiskId id, Prng chance)
         ledger?.Replace();
     }
 
+    /// <summary>The same data gets another id; nothing runs on it.</summary>
+    /// <remarks>A real ledger never goes back, so it keeps its id, and <see cref="Read"/> reports the difference.</remarks>
+    public void RenewId() => Image = DiskImage.From(Image.Read(default) with { Disk = new DiskId(chance.NextWide()) });
+
     /// <summary>The last entries are gone, though they were called fsynced; nothing runs on it.</summary>
     /// <returns>False: it has none that it could lose, or is a real ledger, which would find that out itself.</returns>
     public bool Forget(int entryCount)

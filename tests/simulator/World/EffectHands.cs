@@ -2,6 +2,7 @@ using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Simulator.Faults;
 using ClusterRas.Simulator.Kernel;
+using ClusterRas.Simulator.Store;
 
 namespace ClusterRas.Simulator.World;
 
@@ -9,6 +10,9 @@ namespace ClusterRas.Simulator.World;
 internal sealed class EffectHands(Cluster cluster, Host host, AgentProcess process, HostKernel kernel, Prng chance)
 {
     private readonly DeviceReader device = new(cluster, host, process, kernel, chance.Fork());
+    private readonly StoreClient? store = cluster.Store is { } model
+        ? new(cluster, model, host.Node, process, chance.Fork())
+        : null;
     private readonly HandlerPlan[] handlers =
     [
         .. cluster.Plan.Handlers.Where(handler => handler.IsAt(host.Node, cluster.Plan.Shape.NodeCount)),
@@ -36,6 +40,7 @@ internal sealed class EffectHands(Cluster cluster, Host host, AgentProcess proce
     {
         cluster.Network.Attach(host.Node, map);
         device.Open();
+        store?.Watch();
         if (handlers.Length > 0)
         {
             cluster.Agenda.After(chance.Below(TimeSpan.FromMilliseconds(500)), () => Connect(runner));
@@ -69,6 +74,10 @@ internal sealed class EffectHands(Cluster cluster, Host host, AgentProcess proce
             case Effect.Committed committed:
                 host.Disk.Show(committed);
                 process.Notices?.See(committed);
+                process.Collector?.See(committed);
+                break;
+            case Effect.ToStore { Request: var request } when store is not null:
+                store.Send(request);
                 break;
             case Effect.Restored restored:
                 host.Disk.Show(restored);
@@ -101,6 +110,7 @@ internal sealed class EffectHands(Cluster cluster, Host host, AgentProcess proce
             case Effect.Committed committed:
                 host.Disk.Follow(committed);
                 process.Notices?.See(committed);
+                process.Collector?.See(committed);
                 break;
             case Effect.Granted granted:
                 cluster.Operator.Hear(granted);
