@@ -9,7 +9,7 @@ public sealed class ReferenceTests
     [Fact]
     public void Page_MatchesTheMetrics()
     {
-        var known = new Known();
+        var known = new KnownSite(1).Known;
         var link = new LinkId(Known.Node(2), new Die(0), TransportKind.Grpc);
         known.Links.Add(new(link, LinkState.Up, TimeSpan.Zero, TimeSpan.Zero, 0, TimeSpan.Zero, false, ""));
         var none = PanicReportingStatus.None;

@@ -81,6 +81,7 @@ internal sealed class FakeNode : IAsyncDisposable
         node.app = builder.Build();
         node.app.MapGrpcService<FakeService>();
         node.app.MapGrpcService<FakeReadiness>();
+        node.app.MapGrpcService<FakeNodes>();
         await node.app.StartAsync();
         var uri = new Uri(node.app.Urls.Single());
         HostPort.TryParse($"{uri.Host}:{uri.Port}", out var address).ShouldBeTrue();

@@ -1,0 +1,166 @@
+using System.Text.Json;
+using ClusterRas.Console.View;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.WebUtilities;
+
+namespace ClusterRas.Console.Tests;
+
+public sealed class AgentPictureTests(ITestOutputHelper output)
+{
+    private static readonly Warrant Anna = new("anna", "", 1);
+
+    [Fact]
+    public void WithoutAgents_NothingMentionsThem()
+    {
+        var status = new Known().Status();
+
+        AgentSummary.Of(status).ShouldBeNull();
+        Json(status).ShouldNotContain("agents");
+        MetricsText.Of(status, "1").ShouldNotContain("clusterras_agents");
+    }
+
+    [Fact]
+    public void HealthyAgents_AreOnlyCounted()
+    {
+        var status = new KnownSite(20).Status();
+
+        HealthPicture.Of(status).ShouldBeEmpty();
+        ClusterPicture.Overview(status, "1").Headline.Text.ShouldBe("The cluster is healthy: all 23 nodes are up.");
+        (Json(status) + MetricsText.Of(status, "1")).ShouldNotContain("cn1");
+    }
+
+    [Fact]
+    public void EachCause_IsOneProblem()
+    {
+        var site = new KnownSite(20);
+        site.Panic(1);
+        site.Panic(2);
+        (site.Missed[3], site.Missed[4], site.Missed[5]) = (
+            AgentState.Refused,
+            AgentState.Unreachable,
+            AgentState.Degraded
+        );
+        (site.Reporting[1], site.Reporting[6]) = (PanicReportingState.Failed, PanicReportingState.ModuleMissing);
+        site.Reporting[7] = PanicReportingState.Disabled;
+        site.Known.Log(
+            new EntryPayload.Muted(KnownSite.Agent(2), [], long.MaxValue, true, Anna)
+            {
+                MoreNodes = KnownSite.Agents(3, 4),
+            }
+        );
+        var status = site.Status();
+
+        HealthPicture
+            .Of(status)
+            .Select(problem => $"{problem.Code}: {problem.Message}")
+            .ShouldBe([
+                "agents_failed: 2 agents panicked: cn[1-2]",
+                "agents_unreachable: 1 agent unreachable: cn4",
+                "agents_down: 1 agent without a running rasd: cn3",
+                "agents_degraded: 1 agent not reachable on every rail: cn5",
+                "agents_panic_reporting: panic reporting on 1 agent (cn6): the kernel module is not loaded",
+            ]);
+        ClusterPicture.Overview(status, "1").Headline.ShouldBe(new(Level.Bad, "5 of 20 agents need attention."));
+        var metrics = MetricsText.Of(status, "1").Split('\n');
+        metrics.ShouldContain("clusterras_agents{maintenance=\"false\",state=\"panicked\"} 1");
+        metrics.ShouldContain("clusterras_agents{maintenance=\"true\",state=\"agent_down\"} 1");
+        metrics.ShouldContain("clusterras_agents_panic_reporting{maintenance=\"false\",state=\"armed\"} 14");
+    }
+
+    [Fact]
+    public void Summary_FollowsAnObservation_WithoutANewEntry()
+    {
+        var status = new KnownSite(2).Status();
+        AgentSummary.Of(status)!.Up.ShouldBe(2);
+
+        HealthPicture
+            .Of(status with { AgentsSeen = null })
+            .ShouldHaveSingleItem()
+            .Message.ShouldBe("2 agents not heard yet: cn[1-2]");
+    }
+
+    [Theory]
+    [InlineData("count=4", "cn1 cn2 cn3 cn4 ...", 15)]
+    [InlineData("after=cn8&count=3", "cn9 cn10 cn11 ...", 15)]
+    [InlineData("after=cn12&count=3", "n01 n02 n03", 15)]
+    [InlineData("hosts=cn[11-99],n02&state=", "cn11 cn12 n02", 3)]
+    [InlineData("role=server&after=n01", "n02 n03", 3)]
+    [InlineData("state=panicked&state=agent_down", "cn2 cn10", 2)]
+    [InlineData("label=rack%3Dr1", "cn1 cn2", 2)]
+    [InlineData("label=rack&label=gpu", "cn3", 1)]
+    public void NodeList_FiltersAndPages(string query, string names, int total)
+    {
+        var site = new KnownSite(12);
+        site.Panic(10);
+        site.Missed[2] = AgentState.Refused;
+        site.Known.Log(new EntryPayload.NodesLabelled(KnownSite.Agents(1, 2), [new("rack", "r1")], Anna));
+        site.Known.Log(
+            new EntryPayload.NodesLabelled(KnownSite.Agents(3, 3), [new("gpu", "a"), new("rack", "r2")], Anna)
+        );
+
+        var page = NodesPicture.Of(site.Status(), Query(query));
+
+        (string.Join(' ', page.Nodes.Select(node => node.Name)) + (page.More ? " ..." : "")).ShouldBe(names);
+        page.States.Sum(group => group.Count).ShouldBe(total);
+    }
+
+    [Theory]
+    [InlineData("hosts=cn[1-")]
+    [InlineData("state=fine")]
+    [InlineData("role=master")]
+    [InlineData("count=1001")]
+    public void NodeList_RefusesABadFilter(string query) => Should.Throw<FormatException>(() => Query(query));
+
+    [Fact]
+    public void Audit_NamesTheNodesOfEachAct()
+    {
+        var site = new KnownSite(5);
+        site.Known.Log(new EntryPayload.NodesLabelled(KnownSite.Agents(1, 5), [new("rack", "r1")], Anna));
+        site.Known.Log(new EntryPayload.Muted(Known.Node(1), [], 1, true, Anna) { MoreNodes = KnownSite.Agents(1, 2) });
+        site.Known.Log(new EntryPayload.AgentsRemoved(KnownSite.Agents(4, 5), Anna));
+
+        HistoryPicture
+            .Audit(site.Status())
+            .Acts.Select(act => act.What)
+            .ShouldBe([
+                "removed cn[4-5]",
+                "started maintenance of cn[1-2],n01",
+                "set the labels of cn[1-5] to rack=r1",
+            ]);
+    }
+
+    [Fact]
+    public void TenThousandAgents_HalfOfThemDown_KeepEveryViewSmall()
+    {
+        var site = new KnownSite(10_000);
+        var ids = Enumerable.Range(1, 5000).Select(number => site.Panic(2 * number)).ToList();
+        var status = site.Status();
+        var query = Query("hosts=cn[1-10000]&role=agent&state=up&state=panicked");
+        query.Run(status);
+
+        var (before, clock) = (GC.GetAllocatedBytesForCurrentThread(), System.Diagnostics.Stopwatch.StartNew());
+        var page = query.Run(status);
+        var allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+        output.WriteLine($"first page: {clock.Elapsed.TotalMilliseconds:F1} ms, {allocated} bytes");
+
+        page.Counts.ShouldBe([(NodeState.Up, 5000), (NodeState.Panicked, 5000)]);
+        allocated.ShouldBeLessThan(10_000 * 24, "less than the smallest object for each agent");
+        Json(status).Length.ShouldBeLessThan(5000);
+        MetricsText.Of(status, "1").Length.ShouldBeLessThan(12_000);
+        HealthPicture.Of(status).ShouldHaveSingleItem().Message.ShouldEndWith(" more");
+
+        // The open incidents that the page is not sent are reached by paging.
+        var shown = ClusterPicture.Shown(status).ToList();
+        shown.Select(incident => incident.Id.Index.Value).ShouldBe(ids.TakeLast(ClusterPicture.IncidentsMax));
+        var older = ClusterPicture.Older(status, shown[0].Id.Index.Value);
+        IncidentPicture.Summary(status, older[^1], 0).Victim.ShouldBe("cn6000");
+    }
+
+    private static NodeQuery Query(string text) =>
+        NodesEndpoint.Parse(new QueryCollection(QueryHelpers.ParseQuery(text)));
+
+    private static string Json(NodeStatus status) =>
+        JsonSerializer.Serialize(ClusterPicture.Overview(status, "1"), ConsoleJson.Default.OverviewView);
+}
