@@ -187,8 +187,6 @@ refused usage "$handler" undo
 is_free n1
 passed "unknown nodes are skipped and bad calls are refused"
 
-further_steps
-
 jq '.limits.agent_port = 7401' topology.json >agents.json
 admin topology apply agents.json --yes >>report.log
 rasctl token create site --role join >join-token 2>>report.log
@@ -197,14 +195,17 @@ join_agent() {
         --listen 127.0.0.14 --data agent-data --sources kmsg --kmsg /dev/null
     eventually shows '.nodes[0].state == "up"' nodes other1
 }
-unhold other1
 join_agent
 stop agent
 eventually shows '.nodes[0].state == "agent_down"' nodes other1
-mark other1 1 2>>mark.log
 release
-is_marked other1 1 panic
+is_marked other1 1 "panic: BUG (signature ab12) (writing a dump)"
 join_agent
 release
 is_free other1
+stop agent
+admin nodes remove other1 --force >>report.log
+mark other1 1 2>>mark.log
 passed "an agent's mark is removed once the agent is up"
+
+further_steps
