@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2016
-# Three containers: refusals, secrets, and the order of restarts.
+# Containers: refusals, secrets, the order of restarts, and an agent.
 # shellcheck source=tests/ansible/fixture.sh
 . "$root/tests/ansible/fixture.sh"
 for node in n1 n2 n3; do start_container "$node"; done
@@ -88,3 +88,13 @@ restarted_in_order
 all_up
 refused 'does not downgrade'
 passed "the next release repairs that node and upgrades the others one at a time"
+
+start_container n4 agent.bundle/agent.json
+eventually on n4 true
+refused 'which is n4 and not n5' --limit n4 "${upgrade[@]}" -e clusterras_node=n5
+role "${upgrade[@]}" --diff -vvv
+equal "$(changed_nodes)" n4
+equal "$(grep -cFf cluster/agent.bundle/join-token play.log || true)" 0
+equal "$(on n4 'cd /etc/clusterras && ls && stat -c %a join-token' | xargs)" "agent.json ca.crl ca.crt join-token 600"
+eventually eval 'ask nodes n4 --state up | grep -w n4'
+passed "a host without a bundle of its own joins as an agent, and gets no key"

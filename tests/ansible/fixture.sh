@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# Nodes n1 to n3 on a bridge, their bundles and an inventory. `run` sets root, image and stay.
+# Servers n1 to n3 and the agent n4 on a bridge, their bundles and an inventory. `run` sets root, image and stay.
 set -Eeuo pipefail
 (($$ == 1)) || { echo "start this with ./x e2e ansible, which gives it private namespaces" >&2 && exit 2; }
 trap 'echo "${BASH_SOURCE[0]##*/}:$LINENO: $BASH_COMMAND failed" >&2' ERR
@@ -38,7 +38,7 @@ control_path_dir = /run/ssh
 END
 export ANSIBLE_CONFIG=$PWD/ansible.cfg
 
-rasctl init --cluster lab n1=10.84.0.1 n2=10.84.0.2 n3=10.84.0.3 >init.log
+rasctl init --cluster lab n1=10.84.0.1 n2=10.84.0.2 n3=10.84.0.3 n4=10.84.0.4 --servers 3 >init.log
 for node in n1 n2 n3; do
     jq '.timing.profile = "calm"' cluster/admin/topology.json >"cluster/$node/topology.json" # the host may be busy
 done
@@ -72,6 +72,7 @@ refused() {
 }
 
 # It shares this machine's kernel, so it gets no module, no kdump and no source that reads the kernel.
+# start_container NODE [CONFIG]
 start_container() {
     local hierarchy
     mkdir -p "$1"/{upper,work,root}
@@ -80,7 +81,8 @@ start_container() {
     ip netns add "$1"
     ip link add "$1" up master switch type veth peer name eth0 netns "$1"
     ip -n "$1" -b - <<<$'link set lo up\nlink set eth0 up\n'"address add 10.84.0.${1#n}/24 dev eth0"
-    sed -i 's/"sources": .*/"sources": [],/' "cluster/$1/rasd.json"
+    echo "$1" >"$1/root/etc/hostname"
+    sed -i 's/"sources": .*/"sources": [],/' "cluster/${2:-$1/rasd.json}"
     echo "$1 ansible_host=10.84.0.${1#n} clusterras_module=false clusterras_fix=false" >>inventory
     (
         # The caller removes the control groups that have the name of its directory.

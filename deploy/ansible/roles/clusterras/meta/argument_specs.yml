@@ -42,7 +42,7 @@ argument_specs:
         type: list
         elements: str
       clusterras_reboot:
-        description: Reboot a node whose boot parameters have changed.
+        description: Reboot a server whose boot parameters have changed.
         type: bool
       clusterras_reboot_timeout:
         description: Seconds to wait for a rebooted node.

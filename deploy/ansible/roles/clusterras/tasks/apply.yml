@@ -26,7 +26,7 @@
 
 - name: Enable and start rasd
   ansible.builtin.systemd:
-    name: rasd.service
+    name: "{{ clusterras_service }}.service"
     enabled: true
     state: started
   when: not (clusterras_host.running and clusterras_host.enabled)

@@ -22,7 +22,9 @@
 
     - name: Check and install them, and restart a running rasd
       ansible.builtin.script:
-        cmd: install-bundle {{ clusterras_staging_dir }} {{ clusterras_new_files | map(attribute='name') | map('quote') | join(' ') }}
+        cmd: >-
+          install-bundle {{ clusterras_service }} {{ clusterras_config }} {{ clusterras_staging_dir }}
+          {{ clusterras_new_files | map(attribute='name') | map('quote') | join(' ') }}
       changed_when: true
 
   always:

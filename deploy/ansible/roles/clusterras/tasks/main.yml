@@ -22,9 +22,13 @@
       ansible.builtin.include_tasks: apply.yml
       when: not ansible_check_mode and not clusterras_was_running
 
-    - name: Go through the nodes one at a time
+    - name: Go through the servers one at a time
       ansible.builtin.include_tasks: turn.yml
-      loop: "{{ ansible_play_batch }}"
+      loop: "{{ [] if clusterras_is_agent else clusterras_servers }}"
       loop_control:
         loop_var: clusterras_turn
       when: not ansible_check_mode
+
+    - name: Go through the agents together
+      ansible.builtin.include_tasks: agent.yml
+      when: not ansible_check_mode and clusterras_is_agent

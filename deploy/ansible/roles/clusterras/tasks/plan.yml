@@ -50,6 +50,24 @@
   loop_control:
     label: "{{ item.name }}"
 
+- name: Refuse to turn a server into an agent, or the reverse
+  ansible.builtin.assert:
+    that: clusterras_host.configs == [] or clusterras_config in clusterras_host.configs
+    fail_msg: >-
+      This host has {{ clusterras_host.configs | join(' and ') }}, and would get {{ clusterras_bundle_dir }}. Correct clusterras_bundles or
+      clusterras_node. To reuse the host, disable and stop its service and move /etc/clusterras and /var/lib/clusterras away.
+    quiet: true
+
+# All agents share one agent.json, which therefore names none.
+- name: Require that an agent has its host's name
+  ansible.builtin.assert:
+    that: clusterras_host.host_name == clusterras_node
+    fail_msg: >-
+      An agent joins with its short host name, which is {{ clusterras_host.host_name }} and not {{ clusterras_node }}. Correct the
+      host name or clusterras_node. If this is a server, {{ clusterras_server_dir }} is missing.
+    quiet: true
+  when: clusterras_is_agent
+
 - name: Refuse the bundle of another node or cluster
   ansible.builtin.assert:
     that:
@@ -61,7 +79,7 @@
       clusterras_node. To reuse the host, stop rasd and move /etc/clusterras and /var/lib/clusterras away.
     quiet: true
   vars:
-    clusterras_trusted: "{{ lookup('file', clusterras_bundle_dir ~ '/tls/ca.crt') | regex_replace('\\s', '') }}"
+    clusterras_trusted: "{{ lookup('file', clusterras_bundle_dir ~ '/' ~ clusterras_ca) | regex_replace('\\s', '') }}"
 
 - name: Note the packages to install
   ansible.builtin.set_fact:
@@ -82,12 +100,14 @@
          + clusterras_new_files | map(attribute='name') | map('regex_replace', '^', 'write /etc/clusterras/') | list
          + clusterras_fix_plan.files | map('regex_replace', '^', 'write ') | list + clusterras_fix_plan.commands
          + (['load the kernel module'] if clusterras_module | bool and not clusterras_host.module_is_current else [])
-         + ([] if clusterras_host.running and clusterras_host.enabled else ['enable and start rasd']) }}
+         + ([] if clusterras_host.running and clusterras_host.enabled else ['enable and start ' ~ clusterras_service]) }}
 
 - name: Show the changes
   ansible.builtin.debug:
     msg: "{{ clusterras_steps }}"
   vars:
-    clusterras_steps: "{{ clusterras_changes + (['reboot'] if clusterras_reboot | bool and clusterras_fix_plan.reboot_required else []) }}"
+    clusterras_steps: >-
+      {{ clusterras_changes
+         + (['reboot'] if clusterras_reboot | bool and clusterras_fix_plan.reboot_required and not clusterras_is_agent else []) }}
   changed_when: ansible_check_mode
   when: clusterras_steps != []

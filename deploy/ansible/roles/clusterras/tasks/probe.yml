@@ -1,7 +1,9 @@
 ---
 - name: Inspect the node
   ansible.builtin.script:
-    cmd: probe {{ clusterras_module | bool | lower }} {{ clusterras_fix | bool | lower }} {{ clusterras_bundle_names | map('quote') | join(' ') }}
+    cmd: >-
+      probe {{ clusterras_service }} {{ clusterras_ca }} {{ clusterras_module | bool | lower }} {{ clusterras_fix | bool | lower }}
+      {{ clusterras_bundle_names | map('quote') | join(' ') }}
   check_mode: false
   changed_when: false
   register: clusterras_probe

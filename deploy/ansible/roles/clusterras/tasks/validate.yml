@@ -32,6 +32,10 @@
     quiet: true
   loop: "{{ clusterras_fix_options | dict2items | selectattr('key', 'in', clusterras_fix_patterns) }}"
 
+- name: Make a host without a bundle of its own an agent
+  ansible.builtin.set_fact:
+    clusterras_is_agent: "{{ clusterras_server_dir is not exists and clusterras_agent_dir is exists }}"
+
 - name: List the bundle
   ansible.builtin.find:
     paths: ["{{ clusterras_bundle_dir }}"]
@@ -55,13 +59,15 @@
 - name: Note this host's node
   ansible.builtin.set_fact:
     clusterras_claim: "{{ clusterras_bundle_dir }}"
-    clusterras_is_done: false
+    # No server waits for an agent's turn.
+    clusterras_is_done: "{{ clusterras_is_agent }}"
 
 - name: Require one host per node
   ansible.builtin.assert:
     that: clusterras_claimants | length == 1
     fail_msg: "{{ clusterras_claimants | join(' and ') }} would all become the node {{ clusterras_node }}; set clusterras_node for each."
     quiet: true
+  when: not clusterras_is_agent
   vars:
     clusterras_claimants: >-
       {{ ansible_play_hosts | map('extract', hostvars) | selectattr('clusterras_claim', 'defined')

@@ -1,12 +1,22 @@
 ---
 # Internal values. Ansible evaluates each when it is used, so they follow the latest registered results.
-clusterras_bundle_dir: >-
+clusterras_server_dir: >-
   {{ [playbook_dir, clusterras_bundles | expanduser, clusterras_node ~ ('.node' if clusterras_node in ['ca', 'admin'] else '')]
      | path_join | realpath }}
+clusterras_agent_dir: "{{ [playbook_dir, clusterras_bundles | expanduser, 'agent.bundle'] | path_join | realpath }}"
+clusterras_bundle_dir: "{{ clusterras_agent_dir if clusterras_is_agent else clusterras_server_dir }}"
+clusterras_service: "{{ 'rasd-agent' if clusterras_is_agent else 'rasd' }}"
+clusterras_config: "{{ 'agent.json' if clusterras_is_agent else 'rasd.json' }}"
+clusterras_ca: "{{ 'ca.crt' if clusterras_is_agent else 'tls/ca.crt' }}"
+clusterras_agent_joined: agent[.](joined|resumed)
+clusterras_servers: >-
+  {{ ansible_play_batch | map('extract', hostvars) | rejectattr('clusterras_is_agent') | map(attribute='inventory_hostname') }}
 clusterras_package_dir: "{{ [playbook_dir, clusterras_packages | expanduser] | path_join | realpath }}"
 clusterras_bundle_entries: "{{ clusterras_bundle_found.files | rejectattr('isdir') | sort(attribute='path') }}"
 clusterras_bundle_names: "{{ clusterras_bundle_entries | map(attribute='path') | map('relpath', clusterras_bundle_dir) }}"
-clusterras_bundle_required: [rasd.json, topology.json, cluster.key, tls/ca.crt, tls/node.crt, tls/node.key]
+clusterras_bundle_required: >-
+  {{ ['agent.json', 'ca.crt', 'join-token'] if clusterras_is_agent
+     else ['rasd.json', 'topology.json', 'cluster.key', 'tls/ca.crt', 'tls/node.crt', 'tls/node.key'] }}
 clusterras_staging_dir: /run/clusterras-bundle
 
 clusterras_package_names: "{{ ['clusterras'] + (['clusterras-dkms'] if clusterras_module | bool else []) }}"
