@@ -1,105 +1,41 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
+using System.IO.Enumeration;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Security;
 
-/// <summary>Matches node names against globs and host ranges, such as <c>gpu*,r[1-4]n[01-32]</c>, without expanding them.</summary>
-public static partial class NamePattern
+/// <summary>Node names as a <see cref="HostList"/>, or as globs that are separated by commas.</summary>
+public static class NamePattern
 {
-    private const int DigitsMax = 9;
-
-    /// <summary>Whether the pattern is well formed, with ascending ranges.</summary>
+    /// <summary>Whether the pattern is well formed and has only characters that a node's name can have.</summary>
     public static bool IsValid(string pattern) =>
-        Form().IsMatch(pattern)
-        && pattern
-            .Split('[')
-            .Skip(1)
-            .SelectMany(rest => Spans(rest.Split(']')[0]))
-            .All(span => span.First <= span.Last);
-
-    /// <summary>False also for a malformed pattern.</summary>
-    public static bool Matches(string pattern, string name)
-    {
-        if (name.Length > Limits.NameLengthMax || !Form().IsMatch(pattern))
-        {
-            return false;
-        }
-
-        // Bit N is set while the pattern so far matches the first N characters.
-        var ends = 1UL;
-        for (var at = 0; at < pattern.Length; at++)
-        {
-            if (pattern[at] == ',')
-            {
-                if (Has(ends, name.Length))
-                {
-                    return true;
-                }
-
-                ends = 1;
-                continue;
-            }
-
-            var end = pattern[at] == '[' ? pattern.IndexOf(']', at) : at;
-            ends = ends == 0 ? 0 : Step(ends, pattern[at..(end + 1)], name);
-            at = end;
-        }
-
-        return Has(ends, name.Length);
-    }
-
-    private static ulong Step(ulong ends, string element, string name)
-    {
-        var spans = element[0] == '[' ? Spans(element[1..^1]).ToArray() : [];
-        var next = 0UL;
-        for (var from = 0; from <= name.Length; from++)
-        {
-            for (var to = from; Has(ends, from) && to <= name.Length; to++)
-            {
-                var part = name.AsSpan(from..to);
-                var isMatch = element[0] switch
-                {
-                    '*' => true,
-                    '?' => part.Length == 1,
-                    '[' => IsIn(spans, part),
-                    _ => part.SequenceEqual(element),
-                };
-                next |= isMatch ? 1UL << to : 0;
-            }
-        }
-
-        return next;
-    }
-
-    // As in Slurm, a range's first number sets the width to which all are padded.
-    private static bool IsIn((int First, int Last, int Width)[] spans, ReadOnlySpan<char> text)
-    {
-        if (
-            text.Length > DigitsMax
-            || !int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        pattern.All(letter =>
+            char.IsAsciiLetterLower(letter)
+            || char.IsAsciiDigit(letter)
+            || "-,*?[]".Contains(letter, StringComparison.Ordinal)
         )
-        {
-            return false;
-        }
-
-        var (length, digits) = (text.Length, Math.Max(1, text.TrimStart('0').Length));
-        return spans.Any(span => number >= span.First && number <= span.Last && length == Math.Max(digits, span.Width));
-    }
-
-    private static IEnumerable<(int First, int Last, int Width)> Spans(string list) =>
-        from span in list.Split(',')
-        let ends = span.Split('-')
-        select (
-            int.Parse(ends[0], CultureInfo.InvariantCulture),
-            int.Parse(ends[^1], CultureInfo.InvariantCulture),
-            ends[0].Length
+        && (
+            IsGlob(pattern)
+                ? !pattern.AsSpan().ContainsAny('[', ']') && !pattern.Split(',').Contains("")
+                : Parse(pattern) is not null
         );
 
-    private static bool Has(ulong ends, int length) => ((ends >> length) & 1) != 0;
+    /// <summary>False also for a malformed host list.</summary>
+    public static bool Matches(string pattern, string name) =>
+        IsGlob(pattern)
+            ? pattern.Split(',').Any(glob => FileSystemName.MatchesSimpleExpression(glob, name))
+            : Parse(pattern)?.Contains(name) == true;
 
-    [GeneratedRegex(
-        @"\A(?:(?:[a-z0-9*?-]|\[(?:[0-9]{1,9}(?:-[0-9]{1,9})?(?:,(?=[0-9])|(?=\])))+\])+(?:,(?!\z)|\z))+\z"
-    )]
-    private static partial Regex Form();
+    private static bool IsGlob(string pattern) => pattern.AsSpan().ContainsAny('*', '?');
+
+    private static HostList? Parse(string pattern)
+    {
+        try
+        {
+            return HostList.Parse(pattern);
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
+    }
 }

@@ -49,6 +49,83 @@ public sealed class InitTests : IDisposable
     }
 
     [Theory]
+    [InlineData("cn[01-33]", "cn01 cn02 cn03", "cn04 cn33", "cn01 cn34 cn4")]
+    [InlineData("cn[00001-10000]", "cn00001 cn00002 cn00003 cn00004 cn00005", "cn10000", "cn10001")]
+    [InlineData("cn[1-4] login --servers login,cn[3-4]", "cn3 cn4 login", "cn1 cn2", "login")]
+    [InlineData("--hosts @/racks --servers 3", "a1 b1 c1", "a2 c20", "a1")]
+    [InlineData("--hosts @/voters", "a7 a8 a9", "a1", "a7")]
+    [InlineData("--hosts @/ansible", "r0n r1n r2n r3n r4n", "r5n r9999n", "r4n")]
+    [InlineData("r[1-2000]n[1-2] --servers 1", "r1n1", "r1n2 r2000n2 r2001n9", "login")]
+    public async Task Init_OfASite_ChoosesServers_AndWritesOneBundleForTheAgents(
+        string arguments,
+        string servers,
+        string admitted,
+        string refused
+    )
+    {
+        var hosts = Enumerable.Range(0, 10_000).Select(at => $"\"r{at}n\"").ToList();
+        var variables = hosts.Select(host => $$"""{{host}}: {"motd": "{{new string('x', 100)}}"}""");
+        File.WriteAllText(
+            $"{folder}/ansible",
+            $$$"""{"_meta": {"hostvars": { {{{string.Join(',', variables)}}} }}, "g": {"hosts": [{{{string.Join(',', hosts)}}}]}}"""
+        );
+        File.WriteAllText($"{folder}/racks", "a[1-20] rack=a\nb[1-20] rack=b\nc[1-20] rack=c\n");
+        File.WriteAllText($"{folder}/voters", "control=a7,a8,a9\na[1-40] rack=a\n");
+
+        (await DoAsync($"init --cluster lab --out @/c {arguments}")).Out.ShouldContain("enable --now rasd-agent");
+
+        var (topology, bundle) = (
+            Maps.MapFiles.LoadToAsk($"{folder}/c/ca/topology.json", ""),
+            $"{folder}/c/agent.bundle"
+        );
+        topology.Nodes.Select(node => node.Name).ShouldBe(servers.Split(' '));
+        topology.Tuning[Fabric.ClusterOption.AgentPort].ShouldBe(7401);
+        Directory
+            .GetFiles(bundle)
+            .Select(Path.GetFileName)
+            .Order()
+            .ShouldBe(["agent.json", "ca.crl", "ca.crt", "join-token"]);
+        File.GetUnixFileMode($"{bundle}/join-token").ShouldBe(UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        File.ReadAllText($"{bundle}/agent.json").ShouldContain($"\"{topology.Nodes[0].Name}:7400\"");
+        var scope = await ScopeAsync(bundle, File.ReadAllText($"{bundle}/join-token"));
+        admitted.Split(' ').ShouldAllBe(name => scope.Admits(name));
+        refused.Split(' ').ShouldAllBe(name => !scope.Admits(name));
+    }
+
+    [Fact]
+    public async Task AJoinToken_KeepsItsLimits_ThroughANewCa()
+    {
+        await DoAsync("init --cluster lab --out @ n[1-2] --servers 1");
+        await DoAsync(
+            "token create agents --role join --names cn[08-10] --names gpu*,x? --networks 10.1.0.0/16,fd00::/64 --ca @/ca"
+        );
+        await DoAsync("pki rotate-ca --ca @/ca");
+        await DoAsync("pki rotate --ca @/ca");
+        await DoAsync("pki rotate-ca --finish --ca @/ca");
+
+        var scope = await ScopeAsync($"{folder}/agent.bundle", File.ReadAllText($"{folder}/agent.bundle/join-token"));
+        "cn08 cn8 cn10 cn11 gpu gpu-7 agpu x1 x12"
+            .Split(' ')
+            .Where(scope.Admits)
+            .ShouldBe(["cn08", "cn10", "gpu", "gpu-7", "x1"]);
+        "10.1.9.9 10.2.0.1 fd00::1 fd01::1"
+            .Split(' ')
+            .Where(ip => scope.Admits(System.Net.IPAddress.Parse(ip)))
+            .ShouldBe(["10.1.9.9", "fd00::1"]);
+    }
+
+    [Theory]
+    [InlineData("init --out @/new n[1-3] --servers 3", "leaves no host")]
+    [InlineData("init --out @/new n[1-3] --servers 0", "must be 1 to 32")]
+    [InlineData("init --out @/new n[1-3] --servers n4", "not among the hosts")]
+    [InlineData("init --out @/new n[1-40] n40", "listed twice")]
+    [InlineData("init --out @/new n[1-30000]", "more than 20032 hosts")]
+    [InlineData("init --add --out @ n[2-5] --servers 3", "only for a new cluster")]
+    [InlineData("token create t --role viewer --names n1 --ca @/ca", "only for --role join")]
+    [InlineData("token create t --role join --names n1.lab --ca @/ca", "short host names")]
+    [InlineData("token create t --role join --names n[3-1] --ca @/ca", "short host names")]
+    [InlineData("token create t --role join --networks 10.1.2.3/16 --ca @/ca", "without host bits")]
+    [InlineData("pki issue t --role join --out @/new --ca @/ca", "viewer")]
     [InlineData("init --out @ n9=10.0.0.9", "already holds a cluster")]
     [InlineData("init --out @/n1 n9=10.0.0.9", "not a new or empty directory")]
     [InlineData("init --out @/new", "no nodes given")]
@@ -133,6 +210,9 @@ public sealed class InitTests : IDisposable
         RevocationList.Read($"{folder}/n2/tls/ca.crl").ShouldBe([old]);
         (await DoAsync("pki revoke n1 --ca @/ca")).Error.ShouldContain("this cuts n1 off");
     }
+
+    private static async Task<JoinScope> ScopeAsync(string bundle, string token) =>
+        (await new TrustStore(bundle, "lab").VerifyAsync(token.Trim())).Scope.ShouldNotBeNull();
 
     private string NewCa(string stem)
     {

@@ -34,12 +34,32 @@ internal static partial class AnsibleInventory
 
     private static List<InventoryEntry>? ReadJson(SourceText source, string text, ProblemList problems)
     {
+        var offsets = new Dictionary<string, int>();
         try
         {
             using var document = JsonDocument.Parse(text);
             if (Member(Member(document.RootElement, "_meta"), "hostvars") is not { } variables)
             {
                 return null;
+            }
+
+            // Both are indexed once: a site has thousands of hosts.
+            var variablesOf = new Dictionary<string, JsonElement?>();
+            foreach (
+                var host in variables.ValueKind == JsonValueKind.Object
+                    ? [.. variables.EnumerateObject()]
+                    : Array.Empty<JsonProperty>()
+            )
+            {
+                variablesOf[host.Name] = host.Value;
+            }
+
+            for (var reader = new Utf8JsonReader(source.Bytes); reader.Read(); )
+            {
+                if (reader.TokenType is JsonTokenType.PropertyName or JsonTokenType.String)
+                {
+                    offsets.TryAdd(Encoding.UTF8.GetString(reader.ValueSpan), (int)reader.TokenStartIndex);
+                }
             }
 
             // A host without variables is only in its groups. One more than the limit is enough to report it.
@@ -52,8 +72,8 @@ internal static partial class AnsibleInventory
                     .SelectMany(hosts => hosts!.Value.EnumerateArray().Select(TextOf))
                     .Distinct()
                     .Where(host => host != "localhost")
-                    .Take(Inventory.EntryCountMax + 1)
-                    .Select(host => EntryOf(host, Member(Member(variables, host), "ansible_host"))),
+                    .Take(Inventory.SiteEntryCountMax + 1)
+                    .Select(host => EntryOf(host, Member(variablesOf.GetValueOrDefault(host), "ansible_host"))),
             ];
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
@@ -91,8 +111,7 @@ internal static partial class AnsibleInventory
             return entry;
         }
 
-        Said<string> Locate(string value) =>
-            new(value, source.At(Math.Max(0, source.Bytes.IndexOf(Encoding.UTF8.GetBytes($"\"{value}\"")))));
+        Said<string> Locate(string value) => new(value, source.At(offsets.GetValueOrDefault(value)));
     }
 
     // Inventory plugins mark the strings that they got from outside.

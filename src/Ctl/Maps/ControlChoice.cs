@@ -17,19 +17,25 @@ internal static class ControlChoice
             return null;
         }
 
-        var chosen = new List<DraftNode>();
-        while (chosen.Count < size)
+        var names = Apart(draft.Nodes, size, []).ConvertAll(node => node.Name!);
+        return new DraftControl(draft.At, names.Count, names);
+    }
+
+    /// <summary>The required nodes and others, up to <paramref name="size"/>, in the order of <paramref name="nodes"/>.</summary>
+    public static List<DraftNode> Apart(List<DraftNode> nodes, int size, List<DraftNode> required)
+    {
+        var chosen = new List<DraftNode>(required);
+        while (chosen.Count < Math.Min(size, nodes.Count))
         {
             // The one that shares least with those that are chosen; among equals the first.
             var taken = chosen.SelectMany(PlacesOf).ToList();
-            var next = draft
-                .Nodes.Except(chosen)
+            var next = nodes
+                .Except(chosen)
                 .MinBy(node => PlacesOf(node).Sum(place => taken.Count(other => other == place)));
             chosen.Add(next!);
         }
 
-        var names = draft.Nodes.Where(chosen.Contains).Select(node => node.Name!).ToList();
-        return new DraftControl(draft.At, names.Count, names);
+        return nodes.FindAll(chosen.Contains);
     }
 
     // A switch counts where it takes the whole node with it.

@@ -7,6 +7,9 @@ namespace ClusterRas.Ctl.Maps;
 /// <summary>Builds a topology from <c>NAME=ADDRESS[,ADDRESS]</c> arguments and a host list or CSV file.</summary>
 internal static class HostTopology
 {
+    /// <summary>For the output of ansible-inventory, which repeats every variable for every host.</summary>
+    private const int HostsFileBytesMax = 64 * InputFile.LengthMaxBytes;
+
     /// <summary>A new topology; the file's hosts come before the arguments.</summary>
     /// <param name="cluster">Null: the file's <c>cluster=</c> setting, or "cluster".</param>
     /// <exception cref="RefusedException">The input is invalid; the message lists every problem.</exception>
@@ -14,16 +17,36 @@ internal static class HostTopology
         string? cluster,
         IReadOnlyList<string> hosts,
         string? hostsFile = null
+    ) => CreateSite(cluster, hosts, hostsFile, servers: null).Servers;
+
+    /// <summary>The same, with the names of the hosts that <paramref name="servers"/> leaves to be agents.</summary>
+    public static (TopologyReading.Accepted Servers, List<string> Agents) CreateSite(
+        string? cluster,
+        IReadOnlyList<string> hosts,
+        string? hostsFile,
+        ServerChoice? servers
     ) =>
         cluster is null || DnsLabel.IsValid(cluster)
-            ? Build(new MapDraft(new SourceText(hostsFile ?? "hosts", default).At(0)), cluster, hosts, hostsFile)
+            ? Build(
+                new MapDraft(new SourceText(hostsFile ?? "hosts", default).At(0)),
+                cluster,
+                hosts,
+                hostsFile,
+                servers
+            )
             : throw RefusedException.Usage($"cluster name {Spelling.Shown(cluster)} is not {DnsLabel.Form}.");
 
     /// <summary>The topology with more hosts. Existing nodes keep their ids.</summary>
     /// <exception cref="RefusedException">The input is invalid; the message lists every problem.</exception>
     public static TopologyReading.Accepted Add(Topology existing, IReadOnlyList<string> hosts, string? hostsFile = null)
     {
-        var grown = Build(TopologyFile.ToDraft(existing, "existing topology"), existing.Cluster, hosts, hostsFile);
+        var (grown, _) = Build(
+            TopologyFile.ToDraft(existing, "existing topology"),
+            existing.Cluster,
+            hosts,
+            hostsFile,
+            servers: null
+        );
         return grown.Topology.Nodes.Length > existing.Nodes.Length
             ? grown
             : throw RefusedException.Usage("no hosts to add; give NAME=ADDRESS, e.g. n04=10.0.0.4.");
@@ -31,6 +54,10 @@ internal static class HostTopology
 
     /// <summary>Holds automatic actions when more than a tenth of the nodes, and at least two, go silent together.</summary>
     public static Topology WithSilenceHold(Topology topology) =>
+        With(topology, ClusterOption.SilentNodesMax, Math.Max(1, topology.Nodes.Length / 10));
+
+    /// <summary>The topology with an option that it does not set yet.</summary>
+    public static Topology With(Topology topology, ClusterOption option, int value) =>
         Topology.Create(
             topology.Cluster,
             topology.Nodes,
@@ -39,25 +66,31 @@ internal static class HostTopology
             new Tuning(
                 topology
                     .Tuning.Said.Select(static said => KeyValuePair.Create(said.Option, said.Value))
-                    .Append(new(ClusterOption.SilentNodesMax, Math.Max(1, topology.Nodes.Length / 10)))
+                    .Append(new(option, value))
             )
         );
 
-    private static TopologyReading.Accepted Build(
+    private static (TopologyReading.Accepted Servers, List<string> Agents) Build(
         MapDraft draft,
         string? cluster,
         IReadOnlyList<string> hosts,
-        string? hostsFile
+        string? hostsFile,
+        ServerChoice? servers
     )
     {
-        var inventory = new Inventory(draft, new InventoryOptions(cluster, [], null));
+        var inventory = new Inventory(draft, new InventoryOptions(cluster, [], null), servers);
         if (hostsFile is not null)
         {
             if (InputFile.Refusal(hostsFile, out var bytes) is { } reason)
             {
-                throw RefusedException.Usage(
-                    $"cannot read the host list {Spelling.Plain(hostsFile, int.MaxValue)}: {reason}."
-                );
+                bytes =
+                    servers is not null
+                    && File.Exists(hostsFile)
+                    && new FileInfo(hostsFile).Length is > InputFile.LengthMaxBytes and <= HostsFileBytesMax
+                        ? File.ReadAllBytes(hostsFile)
+                        : throw RefusedException.Usage(
+                            $"cannot read the host list {Spelling.Plain(hostsFile, int.MaxValue)}: {reason}."
+                        );
             }
 
             inventory.AddFile(SourceText.Decode(hostsFile, bytes), ipv6IsEid: draft.HasEids);
@@ -72,7 +105,7 @@ internal static class HostTopology
         return
             reading is TopologyReading.Accepted accepted
             && reading.All.All(problem => problem.Code != TopologyProblemCode.LinkLocal)
-            ? accepted
+            ? (accepted, inventory.Agents)
             : throw RefusedException.Usage($"invalid hosts:\n  {string.Join("\n  ", reading.All)}");
     }
 }

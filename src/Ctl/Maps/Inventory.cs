@@ -12,7 +12,8 @@ internal sealed record InventoryOptions(string? Cluster, IReadOnlyList<Said<stri
 
 /// <summary>Validates the entries of host lists and spreadsheets and builds a topology from them.</summary>
 /// <param name="draft">Empty, or an existing topology to which hosts are added.</param>
-internal sealed class Inventory(MapDraft draft, InventoryOptions options)
+/// <param name="servers">Null: every host is a node of the topology.</param>
+internal sealed class Inventory(MapDraft draft, InventoryOptions options, ServerChoice? servers = null)
 {
     public static readonly string[] CommonKeys =
     [
@@ -35,12 +36,17 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options)
         "kernel_reboot_ms",
     ];
 
-    public const int EntryCountMax = 1000;
+    /// <summary>With agents.</summary>
+    public const int SiteEntryCountMax = Limits.AgentCountMax + Limits.NodeCountMax;
 
+    private readonly int entryCountMax = servers is null ? 1000 : SiteEntryCountMax;
     private readonly HashSet<string> saidOfAll = new(StringComparer.Ordinal);
     private readonly ProblemList problems = new();
     private readonly List<InventoryEntry> entries = [];
     private Said<string>? grpcPattern = options.Grpc;
+
+    /// <summary>After <see cref="Build"/>: the hosts that are not in the topology.</summary>
+    public List<string> Agents { get; } = [];
 
     /// <summary>The map of an inventory.</summary>
     public static TopologyReading Read(SourceText source, InventoryOptions options, int? nodeCountMax)
@@ -52,11 +58,11 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options)
 
     public void Add(IEnumerable<InventoryEntry> written)
     {
-        foreach (var entry in written.TakeWhile(_ => entries.Count <= EntryCountMax))
+        foreach (var entry in written.TakeWhile(_ => entries.Count <= entryCountMax))
         {
             try
             {
-                entries.AddRange(entry.Expand(EntryCountMax));
+                entries.AddRange(entry.Expand(entryCountMax));
             }
             catch (FormatException error)
             {
@@ -111,13 +117,13 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options)
 
     public TopologyReading Build(int? nodeCountMax)
     {
-        if (entries.Count > EntryCountMax)
+        if (entries.Count > entryCountMax)
         {
             problems.Add(
                 draft.At,
                 TopologyProblemCode.NodeCount,
-                $"the list has more than {EntryCountMax} entries",
-                $"at most {Limits.NodeCountMax} nodes",
+                $"the list has more than {entryCountMax} entries",
+                servers is null ? $"at most {Limits.NodeCountMax} nodes" : $"at most {Limits.AgentCountMax} agents",
                 "list only this cluster's nodes"
             );
         }
@@ -133,9 +139,14 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options)
             ReadCommon(key, value);
         }
 
-        foreach (var entry in entries.Where(entry => entry.Name is not null))
+        var hosts = entries.FindAll(entry => entry.Name is not null);
+        if (servers?.Applies(hosts.Count) != true)
         {
-            draft.Nodes.Add(ReadNode(entry));
+            hosts.ForEach(entry => draft.Nodes.Add(ReadNode(entry)));
+        }
+        else if (!TryAddServers(hosts, servers))
+        {
+            return new TopologyReading.Refused(problems.InOrderOfText());
         }
 
         draft.NodeCount = draft.Nodes.Count;
@@ -148,6 +159,42 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options)
         draft.Control ??= ControlChoice.Spread(draft);
         CheckLoopback();
         return MapBuilder.Build(draft, problems, nodeCountMax);
+    }
+
+    /// <summary>Validates all hosts, adds the servers to the draft and notes the others as agents.</summary>
+    private bool TryAddServers(List<InventoryEntry> hosts, ServerChoice choice)
+    {
+        var (nodes, names) = (hosts.ConvertAll(ReadNode), new HashSet<string>());
+        foreach (var node in nodes.Where(node => !names.Add(node.Name!.Value)))
+        {
+            problems.Add(
+                node.At,
+                TopologyProblemCode.Name,
+                $"{node.Owner} is listed twice",
+                "each name once",
+                "remove or rename one"
+            );
+        }
+
+        if (problems.HasErrors)
+        {
+            return false;
+        }
+
+        var chosen = choice.Choose(nodes, draft.Control);
+        foreach (var (node, entry) in nodes.Zip(hosts))
+        {
+            if (!chosen.Contains(node))
+            {
+                Agents.Add(node.Name!.Value);
+                continue;
+            }
+
+            node.Id = entry.Settings.Exists(one => one.Key.Value == "id") ? node.Id : new(NextId(), node.At);
+            draft.Nodes.Add(node);
+        }
+
+        return true;
     }
 
     private static DraftControl ControlOf(Place at, IReadOnlyList<Said<string>> names) =>

@@ -10,9 +10,18 @@ internal sealed class Bundles(CaDirectory ca)
     public const string CaName = "ca";
     public const string AdminName = "admin";
 
+    /// <summary>The bundle of all agents. No node can have this name.</summary>
+    public const string AgentsName = "agent.bundle";
+
+    public const string JoinTokenName = "join-token";
+
+    private const string JoinTokenHolder = "agents";
+
     private readonly string root = Path.GetFullPath(Path.Combine(ca.Path, ".."));
 
     public string Admin => Path.Combine(root, AdminName);
+
+    private string Agents => Path.Combine(root, AgentsName);
 
     public string Of(string node) => Path.Combine(root, node is CaName or AdminName ? $"{node}.node" : node);
 
@@ -48,8 +57,57 @@ internal sealed class Bundles(CaDirectory ca)
         WriteTopology(directory);
     }
 
+    public void WriteAgents(JoinScope scope, int days)
+    {
+        SetupFiles.Write(Agents, JoinTokenName, ca.IssueToken(AccessRole.Join, JoinTokenHolder, days, scope) + "\n");
+        ca.CopyTrustTo(Agents);
+        var servers = string.Join(", ", ca.Topology.Nodes.Select(node => $"\"{node.Dies[0].Grpc}\""));
+        if (!File.Exists(Path.Combine(Agents, "agent.json")))
+        {
+            SetupFiles.Write(
+                Agents,
+                "agent.json",
+                $$"""
+                {
+                  "version": 1,
+                  "servers": [{{servers}}],
+                  "ca": "/etc/clusterras/ca.crt",
+                  "token_file": "/etc/clusterras/join-token",
+                  "sources": ["all"],
+                  "events": ["all"]
+                }
+
+                """
+            );
+        }
+    }
+
+    /// <summary>Gives the agents' bundle, if it is still here, a new token with the limits of the last one.</summary>
+    /// <returns>The bundle's directory; null: there is none.</returns>
+    public string? RenewJoinToken(int days)
+    {
+        if (
+            !Directory.Exists(Agents)
+            || ca.ReadIssued().FindLast(one => one.Credential is { Name: JoinTokenHolder, Scope: not null })
+                is not { } last
+        )
+        {
+            return null;
+        }
+
+        WriteAgents(last.Credential.Scope!, days);
+        return Agents;
+    }
+
     /// <summary>Updates the CA file and revocation list in the bundles that are still here.</summary>
-    public void UpdateTrust() => Existing(TlsOf).ForEach(ca.CopyTrustTo);
+    public void UpdateTrust()
+    {
+        Existing(TlsOf).ForEach(ca.CopyTrustTo);
+        if (Directory.Exists(Agents))
+        {
+            ca.CopyTrustTo(Agents);
+        }
+    }
 
     /// <summary>Saves the topology that the CA goes by, in its own directory and in the bundles that are still here.</summary>
     public void UpdateTopology()

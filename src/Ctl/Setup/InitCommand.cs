@@ -25,6 +25,11 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
         HelpName = "NAME",
         Description = "The name of the new cluster",
     };
+    private readonly Option<string?> servers = new("--servers")
+    {
+        HelpName = "N|HOSTLIST",
+        Description = "Make only these hosts servers, and the others agents. Default: all; 3 or 5 of more than 32",
+    };
     private readonly Option<string?> output = new("--out")
     {
         HelpName = "DIR",
@@ -52,6 +57,7 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
             nodes,
             hosts,
             cluster,
+            servers,
             output,
             add,
             clusterKey,
@@ -80,7 +86,7 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
             );
         }
 
-        var topology = ReadTopology(parsed, existing: null);
+        var (topology, agents) = ReadTopology(parsed, existing: null);
         var authority = shared.AuthorityOf(parsed, topology.Cluster);
         var key =
             parsed.GetValue(clusterKey) is not { } keyPath ? ClusterKeyFile.Generate()
@@ -100,14 +106,25 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
                 var bundles = new Bundles(ca);
                 names.ForEach(name => bundles.WriteNode(name, shared.DaysOf(parsed)));
                 bundles.WriteClient(bundles.Admin, AccessRole.Admin, Bundles.AdminName, shared.DaysOf(parsed));
+                if (agents is not null)
+                {
+                    bundles.WriteAgents(agents.Scope, shared.DaysOf(parsed));
+                }
             }
         );
+        var keep = $"Keep {path} private and backed up: it issues all certificates and tokens.";
+        if (agents is not null)
+        {
+            var areNamed = parsed.GetValue(servers)?.All(char.IsAsciiDigit) == false;
+            return string.Join('\n', [agents.Steps(topology, directory), keep, .. agents.Notes(topology, areNamed)]);
+        }
+
         return $"""
             Wrote cluster {topology.Cluster} to {directory}, with bundles for {string.Join(", ", names)}.
             1. Copy the contents of {Path.Combine(directory, "NODE")} to /etc/clusterras on each node.
             2. On each node: systemctl enable --now rasd
             3. Check: rasctl --credentials {Path.Combine(directory, Bundles.AdminName)} status
-            Keep {path} private and backed up: it issues all certificates and tokens.
+            {keep}
             """;
     }
 
@@ -126,7 +143,7 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
         using var ca = new CaDirectory(Path.Combine(directory, Bundles.CaName));
         SetupOptions.UseNewestTopology(ca, asking.NamedMapPath(parsed), surroundings);
         var before = ca.Topology;
-        var topology = ReadTopology(parsed, before);
+        var (topology, _) = ReadTopology(parsed, before);
         var bundles = new Bundles(ca);
         var certified = ca.ValidNodeCertificates();
         var added = topology
@@ -168,7 +185,7 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
                 """;
     }
 
-    private Topology ReadTopology(ParseResult parsed, Topology? existing)
+    private (Topology Topology, AgentSetup? Agents) ReadTopology(ParseResult parsed, Topology? existing)
     {
         var (given, file, name) = (parsed.GetValue(nodes) ?? [], parsed.GetValue(hosts), parsed.GetValue(cluster));
         var named = asking.NamedMapPath(parsed) is { } path ? MapFiles.Load(path, surroundings) : null;
@@ -182,22 +199,34 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
             );
         }
 
+        var start = named ?? existing;
+        if (start is not null && parsed.GetValue(servers) is not null)
+        {
+            throw RefusedException.Usage(
+                "--servers is only for a new cluster. To add agents to one, set limits.agent_port and run rasctl token create NAME --role join."
+            );
+        }
+
         if (given.Length == 0 && file is null)
         {
-            return named
-                ?? throw RefusedException.Usage(
+            return named is not null
+                ? (named, null)
+                : throw RefusedException.Usage(
                     "no nodes given.\n  example: rasctl init --cluster lab n1=10.0.0.1 n2=10.0.0.2 n3=10.0.0.3"
                 );
         }
 
-        var read = (named ?? existing) is { } start
-            ? HostTopology.Add(start, given, file)
-            : HostTopology.Create(name, given, file);
+        var (read, others) = start is null
+            ? HostTopology.CreateSite(name, given, file, new ServerChoice(parsed.GetValue(servers)))
+            : (HostTopology.Add(start, given, file), new List<string>());
         foreach (var warning in read.Warnings)
         {
             surroundings.Note(warning.ToString());
         }
 
-        return (named ?? existing) is null ? HostTopology.WithSilenceHold(read.Topology) : read.Topology;
+        var agents = others.Count > 0 ? new AgentSetup(others) : null;
+        return start is not null
+            ? (read.Topology, null)
+            : (agents?.Enable(read.Topology) ?? HostTopology.WithSilenceHold(read.Topology), agents);
     }
 }

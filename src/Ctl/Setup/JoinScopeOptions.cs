@@ -36,7 +36,7 @@ internal sealed class JoinScopeOptions
 
         return names.FirstOrDefault(name => !NamePattern.IsValid(name)) is { } wrong
             ? throw RefusedException.Usage(
-                $"--names \"{Printable.Of(wrong)}\": expected short host names in lower case, with *, ? or ascending ranges, such as cn[001-500]."
+                $"--names \"{Printable.Of(wrong)}\": expected short host names in lower case, with either ranges or globs, such as cn[001-500] or gpu*."
             )
             : new(names, networks);
     }

@@ -171,6 +171,10 @@ internal sealed class PkiCommands(AskingOptions asking, Surroundings surrounding
                 if (named.Length == 0)
                 {
                     bundles.WriteClient(bundles.Admin, AccessRole.Admin, Bundles.AdminName, shared.DaysOf(parsed));
+                    if (bundles.RenewJoinToken(shared.DaysOf(parsed)) is { } agents)
+                    {
+                        surroundings.Note($"{agents} has a new join token; copy it to the agents or their image");
+                    }
                 }
 
                 if (!ca.Topology.Equals(ca.SavedTopology))

@@ -7,14 +7,14 @@ namespace ClusterRas.Ctl.Setup;
 /// <summary>Writes bundle files and directories so that each appears whole or not at all.</summary>
 internal static class SetupFiles
 {
-    /// <summary>Creates or replaces a file. Those named *.key get mode 0600.</summary>
+    /// <summary>Creates or replaces a file. Keys and the join token get mode 0600.</summary>
     public static void Write(string directory, string name, string text)
     {
         Directory.CreateDirectory(directory);
         AtomicFile.Write(
             Path.Combine(directory, name),
             Encoding.UTF8.GetBytes(text),
-            Path.GetExtension(name) == ".key" ? AtomicFile.OwnerOnly : null
+            Path.GetExtension(name) == ".key" || name == Bundles.JoinTokenName ? AtomicFile.OwnerOnly : null
         );
     }
 
