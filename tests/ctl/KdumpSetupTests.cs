@@ -40,6 +40,20 @@ public sealed class KdumpSetupTests : IDisposable
     }
 
     [Theory]
+    [InlineData("", "/var/lib/clusterras")]
+    [InlineData(", \"data\": \"/run/ras\"", "/run/ras")]
+    public async Task OnAnAgent_TheHookNamesItsDataDirectory(string member, string directory)
+    {
+        File.Delete($"{root}/etc/clusterras/rasd.json");
+        Write("/etc/clusterras/agent.json", $$"""{ "version": 1, "servers": ["s1:0"]{{member}} }""");
+        Write(Tools, ToolsText);
+        (await SetupAsync("--nfs", "nas:/d")).ShouldContain($" {directory}/crash-notify.conf");
+        (await Run.OfAsync(["config", "check", $"{root}/etc/clusterras/agent.json"])).Out.ShouldContain(
+            "servers \"s1:0\" is not valid"
+        );
+    }
+
+    [Theory]
     [InlineData(Tools, ToolsText)]
     [InlineData(Conf, ConfText)]
     public async Task EachTarget_ReplacesThePreviousOne_InAFileWithBomAndCrlf(string file, string text)

@@ -86,20 +86,30 @@ public sealed partial class TopologyPageTests : IDisposable
     [Fact]
     public void Options_OnThePage_AreAllOptions()
     {
-        CompareTable(
-            "config.md",
-            "node options",
-            ["Member", "Flag", "Meaning", "Default"],
-            NodeOption.All.Select(option =>
-                new[]
-                {
-                    $"`{option.Name}`",
-                    string.Join(", ", option.Aliases.Prepend(option.CommandLine).Select(flag => $"`{flag}`")),
-                    option.What + (option.Choices.IsEmpty ? "" : $": {string.Join(", ", option.Choices)}"),
-                    option.Default,
-                }
-            )
-        );
+        foreach (
+            var (marker, options) in new[]
+            {
+                ("node options", NodeOption.All.AsEnumerable()),
+                ("agent options", AgentFile.Options.Except(NodeOption.All)),
+            }
+        )
+        {
+            CompareTable(
+                "config.md",
+                marker,
+                ["Member", "Flag", "Meaning", "Default"],
+                options.Select(option =>
+                    new[]
+                    {
+                        $"`{option.Name}`",
+                        string.Join(", ", option.Aliases.Prepend(option.CommandLine).Select(flag => $"`{flag}`")),
+                        option.What + (option.Choices.IsEmpty ? "" : $": {string.Join(", ", option.Choices)}"),
+                        option.Default,
+                    }
+                )
+            );
+        }
+
         CompareTable(
             "config.md",
             "cluster options",

@@ -34,11 +34,13 @@ public class SchemaTests
     [Theory]
     [InlineData("topology.schema.json")]
     [InlineData("rasd.schema.json")]
+    [InlineData("agent.schema.json")]
     [InlineData("notifications.schema.json")]
     public void Schema_ThatIsPublished_IsThatOfTheCode(string name)
     {
         var fresh =
             name.StartsWith("rasd", StringComparison.Ordinal) ? Schemas.OfNode()
+            : name.StartsWith("agent", StringComparison.Ordinal) ? Schemas.OfAgent()
             : name.StartsWith("topology", StringComparison.Ordinal) ? Schemas.Topology()
             : Schemas.OfNotifications();
         if (Environment.GetEnvironmentVariable("CLUSTERRAS_REWRITE_GOLDENS") is { Length: > 0 })

@@ -9,7 +9,7 @@ internal static class ConfigSchemaCommand
     public static Command Create(Surroundings surroundings)
     {
         var file = new Argument<string>("FILE") { Description = "The file type" };
-        file.AcceptOnlyFromAmong("topology", "rasd", "notifications");
+        file.AcceptOnlyFromAmong("topology", "rasd", "agent", "notifications");
         var command = new Command("schema", "Print the JSON schema of a configuration file.") { file };
         command.SetAction(parsed =>
         {
@@ -17,6 +17,7 @@ internal static class ConfigSchemaCommand
                 parsed.GetValue(file) switch
                 {
                     "rasd" => Schemas.OfNode(),
+                    "agent" => Schemas.OfAgent(),
                     "notifications" => Schemas.OfNotifications(),
                     _ => Schemas.Topology(),
                 }

@@ -269,6 +269,14 @@ internal sealed class FixPlanner
                     .TrimEnd('/'),
                 _ => null,
             };
+        if (machine.IsAgent)
+        {
+            plan.Notes.Add(
+                "To attach an agent's dumps to incidents, send them to a target that two servers mount, and give those --dump-dir."
+            );
+            return;
+        }
+
         var original = machine.Change(NodeFile.PathDefault, null).Before;
         var text = original is null ? null : WithoutOurDirectory(original);
         var own = text is null ? [] : Parse(text).Values.GetValueOrDefault(DumpDirs, []);

@@ -53,10 +53,16 @@ internal sealed class KdumpMachine(string? image)
             );
     }
 
+    /// <summary>The machine runs <c>rasd agent</c>.</summary>
+    public bool IsAgent => AgentFile.PathInUse(Exists) == AgentFile.PathDefault;
+
+    /// <summary>rasd.json, or agent.json on an agent.</summary>
     public NodeFile? ReadNodeFile() =>
-        Exists(NodeFile.PathDefault)
+        IsAgent
+            ? NodeFileReader.ReadAgent(File.ReadAllBytes(Resolve(AgentFile.PathDefault)), AgentFile.PathDefault).File
+        : Exists(NodeFile.PathDefault)
             ? NodeFileReader.Read(File.ReadAllBytes(Resolve(NodeFile.PathDefault)), NodeFile.PathDefault).File
-            : null;
+        : null;
 
     /// <param name="image">The value of --root.</param>
     public static KdumpMachine At(string? image) =>

@@ -48,7 +48,7 @@ internal sealed class KdumpOptions
     private readonly Option<string?> data = new("--data")
     {
         HelpName = "/DIR",
-        Description = "rasd's data directory (default: from rasd.json)",
+        Description = "rasd's data directory (default: from rasd.json or agent.json)",
     };
     private readonly Option<bool> noNotifier = new("--no-notifier")
     {

@@ -30,7 +30,9 @@ internal static class NodeFiles
             .ToLookup(file => file.Problem is null && SiteRuleFile.IsRuleFile(file.Bytes));
         var isChannels = isRules[false]
             .ToLookup(file => file.Problem is null && NotificationFileReader.IsNotificationFile(file.Bytes));
-        var isNode = isChannels[false].ToLookup(file => file.Problem is null && NodeFileReader.IsNodeFile(file.Bytes));
+        var isAgent = isChannels[false]
+            .ToLookup(file => file.Problem is null && NodeFileReader.IsAgentFile(file.Bytes));
+        var isNode = isAgent[false].ToLookup(file => file.Problem is null && NodeFileReader.IsNodeFile(file.Bytes));
         var read = MapFiles.Read([.. isNode[false]], nodeCountMax);
         var given = read.Select(map => map.Reading).OfType<TopologyReading.Accepted>().ToList();
         var mapPath = read.Count == 1 && given.Count == 1 ? read[0].Paths[0] : null;
@@ -46,6 +48,7 @@ internal static class NodeFiles
                 .Select(node =>
                     Check(node.Path, node.Bytes, mapPath, mapPath is null ? null : given[0].Topology, paths)
                 ),
+            .. isAgent[true].Select(agent => CheckAgent(agent.Path, agent.Bytes)),
             .. isChannels[true].Select(channels => Check(channels.Path, channels.Bytes)),
             .. isRules[true]
                 .Select(rules => new CheckedFile(
@@ -54,6 +57,27 @@ internal static class NodeFiles
                     SiteRuleFile.Read(rules.Bytes, rules.Path).Problems
                 )),
         ];
+    }
+
+    private static CheckedFile CheckAgent(string path, byte[] bytes)
+    {
+        var (file, problems) = NodeFileReader.ReadAgent(bytes, path);
+        var source = new SourceText(path, bytes);
+        var found =
+            from problem in AgentFile.Problems(name =>
+                [.. file.Values.GetValueOrDefault(name, []).Select(one => one.Value)]
+            )
+            let given = file.Values.GetValueOrDefault(problem.Name, [])
+            select source.Problem(
+                given.IsEmpty ? 0 : given[0].At.Offset,
+                given.IsEmpty ? TopologyProblemCode.NeedsFlag : TopologyProblemCode.Option,
+                $"{problem.Name} {problem.Fault}",
+                problem.Expected,
+                "see rasd agent --help"
+            );
+
+        // An option that could not be read would be reported again as missing.
+        return new CheckedFile(path, "agent file", problems.IsEmpty ? [.. found] : problems);
     }
 
     private static CheckedFile Check(string path, byte[] bytes)

@@ -20,6 +20,16 @@ public sealed class DoctorTests : IDisposable
     private const string Ssh = @"etc/kdump.conf=ssh u@127.0.0.1\nsshkey /key & key=";
     private const string Skips =
         """etc/clusterras/rasd.json={"version":1,"topology":"topology.json","doctor_skip":["KD29","KD99"]}""";
+    private const string Agent =
+        """etc/clusterras/rasd.json! & etc/clusterras/agent.json={"version":1,"servers":["s1"],"ca":"c","token_file":"t","sources":["all"]}"""
+        + " & etc/systemd/system/multi-user.target.wants/rasd-agent.service>x & run/systemd/units/invocation:rasd-agent.service>4";
+    private const string AgentStatus =
+        Agent
+        + """ & var/lib/clusterras/agent-status.json={"boot":"abcd","name":"c1","panic_ms":null,"kernel_reboot_ms":null,"spooled_reports":0,""";
+    private const string Joined = AgentStatus + "\"cluster\":\"lab\",\"problem\":\"\",\"has_master\":";
+    private const string Server =
+        """etc/clusterras/topology.json={"version":1,"cluster":"lab","limits":{"agent_port":7401},"nodes":[{"id":0,"name":"n1","dies":[{"grpc":"127.0.0.1:7400"}]}]}"""
+        + " & proc/sys/net/core/rmem_max=212992 & proc/sys/net/ipv4/neigh/default/gc_thresh3=";
     private const string Key = @" & bin/crash-notify= & bin/key=\nboot abcd\npeer 1";
     private const string Peers = @"\nfence_kdump_nodes 127.0.0.2";
     private const string Extra = "etc/kdump.conf=extra_bins /bin/crash-notify";
@@ -63,6 +73,21 @@ public sealed class DoctorTests : IDisposable
     [InlineData("CR01", Fail, "rasd.json:", "etc/clusterras/rasd.json={")]
     [InlineData("CR01", Fail, "has no node", "K/hostname=n9")]
     [InlineData("CR01", Warn, "KD99", Skips)]
+    [InlineData("CR01", Ok, "joined cluster lab as agent c1", Joined + "true}")]
+    [InlineData("CR01", Fail, "no server with a master", Joined + "false}")]
+    [InlineData("CR01", Unknown, "in this boot", Joined + "true} & K/random/boot_id=ef")]
+    [InlineData("CR01", Fail, "not active", Joined + "true} & run/systemd/units/invocation:rasd-agent.service!")]
+    [InlineData(
+        "CR01",
+        Fail,
+        "not joined: revoked",
+        AgentStatus + "\"cluster\":null,\"problem\":\"revoked\",\"has_master\":false}"
+    )]
+    [InlineData("CR01", Fail, "servers is missing", Agent + " & etc/clusterras/agent.json={\"version\":1}")]
+    [InlineData("CR02", Ok, "2 ready", Agent)]
+    [InlineData("CR04", Skip, "an agent has no", Agent)]
+    [InlineData("CR07", Warn, "gc_thresh3 is 1024", Server + "1024")]
+    [InlineData("CR07", Ok, "CAP_NET_ADMIN", Server + "32768")]
     [InlineData("KD29", Skip, "doctor_skip", Skips)]
     [InlineData("CR02", Fail, "not loaded", "sys/module/clusterras!")]
     [InlineData("CR02", Fail, "install the clusterras-dkms package", NoModule)]
