@@ -1,0 +1,55 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Daemon.Tests;
+
+public sealed class NodesTests : IDisposable
+{
+    private readonly RealCluster cluster = new(1, tuning: new Tuning([new(ClusterOption.AgentPort, Ports.Next())]));
+    private TlsFiles files = null!;
+
+    public void Dispose() => cluster.Dispose();
+
+    [Fact]
+    public async Task Agents_AreListed_Labelled_Muted_Drilled_AndRemoved_ByRange()
+    {
+        files = await TlsFiles.StartAsync(cluster);
+        var (token, network) = (
+            await files.TokenAsync("site", "join"),
+            cluster[1].Node.Dies[0].Grpc.Host.Split('.')[1]
+        );
+        foreach (var number in (int[])[10, 8, 9])
+        {
+            await new AgentCaller(cluster, files, $"cn{number}", $"127.{network}.9.{number}").JoinAsync(token);
+        }
+
+        await SaysAsync("nodes label cn[8-9],n1 rack=r1", 0, "changed the labels of 3 nodes: cn[8-9],n1");
+        await SaysAsync("nodes --label rack=r1 --role agent --hostlist", 0, "cn[8-9]");
+        await SaysAsync("maintenance cn[8-10] --for 1h", 0, "muted cn[8-10] (maintenance)");
+        await SaysAsync("drill panic cn[9-10]", 0, "panic of cn9 (drill)", "panic of cn10 (drill)");
+        await SaysAsync("drain cn8", 1, "cn8 is an agent");
+        var server = cluster[1].Operator;
+        (await server.ListMutesAsync(new(), RealNode.Soon)).Mutes.ShouldHaveSingleItem();
+        var incidents = await server.ListIncidentsAsync(new() { VictimNodeName = "cn[1-9]" }, RealNode.Soon);
+        incidents.Incidents.ShouldHaveSingleItem().VictimNodeName.ShouldBe("cn9");
+
+        // They send no heartbeats, and their hosts refuse the server's probe.
+        await cluster.UntilAsync(
+            "all agents are down",
+            async () => (await cluster[1].StatusAsync())?.Agents.States is [{ State: NodeState.AgentDown, Count: 3 }]
+        );
+        await SaysAsync("health", 1, "WARNING: 3 agents without a running rasd: cn[8-10]");
+        await SaysAsync("nodes remove cn[9-10]", 0, "removed 2 nodes: cn[9-10]");
+        await SaysAsync("nodes", 0, "cn8   agent   agent_down", "2 nodes: 1 up, 1 agent_down");
+        await SaysAsync("audit", 0, "cn[9-10]", "cn[8-10] until", "cn[8-9],n1 rack=r1");
+        await cluster.SaidAsync(cluster[1], "Agent cn8 is registered");
+        await cluster.SaidAsync(cluster[1], "removed the agents cn[9-10]");
+    }
+
+    private async Task SaysAsync(string line, int exitCode, params string[] texts)
+    {
+        var run = await Rasctl.RunAsync(cluster.TopologyPath, [.. line.Split(' '), "--credentials", files.Admin]);
+        var said = run.Out + run.Error;
+        run.Status.ShouldBe(exitCode, said);
+        Array.ForEach(texts, text => said.ShouldContain(text, customMessage: said));
+    }
+}

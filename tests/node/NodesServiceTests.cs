@@ -1,0 +1,118 @@
+using ClusterRas.Node.Services;
+using ClusterRas.Protocol;
+using Grpc.Core;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Node.Tests;
+
+public sealed class NodesServiceTests
+{
+    private static readonly Warrant Anna = new("anna", "", 1);
+
+    private readonly KnownSite site = new(6);
+
+    [Fact]
+    public void Labelling_WritesOneEntryForEachResultingSet_AndNoneForUnchangedNodes()
+    {
+        site.Known.Log(
+            new EntryPayload.NodesLabelled(KnownSite.Agents(1, 2), [new("gpu", "a"), new("old", "1")], Anna)
+        );
+        site.Known.Log(new EntryPayload.NodesLabelled(KnownSite.Agents(3, 3), [new("rack", "r0")], Anna));
+        site.Known.Log(new EntryPayload.NodesLabelled(KnownSite.Agents(5, 5), [new("rack", "r1")], Anna));
+
+        Label("cn[1-5],n02", "rack=r1 old")
+            .ShouldBe([
+                new([Known.Node(2), .. KnownSite.Agents(3, 4)], [new("rack", "r1")], Anna),
+                new(KnownSite.Agents(1, 2), [new("gpu", "a"), new("rack", "r1")], Anna),
+            ]);
+    }
+
+    [Theory]
+    [InlineData("cn[5-8]", "a=1", "no server or agent \"cn[7-8]\"")]
+    [InlineData("cn[1-99999]", "a=1", "more than 20032 hosts")]
+    [InlineData("", "a=1", "a host name is empty")]
+    [InlineData("cn1", "A=1", "key must be")]
+    [InlineData("cn1", "a=", "value must be")]
+    [InlineData("cn1", "a=1 a", "given twice")]
+    [InlineData("cn1", "a=1 b=1 c=1 d=1 e=1 f=1 g=1 h=1 i=1 j=1 k=1 l=1 m=1 n=1 o=1 p=1 q=1", "more than 16 labels")]
+    public void Labelling_Refuses(string hosts, string changes, string reason) =>
+        Should.Throw<RpcException>(() => Label(hosts, changes)).Status.Detail.ShouldContain(reason);
+
+    [Theory]
+    [InlineData("cn[1-2]", false, null)]
+    [InlineData("cn[1-4]", true, null)]
+    [InlineData("cn[1-4]", false, "cannot remove cn[3-4]: rasd may still be running")]
+    [InlineData("cn1,n02", true, "cannot remove n02: servers are removed from the topology")]
+    [InlineData("cn[1,9]", true, "no server or agent \"cn9\"")]
+    public void Removal_TakesAllOrNone(string hosts, bool force, string? reason)
+    {
+        (site.Missed[1], site.Missed[2], site.Missed[3]) = (
+            AgentState.Refused,
+            AgentState.Unreachable,
+            AgentState.Late
+        );
+        EquatableArray<Fabric.NodeId> Remove() =>
+            NodesService.Removable(site.Status(), new() { Hosts = hosts, Force = force });
+
+        if (reason is null)
+        {
+            Remove().ShouldBe(KnownSite.Agents(1, force ? 4 : 2));
+        }
+        else
+        {
+            Should.Throw<RpcException>(() => Remove()).Status.Detail.ShouldContain(reason);
+        }
+    }
+
+    [Fact]
+    public void IncidentFilter_MatchesRemovedAgents_ButRefusesAnUnknownName()
+    {
+        site.Known.Log(new EntryPayload.AgentsRemoved(KnownSite.Agents(2, 2), Anna));
+        var nodes = site.Status().Nodes;
+
+        KnownSite.Agents(1, 6).Where(nodes.Matcher("cn[2-3,70]")).ShouldBe(KnownSite.Agents(2, 3));
+        KnownSite.Agents(1, 6).Where(nodes.Matcher("cn2")).ShouldBe(KnownSite.Agents(2, 2));
+        Should.Throw<RpcException>(() => nodes.Matcher("cn70")).StatusCode.ShouldBe(StatusCode.NotFound);
+    }
+
+    [Fact]
+    public void Watch_SendsManyOpenIncidentsAfterABoundedState()
+    {
+        var large = new KnownSite(600);
+        var ids = Enumerable.Range(1, 600).Select(number => (ulong)large.Panic(number)).ToList();
+        var status = large.Status();
+
+        var updates = new Watcher(new StatusView(new CurrentMap(status.Map), "1"), 10).Changes(status).ToList();
+
+        var state = updates[0].State;
+        (state.Incidents.Count, state.IncidentsFollowing).ShouldBe((500, 100u));
+        state.Incidents.Concat(updates.Skip(1).Select(update => update.Incident)).Select(one => one.Id).ShouldBe(ids);
+        state.Status.Agents.States.ShouldBe([
+            new V1.NodeGroup
+            {
+                State = V1.NodeState.Panicked,
+                Count = 600,
+                Hosts = "cn[1-600]",
+            },
+        ]);
+        state.Status.CalculateSize().ShouldBeLessThan(1500);
+    }
+
+    /// <param name="changes">KEY=VALUE to set, KEY to remove.</param>
+    private List<EntryPayload.NodesLabelled> Label(string hosts, string changes)
+    {
+        var parts = changes.Split(' ').Select(change => change.Split('=')).ToList();
+        var request = new V1.LabelNodesRequest
+        {
+            Hosts = hosts,
+            Set =
+            {
+                parts
+                    .Where(part => part.Length == 2)
+                    .Select(part => new V1.NodeLabel { Key = part[0], Value = part[1] }),
+            },
+            RemoveKeys = { parts.Where(part => part.Length == 1).Select(part => part[0]) },
+        };
+        return NodesService.Labelling(site.Status().Nodes, request, Anna);
+    }
+}
