@@ -34,6 +34,10 @@ public static class EntrySize
             EntryPayload.Recovered recovered => recovered.Lost.Count * ItemBytes,
             EntryPayload.Audited audited => (audited.Action.Length + audited.Detail.Length) * CharacterBytes,
             EntryPayload.HoldDecided hold => hold.Incidents.Count * NumberBytes,
+            EntryPayload.Muted muted => muted.MoreNodes.Count * NumberBytes,
+            EntryPayload.AgentsRemoved removed => removed.Nodes.Count * NumberBytes,
+            EntryPayload.NodesLabelled labelled => (labelled.Nodes.Count * NumberBytes)
+                + (labelled.Labels.Count * 2 * ItemBytes),
             EntryPayload.Unknown unknown => unknown.Bytes.Count,
             _ => 0,
         };
