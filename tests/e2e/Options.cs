@@ -4,12 +4,13 @@ namespace ClusterRas.E2e;
 internal sealed class Options
 {
     private readonly List<string> names = [];
-    private bool quick;
 
     public string Suite { get; private set; } = "";
     public string? Kernel { get; private set; }
     public string? Nic { get; private set; }
     public string Profile { get; private set; } = "calm";
+    public string? BackEnd { get; private set; }
+    public bool IsQuick { get; private set; }
     public int Panics { get; private set; }
     public int Contexts { get; private set; }
     public bool List { get; private set; }
@@ -34,6 +35,9 @@ internal sealed class Options
                 case "--profile":
                     options.Profile = OneOf(arg, "calm", "default");
                     break;
+                case "--back-end":
+                    options.BackEnd = OneOf(arg, "raft", "etcd");
+                    break;
                 case "--panics":
                     options.Panics = Count(arg);
                     break;
@@ -41,7 +45,7 @@ internal sealed class Options
                     options.Contexts = Count(arg);
                     break;
                 case "--quick":
-                    options.quick = true;
+                    options.IsQuick = true;
                     break;
                 case "--list":
                     options.List = true;
@@ -63,7 +67,7 @@ internal sealed class Options
             }
         }
 
-        bool[] selections = [options.quick, options.Panics > 0, options.Contexts > 0, options.names.Count > 0];
+        bool[] selections = [options.IsQuick, options.Panics > 0, options.Contexts > 0, options.names.Count > 0];
         return selections.Count(given => given) <= 1
             ? options
             : throw new FormatException("give only one of --quick, --panics, --contexts and scenario names");
@@ -99,7 +103,7 @@ internal sealed class Options
     public IReadOnlyList<T> Select<T>(IReadOnlyList<T> all, Func<T, string> nameOf, Func<T, bool> isQuick)
         where T : class
     {
-        return [.. names.Count > 0 ? names.Select(Find) : all.Where(s => isQuick(s) || !quick)];
+        return [.. names.Count > 0 ? names.Select(Find) : all.Where(s => isQuick(s) || !IsQuick)];
 
         T Find(string name) =>
             all.FirstOrDefault(s => nameOf(s) == name)

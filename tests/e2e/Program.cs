@@ -1,4 +1,5 @@
 using ClusterRas.E2e;
+using ClusterRas.E2e.Agents;
 using ClusterRas.E2e.Fixture;
 using ClusterRas.E2e.Install;
 using ClusterRas.E2e.Kdump;
@@ -18,6 +19,16 @@ IReadOnlyList<Scenario> scenarios;
 try
 {
     options = Options.Parse(args);
+    if (options.Suite == "agents")
+    {
+        return await AgentSuite.MainAsync(options, EnterFixture);
+    }
+
+    if (options.BackEnd is not null)
+    {
+        throw new FormatException("only the agents suite has --back-end");
+    }
+
     if (options.Suite == "install")
     {
         return await InstallSuite.MainAsync(options, EnterFixture);
@@ -33,7 +44,7 @@ try
         "watchdog" => options.Select(ClusterRas.E2e.Watchdog.WatchdogSuite.All),
         "sentry" => options.Select([]),
         _ => throw new FormatException(
-            $"unknown suite \"{options.Suite}\"; expected panic, kdump, watchdog, sentry or install"
+            $"unknown suite \"{options.Suite}\"; expected panic, kdump, watchdog, sentry, install or agents"
         ),
     };
 }

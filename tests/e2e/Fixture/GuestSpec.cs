@@ -12,6 +12,9 @@ internal sealed record GuestSpec(string Kernel = "6.1", string Nic = "virtio-net
     /// <summary>Boot the persistent root.img, without rasd, and mount data.img on /mnt.</summary>
     public bool Clean { get; init; }
 
+    /// <summary>Attach no disk at all.</summary>
+    public bool Diskless { get; init; }
+
     /// <summary>Load clusterras.ko before rasd starts.</summary>
     public bool Module { get; init; } = true;
 

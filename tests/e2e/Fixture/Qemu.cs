@@ -25,7 +25,7 @@ internal static class Qemu
             -device virtio-serial-pci,max_ports=3
             -chardev socket,id=agent,path=agent -device virtconsole,chardev=agent
             -chardev socket,id=log,path=log -device virtconsole,chardev=log
-            -drive file=data.img,format=raw,if=virtio,cache=unsafe
+            {(spec.Diskless ? "" : "-drive file=data.img,format=raw,if=virtio,cache=unsafe")}
             {(spec.Systemd ? $"-drive file=../{spec.Disk}.img,format=raw,if=virtio,snapshot=on" : "")}
             {(spec.Clean ? "-drive file=root.img,format=raw,if=virtio,cache=unsafe" : "")}
             {Nic(spec, 0)} {Nic(spec, 1)} {spec.QemuOptions}

@@ -1,0 +1,82 @@
+using System.Diagnostics;
+using ClusterRas.E2e.Fixture;
+
+namespace ClusterRas.E2e.Agents;
+
+/// <summary>The scenarios of <c>./x e2e agents</c>. Each runs once per back end, on servers of its own.</summary>
+internal static class AgentSuite
+{
+    private const string Raft = "raft";
+    private const string Etcd = "etcd";
+
+    private static readonly AgentScenario[] Kinds =
+    [
+        new("diskless", "a diskless guest joins by token, panics and returns", DisklessScenario.RunAsync, Raft),
+        new("storm", "synthetic agents panic at once while the master is killed", OutageScenarios.StormAsync, Raft),
+        new("rack", "real agents are cut off together: one notification, no handler", RackScenario.RunAsync, Etcd),
+        new("restart", "all servers restart: no live agent is declared silent", OutageScenarios.RestartAsync, Etcd),
+        new("refusals", "bad tokens and an agent speaking for another change nothing", RefusalScenario.RunAsync, Raft),
+    ];
+
+    public static async Task<int> MainAsync(Options options, Action enterFixture)
+    {
+        if (options.Panics > 0 || options.Contexts > 0)
+        {
+            throw new FormatException("the agents suite has no --panics or --contexts");
+        }
+
+        var kinds = options.Select(Kinds, kind => kind.Name, _ => true);
+        if (options.List)
+        {
+            Console.WriteLine(string.Join('\n', kinds.Select(kind => $"{kind.Name, -18}quick  {kind.Summary}")));
+            return 0;
+        }
+
+        var runs = (
+            from kind in kinds
+            from backEnd in options.BackEnd is { } only ? [only]
+            : options.IsQuick ? [kind.QuickOn]
+            : new[] { Raft, Etcd }
+            select (kind, backEnd)
+        ).ToList();
+        if (options.PrintImages)
+        {
+            var guest = kinds.Contains(Kinds[0]) ? DisklessScenario.GuestOf(options).Images : [];
+            Console.WriteLine(string.Join(' ', ["package:etcd-server", "package:etcd-client", .. guest]));
+            return 0;
+        }
+
+        enterFixture();
+        var failures = new List<string>();
+        foreach (var (kind, backEnd) in runs)
+        {
+            var clock = Stopwatch.StartNew();
+            await using var site = new Site(options, usesEtcd: backEnd == Etcd);
+            try
+            {
+                var result = await kind.RunAsync(site);
+                Console.WriteLine($"ok   {kind.Name} ({backEnd}; {clock.Elapsed.TotalSeconds:0} s): {result}");
+            }
+            catch (Exception e)
+            {
+                failures.Add($"FAIL {kind.Name} ({backEnd}): {(e is CheckFailedException ? e.Message : e)}");
+                Console.WriteLine(failures[^1]);
+                LineLog.Dump($"agents-{kind.Name}-{backEnd}", site.Logs);
+                if (options.Stay)
+                {
+                    Console.WriteLine(
+                        $"Until Ctrl-C, try: {Paths.Enter} {string.Join(' ', site.Cluster.Rasctl)} status"
+                    );
+                    await Task.Delay(Timeout.Infinite);
+                }
+            }
+        }
+
+        failures.ForEach(Console.WriteLine);
+        Console.WriteLine($"{runs.Count - failures.Count} passed, {failures.Count} failed, 0 skipped");
+        return failures.Count == 0 ? 0 : 1;
+    }
+
+    /// <param name="QuickOn">Its one back end in the quick pass.</param>
+    private sealed record AgentScenario(string Name, string Summary, Func<Site, Task<string>> RunAsync, string QuickOn);
+}
