@@ -34,11 +34,28 @@ public class AgentRegistryTests
         site.Ask(site.Request("cn1", "10.9.0.9", boot: 2)).ShouldContain("bound to other addresses");
         site.Ask(claiming).ShouldContain("not one of its addresses");
         site.Ask(site.Request("cn1", "10.9.0.2", boot: 2) with { Holder = other }).ShouldContain("not that of cn1");
+        site.Ask(
+                site.Request("cn2", "10.9.0.2") with
+                {
+                    Holder = other,
+                    Addresses = [AgentSite.Address("10.9.0.2"), AgentSite.Address("10.9.0.1")],
+                }
+            )
+            .ShouldContain("belongs to another node");
         site.Ask(site.Request("cn3", "10.9.0.1")).ShouldContain("belongs to another node");
         site.Ask(site.Request(site.Cluster.Topology.Nodes[0].Name, "10.9.0.9")).ShouldContain("is a server");
 
         site.Book.Agents.ShouldBeSameAs(before.Agents);
         site.Book.Lives[node].ShouldBe(before.Lives[node]);
+    }
+
+    [Fact]
+    public void Directory_FindsAnAgentByAnySpellingOfItsAddress()
+    {
+        var address = AgentSite.Address("fd00::1");
+        site.Ask(site.Request("cn1", "fd00::1") with { Source = address.Host }).ShouldBe("");
+
+        site.Cluster.Machines[site.Follower].Nodes.FindHost("fd00:0::1")!.Name.ShouldBe("cn1");
     }
 
     [Fact]

@@ -32,18 +32,18 @@ public static class AgentRules
             return $"boot {request.Boot} of {name} has ended: another machine has joined with this name";
         }
 
-        if (request.Holder is { } holder)
+        if (request.Holder is { } holder && known?.Node != holder)
         {
-            return known?.Node == holder ? null : $"the credential is not that of {name}, or the node was removed";
+            return $"the credential is not that of {name}, or the node was removed";
         }
 
-        if (known is not null && !known.Addresses.Any(address => address.Host == request.Source))
+        if (request.Holder is null && known is not null && !known.Addresses.Any(address => address.Host == request.Source))
         {
             return $"the name {name} is bound to other addresses: if the machine has moved, run rasctl nodes remove {name}";
         }
 
-        // It does not name the other node, which is none of the caller's business.
-        foreach (var address in request.Addresses)
+        // A node with a credential may move to an address that another has left, since its call comes from there.
+        foreach (var address in request.Addresses.Where(one => request.Holder is null || one.Host != request.Source))
         {
             if (book.Agents.At(address.Host) is { IsEmpty: false } owners && !owners.Contains(known?.Node ?? default))
             {
