@@ -1,6 +1,7 @@
 using System.Net;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using Google.Protobuf.Collections;
 using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Transport;
@@ -125,7 +126,7 @@ internal static class AgentEntries
         return new(check.Index(wire.Covers, "covers"), [.. sights]);
     }
 
-    public static EquatableArray<NodeId> Nodes(IList<uint> wire, ref FieldCheck check)
+    public static EquatableArray<NodeId> Nodes(RepeatedField<uint> wire, ref FieldCheck check)
     {
         var nodes = new NodeId[check.Fits(wire.Count, EntryPayload.NodesMax, "nodes") ? wire.Count : 0];
         for (var at = 0; at < nodes.Length; at++)
@@ -136,7 +137,7 @@ internal static class AgentEntries
         return [.. nodes];
     }
 
-    private static EquatableArray<HostPort> Addresses(IList<string> wire, ref FieldCheck check)
+    private static EquatableArray<HostPort> Addresses(RepeatedField<string> wire, ref FieldCheck check)
     {
         var addresses = new List<HostPort>();
         foreach (var text in wire.Take(Limits.DieCountMax))
