@@ -4,6 +4,11 @@ import { get, state } from "./store.js";
 import { badge, empty, table } from "./words.js";
 
 /** @typedef {{ state: string, level: string, count: number, hosts: string }} Group */
+/**
+ * @typedef {{ name: string, role: string, level: string, state: string, addresses: string[], kernel: string,
+ *   panicReporting: string, labels: string[], openIncident?: number }} NodeRow
+ */
+/** @typedef {{ nodes: NodeRow[], states: Group[], more: boolean }} Page */
 
 const refreshMs = 2000;
 const states = ["up", "degraded", "unknown", "agent_down", "unreachable", "silent", "panicked", "rebooting", "powered_off"];
@@ -14,6 +19,7 @@ const stateLabel = (name) => ({ agent_down: "rasd down", silent: "unresponsive" 
 /** @param {{ count: number, states: Group[], panicReporting: Group[] }} agents */
 export function agentSummary(agents) {
   if (!agents.count) return empty("No agent has joined.");
+  /** @type {(key: string, name: import("preact").ComponentChild, group: Group) => import("preact").ComponentChild} */
   const row = (key, name, group) =>
     h("tr", { key }, h("td", null, name), h("td", { class: "number" }, group.count), h("td", null, group.hosts || "–"));
   return table(
@@ -30,6 +36,7 @@ export function agentSummary(agents) {
   );
 }
 
+/** @param {NodeRow} node */
 const nodeRow = (node) =>
   h(
     "tr",
@@ -44,8 +51,11 @@ const nodeRow = (node) =>
     h("td", { class: "number" }, node.openIncident ? h("a", { href: `#/incidents/${node.openIncident}` }, node.openIncident) : "–"),
   );
 
+/** @extends {Component<{ initialState: string }, { page: Page | null, problem: string }>} */
 class NodeList extends Component {
+  /** @type {{ page: Page | null, problem: string }} */
   state = { page: null, problem: "" };
+  /** @type {Record<string, string>} */
   filter = { hosts: "", label: "", role: "", state: this.props.initialState };
   /** @type {string[]} The last name of each earlier page. */
   cursors = [];
@@ -85,11 +95,14 @@ class NodeList extends Component {
   }
 
   form() {
+    /** @type {(name: string) => (event: Event) => void} */
     const set = (name) => (event) => {
-      this.filter[name] = event.target.value.trim();
+      this.filter[name] = /** @type {HTMLInputElement} */ (event.target).value.trim();
       this.turn([]);
     };
+    /** @type {(title: string, name: string, placeholder: string) => import("preact").ComponentChild} */
     const input = (title, name, placeholder) => h("label", null, title, h("input", { type: "search", placeholder, oninput: set(name) }));
+    /** @type {(title: string, name: string, values: string[]) => import("preact").ComponentChild} */
     const choice = (title, name, values) =>
       h(
         "label",
@@ -99,7 +112,7 @@ class NodeList extends Component {
       );
     return h(
       "form",
-      { class: "filter", role: "search", onsubmit: (event) => event.preventDefault() },
+      { class: "filter", role: "search", onsubmit: (/** @type {Event} */ event) => event.preventDefault() },
       input("Names", "hosts", "cn[001-100],login"),
       input("Label", "label", "rack=r12"),
       choice("State", "state", states),
@@ -109,13 +122,14 @@ class NodeList extends Component {
 
   render() {
     const { page, problem } = this.state;
+    /** @type {(text: string, disabled: boolean, cursors: () => string[]) => import("preact").ComponentChild} */
     const button = (text, disabled, cursors) => h("button", { type: "button", disabled, onclick: () => this.turn(cursors()) }, text);
     const counts = page?.states.map((group) => `${group.count} ${stateLabel(group.state)}`).join(", ");
     return [
       h("h1", null, "Nodes"),
       this.form(),
       h("p", { class: "lead", "aria-live": "polite" }, problem || (page ? counts || "No matching nodes." : "Loading…")),
-      page?.nodes.length > 0 &&
+      page && page.nodes.length > 0 &&
         table("Nodes by name", ["Name", "Role", "State", "Addresses", "Kernel", "Panic reporting", "Labels", "Incident"], page.nodes.map(nodeRow)),
       (page?.more || this.cursors.length > 0) &&
         h(
@@ -123,7 +137,7 @@ class NodeList extends Component {
           { class: "actions more" },
           button("Previous", !this.cursors.length, () => this.cursors.slice(0, -1)),
           `Page ${this.cursors.length + 1}`,
-          button("Next", !page?.more, () => [...new Set([...this.cursors, page.nodes.at(-1).name])]),
+          button("Next", !page?.more, () => [...new Set([...this.cursors, page?.nodes.at(-1)?.name ?? ""])]),
         ),
     ];
   }

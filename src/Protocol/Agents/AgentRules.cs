@@ -37,7 +37,11 @@ public static class AgentRules
             return $"the credential is not that of {name}, or the node was removed";
         }
 
-        if (request.Holder is null && known is not null && !known.Addresses.Any(address => address.Host == request.Source))
+        if (
+            request.Holder is null
+            && known is not null
+            && !known.Addresses.Any(address => address.Host == request.Source)
+        )
         {
             return $"the name {name} is bound to other addresses: if the machine has moved, run rasctl nodes remove {name}";
         }
