@@ -81,6 +81,24 @@ public class AgentLivenessTests
     }
 
     [Fact]
+    public void Silence_OfABoot_IsNotChargedToTheNextWhileThatIsUncommitted()
+    {
+        site.See(agent, AgentState.Unreachable);
+        site.Run(3);
+        var master = site.Cluster.Master;
+        var followers = site.Cluster.Running.Where(node => node != master).ToList();
+        followers.ForEach(site.Cluster.Stall);
+
+        site.Cluster.Give(master, new Input.Asked(99, site.Request("cn1", "10.9.0.1", boot: 2)));
+        site.Run(0.4);
+        site.See(agent, null);
+        followers.ForEach(site.Cluster.Unstall);
+        site.Run(2);
+
+        site.Book.OutagesOf(agent).ShouldHaveSingleItem().Closed.ShouldBe(CloseReason.Rebooted);
+    }
+
+    [Fact]
     public void MassSilence_IsHeldWithoutAnySetting()
     {
         var nodes = Enumerable.Range(2, 11).Select(at => site.Join($"cn{at}", $"10.9.0.{at}")).ToList();

@@ -81,7 +81,11 @@ internal sealed partial class MasterMachine
 
     private void ReviewNode(NodeId node, NodeLives lives)
     {
-        if (liveness.Silence(node) != SilenceVerdict.Silent)
+        // Observations of an agent are about its committed boot, and a later one may be appended.
+        if (
+            liveness.Silence(node) != SilenceVerdict.Silent
+            || (node.IsAgent && liveness.ToldLife(node) != lives.Current)
+        )
         {
             return;
         }
