@@ -63,7 +63,7 @@ internal sealed class BookStory(ProtocolOptions options)
     }
 
     // Every open one, and of the others the newest: half of the places for what was only noted, half for the rest, and what one leaves the other has.
-    // And of each node the last silence that an operator has closed, until it joins in another life. And as many real panics as there are places.
+    // And of each node the last silence that an operator has closed, until it joins in another life. And as many real panics, reported or shown by a dump or trace, as there are places.
     private IEnumerable<Incident> Retained(IncidentBook book)
     {
         var noted = book.Incidents.Values.Count(incident => incident.Closed == CloseReason.Noted);
@@ -75,7 +75,16 @@ internal sealed class BookStory(ProtocolOptions options)
             : noted <= options.ClosedIncidentsMax - half ? (0, noted + others - options.ClosedIncidentsMax)
             : (noted - (options.ClosedIncidentsMax - half), others - half);
         var panics = book
-            .Incidents.Values.Where(incident => incident is { IsOpen: false, Kind: EventKind.Panic, IsDrill: false })
+            .Incidents.Values.Where(incident =>
+                incident is { IsOpen: false, IsDrill: false }
+                && incident.Closed != CloseReason.Noted
+                && (
+                    incident.Kind == EventKind.Panic
+                    || incident.Attachments.Any(record =>
+                        record.Attachment.Type is AttachmentTypes.Dump or AttachmentTypes.StackTrace
+                    )
+                )
+            )
             .TakeLast(options.ClosedIncidentsMax)
             .Select(incident => incident.Id)
             .ToHashSet();
