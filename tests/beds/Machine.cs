@@ -47,6 +47,9 @@ public sealed class Machine : IDisposable
     /// <summary>Rasd is gone and nobody meant it to go.</summary>
     public bool HasFailed => IsMeantToRun && process is { HasExited: true };
 
+    /// <summary>Of the last rasd; null: it runs, or none was started.</summary>
+    public int? ExitCode => process?.ExitCode;
+
     /// <summary>Rasd's whole log, all boots.</summary>
     public string LogPath => Path.Combine(folder, "rasd.log");
 

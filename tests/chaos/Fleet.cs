@@ -161,7 +161,10 @@ internal sealed class Fleet : IDisposable
     {
         if (Machines.FirstOrDefault(m => m.HasFailed) is { } failed)
         {
-            throw new BedFailedException($"rasd of {failed.Name} has ended by itself", failed);
+            throw new BedFailedException(
+                $"rasd of {failed.Name} has ended by itself, with exit code {failed.ExitCode}",
+                failed
+            );
         }
     }
 

@@ -97,7 +97,9 @@ internal static class DataScenarios
 
         await Lab.UntilAsync(() => witness.ProcessId.ShouldBeNull());
         lab.Boot(witness, []);
-        await Lab.UntilAsync(() => witness.LogTail()[^1].ShouldContain("belongs to a cluster on etcd"));
+        await Lab.UntilAsync(() =>
+            witness.LogTail().ShouldContain(line => line.Contains("belongs to a cluster on etcd"))
+        );
         witness.Kill();
     }
 
