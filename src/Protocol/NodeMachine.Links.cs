@@ -470,7 +470,7 @@ public sealed partial class NodeMachine
     }
 
     /// <summary>Once at the end of a step in which it changed whom this node belongs to: peers that were let in before are
-    /// judged anew, and told of a recovery.</summary>
+    /// checked again, and informed of a recovery.</summary>
     private void JudgePeers()
     {
         if (
@@ -520,7 +520,7 @@ public sealed partial class NodeMachine
         }
     }
 
-    /// <summary>The hello with our recoveries has not come there, or theirs not here: again, with the rhythm of heartbeats.</summary>
+    /// <summary>One side lacks the other's recoveries: repeats the hello, at most once per heartbeat interval.</summary>
     private void TellRecoveryAgain(LinkId id)
     {
         if (links.Find(id) is { IsUsable: true } link && outlet.Now - link.HelloSentAt >= options.HeartbeatEvery)

@@ -20,7 +20,7 @@ internal sealed class ServerClient(
 
     private volatile IPEndPoint? lastAnswered;
 
-    // Shared by all calls, so that a caller that gives up and calls again does not start the back-off anew.
+    // Shared by all calls, so that a caller that gives up and calls again does not restart the back-off.
     private int failures;
     private long notBeforeMs;
 

@@ -27,7 +27,7 @@ internal sealed class QuorumRecovery(BackendContext context, RaftMachine raft)
         }
     }
 
-    /// <summary>Judged anew in the very step in which it is done: between plan and order anything may have happened.</summary>
+    /// <summary>Checks the order in the step that executes it, because the state may have changed since the plan.</summary>
     private string? WhyNotRecover(RecoveryOrder order, SurvivorState here, out RecoveryPlan? plan)
     {
         plan = null;
