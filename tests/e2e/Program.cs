@@ -1,6 +1,7 @@
 using ClusterRas.E2e;
 using ClusterRas.E2e.Agents;
 using ClusterRas.E2e.Fixture;
+using ClusterRas.E2e.Health;
 using ClusterRas.E2e.Install;
 using ClusterRas.E2e.Kdump;
 using ClusterRas.E2e.Panic;
@@ -40,11 +41,12 @@ try
         "panic" when options.Contexts > 0 => ContextCampaign.Scenarios(options.Contexts),
         "panic" => options.Panics > 0 ? PanicSuite.Campaign(options) : options.Select(PanicSuite.All),
         "kdump" => options.Select(KdumpSuite.All),
+        "health" => options.Select(HealthSuite.All),
         "demo" => [],
         "watchdog" => options.Select(ClusterRas.E2e.Watchdog.WatchdogSuite.All),
         "sentry" => options.Select([]),
         _ => throw new FormatException(
-            $"unknown suite \"{options.Suite}\"; expected panic, kdump, watchdog, sentry, install or agents"
+            $"unknown suite \"{options.Suite}\"; expected panic, kdump, console, health, watchdog, sentry, install or agents"
         ),
     };
 }
