@@ -22,11 +22,11 @@ internal sealed class HelpPage : SynchronousCommandLineAction
     {
         inner.Invoke(parseResult);
         var output = parseResult.InvocationConfiguration.Output;
-        var (examples, notes) = Of(FullName(parseResult.CommandResult.Command));
+        var (examples, notes) = Of(parseResult.CommandResult.Command);
         output.WriteLine("Examples:");
         foreach (var (line, says) in examples)
         {
-            output.WriteLine($"  {line, -52}  {says}");
+            output.WriteLine(line.Length <= 52 ? $"  {line, -52}  {says}" : $"  {line}\n  {"", -52}  {says}");
         }
 
         if (notes.Length > 0)
@@ -45,8 +45,32 @@ internal sealed class HelpPage : SynchronousCommandLineAction
         return parent is null ? "rasctl" : $"{FullName(parent)} {command.Name}";
     }
 
-    /// <summary>A command without examples of its own gets general ones.</summary>
-    public static ((string Line, string Says)[] Examples, string Notes) Of(string command) =>
+    /// <summary>A command's own examples, then the first of each subcommand. The root has a selection.</summary>
+    public static ((string Line, string Says)[] Examples, string Notes) Of(Command command)
+    {
+        var (listed, notes) = Of(FullName(command));
+        if (command is RootCommand)
+        {
+            return (listed, notes);
+        }
+
+        var below = command.Subcommands.SelectMany(static child => Of(child).Examples.Take(1));
+        return ([.. OwnExamples(command), .. below], notes);
+    }
+
+    /// <summary>The examples that run this very command.</summary>
+    public static IEnumerable<(string Line, string Says)> OwnExamples(Command command) =>
+        Of(FullName(command))
+            .Examples.Concat(Reference.CommandExamples.All)
+            .Where(example =>
+                Names(example.Line, command) && !command.Subcommands.Any(child => Names(example.Line, child))
+            );
+
+    private static bool Names(string line, Command command) =>
+        $"{line} ".Contains($"{FullName(command)} ", StringComparison.Ordinal);
+
+    /// <summary>Notes, with examples that related commands may share.</summary>
+    private static ((string Line, string Says)[] Examples, string Notes) Of(string command) =>
         command switch
         {
             "rasctl ledger" or "rasctl ledger backup" or "rasctl ledger verify" => Commands.LedgerCommands.Help,
@@ -62,9 +86,9 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                 each rail. LIFE is the node's boot counter.
                 """
             ),
-            "rasctl fleet" or "rasctl fleet status" or "rasctl fleet events" or "rasctl fleet forget" => Commands
-                .FleetCommands
-                .Help,
+            "rasctl fleet status" => Commands.FleetCommands.Help,
+            "rasctl fleet events" => (Commands.FleetCommands.Help.Examples, ""),
+            "rasctl ledger migrate" => (Commands.LedgerCommands.Help.Examples, ""),
             "rasctl nodes" or "rasctl nodes list" or "rasctl nodes label" or "rasctl nodes remove" => Commands
                 .NodesCommands
                 .Help,
@@ -114,7 +138,7 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                     ("rasctl events list --open", "unresolved incidents"),
                     ("rasctl events list --victim n05 --count 3", "the last three incidents of n05"),
                     ("rasctl events list --kind panic --since 7d", "panics of the last week"),
-                    ("rasctl --node n07 events list --json", "from n07's copy of the ledger"),
+                    ("rasctl events list --node n07 --json", "from n07's copy of the ledger"),
                 ],
                 """
                 VICTIM is the affected node. The kind silent means that it stopped responding without a report.
@@ -214,7 +238,7 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                 ],
                 "HANDLERS ARE STARTED as for a real event, with CLUSTERRAS_DRILL=1. The node keeps its state and vote."
             ),
-            _ => (
+            "rasctl" => (
                 [
                     ("rasctl status", "master and node health"),
                     ("rasctl events list --open", "unresolved incidents"),
@@ -230,6 +254,7 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                   2  invalid command line or topology file
                 """
             ),
+            _ => ([], ""),
         };
 
     private static ((string Line, string Says)[] Examples, string Notes) OfConfig(string command) =>
@@ -261,14 +286,7 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                 ],
                 "Exit codes: 0 all lines accepted, 1 some rejected, 2 no sentryctl line found."
             ),
-            _ => (
-                [
-                    ("rasctl config check topo.json rasd.json", "list all problems"),
-                    ("rasctl config explain", "every option with its default and range"),
-                    ("rasctl config sentryctl n01.sh", "check a sentryctl script"),
-                ],
-                ""
-            ),
+            _ => ([], ""),
         };
 
     private static ((string Line, string Says)[] Examples, string Notes) OfTopology(string command) =>
@@ -343,14 +361,6 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                 ],
                 "Exit codes: 0 the cluster matches the file, 1 it does not."
             ),
-            _ => (
-                [
-                    ("rasctl topology import n*.sh -o topo.json", "convert a sysSentry configuration"),
-                    ("rasctl topology check topo.json", "validate it"),
-                    ("rasctl topology show topo.json", "show nodes and links"),
-                    ("rasctl topology probe topo.json", "check which links are up"),
-                ],
-                ""
-            ),
+            _ => ([], ""),
         };
 }

@@ -1,3 +1,5 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Diagnostics;
 using ClusterRas.Ctl.Reference;
 
@@ -5,9 +7,7 @@ namespace ClusterRas.Ctl.Tests;
 
 public sealed class ReferenceTests
 {
-    private readonly System.CommandLine.RootCommand root = Rasctl.CreateRoot(
-        Run.Around(TextWriter.Null, TextWriter.Null)
-    );
+    private readonly RootCommand root = Rasctl.CreateRoot(Run.Around(TextWriter.Null, TextWriter.Null));
 
     [Fact]
     public void Page_MatchesTheCommandTree()
@@ -15,11 +15,11 @@ public sealed class ReferenceTests
         var commands = CommandReference.Below(root).ToList();
         var shared = commands
             .SelectMany(command => command.Parameters)
-            .Where(parameter => parameter.Syntax.StartsWith('-'))
             .CountBy(parameter => parameter)
             .Where(pair => pair.Value > 3)
             .Select(pair => pair.Key)
             .ToList();
+        var etcd = shared.FindAll(option => option.Syntax.StartsWith("--etcd-", StringComparison.Ordinal));
         List<string> blocks =
         [
             "## Options",
@@ -34,10 +34,45 @@ public sealed class ReferenceTests
             foreach (var command in group)
             {
                 var options = string.Concat(
-                    command.Parameters.Intersect(shared).Select(option => $" [{option.Syntax}]")
+                    command
+                        .Parameters.Intersect(shared)
+                        .Where(option =>
+                            option.Syntax.StartsWith('-')
+                            && !command.Synopsis.Contains(option.Syntax, StringComparison.Ordinal)
+                        )
+                        .Select(option => etcd.Contains(option) ? " [--etcd-*]" : $" [{option.Syntax}]")
+                        .Distinct()
+                );
+                var own = command.Parameters.Except(shared).ToList();
+                var twin = group.First(other =>
+                    other.Parameters.SequenceEqual(command.Parameters) && other.Notes == command.Notes
                 );
                 blocks.Add($"**`{command.Synopsis}{options}`**: {Escape(command.Description)}");
-                blocks.Add(Bullets(command.Parameters.Except(shared)));
+                if (twin != command && own.Count > 1)
+                {
+                    blocks[^1] += command.Description.Contains(twin.Name, StringComparison.Ordinal)
+                        ? ""
+                        : $" See `{twin.Name}`.";
+                    continue;
+                }
+
+                // Long runs of options that an earlier command has described are only named.
+                if (
+                    commands
+                        .TakeWhile(other => other != command)
+                        .FirstOrDefault(other => own.Intersect(other.Parameters).Count() > 2) is
+                    { } earlier
+                )
+                {
+                    var same = own.Intersect(earlier.Parameters).ToList();
+                    own =
+                    [
+                        .. own.Except(same),
+                        (string.Join(", ", same.Select(option => option.Syntax)), $"As for `{earlier.Name}`"),
+                    ];
+                }
+
+                blocks.Add(Bullets(own));
                 blocks.Add(
                     command.Notes.Contains("\n  ", StringComparison.Ordinal)
                         ? $"```\n{command.Notes}\n```"
@@ -58,16 +93,42 @@ public sealed class ReferenceTests
     }
 
     [Fact]
-    public void HelpExamples_Parse()
+    public async Task Help_OfEveryCommand_ShowsOnlyItsOwnExamples_WhichParse()
     {
-        var lines = CommandReference
-            .Below(root)
-            .SelectMany(command => command.Examples)
-            .Select(example => example.Line.Split('|', '>', '&', ')')[0].Split("rasctl ", 2)[1])
-            .ToList();
+        List<string> problems = [];
+        foreach (var command in Tree(root))
+        {
+            var name = HelpPage.FullName(command);
+            var page = (await Run.OfAsync([.. name.Split(' ').Skip(1), "--help"])).Out;
+            var isShown = command.Action is null;
+            foreach (var (line, _) in HelpPage.Of(command).Examples)
+            {
+                page.ShouldContain($"\n  {line}");
+                var parsed = root.Parse(line.Split("rasctl ", 2)[1].Split('|', '>', '&', ')')[0].Replace('\'', '"'));
+                problems.AddRange(parsed.Errors.Select(error => $"{line}: {error.Message}"));
+                Tree(command).ShouldContain(parsed.CommandResult.Command, line);
+                isShown |= parsed.CommandResult.Command == command;
 
-        lines.Count.ShouldBeGreaterThan(40);
-        lines.Where(line => root.Parse(line).Errors.Count > 0).ShouldBeEmpty();
+                // A command that takes any number of arguments would take a misspelt option as one. Only set means to.
+                problems.AddRange(
+                    parsed
+                        .Tokens.Where(token =>
+                            token is { Type: TokenType.Argument, Value: ['-', '-', ..] } && name != "rasctl set"
+                        )
+                        .Select(token => $"{line}: no option {token.Value}")
+                );
+            }
+
+            if (!isShown)
+            {
+                problems.Add($"{name} has no example; add one to {nameof(CommandExamples)}");
+            }
+        }
+
+        problems.ShouldBeEmpty();
+
+        static IEnumerable<Command> Tree(Command top) =>
+            top.Subcommands.Where(child => !child.Hidden).SelectMany(Tree).Prepend(top);
     }
 
     [Fact]

@@ -30,11 +30,9 @@ internal sealed class CommandReference(Command command)
                     .Select(option => (Syntax(option), option.Description ?? ""))
             );
 
-    public IEnumerable<(string Line, string Says)> Examples =>
-        HelpPage.Of(Name).Examples.Where(example => example.Line.Contains(Name, StringComparison.Ordinal));
+    public IEnumerable<(string Line, string Says)> Examples => HelpPage.OwnExamples(command);
 
-    /// <summary>Empty where the help page only repeats the notes of the root or of a sibling.</summary>
-    public string Notes => Examples.Any() ? HelpPage.Of(Name).Notes : "";
+    public string Notes => HelpPage.Of(command).Notes;
 
     /// <summary>Every runnable command below <paramref name="parent"/>, in help order.</summary>
     public static IEnumerable<CommandReference> Below(Command parent) =>
