@@ -5,7 +5,7 @@ export KUBECONFIG=$PWD/clusterras.kubeconfig
 kube() { kubectl --kubeconfig=admin.kubeconfig "$@"; }
 
 set_up() {
-    local user token node
+    local user token
     openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=test -addext subjectAltName=IP:127.0.0.1 \
         -keyout server.key -out server.crt 2>openssl.log
     for user in admin,system:masters clusterras,handlers nobody,none; do
@@ -20,10 +20,9 @@ set_up() {
     kube-apiserver --version
     start_server
     kube create --validate=false -f "$(dirname "${BASH_SOURCE[0]}")/../../examples/kubernetes-rbac.yaml" >>kubectl.log
-    for node in n1 n2 n3 other1 host.example; do
-        jq -n --arg name "$node" '{apiVersion: "v1", kind: "Node", metadata: {name: $name},
-            spec: {taints: [{key: "site", effect: "NoSchedule"}]}}'
-    done | kube create --validate=false -f - >>kubectl.log
+    jq -n --argjson count "${synthetic:-0}" '("n1", "n2", "n3", "other1", "host.example", "cn\(range($count) + 1)") |
+        {apiVersion: "v1", kind: "Node", metadata: {name: .}, spec: {taints: [{key: "site", effect: "NoSchedule"}]}}' |
+        kube create --validate=false -f - >>kubectl.log
 }
 
 start_server() {
@@ -48,6 +47,10 @@ is_marked() { equal "$(state "$1")" "true|site=:NoSchedule|clusterras/failed=$2:
 hold() { { kube uncordon "$1" && kube cordon "$1"; } >>kubectl.log; }
 is_held() { equal "$(state "$1")" 'true|site=:NoSchedule'; }
 unhold() { kube uncordon "$1" >>kubectl.log; }
+# shellcheck disable=SC2053 # a pattern
+is_drained() { [[ $(state "$1") == 'true|site=:NoSchedule|'$2'|'[1-9]* ]] || equal "$(state "$1")" "drained for $2"; }
+list_drained() { kube get nodes --field-selector spec.unschedulable=true -o name | cut -d/ -f2; }
+work_continues() { [[ $(state n3) != *NoExecute* ]]; }
 before_panic() { :; }
 after_panic() { :; }
 after_rejoin() { :; }

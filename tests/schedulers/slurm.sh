@@ -22,6 +22,7 @@ ResumeProgram=/bin/true
 SuspendTime=86400
 SuspendTimeout=600
 NodeName=N1,n2,n3,other1 NodeAddr=127.0.0.11,127.0.0.12,127.0.0.13,127.0.0.14 Port=6821-6824
+${synthetic:+NodeName=cn[1-$synthetic] NodeAddr=127.1.[0-$((synthetic / 250 - 1))].[1-250]}
 PartitionName=all Nodes=ALL Default=YES
 PartitionName=second Nodes=n3 Hidden=YES
 END
@@ -44,10 +45,13 @@ snapshot() { sinfo -h -p all -n "$1" -o '%H %u %E'; }
 is_free() { equal "$(state "$1")" 'idle|none'; }
 is_marked() { equal "$(state "$1")" "down|ClusterRas incident $2: $3"; }
 # shellcheck disable=SC2053 # a pattern
-is_suspended() { [[ $(state "$1") == $2 ]] || equal "$(state "$1")" "$2"; }
+state_matches() { [[ $(state "$1") == $2 ]] || equal "$(state "$1")" "$2"; }
 hold() { scontrol update "NodeName=$1" State=DRAIN 'Reason=bad DIMM'; }
 is_held() { equal "$(state "$1")" 'drained|bad DIMM'; }
 unhold() { scontrol update "NodeName=$1" State=RESUME; }
+is_drained() { state_matches "$1" "drain*|ClusterRas condition [1-9]*: $2"; }
+list_drained() { sinfo -hN -p all -t drain -o %N; }
+work_continues() { job_is RUNNING; }
 job_is() { equal "$(squeue -h -t all -j "$job" -o %T)" "$1"; }
 
 before_panic() {
@@ -83,18 +87,18 @@ further_steps() {
     passed "a node whose name Slurm writes in upper case is marked and released"
 
     scontrol update NodeName=N1 State=POWER_DOWN
-    eventually is_suspended n1 'idle%|none'
+    eventually state_matches n1 'idle%|none'
     kind=KernelReboot mark n1 3 2>>mark.log
     kind=Silent mark n1 4 2>>mark.log
-    is_suspended n1 'idle%|none'
+    state_matches n1 'idle%|none'
     passed "a node that power saving shuts down is not marked"
 
     # n2 still has the mark of an incident that never closes.
     scontrol update NodeName=n2,other1 State=POWER_DOWN
-    eventually is_suspended other1 'down%|ClusterRas incident 1: *'
-    eventually is_suspended n2 'down%|ClusterRas incident 999999: panic'
+    eventually state_matches other1 'down%|ClusterRas incident 1: *'
+    eventually state_matches n2 'down%|ClusterRas incident 999999: panic'
     release
-    is_suspended n2 'idle[%~]|none'
-    is_suspended other1 'down%|ClusterRas incident 1: *'
+    state_matches n2 'idle[%~]|none'
+    state_matches other1 'down%|ClusterRas incident 1: *'
     passed "a marked node of this cluster is released once power saving has shut it down"
 }

@@ -1,10 +1,13 @@
 # shellcheck shell=bash disable=SC2016
-# The steps that both schedulers share. slurm.sh and kubernetes.sh supply the server, the checks and further steps.
+# suite.sh SCHEDULER PART: the fixture. SCHEDULER.sh supplies the server and the checks, and PART.sh the steps.
 set -Eeuo pipefail
 (($$ == 1)) || { echo "start this with ./x e2e schedulers, which gives it private namespaces" >&2 && exit 2; }
 here=$(dirname "${BASH_SOURCE[0]}") scheduler=$1
 handler=$HOME/libexec/clusterras/$scheduler
 declare -A pids
+rasd_options=()
+export CLUSTERRAS_SCHEDULER_CONFIG=$PWD/schedulers.json
+echo '{}' >schedulers.json
 trap 'echo "${BASH_SOURCE[0]##*/}:$LINENO: $BASH_COMMAND failed" >&2' ERR
 trap 'exit 130' TERM
 # The caller holds standard input open for as long as it lives.
@@ -35,27 +38,54 @@ refused() {
 admin() { rasctl --credentials cluster/admin "$@"; }
 shows() { equal "$(admin "${@:2}" --json | jq "$1")" true; }
 release() { CLUSTERRAS_TOPOLOGY=$PWD/cluster/n1/topology.json "$handler" release 2>>release.log; }
-newest() { admin events list --victim n3 --count 1 --json | jq -e '(.incidents // [.])[0].id'; }
+newest() { admin events list --victim "$1" --kind panic --kind silent --count 1 --json | jq -e '(.incidents // [.])[0].id'; }
 handled() { eventually shows '.handler_results[0].outcome == "done"' events show "$incident"; }
 notified() { eventually shows "any(.notices[]; .moment == \"$1\" and .stage == \"$2\")" events show "$incident"; }
 all_up() { eventually shows 'all(.members[]; .health == "up" and .voter and .open_incident == null)' status --node n1; }
 
 # mark NODE INCIDENT [OPTION]: as rasd calls it.
-mark() { CLUSTERRAS_VICTIM=$1 CLUSTERRAS_INCIDENT=$2 CLUSTERRAS_KIND=${kind:-Panic} "$handler" mark "${@:3}"; }
+mark() {
+    CLUSTERRAS_TOPOLOGY=$PWD/cluster/n1/topology.json CLUSTERRAS_VICTIM=$1 CLUSTERRAS_INCIDENT=$2 CLUSTERRAS_KIND=${kind:-Panic} \
+        "$handler" mark "${@:3}"
+}
+
+settings() { jq -n "$1" >settings.new && mv settings.new schedulers.json; }
+
+# limits JQ-OBJECT
+limits() {
+    admin topology get | jq ".limits += $1" >changed.json
+    admin topology apply changed.json >>report.log
+    cp changed.json cluster/admin/topology.json
+}
+
+admit_agents() {
+    limits '{agent_port: 7401}'
+    rasctl token create site --role join >join-token 2>>report.log
+    mkdir cluster/other1
+    jq -n --arg node other1 "${node_filter:-.} + {version: 1}" >cluster/other1/agent.json
+}
+
+join_agent() {
+    cat /proc/sys/kernel/random/uuid >cluster/other1/boot-id
+    spawn other1 rasd agent --config cluster/other1/agent.json --server 127.0.0.11 --ca cluster/admin/ca.crt --token-file join-token \
+        --name other1 --listen 127.0.0.14 --data "$PWD/cluster/other1/data" --boot-id-file cluster/other1/boot-id --sources kdump
+    eventually shows ".nodes[0] | .state == \"up\" and .life.boot[:8] == \"$(head -c 8 cluster/other1/boot-id)\"" nodes other1
+}
 
 boot() {
     cat /proc/sys/kernel/random/uuid >"cluster/$1/boot-id"
     spawn "$1" env "CLUSTERRAS_TOPOLOGY=$PWD/cluster/$1/topology.json" \
-        rasd --config "cluster/$1/rasd.json" --boot-id-file "cluster/$1/boot-id"
+        rasd --config "cluster/$1/rasd.json" --boot-id-file "cluster/$1/boot-id" "${rasd_options[@]}"
 }
 
 panic() {
     rasctl --topology cluster/n3/topology.json --node n3 report panic --message "$1" >>report.log
     stop n3
-    incident=$(newest)
+    incident=$(newest n3)
     handled
 }
 
+# A part may set jq filters: manual_filter for [handlers, channels], and node_filter for the file of each $node.
 start_cluster() {
     local node
     jq -n '{version: 1, cluster: "lab", timing: {profile: "calm"},
@@ -63,10 +93,12 @@ start_cluster() {
     rasctl init --topology topology.json >init.log
     # The handler and the channel are the manual's, plus the optional kind "silent".
     sed -n '/^```json/,/^```/{/^```/!p}' "$here/../../docs/schedulers.md" | jq -s --arg handler "$handler" '
-        (.[0].handlers[0], .[1].channels[0]) |= (.command[0] = $handler | .events = (.events + ["silent"] | unique))' >manual.json
+        (.[0].handlers[0], .[1].channels[0]) |= (.command[0] = $handler | .events = (.events + ["silent"] | unique))' |
+        jq "${manual_filter:-.}" >manual.json
     for node in n1 n2 n3; do
         jq '.[1]' manual.json >"cluster/$node/notifications.json"
-        jq -s '.[0] + .[1][0] + {data: "data"} | del(.sources)' "cluster/$node/rasd.json" manual.json >node.json
+        jq -s '.[0] + .[1][0] + {data: "data"} | del(.sources)' "cluster/$node/rasd.json" manual.json |
+            jq --arg node "$node" "${node_filter:-.}" >node.json
         mv node.json "cluster/$node/rasd.json"
         boot "$node"
     done
@@ -76,136 +108,5 @@ start_cluster() {
 
 # shellcheck source=/dev/null
 . "$here/$scheduler.sh"
-set_up
-start_cluster
-
-admin drill panic n3 --window-ms 35000 >>report.log
-incident=$(newest)
-handled
-is_free n3
-admin events close "$incident" >>report.log
-for other in PowerOff OutOfMemory MemoryFault LinkChange; do equal "$(kind=$other mark n3 1 2>&1; echo $?)" 0; done
-is_free n3
-passed "drills and events that a node survives change nothing"
-
-before_panic
-panic $'Oops "x" $(id) State=RESUME\n\e[2J'
-is_marked n3 "$incident" 'panic: Oops  x  $(id) State=RESUME  [2J'
-is_free n2
-after_panic
-passed "a panic marks its node, with the cause as plain text"
-
-before=$(snapshot n3)
-mark n3 "$incident"
-release
-equal "$(snapshot n3)" "$before"
-passed "a repeated mark and an early release change nothing"
-
-boot n3
-notified closed sent
-is_free n3
-after_rejoin
-all_up
-passed "the mark is removed when the node rejoins"
-
-kill -STOP "${pids[n3]}"
-eventually shows '.members[2].open_incident != null' status --node n1
-incident=$(newest)
-handled
-is_marked n3 "$incident" unresponsive
-kill -CONT "${pids[n3]}"
-eventually is_free n3
-all_up
-passed "a hung node is marked until it responds again"
-
-hold n3
-panic "held before"
-boot n3
-notified closed sent
-is_held n3
-unhold n3
-all_up
-passed "an administrator's earlier mark stays"
-
-panic "held after"
-hold n3
-boot n3
-notified closed sent
-is_held n3
-unhold n3
-all_up
-passed "an administrator's later mark stays"
-
-panic "closed by hand"
-eventually shows '.members[2].health | . != "up" and . != "degraded"' status --node n1
-admin events close "$incident" >>report.log
-notified closed sent
-is_marked n3 "$incident" "panic: closed by hand"
-boot n3
-all_up
-release
-is_free n3
-passed "closing the incident of a dead node does not release it; the timer's command does after the rejoin"
-
-panic outage
-stop_server
-boot n3
-notified closed failed
-start_server
-is_marked n3 "$incident" "panic: outage"
-all_up
-release &
-release
-wait $!
-is_free n3
-passed "two concurrent releases make up for one that failed in a scheduler outage"
-
-admin maintenance n3 --for 10m --why test >>report.log
-admin transfer --to n3 >>report.log
-eventually shows '.master == "n3"' status --node n1
-panic muted
-is_marked n3 "$incident" "panic: muted"
-boot n3
-notified opened muted
-all_up
-release
-is_free n3
-passed "a muted master that panics is marked, and the timer's command releases it"
-
-CLUSTERRAS_CAUSE=BUG CLUSTERRAS_MESSAGE=other CLUSTERRAS_SIGNATURE=ab12 CLUSTERRAS_DUMPING=1 mark other1 1 2>>mark.log
-mark n2 999999 2>>mark.log
-release
-is_marked other1 1 "panic: BUG (signature ab12) (writing a dump)"
-is_marked n2 999999 panic
-passed "marks of another cluster's node, or of an incident that rasd does not know yet, stay"
-
-mark absent 1 2>last.log
-grep -q 'nothing to do' last.log
-refused CLUSTERRAS_VICTIM mark 'n[1-3]' 1
-refused CLUSTERRAS_INCIDENT mark n1 ''
-refused usage "$handler" undo
-is_free n1
-passed "unknown nodes are skipped and bad calls are refused"
-
-jq '.limits.agent_port = 7401' topology.json >agents.json
-admin topology apply agents.json --yes >>report.log
-rasctl token create site --role join >join-token 2>>report.log
-join_agent() {
-    spawn agent rasd agent --server 127.0.0.11 --ca cluster/admin/ca.crt --token-file join-token --name other1 \
-        --listen 127.0.0.14 --data agent-data --sources kmsg --kmsg /dev/null
-    eventually shows '.nodes[0].state == "up"' nodes other1
-}
-join_agent
-stop agent
-eventually shows '.nodes[0].state == "agent_down"' nodes other1
-release
-is_marked other1 1 "panic: BUG (signature ab12) (writing a dump)"
-join_agent
-release
-is_free other1
-stop agent
-admin nodes remove other1 --force >>report.log
-mark other1 1 2>>mark.log
-passed "an agent's mark is removed once the agent is up"
-
-further_steps
+# shellcheck source=/dev/null
+. "$here/$2.sh"
