@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using ClusterRas.E2e.Fixture;
 
 namespace ClusterRas.E2e.Panic;
@@ -33,18 +34,24 @@ internal static class KernelDemo
 
     private static async Task ShowAsync(Cluster cluster)
     {
-        Console.WriteLine($"Starting three nodes: n1 and n2 on this machine, n3 in a QEMU guest ({Guest}).");
-        await cluster.StartAsync(Guest);
-        await PanicSuite.ReadyAsync(cluster);
-        await cluster.Guest.WaitAsync(cluster.Guest.Log, @"boot\.recorded");
+        await StepAsync(
+            $"Starting three nodes: n1 and n2 on this machine, n3 in a QEMU guest ({Guest})",
+            async () =>
+            {
+                await cluster.StartAsync(Guest);
+                await PanicSuite.ReadyAsync(cluster);
+                await cluster.Guest.WaitAsync(cluster.Guest.Log, @"boot\.recorded");
+            }
+        );
         ConsoleForwarder.StartInside();
         Console.WriteLine($"Web console: {Paths.ConsoleUrl}");
         Console.WriteLine("All three are up, n1 is master, and panic reporting on n3 is armed.\n");
 
         var trigger = Trigger.Null;
-        Console.WriteLine($"n3# {trigger.Command}");
         var from = cluster.Guest.Console.Lines.Length;
-        var (incident, ackTime) = await trigger.RunAsync(cluster);
+        var crash = trigger.RunAsync(cluster);
+        await StepAsync($"Crashing n3: {trigger.Command}", () => crash);
+        var (incident, ackTime) = await crash;
         foreach (var pattern in new[] { ".*BUG: .*", ".*Kernel panic.*", $".*{trigger.ResultPattern}" })
         {
             Console.WriteLine(cluster.Guest.Console.Find(pattern, from));
@@ -52,9 +59,23 @@ internal static class KernelDemo
 
         Console.WriteLine("\nn3 is down. It has no kdump, netconsole or pstore, and the cluster already knows why:\n");
         await ShowRasctlAsync(cluster, "events", "show", $"{incident.Id}");
-        Console.WriteLine("Booting n3 again.");
-        await cluster.RejoinAsync(Guest, incident);
+        await StepAsync("Booting n3 again", () => cluster.RejoinAsync(Guest, incident));
         Console.WriteLine($"n3 got its ack after {ackTime?.TotalMilliseconds:0.0} ms, and has rejoined.");
+    }
+
+    /// <summary>Prints progress in the format of demo/steps.sh.</summary>
+    private static async Task StepAsync(string title, Func<Task> start)
+    {
+        Console.WriteLine($"==> {title}");
+        var clock = Stopwatch.StartNew();
+        var work = start();
+        while (await Task.WhenAny(work, Task.Delay(TimeSpan.FromSeconds(10))) != work)
+        {
+            Console.WriteLine($"    still running after {clock.Elapsed.TotalSeconds:0} s");
+        }
+
+        await work;
+        Console.WriteLine($"    done in {clock.Elapsed.TotalSeconds:0} s");
     }
 
     private static async Task ShowRasctlAsync(Cluster cluster, params string[] args) =>
