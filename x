@@ -34,7 +34,7 @@ say() { printf 'x: %s\n' "$*"; }
 refuse() { say "$*" >&2; exit 2; }
 
 # --- children: each in a process group of its own, with a time limit, and gone when we are --------------------------
-child='' aside='' politely=()
+child='' aside='' quiet='' politely=()
 # `timeout` leads the group, so the group has its number.
 reap() { [ -z "$child" ] || kill -KILL -- "-$child" 2>/dev/null; child=; }
 stop() {
@@ -55,7 +55,7 @@ trap '[ -z "$reports" ] || rm -rf "$reports"' EXIT
 run() {
     local limit=$1 status
     shift
-    printf '+%s\n' "$(printf ' %q' "$@")"
+    [ -n "$quiet" ] || printf '+%s\n' "$(printf ' %q' "$@")"
     timeout --kill-after=10 "$limit" "${politely[@]}" "$@" </dev/null 9>&- &
     child=$!
     wait "$child"
@@ -165,7 +165,7 @@ fetch_page_packages() {
 # The compiler is over before .NET has gained anything by watching what it does most, which makes a build half as long again.
 unprofiled=(env DOTNET_TieredPGO=0)
 
-build_errors=artifacts/build-errors.log
+build_errors=artifacts/build-errors.log managed_only=''
 # build [PROJECT-NAME...]: these and what they reference; without names, everything.
 # The compiler server is this build's own (it halves the time) and ends with its group; no node is kept either.
 build() {
@@ -176,13 +176,14 @@ build() {
     fetch_page_packages
     if [ $# -gt 0 ]; then
         solution=artifacts/selected.slnf
-        solution_filter ClusterRas.AbiHeader "$@" >"$solution" # native/build runs the first
+        [ -n "$managed_only" ] || set -- ClusterRas.AbiHeader "$@" # native/build runs it
+        solution_filter "$@" >"$solution"
     fi
     run 1200 "${unprofiled[@]}" "$DOTNET" build "$solution" -c Release -nologo -v q -clp:NoSummary -tl:off -nodeReuse:false \
         -p:UseSharedCompilation=true "-p:SharedCompilationId=clusterras-$$" \
         "-flp:ErrorsOnly;NoSummary;LogFile=$build_errors"
     status=$?
-    [ "$status" != 0 ] || build_native || status=$?
+    [ "$status" != 0 ] || [ -n "$managed_only" ] || build_native || status=$?
     rm -f "/tmp/clusterras-$$" # the server was ended with its group, and its socket stays
     unlock
     return "$status"
@@ -234,6 +235,15 @@ compile_programs() { compile_ahead && compile_ahead Ctl rasctl; }
 build_e2e() {
     find_sqlite
     run 900 tests/e2e/prepare tools && build ClusterRas.E2e ClusterRas.Ctl && compile_ahead
+}
+
+build_kernel_demo() {
+    local managed_only=1 quiet=1
+    # shellcheck source=demo/steps.sh
+    . demo/steps.sh
+    step "Installing QEMU and a C compiler, if missing" run 900 tests/e2e/prepare tools &&
+        RunAnalyzers=false step "Building rasctl and the demo" build ClusterRas.E2e ClusterRas.Ctl || return
+    [ -n "${CLUSTERRAS_RASD:-}" ] || step "Compiling rasd to native code; the first time takes minutes" compile_ahead
 }
 
 # projects FOLDER: "name path" of each project of the solution below it.
@@ -514,7 +524,7 @@ case $verb in
         build_e2e && exec tests/e2e/run "$@" ;;
     demo)
         if [[ " $* " == *" --kernel "* ]]; then
-            build_e2e && exec demo/run "$@"
+            build_kernel_demo && exec demo/run "$@"
             exit
         fi
         find_sqlite

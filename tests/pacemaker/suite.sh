@@ -36,15 +36,7 @@ boot() {
 panic() {
     eventually test -s data/n3/crash-notify.conf
     kill -STOP "${pids[n3]}"
-    python3 - <<'END'
-import hmac, os, socket, struct
-lines = [line.split() for line in open("data/n3/crash-notify.conf") if len(line.split()) > 1]
-conf, event = {line[0]: line[1] for line in lines}, os.urandom(16)
-for number, (_, peer, host, port, _) in enumerate([line for line in lines if line[0] == "peer"] * 3, 1):
-    data = b"\0RAS\1" + struct.pack(">BBBII16s16sHHIIIQ", 1, 4, 0, int(conf["node"]), int(peer), bytes.fromhex(conf["boot"]),
-                                    event, int(conf["counter"]), 0, number, 0, 0, 0)
-    socket.socket(type=socket.SOCK_DGRAM).sendto(data + hmac.digest(bytes.fromhex(conf["key"]), data, "sha256"), (host, int(port)))
-END
+    python3 "$(dirname "${BASH_SOURCE[0]}")/../support/signed-panic.py" data/n3/crash-notify.conf
 }
 
 # device OPTION...: registers our agent anew, with the manual's options and these.

@@ -112,12 +112,30 @@ internal sealed class FenceAgent
         };
     }
 
-    private bool HasAgents => topology.Tuning[Fabric.ClusterOption.AgentPort] != 0;
+    // The local topology file may be older than the agents, which need TLS.
+    private async Task<bool> HasAgentsAsync(CancellationToken stop)
+    {
+        var hasPort = topology.Tuning[Fabric.ClusterOption.AgentPort] != 0;
+        if (hasPort || plan.Credentials is null)
+        {
+            return hasPort;
+        }
+
+        try
+        {
+            using var asked = await ConnectAsync(stop).ConfigureAwait(false);
+            return asked.Status.Agents is not null;
+        }
+        catch (RefusedException)
+        {
+            return false;
+        }
+    }
 
     private async Task<string> ListAsync(CancellationToken stop)
     {
         var names = topology.Nodes.Select(node => node.Name);
-        if (HasAgents)
+        if (await HasAgentsAsync(stop).ConfigureAwait(false))
         {
             using var asked = await ConnectAsync(stop).ConfigureAwait(false);
             var agents = await asked
@@ -139,7 +157,7 @@ internal sealed class FenceAgent
     private async Task<string> OffAsync(string target, CancellationToken stop)
     {
         var node =
-            NodeOf(target)
+            await NodeOfAsync(target, stop).ConfigureAwait(false)
             ?? throw RefusedException.Usage(
                 $"plug must be one node of the topology, not \"{Printable.Of(target)}\"; see the list action, and map other names with pcmk_host_map"
             );
@@ -176,7 +194,7 @@ internal sealed class FenceAgent
     }
 
     // A qualified name must match in full: n3.other.example is another machine than n3, and so is a list that starts with n3.
-    private string? NodeOf(string target)
+    private async Task<string?> NodeOfAsync(string target, CancellationToken stop)
     {
         var name = Fabric.HostName.Normalize(target);
         return name.Length > 0
@@ -188,7 +206,7 @@ internal sealed class FenceAgent
             )
                 ? node.Name
             // Only the servers know the agents.
-            : HasAgents && Fabric.DnsLabel.IsValid(name) ? name
+            : Fabric.DnsLabel.IsValid(name) && await HasAgentsAsync(stop).ConfigureAwait(false) ? name
             : null;
     }
 

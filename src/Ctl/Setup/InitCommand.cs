@@ -49,7 +49,6 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
             """
             Set up a cluster with TLS: write a CA, admin credentials and a bundle for each node.
 
-            Example: rasctl init --cluster lab n1=10.0.0.1 n2=10.0.0.2 n3=10.0.0.3
             With --topology, start from the nodes of an existing cluster.
             """
         )
