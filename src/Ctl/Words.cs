@@ -20,6 +20,7 @@ internal static class Words
             EventKind.OutOfMemory => "oom",
             EventKind.MemoryFault => "memory",
             EventKind.LinkChange => "link",
+            EventKind.Condition => "condition",
             _ => Number((int)kind),
         };
 

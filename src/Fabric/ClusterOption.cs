@@ -269,6 +269,30 @@ public sealed record ClusterOption(
         "it may collide with an ephemeral port"
     );
 
+    /// <summary>The threshold of automatic quarantine.</summary>
+    public static readonly ClusterOption QuarantineFailures = new(
+        Limits,
+        "quarantine_failures",
+        0,
+        0,
+        100,
+        "failures of one node within quarantine_hours at which it is quarantined (0: never)",
+        "one crash keeps a node out until an operator releases it",
+        "a node that keeps crashing keeps getting work"
+    );
+
+    /// <summary>The period of <see cref="QuarantineFailures"/>.</summary>
+    public static readonly ClusterOption QuarantineHours = new(
+        Limits,
+        "quarantine_hours",
+        24,
+        1,
+        8760,
+        "hours in which a node's failures count towards its quarantine",
+        "a node that crashes daily is never quarantined",
+        "unrelated failures add up"
+    );
+
     /// <summary>All of them, in the order in which they are written.</summary>
     public static ImmutableArray<ClusterOption> All { get; } =
     [
@@ -292,6 +316,8 @@ public sealed record ClusterOption(
         SilentNodesMax,
         HandlerCallsMax,
         AgentPort,
+        QuarantineFailures,
+        QuarantineHours,
     ];
 
     /// <summary>What its value must be, for problems.</summary>

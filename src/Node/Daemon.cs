@@ -8,6 +8,7 @@ using ClusterRas.Node.Collectors.Dumps;
 using ClusterRas.Node.Collectors.KernelLogs;
 using ClusterRas.Node.Collectors.Machines;
 using ClusterRas.Node.Collectors.Serial;
+using ClusterRas.Node.Conditions;
 using ClusterRas.Node.Security;
 using ClusterRas.Node.Services;
 using ClusterRas.Node.Sources;
@@ -73,6 +74,7 @@ internal static class Daemon
             .AddAttachments()
             .AddWebConsole()
             .AddHealth(options)
+            .AddClusterConditions()
             .AddDoctor()
             .AddFleet(options)
             .AddSerialConsoles(options.Serial)

@@ -11,10 +11,13 @@ public sealed record NotificationFile(ImmutableArray<ChannelSetting> Channels)
     public const int FormatVersion = 1;
 
     /// <summary>Kinds of incidents that a channel may have: those of events, and what nobody says.</summary>
-    public static readonly ImmutableArray<string> EventWords = [.. NodeOption.EventWords, "silent"];
+    public static readonly ImmutableArray<string> EventWords = [.. NodeOption.EventWords, "silent", "condition"];
 
     /// <summary>Of a channel that names none: all but the alarms of single ports.</summary>
-    public static readonly ImmutableArray<string> EventsDefault = [.. EventWords.Where(word => word != "link")];
+    public static readonly ImmutableArray<string> EventsDefault =
+    [
+        .. EventWords.Where(word => word is not ("link" or "condition")),
+    ];
 
     /// <summary>The forms of a webhook's body.</summary>
     public static readonly ImmutableArray<string> Formats = ["plain", "alertmanager", "slack"];

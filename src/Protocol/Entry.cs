@@ -59,6 +59,9 @@ public abstract record EntryPayload
 
         /// <summary>Its automatic actions wait for a <see cref="HoldDecided"/>. From <see cref="FeatureLevels.Safeguards"/>.</summary>
         public bool AwaitsHoldDecision { get; init; }
+
+        /// <summary>The condition that it sets, if its kind is <see cref="EventKind.Condition"/>.</summary>
+        public Condition? Condition { get; init; }
     }
 
     /// <summary>The automatic actions of these incidents are held, or may start. From <see cref="FeatureLevels.Safeguards"/>.</summary>
@@ -231,7 +234,11 @@ public abstract record EntryPayload
     public sealed record Attached(IncidentId Incident, Attachment Attachment, LogIndex Replaces) : EntryPayload;
 
     /// <summary>An action on a node, for the audit only. From <see cref="FeatureLevels.Attachments"/>.</summary>
-    public sealed record Audited(string Action, NodeId Node, string Detail, Warrant Warrant) : EntryPayload;
+    public sealed record Audited(string Action, NodeId Node, string Detail, Warrant Warrant) : EntryPayload
+    {
+        /// <summary>Further nodes. Needs <see cref="FeatureLevels.Conditions"/>.</summary>
+        public EquatableArray<NodeId> MoreNodes { get; init; }
+    }
 
     /// <summary>These certificates and tokens are refused by every node. From <see cref="FeatureLevels.Safeguards"/>.</summary>
     public sealed record Revoked(EquatableArray<string> Serials) : EntryPayload;
@@ -265,6 +272,18 @@ public abstract record EntryPayload
     /// <summary>These members and agents have exactly these labels from here on.</summary>
     /// <param name="Labels">Sorted by key.</param>
     public sealed record NodesLabelled(EquatableArray<NodeId> Nodes, EquatableArray<NodeLabel> Labels, Warrant Warrant)
+        : EntryPayload;
+
+    /// <summary>A condition has a new count or reason, or is cleared. From <see cref="FeatureLevels.Conditions"/>.</summary>
+    /// <param name="Condition">Whole, so that a snapshot needs only the latest change.</param>
+    /// <param name="By">The operator who cleared it; empty: none did.</param>
+    public sealed record ConditionChanged(IncidentId Incident, Condition Condition, bool IsCleared, string By)
+        : EntryPayload;
+
+    /// <summary>A request, never an entry: the master appends <see cref="Opened"/> or <see cref="ConditionChanged"/>.</summary>
+    /// <param name="After">The commit index at which it was made. It is refused if the condition has changed since.</param>
+    /// <param name="By">The operator; empty: the node itself.</param>
+    public sealed record ConditionRequested(NodeId Node, Condition Condition, bool IsCleared, LogIndex After, string By)
         : EntryPayload;
 
     /// <summary>An entry of a version that this one does not know; its bytes as they came.</summary>

@@ -26,6 +26,9 @@ public enum EventKind
 
     /// <summary>A UnifiedBus port went up or down. Alarm 1016.</summary>
     LinkChange = 7,
+
+    /// <summary>A <see cref="Protocol.Condition"/> was set. From <see cref="FeatureLevels.Conditions"/>; never reported.</summary>
+    Condition = 8,
 }
 
 /// <summary>What an <see cref="EventKind"/> means for the protocol (protocol.md 9).</summary>
@@ -41,7 +44,7 @@ public static class EventKindRules
 
     /// <summary>Nobody decides anything about it: its incident is over as soon as it is told.</summary>
     public static bool IsOnlyNoted(this EventKind kind) =>
-        kind is EventKind.OutOfMemory or EventKind.MemoryFault or EventKind.LinkChange;
+        kind is EventKind.OutOfMemory or EventKind.MemoryFault or EventKind.LinkChange or EventKind.Condition;
 
     /// <summary>A kind that a source may raise.</summary>
     public static bool IsReportable(this EventKind kind) => kind is >= EventKind.PowerOff and <= EventKind.LinkChange;

@@ -24,17 +24,39 @@ public static class FeatureLevels
     /// <summary>Agents, node labels and mutes of host lists.</summary>
     public const int Agents = 6;
 
+    /// <summary>Conditions and quarantine.</summary>
+    public const int Conditions = 7;
+
     /// <summary>The highest level that this build supports.</summary>
-    public const int Supported = Agents;
+    public const int Supported = Conditions;
 
     /// <summary>The level that a node supports if it can read a topology with these options.</summary>
     public static int NeededBy(Fabric.Tuning tuning) =>
-        tuning[Fabric.ClusterOption.AgentPort] != 0 ? Agents
+        tuning.Said.Any(static said =>
+            said.Option == Fabric.ClusterOption.QuarantineFailures
+            || said.Option == Fabric.ClusterOption.QuarantineHours
+        )
+            ? Conditions
+        : tuning[Fabric.ClusterOption.AgentPort] != 0 ? Agents
         : tuning.Said.Any(static said =>
             said.Option == Fabric.ClusterOption.SilentNodesMax || said.Option == Fabric.ClusterOption.HandlerCallsMax
         )
             ? Safeguards
         : Initial;
+
+    /// <summary>A master below <see cref="Conditions"/> could not even decode this request.</summary>
+    internal static bool NeedsConditions(EntryPayload request) =>
+        request switch
+        {
+            EntryPayload.ConditionRequested or EntryPayload.Audited { MoreNodes.Count: > 0 } => true,
+            EntryPayload.HandlerDeclared declared => declared.Handler.Kinds.Contains(EventKind.Condition),
+            EntryPayload.Muted muted => muted.Kinds.Contains(EventKind.Condition),
+            _ => false,
+        };
+
+    /// <summary>The refusal of a request that the cluster's level does not allow.</summary>
+    public static string Refusal(int needed) =>
+        $"this needs feature level {needed}; start or upgrade the nodes that rasctl status names";
 
     /// <summary>The origin to record at a cluster level: itself, or the one that every release accepts.</summary>
     public static ReportDoor AtLevel(this ReportDoor origin, int level) =>

@@ -54,6 +54,9 @@ public sealed record HandlerCall(
 
     /// <summary>See <see cref="Diagnosis.IsDumping"/>.</summary>
     public bool IsDumping { get; init; }
+
+    /// <summary>Set if the kind is <see cref="EventKind.Condition"/>.</summary>
+    public Condition? Condition { get; init; }
 }
 
 /// <summary>What a handler answered.</summary>

@@ -63,6 +63,11 @@ public sealed partial class NodeMachine
             return $"the master of term {pending.OnlyIn} has stepped down";
         }
 
+        if (Book.FeatureLevel < FeatureLevels.Conditions && FeatureLevels.NeedsConditions(pending.Wish))
+        {
+            return FeatureLevels.Refusal(FeatureLevels.Conditions);
+        }
+
         if (raft.IsReady)
         {
             pending.AskedIn = raft.Term;
@@ -197,6 +202,7 @@ public sealed partial class NodeMachine
             EntryPayload.Attached or EntryPayload.Audited => AttachmentRules.Holds(Book, wish),
             EntryPayload.AgentJoinRequested or EntryPayload.AgentsRemoved or EntryPayload.NodesLabelled =>
                 AgentRules.Holds(Book, wish),
+            EntryPayload.ConditionRequested request => ConditionController.Holds(Book, request),
             EntryPayload.Revoked revoked => Revocations.Holds(revoked),
             EntryPayload.BootDescribed described => Book.Boots.Holds(described),
             EntryPayload.Opened { IsFoundAtBoot: true } ended => UncleanEnd.Find(Book, ended.Victim, ended.Life)

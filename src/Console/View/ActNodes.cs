@@ -30,6 +30,7 @@ public static class ActNodes
         act switch
         {
             EntryPayload.Muted muted => muted.AllNodes,
+            EntryPayload.Audited audited => [audited.Node, .. audited.MoreNodes],
             EntryPayload.AgentsRemoved removed => removed.Nodes,
             EntryPayload.NodesLabelled labelled => labelled.Nodes,
             _ => [],

@@ -86,7 +86,7 @@ public static class HistoryPicture
                 ""
             ),
             EntryPayload.Audited audited => (
-                $"requested {audited.Action} {audited.Detail} on {status.Of(audited.Node)}",
+                $"requested {audited.Action} {audited.Detail} on {ActNodes.Of(audited, status.Of)}",
                 audited.Warrant,
                 ""
             ),

@@ -112,6 +112,7 @@ public static class IncidentPicture
                     EventKind.OutOfMemory => $"{name} ran out of memory",
                     EventKind.MemoryFault => $"{name} had a memory fault",
                     EventKind.LinkChange => $"{name} had a link change",
+                    EventKind.Condition => $"{name} got a condition",
                     _ => $"{name}: {Names.Of(incident.Kind)}",
                 };
         if (incident.Reports.Count > 0 && incident.Kind.IsFatal())

@@ -100,6 +100,19 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
         One("clusterras.incidents_held", "Incidents in the ledger.", status => status.Book.Incidents.Count),
         new("clusterras.incidents_open", "", "Open incidents by kind.", (status, _) => OpenByKind(status)),
         new(
+            "clusterras.condition_nodes",
+            "",
+            "Nodes with an active condition, by type and severity; the 50 worst series. Quarantine is a type.",
+            (status, _) =>
+                ConditionSummary
+                    .Of(status)
+                    .Groups.Select(group => new Sample(
+                        group.Count,
+                        ("type", group.Latest.Type),
+                        ("severity", group.Latest.SeverityName)
+                    ))
+        ),
+        new(
             "clusterras.node_state",
             "",
             "1 for each node's current state, as this node sees it.",
@@ -289,7 +302,7 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
     {
         var open = status.Book.Open.Values.SelectMany(ids => ids).Select(id => status.Book.Incidents[id].Kind).ToList();
         return Enum.GetValues<EventKind>()
-            .Where(kind => kind != EventKind.None)
+            .Where(kind => kind is not (EventKind.None or EventKind.Condition))
             .Select(kind => new Sample(open.Count(one => one == kind), ("kind", Names.Of(kind))));
     }
 

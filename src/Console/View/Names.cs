@@ -18,6 +18,7 @@ internal static class Names
             EventKind.OutOfMemory => "out of memory",
             EventKind.MemoryFault => "memory fault",
             EventKind.LinkChange => "link change",
+            EventKind.Condition => "condition",
             _ => "unknown",
         };
 

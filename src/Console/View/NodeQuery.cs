@@ -37,6 +37,12 @@ public sealed record NodeQuery
     /// <summary>All of these labels. An empty value matches any value.</summary>
     public EquatableArray<NodeLabel> Labels { get; init; }
 
+    /// <summary>Only nodes with an active condition that is at least this severe.</summary>
+    public ConditionSeverity Severity { get; init; }
+
+    /// <summary>Only nodes with an active condition of this type.</summary>
+    public string ConditionType { get; init; } = "";
+
     /// <summary>The last name of the previous page.</summary>
     public string After { get; init; } = "";
 
@@ -105,6 +111,9 @@ public sealed record NodeQuery
             text.IndexOfAnyExceptInRange('0', '9') is >= 0 and var end ? end : text.Length;
     }
 
+    private bool Matches(ConditionRecord record) =>
+        record.Condition.Severity >= Severity && (ConditionType.Length == 0 || record.Condition.Type == ConditionType);
+
     private bool Matches(NodeStatus status, string name, NodeId id)
     {
         foreach (var wanted in Labels)
@@ -123,6 +132,7 @@ public sealed record NodeQuery
 
         return (IsAgent ?? id.IsAgent) == id.IsAgent
             && (Hosts?.Contains(name) ?? true)
+            && ((Severity == default && ConditionType.Length == 0) || status.Book.Conditions.ActiveOf(id).Any(Matches))
             && (PanicReporting.Count == 0 || PanicReporting.Contains(status.PanicReporting.Of(id)));
     }
 }

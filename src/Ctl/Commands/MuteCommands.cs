@@ -20,6 +20,7 @@ internal static class MuteCommands
             EventKind.OutOfMemory,
             EventKind.MemoryFault,
             EventKind.LinkChange,
+            EventKind.Condition,
         }.Select(kind => (Words.Of(kind), kind)),
     ];
 

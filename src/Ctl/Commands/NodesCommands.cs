@@ -8,7 +8,7 @@ using Grpc.Core;
 
 namespace ClusterRas.Ctl.Commands;
 
-/// <summary><c>rasctl nodes</c>, with <c>label</c> and <c>remove</c>.</summary>
+/// <summary><c>rasctl nodes</c> and its subcommands.</summary>
 internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundings)
 {
     // One change may take an entry for each of thousands of nodes.
@@ -29,13 +29,25 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
     {
         var nodes = new NodesListCommand(asking, surroundings).Create(
             "nodes",
-            "List, label and remove servers and agents."
+            "List, label, quarantine and remove servers and agents."
         );
         nodes.Add(new NodesListCommand(asking, surroundings).Create("list", "The same as rasctl nodes."));
         nodes.Add(Label());
+        nodes.Add(
+            new NodesListCommand(asking, surroundings, listsConditions: true).Create(
+                "conditions",
+                "List the active conditions of the matching nodes."
+            )
+        );
+        nodes.Add(Clear());
+        nodes.Add(Quarantine(isRelease: false));
+        nodes.Add(Quarantine(isRelease: true));
         nodes.Add(Remove());
         return nodes;
     }
+
+    private static Argument<string> Hosts() =>
+        new("HOSTLIST") { Description = "Servers or agents, such as cn[001-100]" };
 
     private static void AddChange(LabelNodesRequest request, string change)
     {
@@ -57,7 +69,7 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
 
     private Command Label()
     {
-        var hosts = new Argument<string>("HOSTLIST") { Description = "Servers or agents, such as cn[001-100]" };
+        var hosts = Hosts();
         var changes = new Argument<string[]>("LABEL")
         {
             Description = "KEY=VALUE sets a label; KEY- removes it",
@@ -79,6 +91,78 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                 var reply = await CallAsync(parsed, (client, options) => client.LabelNodesAsync(request, options), stop)
                     .ConfigureAwait(false);
                 return Write(parsed, "changed the labels of", reply.Hosts, reply.Count);
+            }
+        );
+        return command;
+    }
+
+    private Command Quarantine(bool isRelease)
+    {
+        var hosts = Hosts();
+        var signing = new Signing();
+        var command = isRelease
+            ? new Command("release", "End the quarantine of nodes. Their earlier failures no longer count.")
+            : new Command("quarantine", "Keep nodes out of service until they are released.");
+        command.Add(hosts);
+        signing.AddTo(command);
+        command.SetAction(
+            async (parsed, stop) =>
+            {
+                var request = new QuarantineRequest
+                {
+                    Hosts = HostArgument.Checked(parsed.GetRequiredValue(hosts)),
+                    By = signing.By(parsed),
+                    Why = signing.Why(parsed),
+                };
+                var reply = await CallAsync(
+                        parsed,
+                        (client, options) =>
+                            isRelease
+                                ? client.ReleaseNodesAsync(request, options)
+                                : client.QuarantineNodesAsync(request, options),
+                        stop
+                    )
+                    .ConfigureAwait(false);
+                return Write(parsed, isRelease ? "released" : "quarantined", reply.Hosts, reply.Count);
+            }
+        );
+        return command;
+    }
+
+    private Command Clear()
+    {
+        var hosts = Hosts();
+        var type = new Option<string?>("--type") { Description = "Only this type", HelpName = "TYPE" };
+        var subject = new Option<string?>("--subject") { Description = "Only this subject", HelpName = "TEXT" };
+        var signing = new Signing();
+        var command = new Command(
+            "clear",
+            "Clear conditions other than quarantine. A fault that recurs sets them again."
+        )
+        {
+            hosts,
+            type,
+            subject,
+        };
+        signing.AddTo(command);
+        command.SetAction(
+            async (parsed, stop) =>
+            {
+                var request = new ClearConditionsRequest
+                {
+                    Hosts = HostArgument.Checked(parsed.GetRequiredValue(hosts)),
+                    Type = parsed.GetValue(type) ?? "",
+                    Subject = parsed.GetValue(subject) ?? "",
+                    By = signing.By(parsed),
+                    Why = signing.Why(parsed),
+                };
+                var reply = await CallAsync(
+                        parsed,
+                        (client, options) => client.ClearConditionsAsync(request, options),
+                        stop
+                    )
+                    .ConfigureAwait(false);
+                return Write(parsed, "cleared conditions of", reply.Hosts, reply.Count);
             }
         );
         return command;

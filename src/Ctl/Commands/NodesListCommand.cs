@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Conditions;
 using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Fabric;
@@ -7,8 +8,8 @@ using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Commands;
 
-/// <summary><c>rasctl nodes</c> and <c>rasctl nodes list</c>, which do the same.</summary>
-internal sealed class NodesListCommand(AskingOptions asking, Surroundings surroundings)
+/// <summary><c>rasctl nodes</c> and <c>rasctl nodes list</c>, which do the same, and <c>rasctl nodes conditions</c>.</summary>
+internal sealed class NodesListCommand(AskingOptions asking, Surroundings surroundings, bool listsConditions = false)
 {
     private const int LimitDefault = 100;
     private const int LimitMax = 100_000;
@@ -16,6 +17,9 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
     private static readonly Dictionary<string, NodeState> States = ByWord<NodeState>(Words.Of);
     private static readonly Dictionary<string, NodeRole> Roles = ByWord<NodeRole>(Words.Of);
     private static readonly Dictionary<string, PanicReportingState> Reporting = ByWord<PanicReportingState>(Words.Of);
+    private static readonly Dictionary<string, ConditionSeverity> Severities = ByWord<ConditionSeverity>(
+        ConditionOutput.NameOf
+    );
 
     private readonly Argument<string?> hosts = new("HOSTLIST")
     {
@@ -38,6 +42,16 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
         Description = "Only this panic reporting state, such as module_missing; repeatable",
         HelpName = "STATE",
     };
+    private readonly Option<string?> severity = new("--severity")
+    {
+        Description = "Only with a condition that is at least info, warning or critical",
+        HelpName = "LEVEL",
+    };
+    private readonly Option<string?> type = new("--type")
+    {
+        Description = "Only with a condition of this type, such as oops or quarantine",
+        HelpName = "TYPE",
+    };
     private readonly Option<int?> limit = WholeNumber.Option("--limit", "N", 1, LimitMax);
     private readonly Option<bool> hostList = new("--hostlist")
     {
@@ -49,8 +63,22 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
         states.AcceptOnlyFromAmong([.. States.Keys]);
         role.AcceptOnlyFromAmong([.. Roles.Keys]);
         reporting.AcceptOnlyFromAmong([.. Reporting.Keys]);
+        severity.AcceptOnlyFromAmong([.. Severities.Keys]);
         limit.Description = $"Maximum number of nodes. Default: {LimitDefault}";
-        var command = new Command(name, description) { hosts, states, role, labels, reporting, limit, hostList };
+        var command = listsConditions
+            ? new Command(name, description) { hosts, labels, severity, type, limit, hostList }
+            : new Command(name, description)
+            {
+                hosts,
+                states,
+                role,
+                labels,
+                reporting,
+                severity,
+                type,
+                limit,
+                hostList,
+            };
         command.SetAction(RunAsync);
         return command;
     }
@@ -72,6 +100,8 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
             Role = Roles.GetValueOrDefault(parsed.GetValue(role) ?? ""),
             Labels = { (parsed.GetValue(labels) ?? []).Select(Filter) },
             PanicReporting = { (parsed.GetValue(reporting) ?? []).Select(word => Reporting[word]) },
+            Severity = Severities.GetValueOrDefault(parsed.GetValue(severity) ?? (listsConditions ? "info" : "")),
+            ConditionType = parsed.GetValue(type) ?? "",
         };
         var wanted = parsed.GetValue(limit) ?? (parsed.GetValue(hostList) ? LimitMax : LimitDefault);
         using var asked = await Reach
@@ -93,6 +123,10 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
         else if (asking.IsJson(parsed))
         {
             surroundings.Out.WriteLine(NodesJson.Of(asked.Name, reply));
+        }
+        else if (listsConditions)
+        {
+            ConditionOutput.WriteTable(Page.On(surroundings), reply.Nodes);
         }
         else
         {

@@ -80,6 +80,8 @@ internal static class NodesJson
 
         json.WriteEndObject();
         json.Number("open_incident", node.HasOpenIncident ? node.OpenIncident : null);
+        json.WriteBoolean("quarantined", node.Quarantined);
+        json.List("conditions", node.Conditions, Conditions.ConditionOutput.Write);
         StatusJson.WriteLife(json, node.Life);
     }
 }

@@ -38,6 +38,7 @@ internal static class StatusJson
         json.Number("supported_feature_level", status.FeatureLevel?.Supported);
         json.WordList("feature_level_held_back_by", status.FeatureLevel?.HeldBackByNodeNames ?? []);
         NodesJson.Write(json, status.Agents);
+        json.List("conditions", status.Conditions, Conditions.ConditionOutput.Write);
         if (withLists)
         {
             json.List("members", status.Members, WriteMember);

@@ -19,6 +19,7 @@ internal sealed class IncidentWords(NodeNames names)
             EventKind.OutOfMemory => "memory shortage",
             EventKind.MemoryFault => "memory fault",
             EventKind.LinkChange => "link change",
+            EventKind.Condition => "condition",
             _ => Plain(Words.Of(kind)),
         };
 

@@ -13,7 +13,17 @@ internal static class NodesText
             return;
         }
 
-        var sheet = new Sheet("NODE", "ROLE", "STATE", "ADDRESSES", "KERNEL", "PANIC REPORTING", "LABELS", "INCIDENT");
+        var sheet = new Sheet(
+            "NODE",
+            "ROLE",
+            "STATE",
+            "ADDRESSES",
+            "KERNEL",
+            "PANIC REPORTING",
+            "LABELS",
+            "INCIDENT",
+            "CONDITIONS"
+        );
         foreach (var node in reply.Nodes)
         {
             sheet.Add(
@@ -24,7 +34,8 @@ internal static class NodesText
                 Printable.Of(node.Kernel),
                 new Cell(Words.Of(node.PanicReporting), PanicReportingText.ToneOf(node.PanicReporting)),
                 Printable.Of(string.Join(',', node.Labels.Select(static label => $"{label.Key}={label.Value}"))),
-                node.HasOpenIncident ? new Cell($"{node.OpenIncident}", Tone.Bad) : ""
+                node.HasOpenIncident ? new Cell($"{node.OpenIncident}", Tone.Bad) : "",
+                Conditions.ConditionOutput.Types(node)
             );
         }
 

@@ -37,6 +37,7 @@ internal static class StatusText
             NodesText.Write(page, agents);
         }
 
+        Conditions.ConditionOutput.WriteGroups(page, status.Conditions);
         if (status.Etcd is not null)
         {
             page.Line("voters   none: the log is in etcd, and any node can be master");

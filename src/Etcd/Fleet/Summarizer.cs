@@ -134,6 +134,7 @@ public sealed class Summarizer(string release)
             EventKind.OutOfMemory => "oom",
             EventKind.MemoryFault => "memory",
             EventKind.LinkChange => "link",
+            EventKind.Condition => "condition",
             _ => "unknown",
         };
 }

@@ -94,5 +94,11 @@ public sealed class ExecutableHandler(
         yield return ("CLUSTERRAS_DUMPING", call.IsDumping ? "1" : "0");
         yield return ("CLUSTERRAS_TERM", call.Term.ToString());
         yield return ("CLUSTERRAS_DRILL", call.Words is { IsDrill: true } ? "1" : "0");
+        if (call.Condition is { } condition)
+        {
+            yield return ("CLUSTERRAS_CONDITION", condition.Type);
+            yield return ("CLUSTERRAS_SUBJECT", InertText.OneLine(condition.Subject));
+            yield return ("CLUSTERRAS_SEVERITY", condition.SeverityName);
+        }
     }
 }

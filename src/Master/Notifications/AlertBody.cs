@@ -89,6 +89,11 @@ internal static class AlertBody
             json.WriteString("severity", severity ?? one.Severity);
         }
 
+        if (one.Condition is { } condition)
+        {
+            json.WriteString("condition", condition.Type);
+        }
+
         if (one.IsDrill)
         {
             json.WriteString("drill", "true");

@@ -61,7 +61,7 @@ internal sealed class AlertTracker(
                     Kind = AlertLabels.SentKinds(incident, channel.Name, NoticeMoment.Opened).Max() ?? incident.Kind,
                     Since = time.GetTimestamp(),
                     IsDelivered = opened.Stage == NoticeStage.Sent,
-                    IsRecent = incident.IsOpen || opened.Process == process,
+                    IsRecent = incident.IsOngoing || opened.Process == process,
                 };
                 hasNewEvidence |= incident.Attachments.Count > 0;
             }
@@ -206,12 +206,14 @@ internal sealed class AlertTracker(
             return isMissed ? NoticeMoment.Closed : null;
         }
 
-        if ((incident.IsOpen && !alert.IsEvicted) || (alert.IsRecent && HoldLeft(alert) > TimeSpan.Zero))
+        if ((incident.IsOngoing && !alert.IsEvicted) || (alert.IsRecent && HoldLeft(alert) > TimeSpan.Zero))
         {
             return NoticeMoment.Opened;
         }
 
-        return alert.IsEvicted && channel.TellsEnd && !incident.Kind.IsOnlyNoted() ? NoticeMoment.Closed : null;
+        return alert.IsEvicted && channel.TellsEnd && (!incident.Kind.IsOnlyNoted() || incident.Condition is not null)
+            ? NoticeMoment.Closed
+            : null;
 
         bool HadKind(NoticeMoment moment) => AlertLabels.SentKinds(incident, channel.Name, moment).Max() is not null;
     }

@@ -127,7 +127,8 @@ internal sealed class ChannelQueue(NotificationChannel channel, TimeProvider tim
                 due.Incident.IsFoundAtBoot,
                 due.Moment == NoticeMoment.Closed ? due.Incident.Closed : null,
                 due.Incident.FindNotice(channel.Name, NoticeMoment.Closed) is not null,
-                send.Attempt > 1
+                send.Attempt > 1,
+                due.Incident.Condition?.Condition is { } condition ? (condition.Type, condition.Severity) : null
             );
 
     /// <summary>The possible batches, most urgent first.</summary>
@@ -180,6 +181,7 @@ internal sealed class ChannelQueue(NotificationChannel channel, TimeProvider tim
         bool IsFoundAtBoot,
         CloseReason? Ended,
         bool FollowsEnd,
-        bool IsRepeat
+        bool IsRepeat,
+        (string Type, ConditionSeverity Severity)? Condition
     );
 }

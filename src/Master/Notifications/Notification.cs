@@ -32,6 +32,9 @@ public sealed record Notification
     /// <summary>What is claimed.</summary>
     public required EventKind Kind { get; init; }
 
+    /// <summary>Set if the kind is <see cref="EventKind.Condition"/>.</summary>
+    public Condition? Condition { get; init; }
+
     /// <summary>Somebody only tried whether words arrive.</summary>
     public bool IsDrill { get; init; }
 
@@ -116,6 +119,7 @@ public sealed record Notification
             EventKind.OutOfMemory => "oom",
             EventKind.MemoryFault => "memory",
             EventKind.LinkChange => "link",
+            EventKind.Condition => "condition",
             _ => Kind.ToString(),
         };
 
@@ -124,6 +128,7 @@ public sealed record Notification
         Kind switch
         {
             EventKind.Panic or EventKind.Silent => "critical",
+            _ when Condition is { } condition => condition.SeverityName,
             _ when Moment == NoticeMoment.Overdue => "critical",
             EventKind.LinkChange => "info",
             _ => "warning",
@@ -155,6 +160,10 @@ public sealed record Notification
                 Group = group,
                 Attempt = group.Max(static one => one.Attempt),
             };
+
+    /// <summary>The type and subject of a condition; empty for other kinds.</summary>
+    internal (string Name, string Value)[] ConditionFields =>
+        Condition is null ? [] : [("condition", Condition.Type), ("subject", Condition.Subject)];
 
     // A successor may group differently, and a receiver must not drop its message as a repeat.
     private string GroupDigest =>
@@ -202,12 +211,16 @@ public sealed record Notification
             EventKind.OutOfMemory => "out of memory",
             EventKind.MemoryFault => "memory fault",
             EventKind.LinkChange => "interconnect port changed state",
+            _ when Condition is { Type: Condition.Quarantine } => "quarantined",
+            _ when Condition is { } condition => $"{condition.SeverityName} condition {condition.Type}",
             _ => Kind.ToString(),
         };
 
     private string EndWords =>
         Ended switch
         {
+            _ when Condition is { Type: Condition.Quarantine } => "released from quarantine",
+            _ when Condition is not null => $"{KindWords} cleared",
             CloseReason.Rebooted => Shutdown == ShutdownKind.Reboot ? "back after a reboot" : "back after a shutdown",
             CloseReason.HeardAgain => "responding again without a reboot",
             CloseReason.Cancelled => "cancelled by the node",

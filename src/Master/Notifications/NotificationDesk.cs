@@ -101,6 +101,7 @@ public sealed class NotificationDesk(
                 Entry.Payload: EntryPayload.NoOp
                     or EntryPayload.Joined
                     or EntryPayload.Closed
+                    or EntryPayload.ConditionChanged { IsCleared: true }
                     or EntryPayload.Released
                     or EntryPayload.Notified
                     or EntryPayload.Muted

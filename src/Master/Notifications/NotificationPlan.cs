@@ -88,7 +88,7 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
     private NotificationStep? Muted(Incident incident) =>
         status.Book.NoticeRules.Find(incident, nowUnixMs) is not { } mute ? null
         // While it is open its end may be later than the mute's: then there is something to tell.
-        : incident.IsOpen ? new NotificationStep.Wait(TimeSpan.FromMilliseconds(mute.Mute.UntilUnixMs - nowUnixMs))
+        : incident.IsOngoing ? new NotificationStep.Wait(TimeSpan.FromMilliseconds(mute.Mute.UntilUnixMs - nowUnixMs))
         : new NotificationStep.Record(NoticeStage.Muted, $"mute {mute.Index}, by {mute.Mute.Warrant.By}");
 
     private static NotificationStep.Send WithModuleLog(Incident incident, NotificationChannel channel) =>
@@ -161,12 +161,16 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
     private static NotificationStep OfEnd(Incident incident, NotificationChannel channel)
     {
         // What was over at once has no end to tell; a power-off that a handler has refused does.
-        if (!channel.TellsEnd || (incident.Closed == CloseReason.Noted && incident.Kind != EventKind.PowerOff))
+        var hasEnd =
+            incident.Kind == EventKind.Condition
+                ? channel.Kinds.Contains(EventKind.Condition)
+                : incident.Closed != CloseReason.Noted || incident.Kind == EventKind.PowerOff;
+        if (!channel.TellsEnd || !hasEnd)
         {
             return Over;
         }
 
-        if (incident.IsOpen)
+        if (incident.IsOngoing)
         {
             return UntilChanged;
         }

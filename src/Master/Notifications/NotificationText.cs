@@ -37,7 +37,8 @@ internal sealed class NotificationText(NodeStatus status, DateTimeOffset now)
             At = incident.OpenedUnixMs is { } opened
                 ? DateTimeOffset.FromUnixTimeMilliseconds(opened)
                 : now - (status.At - incident.ClaimedAt),
-            Ended = incident.Closed,
+            Ended = incident.IsOngoing ? null : incident.Closed,
+            Condition = incident.Condition?.Condition,
             Master = NameOf(status, status.Node),
             Details = DetailsOf(incident),
             Shutdown = Shutdowns.KindOf(incident),

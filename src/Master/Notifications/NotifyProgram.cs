@@ -60,7 +60,7 @@ public sealed class NotifyProgram(ImmutableArray<string> command, TimeSpan timeo
                 ("NODES", string.Join(' ', notification.Nodes)),
                 ("INCIDENTS", string.Join(' ', notification.Incidents)),
                 ("DESCRIPTION", string.Join('\n', MessageLines.Of(notification))),
-            }.Concat(notification.Details.Fields)
+            }.Concat([.. notification.Details.Fields, .. notification.ConditionFields])
         )
         {
             // What a node says of itself may hold anything, and an environment cannot.

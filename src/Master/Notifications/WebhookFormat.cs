@@ -53,6 +53,7 @@ public static class WebhookBody
         json.WriteString("node", one.Node);
         json.WriteString("kind", one.KindWord);
         json.WriteString("severity", one.Severity);
+        Array.ForEach(one.ConditionFields, field => json.WriteString(field.Name, field.Value));
         json.WriteBoolean("silent", one.IsSilent);
         json.WriteBoolean("drill", one.IsDrill);
         json.WriteString("summary", one.Summary);

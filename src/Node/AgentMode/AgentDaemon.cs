@@ -3,6 +3,7 @@ using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Node.Collectors.Boots;
 using ClusterRas.Node.Collectors.KernelLogs;
 using ClusterRas.Node.Collectors.Machines;
+using ClusterRas.Node.Conditions;
 using ClusterRas.Node.Sources;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Node.Sources.Kmsg;
@@ -60,6 +61,7 @@ internal static class AgentDaemon
             .AddSingleton<IEvidenceSink>(
                 new AgentEvidenceSink(options, session, servers, logs.CreateLogger("evidence"))
             )
+            .AddSingleton<IConditionSink>(new AgentConditionSink(session, servers))
             .AddSingleton(new ShutdownWait())
             .AddWorker(
                 (_, stop) =>

@@ -12,7 +12,8 @@ internal sealed class AgentsService(
     CurrentMap map,
     AgentJoins joins,
     AgentReports reports,
-    AgentEvidence evidence
+    AgentEvidence evidence,
+    Conditions.AgentConditionCalls conditions
 ) : V1.Agents.AgentsBase
 {
     public override Task<V1.AgentJoinReply> Join(V1.AgentJoinRequest request, ServerCallContext context) =>
@@ -37,6 +38,11 @@ internal sealed class AgentsService(
 
     public override Task<V1.AgentDone> Attach(V1.AgentAttachRequest request, ServerCallContext context) =>
         DoneAsync(evidence.AttachAsync(request, AgentOf(context).Node, context.CancellationToken));
+
+    public override Task<V1.AgentConditions> SyncConditions(
+        V1.AgentConditionsRequest request,
+        ServerCallContext context
+    ) => conditions.SyncAsync(request, AgentOf(context), context.CancellationToken);
 
     private static async Task<V1.AgentDone> DoneAsync(Task call)
     {

@@ -23,10 +23,10 @@ internal static class EventWords
         return kind != EventKind.None;
     }
 
-    /// <summary>Also accepts "silent", which no source reports.</summary>
+    /// <summary>Also accepts "silent" and "condition", which no source reports.</summary>
     public static bool TryParseIncidentKind(string word, out EventKind kind)
     {
-        kind = EventKind.Silent;
-        return word == "silent" || TryParse(word, out kind);
+        kind = word == "condition" ? EventKind.Condition : EventKind.Silent;
+        return word is "silent" or "condition" || TryParse(word, out kind);
     }
 }

@@ -30,15 +30,39 @@ internal static class HandlersRegistration
         CancellationToken stop
     )
     {
-        while (!await TryDeclareAsync(provider, handler.Declaration, stop).ConfigureAwait(false))
+        var (map, wanted) = (provider.GetRequiredService<CurrentMap>(), handler.Declaration);
+        var updates = provider.GetRequiredService<StatusFeed>().WatchAsync(stop);
+
+        // A feature level that is held back must not keep the handler from its other kinds.
+        var reduced = wanted with
         {
-            await Task.Delay(RetryInterval, stop).ConfigureAwait(false);
+            Kinds = [.. wanted.Kinds.Where(static kind => kind != EventKind.Condition)],
+        };
+        var first =
+            reduced == wanted || HasConditions(await updates.FirstAsync(CanDeclare, stop).ConfigureAwait(false))
+                ? wanted
+                : reduced;
+        await DeclareAsync(first).ConfigureAwait(false);
+        provider.GetRequiredService<HandlerRoster>().Add(new ExecutableHandler(wanted, handler.Command, map.Name));
+        if (first != wanted)
+        {
+            await updates.FirstAsync(HasConditions, stop).ConfigureAwait(false);
+            await DeclareAsync(wanted).ConfigureAwait(false);
         }
 
-        var map = provider.GetRequiredService<CurrentMap>();
-        provider
-            .GetRequiredService<HandlerRoster>()
-            .Add(new ExecutableHandler(handler.Declaration, handler.Command, map.Name));
+        static bool HasConditions(NodeStatus status) => status.Book.FeatureLevel >= FeatureLevels.Conditions;
+
+        bool CanDeclare(NodeStatus status) =>
+            HasConditions(status)
+            || (reduced.Kinds.Count > 0 && status.Book.Lives.GetValueOrDefault(status.Node)?.Current == status.Life);
+
+        async Task DeclareAsync(HandlerDeclaration declaration)
+        {
+            while (!await TryDeclareAsync(provider, declaration, stop).ConfigureAwait(false))
+            {
+                await Task.Delay(RetryInterval, stop).ConfigureAwait(false);
+            }
+        }
     }
 
     private static async Task<bool> TryDeclareAsync(

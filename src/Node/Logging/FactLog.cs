@@ -279,7 +279,7 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
                     audited.Warrant.By,
                     audited.Action,
                     audited.Detail,
-                    Name(audited.Node),
+                    ActNodes.Of(audited, Name),
                     entry.Index.Value
                 );
                 break;

@@ -45,7 +45,8 @@ internal static class AccessRules
             ["clusterras.v1.SerialConsoles", "SendDestructiveSysRq" or "AttachConsole"] => AccessRole.Admin,
             ["clusterras.v1.SerialRelay", _] => AccessRole.Node,
             ["clusterras.v1.Nodes", "ListNodes"] => AccessRole.Viewer,
-            ["clusterras.v1.Nodes", "LabelNodes"] => AccessRole.Operator,
+            ["clusterras.v1.Nodes", "LabelNodes" or "QuarantineNodes" or "ReleaseNodes" or "ClearConditions"] =>
+                AccessRole.Operator,
             ["clusterras.v1.Nodes", "RemoveNodes"] => AccessRole.Admin,
             ["clusterras.v1.Notifications", "Test"] => AccessRole.Operator,
             ["clusterras.v1.Cluster", "ConfirmDeath"] => AccessRole.Viewer,

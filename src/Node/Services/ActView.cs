@@ -64,7 +64,7 @@ internal static class ActView
             case EntryPayload.Audited audited:
                 shown.Kind = V1.ActKind.NodeAction;
                 (shown.NodeName, shown.Action, shown.Detail) = (
-                    view.Name(audited.Node),
+                    ActNodes.Of(audited, view.Name),
                     audited.Action,
                     audited.Detail
                 );

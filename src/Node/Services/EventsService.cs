@@ -32,7 +32,7 @@ internal sealed class EventsService(
 
     /// <summary>Any kind that an incident can be of; throws InvalidArgument otherwise.</summary>
     public static EventKind AnyKind(V1.EventKind kind) =>
-        (EventKind)kind == EventKind.Silent ? EventKind.Silent : Kind(kind);
+        (EventKind)kind is EventKind.Silent or EventKind.Condition ? (EventKind)kind : Kind(kind);
 
     /// <summary>A window within its range; null: none. Throws InvalidArgument otherwise.</summary>
     public static long? Window(bool isSet, ulong windowMs) =>
@@ -225,9 +225,7 @@ internal sealed class EventsService(
 
         return new HandlerDeclaration(
             request.Name,
-            new([
-                .. request.Kinds.Select(kind => kind == V1.EventKind.Silent ? EventKind.Silent : Kind(kind)).Distinct(),
-            ]),
+            new([.. request.Kinds.Select(AnyKind).Distinct()]),
             TimeSpan.FromMilliseconds(request.DeadlineMs),
             request.Required,
             request.Idempotent,
@@ -250,6 +248,7 @@ internal sealed class EventsService(
             Cause = call.Cause,
             Signature = call.Signature,
             Dumping = call.IsDumping,
+            Condition = Transport.ConditionEntries.Write(call.Condition),
         };
         if (call.Words is { } words)
         {

@@ -25,6 +25,8 @@ internal static class NodeMessages
                     .Book.Agents.LabelsOf(node.Id)
                     .Select(static label => new V1.NodeLabel { Key = label.Key, Value = label.Value }),
             },
+            Conditions = { status.Book.Conditions.ActiveOf(node.Id).Select(ConditionMessages.Of) },
+            Quarantined = status.Book.Conditions.IsQuarantined(node.Id),
             Life = status.Book.Lives.TryGetValue(node.Id, out var lives) ? StatusView.Of(lives.Current) : null,
         };
         if (status.Book.OpenFatal(node.Id) is { } open)

@@ -6,21 +6,34 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Services;
 
-/// <summary>Lists, labels and removes servers and agents.</summary>
-internal sealed class NodesService(StatusFeed feed, WishDesk requests, CoreGateway core) : V1.Nodes.NodesBase
+/// <summary>Lists, labels, quarantines and removes servers and agents.</summary>
+internal sealed class NodesService(
+    StatusFeed feed,
+    WishDesk requests,
+    CoreGateway core,
+    Conditions.ConditionActions conditions
+) : V1.Nodes.NodesBase
 {
     // Well below the audit log's length, in which a server finds that its request was committed.
     private const int EntriesAtOnce = 32;
+
+    // Half of what a gRPC client accepts by default. Only nodes with many conditions reach it.
+    private const int PageBytesMax = 2 * 1024 * 1024;
 
     public override async Task<V1.ListNodesReply> ListNodes(V1.ListNodesRequest request, ServerCallContext context)
     {
         var query = Query(request);
         var status = await feed.ReadAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false);
         var page = query.Run(status);
+        var bytes = 0;
+        var nodes = page
+            .Nodes.Select(node => NodeMessages.Of(status, node))
+            .TakeWhile(node => (bytes += node.CalculateSize()) <= PageBytesMax)
+            .ToList();
         var reply = new V1.ListNodesReply
         {
-            Nodes = { page.Nodes.Select(node => NodeMessages.Of(status, node)) },
-            More = page.More,
+            Nodes = { nodes },
+            More = page.More || nodes.Count < page.Nodes.Count,
             States =
             {
                 page.Counts.Select(static group =>
@@ -61,6 +74,17 @@ internal sealed class NodesService(StatusFeed feed, WishDesk requests, CoreGatew
         await CommitAsync(entry, context.CancellationToken).ConfigureAwait(false);
         return new() { Hosts = HostList.Compress(agents.Select(status.Nodes.NameOf)), Count = (uint)agents.Count };
     }
+
+    public override Task<V1.ChangedNodes> QuarantineNodes(V1.QuarantineRequest request, ServerCallContext context) =>
+        conditions.QuarantineAsync(request, context.CancellationToken);
+
+    public override Task<V1.ChangedNodes> ReleaseNodes(V1.QuarantineRequest request, ServerCallContext context) =>
+        conditions.ReleaseAsync(request, context.CancellationToken);
+
+    public override Task<V1.ChangedNodes> ClearConditions(
+        V1.ClearConditionsRequest request,
+        ServerCallContext context
+    ) => conditions.ClearAsync(request, context.CancellationToken);
 
     /// <summary>One entry for each resulting set of labels, without the nodes that have theirs already.</summary>
     internal static List<EntryPayload.NodesLabelled> Labelling(
@@ -138,6 +162,8 @@ internal sealed class NodesService(StatusFeed feed, WishDesk requests, CoreGatew
                 ],
                 IsAgent = request.Role == V1.NodeRole.Unspecified ? null : request.Role == V1.NodeRole.Agent,
                 Labels = [.. request.Labels.Select(static label => new NodeLabel(label.Key, label.Value))],
+                Severity = (ConditionSeverity)request.Severity,
+                ConditionType = request.ConditionType,
                 After = request.After,
                 Count = request.Count == 0 ? new NodeQuery().Count : (int)Math.Min(request.Count, NodeQuery.CountMax),
             };

@@ -37,6 +37,7 @@ internal sealed class StatusView(CurrentMap map, string version, Func<LinkId, st
             Etcd = status.Store is { } store ? new V1.EtcdView { Problem = store.Problem ?? "" } : null,
             Health = new V1.HealthView { Problems = { HealthPicture.Of(status).Select(Problem) } },
             Agents = NodeMessages.Agents(status),
+            Conditions = { ConditionMessages.Groups(status) },
             FeatureLevel = new V1.FeatureLevelView
             {
                 Level = (uint)status.Book.FeatureLevel,

@@ -47,7 +47,13 @@ public sealed partial record Incident
         )
             is { } source
             ? EventDetail.TextOf(source.Words)
-            : "";
+            : Condition?.Condition.Summary ?? "";
+
+    /// <summary>The condition that it records; null: it is of another kind.</summary>
+    public ConditionRecord? Condition { get; init; }
+
+    /// <summary>It is open, or its condition is active.</summary>
+    public bool IsOngoing => IsOpen || Condition is { IsActive: true };
 
     /// <summary>Evidence from collectors, in log order.</summary>
     public EquatableArray<AttachmentRecord> Attachments { get; init; }

@@ -35,6 +35,7 @@ public sealed partial record IncidentBook
         );
         book = book with { Boots = Boots.RetainedBy(book) };
         retained.UnionWith(book.Boots.Retained);
+        retained.UnionWith(book.Conditions.Retained);
         retained.UnionWith(book.FeatureLevelEntries);
         retained.UnionWith(book.Group.Retained);
         if (book.Map.Newest is { } map)
@@ -68,7 +69,7 @@ public sealed partial record IncidentBook
         var deaths = new List<IncidentId>();
         foreach (var (id, incident) in Incidents)
         {
-            if (!incident.IsOpen)
+            if (!incident.IsOngoing && !IsLastQuarantine(incident))
             {
                 (incident.Closed == CloseReason.Noted ? noted : deaths).Add(id);
             }
@@ -89,6 +90,12 @@ public sealed partial record IncidentBook
             .Except(dismissed.Concat(panics))
             .Concat(noted.SkipLast(closedMax - deathsKept));
     }
+
+    /// <summary>Without it, the failures before the release would count again.</summary>
+    private bool IsLastQuarantine(Incident incident) =>
+        incident.Condition is { Condition.Type: Condition.Quarantine } record
+        && Lives.ContainsKey(record.Node)
+        && Conditions.LastQuarantineOf(record.Node) == record;
 
     /// <summary>Reported as one, or shown to be one by its dump or stack trace. Only newer panics evict it.</summary>
     private static bool IsPanic(Incident incident) =>

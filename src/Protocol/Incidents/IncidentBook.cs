@@ -45,6 +45,9 @@ public sealed partial record IncidentBook
     /// <summary>What the nodes ran in their boots.</summary>
     public BootIndex Boots { get; init; } = BootIndex.Empty;
 
+    /// <summary>The conditions among <see cref="Incidents"/>.</summary>
+    public ConditionIndex Conditions { get; private init; } = ConditionIndex.Empty;
+
     /// <summary>All incidents that are retained, by id.</summary>
     public ImmutableSortedDictionary<IncidentId, Incident> Incidents
     {
@@ -92,7 +95,7 @@ public sealed partial record IncidentBook
         return ReferenceEquals(audit, Audit) ? next : next with { Audit = audit };
     }
 
-    /// <summary>The incident that an entry names; null: none, or an attachment, which is retained only until it is replaced.</summary>
+    /// <summary>The incident that an entry names; null: none, or an attachment or change of a condition, which is retained only until it is replaced.</summary>
     internal static IncidentId? IncidentOf(Entry entry) =>
         entry.Payload switch
         {
@@ -215,6 +218,10 @@ public sealed partial record IncidentBook
                 attached.Incident,
                 incident => AttachmentRules.Apply(incident, entry.Index, attached.Attachment)
             ),
+            EntryPayload.ConditionChanged change => Change(
+                change.Incident,
+                incident => incident with { Condition = incident.Condition?.After(entry, change) }
+            ),
             EntryPayload.Revoked revoked => this with { Revocations = Revocations.Apply(entry.Index, revoked) },
             EntryPayload.ChannelDeclared or EntryPayload.Muted or EntryPayload.Unmuted => this with
             {
@@ -311,6 +318,7 @@ public sealed partial record IncidentBook
                 book = book with
                 {
                     Index = book.Index.Without(incident),
+                    Conditions = book.Conditions.Without(incident.Condition),
                     // A follower's copy of what was appended may not know yet that it is closed.
                     Open = book.OpenAfter(incident, isOpen: false),
                     // A word that was said again after others had forgotten this incident stands in a later one.
@@ -386,6 +394,7 @@ public sealed partial record IncidentBook
             Claim = opened.Claim,
             Kind = opened.Kind,
             Handlers = opened.Handlers,
+            Condition = opened.Condition is { } set ? new(entry.Index, opened.Victim, set, id, entry.UnixMs) : null,
             Hold = new(opened.AwaitsHoldDecision ? HoldState.Pending : HoldState.None),
             FellSilent = opened.Kind == EventKind.Silent,
             ClaimedAt = now - TimeSpan.FromMilliseconds(opened.AgeMs),
@@ -494,6 +503,7 @@ public sealed partial record IncidentBook
         this with
         {
             Index = Index.With(incident),
+            Conditions = Conditions.With(incident.Condition),
             Open = OpenAfter(incident, incident.IsOpen),
         };
 

@@ -417,7 +417,8 @@ internal sealed class HandlerDesk(
         {
             Message = incident.Message,
             Cause = diagnosis.Cause,
-            Signature = diagnosis.Signature,
+            Signature = incident.Condition?.Condition.Signature ?? diagnosis.Signature,
+            Condition = incident.Condition?.Condition,
             IsDumping = diagnosis.IsDumping,
         };
         if (node == self)

@@ -17,6 +17,7 @@ internal sealed partial class MasterMachine : IHandlerContext
     private readonly HandlerPlaces places;
     private readonly HandlerDesk desk;
     private readonly HandoverDesk handover;
+    private readonly ConditionController conditions;
     private readonly DeadlineHeap<PooledReport> ackDeadlines;
     private readonly HashSet<IncidentId> transferred = [];
     private readonly HashSet<IncidentId> beyondLimit = [];
@@ -42,6 +43,7 @@ internal sealed partial class MasterMachine : IHandlerContext
             Slots = new HandlerSlots(() => map.Topology.Tuning[ClusterOption.HandlerCallsMax]),
         };
         handover = new HandoverDesk(self, map, options, outlet, raft, state);
+        conditions = new ConditionController(state, map, nodes, raft, OpenWithHandlers);
 
         // Not by now: whatever is taken before this timer must not make it forgotten.
         ackDeadlines = new(held => held.AckBy > answeredAt && unanswered.Contains(held) ? held.AckBy : Instant.Never);
@@ -173,6 +175,8 @@ internal sealed partial class MasterMachine : IHandlerContext
                 return OnNoticeWish(wish);
             case EntryPayload.Revoked revoked:
                 return Appended.Revocations.Decide(revoked, Book.FeatureLevel, entry => raft.Propose(entry));
+            case EntryPayload.ConditionRequested request:
+                return conditions.Decide(request);
             case EntryPayload.BootDescribed described:
                 return BootIndex.Decide(Appended, Book.FeatureLevel, described, entry => raft.Propose(entry));
             case EntryPayload.Opened { IsFoundAtBoot: true } ended:
@@ -230,6 +234,7 @@ internal sealed partial class MasterMachine : IHandlerContext
         var hasAnswered = false;
         foreach (var entry in entries)
         {
+            conditions.OnCommitted(entry);
             switch (entry.Payload)
             {
                 case EntryPayload.NoOp when entry.Term == raft.Term:
@@ -276,6 +281,7 @@ internal sealed partial class MasterMachine : IHandlerContext
         }
 
         FoldRefused();
+        conditions.Review();
 
         // The book has all of these entries already. To look through a backlog for each would keep the master from its beats.
         void AnswerOnce()
@@ -303,6 +309,7 @@ internal sealed partial class MasterMachine : IHandlerContext
         {
             nextReview = outlet.Now + options.HeartbeatEvery;
             Review();
+            conditions.Review();
         }
     }
 
@@ -344,6 +351,12 @@ internal sealed partial class MasterMachine : IHandlerContext
     public bool IsSilent(Incident incident) =>
         incident.FellSilent
         && !(liveness.ToldLife(incident.Victim) == incident.Life && liveness.IsHeard(incident.Victim));
+
+    private bool OpenWithHandlers(EntryPayload.Opened opened)
+    {
+        DeclarePendingChannels();
+        return raft.Propose(opened with { Handlers = HandlersFor(opened.Kind) });
+    }
 
     private void OnSilent(NodeId node, Life life)
     {

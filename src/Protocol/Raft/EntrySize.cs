@@ -32,7 +32,8 @@ public static class EntrySize
                 + ((map.Ancestors.Count + map.Former.Count) * ItemBytes),
             EntryPayload.Founded founded => founded.Voters.Count * ItemBytes,
             EntryPayload.Recovered recovered => recovered.Lost.Count * ItemBytes,
-            EntryPayload.Audited audited => (audited.Action.Length + audited.Detail.Length) * CharacterBytes,
+            EntryPayload.Audited audited => ((audited.Action.Length + audited.Detail.Length) * CharacterBytes)
+                + (audited.MoreNodes.Count * NumberBytes),
             EntryPayload.HoldDecided hold => hold.Incidents.Count * NumberBytes,
             EntryPayload.Muted muted => muted.MoreNodes.Count * NumberBytes,
             EntryPayload.AgentsRemoved removed => removed.Nodes.Count * NumberBytes,

@@ -106,7 +106,7 @@ internal struct FieldCheck
     public long? DurationMs(bool isSet, ulong value, string field) => isSet ? DurationMs(value, field) : null;
 
     public EventKind Kind(ClusterRas.Wire.V1.EventKind value) =>
-        (EventKind)Choice((int)value, (int)EventKind.LinkChange, "kind");
+        (EventKind)Choice((int)value, (int)EventKind.Condition, "kind");
 
     public ReportDoor Door(ClusterRas.Wire.V1.ReportDoor value) =>
         (ReportDoor)Choice((int)value, (int)ReportDoor.CrashKernel, "door");

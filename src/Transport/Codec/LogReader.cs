@@ -103,7 +103,7 @@ internal static class LogReader
 
     public static EquatableArray<EventKind> Kinds(RepeatedField<V1.EventKind> wire, ref FieldCheck check)
     {
-        if (!check.Fits(wire.Count, (int)EventKind.LinkChange, "kinds"))
+        if (!check.Fits(wire.Count, (int)EventKind.Condition, "kinds"))
         {
             return [];
         }

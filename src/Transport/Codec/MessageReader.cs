@@ -347,6 +347,7 @@ internal static class MessageReader
                 Cause = check.Text(wire.Cause, "cause"),
                 Signature = check.Text(wire.Signature, "signature"),
                 IsDumping = wire.Dumping,
+                Condition = ConditionEntries.Optional(wire.Condition, ref check),
             },
             wire.Process,
             now

@@ -356,6 +356,7 @@ internal static class MessageWriter
             Cause = call.Cause == call.Message ? "" : FreeText.Clip(call.Cause),
             Signature = call.Signature,
             Dumping = call.IsDumping,
+            Condition = ConditionEntries.Write(call.Condition),
         };
     }
 }

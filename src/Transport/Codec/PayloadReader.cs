@@ -136,6 +136,14 @@ internal static class PayloadReader
                 wire.FeatureLevelRaised,
                 ref check
             ),
+            V1.EntryPayload.PayloadOneofCase.ConditionChanged => ConditionEntries.Read(
+                wire.ConditionChanged,
+                ref check
+            ),
+            V1.EntryPayload.PayloadOneofCase.ConditionRequested => ConditionEntries.Read(
+                wire.ConditionRequested,
+                ref check
+            ),
             V1.EntryPayload.PayloadOneofCase.BootDescribed => BootEntries.Read(wire.BootDescribed, ref check),
             V1.EntryPayload.PayloadOneofCase.AgentRegistered => AgentEntries.Read(wire.AgentRegistered, ref check),
             V1.EntryPayload.PayloadOneofCase.AgentJoinRequested => AgentEntries.Read(
@@ -159,7 +167,10 @@ internal static class PayloadReader
                 check.Monitored(true, wire.Audited.Node, "node"),
                 check.Text(wire.Audited.Detail, "detail"),
                 Warrant(wire.Audited.Warrant, ref check)
-            ),
+            )
+            {
+                MoreNodes = AgentEntries.Nodes(wire.Audited.MoreNodes, ref check),
+            },
             V1.EntryPayload.PayloadOneofCase.Revoked => RevocationEntries.Read(wire.Revoked, ref check),
             V1.EntryPayload.PayloadOneofCase.Unmuted => new EntryPayload.Unmuted(
                 check.Index(wire.Unmuted.Mute, "mute"),
@@ -212,6 +223,7 @@ internal static class PayloadReader
         {
             IsFoundAtBoot = wire.FoundAtBoot,
             AwaitsHoldDecision = wire.AwaitsHoldDecision,
+            Condition = ConditionEntries.Optional(wire.Condition, ref check),
         };
 
     private static EntryPayload.HoldDecided HoldDecided(V1.HoldDecided wire, ref FieldCheck check)

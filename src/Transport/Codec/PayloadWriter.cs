@@ -99,6 +99,8 @@ internal static class PayloadWriter
             {
                 NodesLabelled = AgentEntries.Write(labelled, Write(labelled.Warrant)),
             },
+            EntryPayload.ConditionChanged change => new() { ConditionChanged = ConditionEntries.Write(change) },
+            EntryPayload.ConditionRequested request => new() { ConditionRequested = ConditionEntries.Write(request) },
             EntryPayload.BootDescribed described => new() { BootDescribed = BootEntries.Write(described) },
             EntryPayload.Attached attached => new() { Attached = AttachmentEntries.Write(attached) },
             EntryPayload.HoldDecided hold => new()
@@ -117,6 +119,7 @@ internal static class PayloadWriter
                     Action = audited.Action,
                     Node = (uint)audited.Node.Value,
                     Detail = audited.Detail,
+                    MoreNodes = { audited.MoreNodes.Select(static node => (uint)node.Value) },
                     Warrant = Write(audited.Warrant),
                 },
             },
@@ -207,6 +210,7 @@ internal static class PayloadWriter
             AgeMs = LogWriter.Duration(opened.AgeMs),
             FoundAtBoot = opened.IsFoundAtBoot,
             AwaitsHoldDecision = opened.AwaitsHoldDecision,
+            Condition = ConditionEntries.Write(opened.Condition),
         };
         if (opened.LeftMs is { } leftMs)
         {

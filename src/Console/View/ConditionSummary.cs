@@ -1,0 +1,70 @@
+using System.Runtime.CompilerServices;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Console.View;
+
+/// <summary>The nodes that have an active condition of one type and severity.</summary>
+/// <param name="Latest">The one that was set last.</param>
+/// <param name="Hosts">A host list, shortened if it is long.</param>
+public sealed record ConditionGroup(Condition Latest, int Count, string Hosts);
+
+/// <summary>A site's active conditions, in a size that does not grow with the site.</summary>
+/// <param name="Groups">Worst first. Nodes choose the types, so there are at most 50.</param>
+/// <param name="Problems">For the health judgement.</param>
+public sealed record ConditionSummary(IReadOnlyList<ConditionGroup> Groups, IReadOnlyList<HealthProblem> Problems)
+{
+    private const int GroupsMax = 50;
+    private const int TypesNamed = 8;
+    private const int HostsLength = 120;
+
+    private static readonly ConditionalWeakTable<ConditionIndex, ConditionSummary> Cache = [];
+
+    /// <summary>Computed once for each change of the conditions.</summary>
+    public static ConditionSummary Of(NodeStatus status) =>
+        Cache.GetValue(status.Book.Conditions, index => Create(index, status.Nodes));
+
+    private static ConditionSummary Create(ConditionIndex index, SiteDirectory site)
+    {
+        var groups = index
+            .Active.GroupBy(static record => (record.Condition.Severity, record.Condition.Type))
+            .OrderByDescending(static same => (same.Key.Severity, same.Count()))
+            .ThenBy(static same => same.Key.Type, StringComparer.Ordinal)
+            .Take(GroupsMax)
+            .Select(same => Group(same, site));
+        var problems = index
+            .Active.Where(static record => record.Condition.Severity > ConditionSeverity.Info)
+            .GroupBy(static record => (record.Condition.Severity, record.Condition.Type == Condition.Quarantine))
+            .OrderByDescending(static same => same.Key)
+            .Select(same => Problem([.. same], Group(same, site)));
+        return new([.. groups], [.. problems]);
+    }
+
+    private static ConditionGroup Group(IEnumerable<ConditionRecord> records, SiteDirectory site)
+    {
+        var names = records.Select(static record => record.Node).Distinct().Select(site.NameOf).ToList();
+        var latest = records.MaxBy(static record => record.Incident)!.Condition;
+        return new(latest, names.Count, HostList.Compress(names, HostsLength));
+    }
+
+    private static HealthProblem Problem(List<ConditionRecord> records, ConditionGroup all)
+    {
+        var (latest, nodes) = (all.Latest, all.Count == 1 ? all.Hosts : $"{all.Count} nodes ({all.Hosts})");
+        var types = records.Select(static record => record.Condition.Type).Distinct().Take(TypesNamed);
+        return latest.Type == Condition.Quarantine
+            ? HealthProblem.Warning(
+                "quarantined",
+                null,
+                all.Count == 1 ? $"{nodes} is quarantined ({latest.Reason})" : $"{nodes} are quarantined",
+                "after the repair: rasctl nodes release NODE"
+            )
+            : HealthProblem.Warning(
+                $"condition_{latest.SeverityName}",
+                null,
+                records.Count == 1
+                    ? $"{nodes} has the condition {latest.Summary}"
+                    : $"{latest.SeverityName} conditions on {nodes}: {string.Join(", ", types)}",
+                "see the reasons, and what clears them: rasctl nodes conditions"
+            );
+    }
+}

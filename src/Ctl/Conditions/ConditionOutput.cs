@@ -1,0 +1,114 @@
+using System.Text.Json;
+using ClusterRas.Ctl.Json;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Wire.V1;
+
+namespace ClusterRas.Ctl.Conditions;
+
+/// <summary>Conditions as text and JSON.</summary>
+internal static class ConditionOutput
+{
+    public static string NameOf(ConditionSeverity severity) =>
+        severity == ConditionSeverity.Unspecified ? "" : severity.ToString().ToLowerInvariant();
+
+    public static string NameOf(ConditionClearing clearing) =>
+        clearing == ConditionClearing.QuietTime ? "quiet_time" : clearing.ToString().ToLowerInvariant();
+
+    /// <summary>The types, worst first, for the node list.</summary>
+    public static Cell Types(NodeView node)
+    {
+        var all = node
+            .Conditions.Select(static view => view.Condition)
+            .OrderByDescending(static one => one.Severity)
+            .ToList();
+        return new(
+            Printable.Of(string.Join(',', all.Select(static one => one.Type).Distinct())),
+            ToneOf(all.FirstOrDefault()?.Severity ?? default)
+        );
+    }
+
+    public static void WriteTable(Page page, IEnumerable<NodeView> nodes)
+    {
+        var rows = nodes
+            .SelectMany(static node => node.Conditions, static (node, view) => (node.Name, View: view))
+            .ToList();
+        if (rows.Count == 0)
+        {
+            page.Line("no active condition matches");
+            return;
+        }
+
+        var sheet = new Sheet("NODE", "SEVERITY", "TYPE", "SUBJECT", "COUNT", "SINCE", "CLEARS", "INCIDENT", "REASON");
+        foreach (var (name, view) in rows.OrderByDescending(static row => row.View.Condition.Severity))
+        {
+            var one = view.Condition;
+            sheet.Add(
+                Printable.Of(name),
+                new Cell(NameOf(one.Severity), ToneOf(one.Severity)),
+                Printable.Of(one.Type),
+                Printable.Of(one.Subject),
+                $"{one.Count}",
+                view.HasSinceUnixMs ? Spans.Time(view.SinceUnixMs) : "",
+                NameOf(one.Clearing),
+                $"{view.Incident}",
+                Printable.Of(one.Location.Length > 0 ? $"{one.Reason} (core: {one.Location})" : one.Reason)
+            );
+        }
+
+        page.Table(sheet);
+    }
+
+    /// <summary>The lines of the status.</summary>
+    public static void WriteGroups(Page page, IReadOnlyList<ConditionGroup> groups)
+    {
+        if (groups.Count > 0)
+        {
+            page.Line("conditions (rasctl nodes conditions)");
+        }
+
+        foreach (var group in groups)
+        {
+            var one = group.Latest;
+            var nodes = group.Count == 1 ? group.Hosts : $"{group.Count} nodes ({group.Hosts}), latest";
+            page.Line(
+                Printable.Of($"         {NameOf(one.Severity)} {one.Type} on {nodes}: {one.Reason}"),
+                ToneOf(one.Severity)
+            );
+        }
+    }
+
+    public static void Write(Utf8JsonWriter json, ConditionGroup group)
+    {
+        json.WriteString("type", group.Latest.Type);
+        json.Word("severity", NameOf(group.Latest.Severity));
+        json.WriteNumber("count", group.Count);
+        json.WriteString("hosts", group.Hosts);
+        json.WriteString("latest_reason", group.Latest.Reason);
+    }
+
+    public static void Write(Utf8JsonWriter json, ConditionView view)
+    {
+        var one = view.Condition;
+        json.WriteString("type", one.Type);
+        json.WriteString("subject", one.Subject);
+        json.Word("severity", NameOf(one.Severity));
+        json.WriteString("reason", one.Reason);
+        json.WriteNumber("count", one.Count);
+        json.Number("since_unix_ms", view.HasSinceUnixMs ? view.SinceUnixMs : null);
+        json.Word("clears", NameOf(one.Clearing));
+        json.WriteNumber("incident", view.Incident);
+        json.Word("signature", one.Signature);
+        json.Word("location", one.Location);
+        json.WriteBoolean("active", view.Active);
+        json.Number("cleared_unix_ms", view.HasClearedUnixMs ? view.ClearedUnixMs : null);
+        json.Word("cleared_by", view.ClearedBy);
+    }
+
+    private static Tone ToneOf(ConditionSeverity severity) =>
+        severity switch
+        {
+            ConditionSeverity.Critical => Tone.Bad,
+            ConditionSeverity.Warning => Tone.Uneasy,
+            _ => Tone.Quiet,
+        };
+}

@@ -1,0 +1,68 @@
+using System.Threading.RateLimiting;
+using ClusterRas.Fabric;
+using ClusterRas.Node.Agents;
+using ClusterRas.Protocol;
+using ClusterRas.Transport;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Node.Conditions;
+
+/// <summary>The servers' side of <see cref="AgentConditionSink"/>.</summary>
+internal sealed class AgentConditionCalls(CurrentMap map, StatusFeed feed, ConditionWriter writer) : IDisposable
+{
+    private readonly ConcurrencyLimiter calls = AgentCall.Limiter(running: 16, waiting: 256);
+    private readonly AgentRateLimit rate = new("changes of conditions");
+
+    public void Dispose() => calls.Dispose();
+
+    public Task<V1.AgentConditions> SyncAsync(
+        V1.AgentConditionsRequest request,
+        AgentIdentity agent,
+        CancellationToken stop
+    )
+    {
+        AgentCall.RequireMaster(map);
+        if (map.Book.FeatureLevel < FeatureLevels.Conditions)
+        {
+            throw AgentCall.Refused(FeatureLevels.Refusal(FeatureLevels.Conditions));
+        }
+
+        if (map.Book.Lives[agent.Node].CurrentIndex.Value > agent.Joined.Value)
+        {
+            throw AgentCall.Refused("the credential is from an earlier boot; join first");
+        }
+
+        rate.Take(agent.Node);
+        return calls.RunAsync(AgentCall.CommitWithin, limit => ServeAsync(request, agent.Node, limit), stop);
+    }
+
+    private async Task<V1.AgentConditions> ServeAsync(
+        V1.AgentConditionsRequest request,
+        NodeId node,
+        CancellationToken stop
+    )
+    {
+        // The master is never behind, unless the log was restored from a backup.
+        var status = await feed.WatchAsync(stop)
+            .FirstAsync(one => one.IsReady || (ulong)one.CommitIndex.Value >= request.CommitIndex, stop)
+            .ConfigureAwait(false);
+        if (request.Condition is { } wire)
+        {
+            var change = request.Cleared
+                ? writer.ClearAsync(node, (wire.Type, wire.Subject), "", stop)
+                : writer.ReportAsync(node, ConditionEntries.Read(wire), request.Trace, stop);
+            status = await change.ConfigureAwait(false) is { Length: > 0 } refusal
+                ? throw AgentCall.Refused(refusal)
+                : await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        }
+
+        return new()
+        {
+            Active =
+            {
+                status.Book.Conditions.ActiveOf(node).Select(static one => ConditionEntries.Write(one.Condition)),
+            },
+            CommitIndex = (ulong)status.CommitIndex.Value,
+        };
+    }
+}

@@ -1,0 +1,80 @@
+using ClusterRas.Evidence.Store;
+using ClusterRas.Node.AgentMode;
+using ClusterRas.Protocol;
+using ClusterRas.Transport;
+using Grpc.Core;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Node.Conditions;
+
+/// <summary>An agent has a server commit its conditions.</summary>
+internal sealed class AgentConditionSink(CurrentSession session, ServerClient servers) : IConditionSink
+{
+    private static readonly TimeSpan RefusedReadDelay = TimeSpan.FromSeconds(10);
+
+    private ulong commitIndex;
+
+    public async Task<(BootId Boot, IReadOnlyList<Condition> Active)> ReadAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            try
+            {
+                var reply = await CallAsync(new(), stop).ConfigureAwait(false);
+                return (await BootAsync(stop).ConfigureAwait(false), [.. reply.Active.Select(ConditionEntries.Read)]);
+            }
+            catch (RpcException)
+            {
+                // Such as a feature level that is held back.
+                await Task.Delay(RefusedReadDelay, stop).ConfigureAwait(false);
+            }
+        }
+    }
+
+    public async Task<string> SetAsync(Condition condition, string? trace, CancellationToken stop)
+    {
+        var current = ConditionWriter.Fit(condition) with { Boot = await BootAsync(stop).ConfigureAwait(false) };
+        var request = new V1.AgentConditionsRequest
+        {
+            Condition = ConditionEntries.Write(current),
+            Trace = trace is null ? "" : AttachmentBounds.Head(trace, Attachment.MaxTextBytes),
+        };
+        return await ChangeAsync(request, stop).ConfigureAwait(false);
+    }
+
+    public Task<string> ClearAsync(string type, string subject, CancellationToken stop) =>
+        ChangeAsync(
+            new()
+            {
+                Condition = new() { Type = type, Subject = subject },
+                Cleared = true,
+            },
+            stop
+        );
+
+    private async Task<BootId> BootAsync(CancellationToken stop) =>
+        (await session.WaitAsync(stop).ConfigureAwait(false)).Life.Boot;
+
+    private async Task<string> ChangeAsync(V1.AgentConditionsRequest request, CancellationToken stop)
+    {
+        try
+        {
+            await CallAsync(request, stop).ConfigureAwait(false);
+            return "";
+        }
+        catch (RpcException error)
+        {
+            return error.Status.Detail.Length > 0 ? error.Status.Detail : error.StatusCode.ToString();
+        }
+    }
+
+    private async Task<V1.AgentConditions> CallAsync(V1.AgentConditionsRequest request, CancellationToken stop)
+    {
+        request.CommitIndex = Volatile.Read(ref commitIndex);
+        var reply = await servers
+            .CallAsync((client, call) => client.SyncConditionsAsync(request, call), stop)
+            .ConfigureAwait(false);
+        Volatile.Write(ref commitIndex, reply.CommitIndex);
+        return reply;
+    }
+}

@@ -1,0 +1,55 @@
+using ClusterRas.Console.View;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Conditions;
+
+internal static partial class ClusterConditionsRegistration
+{
+    /// <summary>Commits the conditions of this member, of agents and of operators, and shows them in health and the log.</summary>
+    public static IServiceCollection AddClusterConditions(this IServiceCollection services) =>
+        services
+            .AddSingleton<ConditionWriter>()
+            .AddSingleton<ConditionActions>()
+            .AddSingleton<AgentConditionCalls>()
+            .AddSingleton<IConditionSink, MemberConditionSink>()
+            .AddProblemSource(_ => status => ConditionSummary.Of(status).Problems)
+            .AddSingleton(provider =>
+            {
+                var (map, log) = (provider.GetRequiredService<CurrentMap>(), provider.Logger("rasd"));
+                return new CoreObserver(fact => Write(log, map, (fact as Fact.EntryCommitted)?.Entry));
+            });
+
+    private static void Write(ILogger log, CurrentMap map, Entry? entry)
+    {
+        if (entry?.Payload is EntryPayload.Opened { Condition: { } condition } opened)
+        {
+            var node = map.Name(opened.Victim);
+            LogSet(log, node, condition.Summary, entry.Index.Value);
+        }
+        else if (
+            entry?.Payload is EntryPayload.ConditionChanged { IsCleared: true } change
+            && map.Book.Incidents.TryGetValue(change.Incident, out var incident)
+        )
+        {
+            var node = map.Name(incident.Victim);
+            LogCleared(log, change.Condition.Type, node, change.Incident.Index.Value);
+        }
+    }
+
+    /// <summary group="Conditions">A running node has a fault, or was quarantined.</summary>
+    /// <remarks>rasctl nodes conditions.</remarks>
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        EventName = "condition.set",
+        Message = "{Node} has the condition {Summary} (incident {Incident})"
+    )]
+    private static partial void LogSet(ILogger log, string node, string summary, long incident);
+
+    /// <summary group="Conditions">A condition was cleared by its rule or by an operator, or has changed its severity.</summary>
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        EventName = "condition.cleared",
+        Message = "The condition {Type} of {Node} is cleared (incident {Incident})"
+    )]
+    private static partial void LogCleared(ILogger log, string type, string node, long incident);
+}

@@ -1,0 +1,103 @@
+using ClusterRas.Fabric;
+using ClusterRas.Node.Services;
+using ClusterRas.Protocol;
+using Grpc.Core;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Node.Conditions;
+
+/// <summary>What operators do to conditions. Each action is audited first, and throws an <see cref="RpcException"/> if it is refused.</summary>
+internal sealed class ConditionActions(CurrentMap map, ConditionWriter writer, WishDesk requests, CoreGateway core)
+{
+    private const int NodesAtOnce = 32;
+
+    public Task<V1.ChangedNodes> QuarantineAsync(V1.QuarantineRequest request, CancellationToken stop)
+    {
+        var warrant = ClusterService.Signed(request.By, request.Why);
+        var condition = Condition.OfQuarantine($"by {warrant.By}{(warrant.Why.Length > 0 ? $": {warrant.Why}" : "")}");
+        var changes = Nodes(request.Hosts)
+            .Where(node => !map.Book.Conditions.IsQuarantined(node))
+            .Select(node => new Change(node, () => writer.SetAsync(node, condition, warrant.By, stop)));
+        return RunAsync("quarantine", "start", warrant, [.. changes], stop);
+    }
+
+    public Task<V1.ChangedNodes> ReleaseAsync(V1.QuarantineRequest request, CancellationToken stop)
+    {
+        var warrant = ClusterService.Signed(request.By, request.Why);
+        var changes = Clearing(request.Hosts, static one => one.Type == Condition.Quarantine, warrant, stop);
+        return RunAsync("quarantine", "release", warrant, changes, stop);
+    }
+
+    public Task<V1.ChangedNodes> ClearAsync(V1.ClearConditionsRequest request, CancellationToken stop)
+    {
+        var (type, subject) = (request.Type, request.Subject);
+        if (type == Condition.Quarantine)
+        {
+            throw new RpcException(new(StatusCode.InvalidArgument, "a quarantine ends with: rasctl nodes release"));
+        }
+
+        var warrant = ClusterService.Signed(request.By, request.Why);
+        var detail = $"{(type.Length > 0 ? type : "conditions")} {subject}".TrimEnd();
+        return RunAsync("clear", detail, warrant, Clearing(request.Hosts, Matches, warrant, stop), stop);
+
+        bool Matches(Condition one) =>
+            (type.Length == 0 ? one.Type != Condition.Quarantine : one.Type == type)
+            && (subject.Length == 0 || one.Subject == subject);
+    }
+
+    private static RpcException Refused(string why) => new(new(StatusCode.FailedPrecondition, why));
+
+    private EquatableArray<NodeId> Nodes(string hosts) =>
+        map.Master is null ? throw Refused("this node knows of no master; see rasctl status")
+        : map.Book.FeatureLevel < FeatureLevels.Conditions
+            ? throw Refused(FeatureLevels.Refusal(FeatureLevels.Conditions))
+        : map.Nodes.All(hosts);
+
+    private List<Change> Clearing(
+        string hosts,
+        Func<Condition, bool> matches,
+        Warrant warrant,
+        CancellationToken stop
+    ) =>
+        [
+            .. from node in Nodes(hosts)
+            from record in map.Book.Conditions.ActiveOf(node)
+            where matches(record.Condition)
+            select new Change(node, () => writer.ClearAsync(node, record.Condition.Key, warrant.By, stop)),
+        ];
+
+    private async Task<V1.ChangedNodes> RunAsync(
+        string action,
+        string detail,
+        Warrant warrant,
+        List<Change> changes,
+        CancellationToken stop
+    )
+    {
+        if (changes.Count == 0)
+        {
+            return new();
+        }
+
+        var nodes = changes.Select(static change => change.Node).Distinct().ToList();
+        var audit = new EntryPayload.Audited(action, nodes[0], detail, warrant) { MoreNodes = [.. nodes.Skip(1)] };
+        if (await requests.AskAsync(audit, core.Post, stop).ConfigureAwait(false) is { Length: > 0 } unaudited)
+        {
+            throw Refused($"{unaudited}. Nothing was changed");
+        }
+
+        foreach (var batch in changes.Chunk(NodesAtOnce))
+        {
+            var refusals = await Task.WhenAll(batch.Select(static change => change.CommitAsync()))
+                .ConfigureAwait(false);
+            if (Array.FindIndex(refusals, static refusal => refusal.Length > 0) is >= 0 and var at)
+            {
+                throw Refused($"{map.Name(batch[at].Node)}: {refusals[at]}. Repeat the command for the other nodes");
+            }
+        }
+
+        return new() { Hosts = HostList.Compress(nodes.Select(map.Name)), Count = (uint)nodes.Count };
+    }
+
+    private sealed record Change(NodeId Node, Func<Task<string>> CommitAsync);
+}

@@ -1,0 +1,101 @@
+using ClusterRas.Evidence;
+using ClusterRas.Evidence.Store;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Conditions;
+
+/// <summary>Commits changes of any node's conditions, waiting through elections. Methods return a refusal, or "".</summary>
+internal sealed class ConditionWriter(StatusFeed feed, WishDesk requests, CoreGateway core, IEvidenceSink evidence)
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
+
+    /// <param name="by">The operator; empty: the node itself.</param>
+    public async Task<string> SetAsync(NodeId node, Condition condition, string by, CancellationToken stop) =>
+        Fit(condition) is { IsValid: true } fitted
+            ? await CommitAsync(status => new(node, fitted, false, status.CommitIndex, by), stop).ConfigureAwait(false)
+            : $"a condition needs a severity, a clearing rule, a count, and a type that is {DnsLabel.Form}";
+
+    /// <summary>Sets a node's own condition, and attaches the trace to its incident.</summary>
+    public async Task<string> ReportAsync(NodeId node, Condition condition, string? trace, CancellationToken stop)
+    {
+        var refusal = await SetAsync(node, condition, "", stop).ConfigureAwait(false);
+        if (
+            refusal.Length == 0
+            && !string.IsNullOrEmpty(trace)
+            && (await ReadAsync(stop).ConfigureAwait(false)).Book.Conditions.Find(node, Fit(condition).Key) is { } set
+        )
+        {
+            var reason = set.Condition.Reason;
+            var attachment = new Attachment(
+                AttachmentTypes.StackTrace,
+                AttachmentSources.Host,
+                set.SinceUnixMs ?? 0,
+                reason
+            )
+            {
+                Signature = set.Condition.Signature,
+                Collector = node,
+            };
+
+            // The sink logs its refusal, and the condition stands without the trace.
+            await evidence.AttachAsync(set.Incident, attachment, trace, stop).ConfigureAwait(false);
+        }
+
+        return refusal;
+    }
+
+    public Task<string> ClearAsync(NodeId node, (string Type, string Subject) key, string by, CancellationToken stop) =>
+        CommitAsync(
+            status =>
+                status.Book.Conditions.Find(node, (key.Type, Label(key.Subject))) is { } active
+                    ? new(node, active.Condition, true, status.CommitIndex, by)
+                    : null,
+            stop
+        );
+
+    /// <summary>The condition as the log will have it.</summary>
+    public static Condition Fit(Condition condition) =>
+        condition with
+        {
+            Subject = Label(condition.Subject),
+            Signature = Label(condition.Signature),
+            Reason = Line(condition.Reason, Condition.MaxTextBytes),
+            Location = Line(condition.Location, Condition.MaxTextBytes),
+        };
+
+    private static string Label(string text) => Line(text, Condition.MaxLabelBytes);
+
+    private static string Line(string text, int maxBytes) =>
+        string.Concat(
+            AttachmentBounds.Head(text, maxBytes).Select(static letter => char.IsControl(letter) ? ' ' : letter)
+        );
+
+    private Task<NodeStatus> ReadAsync(CancellationToken stop) => feed.ReadAsync().WaitAsync(stop);
+
+    private async Task<string> CommitAsync(
+        Func<NodeStatus, EntryPayload.ConditionRequested?> create,
+        CancellationToken stop
+    )
+    {
+        while (create(await ReadAsync(stop).ConfigureAwait(false)) is { } request)
+        {
+            try
+            {
+                var refusal = await requests.AskAsync(request, core.Post, stop).ConfigureAwait(false);
+                if (refusal != AttachmentRules.Retry)
+                {
+                    return refusal;
+                }
+            }
+            catch (CoreRestartedException)
+            {
+                // The next core takes the request.
+            }
+
+            await Task.Delay(RetryDelay, stop).ConfigureAwait(false);
+        }
+
+        return "";
+    }
+}

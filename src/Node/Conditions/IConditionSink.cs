@@ -1,0 +1,18 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Conditions;
+
+/// <summary>This node's conditions in the cluster, on a member or an agent. Every call waits through outages.</summary>
+internal interface IConditionSink
+{
+    /// <summary>This boot, and the active conditions, those of earlier boots included.</summary>
+    Task<(BootId Boot, IReadOnlyList<Condition> Active)> ReadAsync(CancellationToken stop);
+
+    /// <summary>Cuts its texts, sets its boot and commits it, unless the log has it already.</summary>
+    /// <param name="trace">Attached to its incident.</param>
+    /// <returns>Why it was refused; empty: committed.</returns>
+    Task<string> SetAsync(Condition condition, string? trace, CancellationToken stop);
+
+    /// <returns>Why it was refused; empty: it is not active any more.</returns>
+    Task<string> ClearAsync(string type, string subject, CancellationToken stop);
+}

@@ -1,0 +1,39 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Conditions;
+
+/// <summary>A member commits its conditions through its own core.</summary>
+internal sealed class MemberConditionSink(StatusFeed feed, ConditionWriter writer) : IConditionSink
+{
+    public async Task<(BootId Boot, IReadOnlyList<Condition> Active)> ReadAsync(CancellationToken stop)
+    {
+        var status = await WhenReadyAsync(stop).ConfigureAwait(false);
+        return (
+            status.Life.Boot,
+            [.. status.Book.Conditions.ActiveOf(status.Node).Select(static one => one.Condition)]
+        );
+    }
+
+    public async Task<string> SetAsync(Condition condition, string? trace, CancellationToken stop)
+    {
+        var status = await WhenReadyAsync(stop).ConfigureAwait(false);
+        var current = condition with { Boot = status.Life.Boot };
+        return await writer.ReportAsync(status.Node, current, trace, stop).ConfigureAwait(false);
+    }
+
+    public async Task<string> ClearAsync(string type, string subject, CancellationToken stop)
+    {
+        var status = await WhenReadyAsync(stop).ConfigureAwait(false);
+        return await writer.ClearAsync(status.Node, (type, subject), "", stop).ConfigureAwait(false);
+    }
+
+    // A log that has this boot also has everything that earlier boots set.
+    private ValueTask<NodeStatus> WhenReadyAsync(CancellationToken stop) =>
+        feed.WatchAsync(stop)
+            .FirstAsync(
+                static status =>
+                    status is { Master: not null, Book.FeatureLevel: >= FeatureLevels.Conditions }
+                    && status.Book.Lives.GetValueOrDefault(status.Node)?.Current.Boot == status.Life.Boot,
+                stop
+            );
+}

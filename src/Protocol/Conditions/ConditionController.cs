@@ -1,0 +1,133 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The master's part in conditions: it commits changes, quarantines nodes and cleans up after removed ones.</summary>
+/// <param name="open">Proposes an incident, with its handlers.</param>
+internal sealed class ConditionController(
+    ClusterState state,
+    MapInForce map,
+    INodeDirectory nodes,
+    IReplicatedLog log,
+    Func<EntryPayload.Opened, bool> open
+)
+{
+    // Conditions must leave room in the log for panics.
+    private const int UncommittedMax = 128;
+
+    private readonly SortedSet<NodeId> toReview = [];
+    private long lastUnixMs;
+
+    private ConditionIndex Conditions => state.Appended.Conditions;
+
+    private bool IsBusy => log.AwaitsSuccessor || log.LastIndex.Value - log.CommitIndex.Value >= UncommittedMax;
+
+    /// <summary>The state shows what was requested.</summary>
+    public static bool Holds(IncidentBook book, EntryPayload.ConditionRequested request) =>
+        book.Conditions.Find(request.Node, request.Condition.Key)?.Condition
+        == (request.IsCleared ? null : request.Condition);
+
+    /// <returns>Why the request is refused; empty: it is appended.</returns>
+    public string Decide(EntryPayload.ConditionRequested request)
+    {
+        var (node, wanted) = (request.Node, request.Condition);
+        if (Holds(state.Appended, request))
+        {
+            return "";
+        }
+
+        // A delayed copy must not undo a later change.
+        var latest = Conditions.HistoryOf(node).LastOrDefault(record => record.Condition.Key == wanted.Key);
+        if (IsBusy || latest?.Index.Value > request.After.Value)
+        {
+            return AttachmentRules.Retry;
+        }
+
+        var current = Conditions.Find(node, wanted.Key);
+        if (Refusal(request, current) is { } refusal)
+        {
+            return refusal;
+        }
+
+        // An alert is identified by its severity, so another severity is another incident.
+        var isAppended =
+            current is null ? Set(node, wanted)
+            : request.IsCleared ? Clear(current, request.By)
+            : current.Condition.Severity != wanted.Severity ? Clear(current, request.By) && Set(node, wanted)
+            : log.Propose(new EntryPayload.ConditionChanged(current.Incident, wanted, false, ""));
+        return isAppended ? "" : AttachmentRules.Retry;
+    }
+
+    /// <summary>Notes the nodes that a committed entry may have made due for <see cref="Review"/>.</summary>
+    public void OnCommitted(Entry entry)
+    {
+        var book = state.Committed;
+        if (book.FeatureLevel < FeatureLevels.Conditions)
+        {
+            return;
+        }
+
+        lastUnixMs = entry.UnixMs ?? lastUnixMs;
+        switch (entry.Payload)
+        {
+            case EntryPayload.NoOp or EntryPayload.MapChanged or EntryPayload.AgentsRemoved:
+                toReview.UnionWith(book.Conditions.Active.Select(static record => record.Node));
+                toReview.UnionWith(map.Topology.Tuning[ClusterOption.QuarantineFailures] > 0 ? book.Lives.Keys : []);
+                break;
+            case EntryPayload.Joined joined:
+                toReview.Add(joined.Node);
+                break;
+            case EntryPayload.Opened
+            or EntryPayload.Reported
+            or EntryPayload.FellSilent
+            or EntryPayload.Closed
+                when book.Incidents.GetValueOrDefault(IncidentBook.IncidentOf(entry)!.Value) is { } incident
+                    && incident.Kind.IsFatal():
+                toReview.Add(incident.Victim);
+                break;
+            default:
+                break;
+        }
+    }
+
+    /// <summary>Appends what is due, as far as the log has room.</summary>
+    public void Review()
+    {
+        while (toReview.Count > 0 && !IsBusy && toReview.Min is var node && TrySettle(node))
+        {
+            toReview.Remove(node);
+        }
+    }
+
+    private bool TrySettle(NodeId node) =>
+        nodes.FindNode(node) is null
+            ? Conditions.ActiveOf(node).All(record => Clear(record, ""))
+            : QuarantineRule.Reason(state.Appended, map.Topology.Tuning, node, lastUnixMs) is not { } reason
+                || Set(node, Condition.OfQuarantine(reason));
+
+    private string? Refusal(EntryPayload.ConditionRequested request, ConditionRecord? current)
+    {
+        var (node, wanted, isOperator) = (request.Node, request.Condition, request.By.Length > 0);
+        var isWeakened =
+            current?.Condition is { Clearing: ConditionClearing.Operator } held
+            && (request.IsCleared || wanted.Clearing != held.Clearing || wanted.Severity < held.Severity);
+        var isLimited = current is null && !isOperator && wanted.Severity <= Conditions.SeverityOf(node);
+        return nodes.FindNode(node) is null ? "the node has been removed"
+            : !isOperator && wanted.Type == Condition.Quarantine ? "a node cannot change its own quarantine"
+            : !isOperator && isWeakened ? "only an operator can clear it: rasctl nodes clear"
+            : isLimited && Conditions.ActiveOf(node).Count() >= Condition.PerNodeMax
+                ? $"a node has at most {Condition.PerNodeMax} conditions"
+            : isLimited && Conditions.ActiveCount >= Condition.PerClusterMax
+                ? $"a cluster has at most {Condition.PerClusterMax} conditions"
+            : null;
+    }
+
+    private bool Set(NodeId node, Condition condition)
+    {
+        var boot = state.Appended.Lives.GetValueOrDefault(node)?.Current ?? default;
+        return open(new(node, boot, 0, EventKind.Condition, null, 0, null, []) { Condition = condition });
+    }
+
+    private bool Clear(ConditionRecord record, string by) =>
+        log.Propose(new EntryPayload.ConditionChanged(record.Incident, record.Condition, true, by));
+}

@@ -1,0 +1,59 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>Decides whether a node has failed too often (docs/conditions.md).</summary>
+internal static class QuarantineRule
+{
+    private const long HourMs = 3_600_000;
+
+    /// <summary>Why the node must be quarantined now; null: it need not be, or is already.</summary>
+    public static string? Reason(IncidentBook book, Tuning tuning, NodeId node, long nowUnixMs)
+    {
+        var (limit, hours) = (tuning[ClusterOption.QuarantineFailures], tuning[ClusterOption.QuarantineHours]);
+        var last = book.Conditions.LastQuarantineOf(node);
+        if (limit == 0 || last is { IsActive: true })
+        {
+            return null;
+        }
+
+        // A release starts the count again.
+        var failures = book.OutagesOf(node)
+            .Where(incident =>
+                incident.Id.Index.Value > (last?.Index.Value ?? 0)
+                && incident.OpenedUnixMs > nowUnixMs - (hours * HourMs)
+                && IsFailure(incident)
+                && !WasInMaintenance(book, incident)
+            )
+            .ToList();
+        return failures.Count < limit
+            ? null
+            : $"{failures.Count} failure{(failures.Count == 1 ? "" : "s")} in {hours} h, the latest in incident {failures[^1].Id}";
+    }
+
+    /// <summary>A panic counts once the node has stopped, and a silence once it has ended in a reboot.</summary>
+    private static bool IsFailure(Incident incident) =>
+        !incident.IsDrill
+        && incident.Kind switch
+        {
+            EventKind.Panic => incident.Closed == CloseReason.Rebooted
+                || incident is { FellSilent: true, IsOutlived: false, Closed: null or CloseReason.Operator },
+            EventKind.Silent => incident.Closed == CloseReason.Rebooted && incident.Hold.State != HoldState.Held,
+            _ => false,
+        };
+
+    /// <summary>A maintenance that was ended early remains only in the audit log.</summary>
+    private static bool WasInMaintenance(IncidentBook book, Incident incident)
+    {
+        var earlier = book.Audit.Acts.Where(act => act.Index.Value < incident.Id.Index.Value).ToList();
+        return book.NoticeRules.Mutes.Any(mute => mute.Key.Value < incident.Id.Index.Value && Covers(mute.Value))
+            || earlier.Exists(act =>
+                act.Payload is EntryPayload.Muted mute
+                && Covers(mute)
+                && !earlier.Exists(end => (end.Payload as EntryPayload.Unmuted)?.Mute == act.Index)
+            );
+
+        bool Covers(EntryPayload.Muted mute) =>
+            mute.IsMaintenance && mute.Includes(incident.Victim) && mute.UntilUnixMs > incident.OpenedUnixMs;
+    }
+}
