@@ -1,0 +1,125 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Commands;
+using ClusterRas.Ctl.Json;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Wire;
+using ClusterRas.Wire.V1;
+
+namespace ClusterRas.Ctl.Stats;
+
+/// <summary><c>rasctl stats</c>.</summary>
+internal sealed class StatsCommand(AskingOptions asking, Surroundings surroundings)
+{
+    private readonly Argument<string?> hosts = new("HOSTS")
+    {
+        Description = "Only these nodes, such as cn[001-040]",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+    private readonly Option<DateTimeOffset?> since = TimeOption.Create(
+        "--since",
+        "Start of the period (default: 30 days before its end)",
+        surroundings.Clock
+    );
+    private readonly Option<DateTimeOffset?> until = TimeOption.Create(
+        "--until",
+        "End of the period (default: now)",
+        surroundings.Clock
+    );
+    private readonly Option<int?> top = WholeNumber.Option("--top", "N", 1, StatsTables.TopMax);
+    private readonly Option<string> csv = new("--csv")
+    {
+        Description = $"Print one table as CSV: {string.Join(", ", StatsTables.Names)}",
+        HelpName = "TABLE",
+    };
+
+    public static ((string Line, string Says)[] Examples, string Notes) Help { get; } =
+        (
+            [
+                ("rasctl stats", "the last 30 days"),
+                ("rasctl stats 'cn[001-040]' --since 7d", "one rack, one week"),
+                ("rasctl stats --csv kernels", "rates by kernel, for a spreadsheet"),
+            ],
+            "A failure is a panic, or a node that stayed unresponsive until it rebooted. See docs/trends.md."
+        );
+
+    public Command Create()
+    {
+        top.Description = "Rows of each ranking (default: 10; all with --json or --csv)";
+        csv.AcceptOnlyFromAmong([.. StatsTables.Names]);
+        var command = new Command("stats", "Show failure rates by node, kernel and model, and availability.")
+        {
+            hosts,
+            since,
+            until,
+            top,
+            csv,
+        };
+        command.SetAction(RunAsync);
+        return command;
+    }
+
+    private async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
+    {
+        var request = Request(parsed);
+        using var node = await Reach
+            .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
+            .ConfigureAwait(false);
+        var report = await node.CallAsync(
+                (_, options) => new Statistics.StatisticsClient(node.Channel).GetStatsAsync(request, options),
+                TimeSpan.FromSeconds(30),
+                "check the arguments, or ask another server with --node",
+                stop
+            )
+            .ConfigureAwait(false);
+        foreach (var warning in report.Warnings)
+        {
+            surroundings.Note(Printable.Of(warning));
+        }
+
+        if (parsed.GetValue(csv) is { } table)
+        {
+            await surroundings.Out.WriteAsync(StatsTables.Csv(report, table)).ConfigureAwait(false);
+        }
+        else if (asking.IsJson(parsed))
+        {
+            var line = JsonLine.Of(json => StatsTables.WriteMembers(json, report));
+            await surroundings.Out.WriteLineAsync(line).ConfigureAwait(false);
+        }
+        else
+        {
+            StatsText.Write(Page.On(surroundings), report);
+        }
+
+        return ExitCode.Done;
+    }
+
+    private GetStatsRequest Request(ParseResult parsed)
+    {
+        var (isCsv, isJson) = (parsed.GetValue(csv) is not null, asking.IsJson(parsed));
+        if (isCsv && isJson)
+        {
+            throw RefusedException.Usage("use either --csv or --json.");
+        }
+
+        var request = new GetStatsRequest
+        {
+            Hosts = parsed.GetValue(hosts) is { } list ? HostArgument.Checked(list) : "",
+            Top = parsed.GetValue(top) ?? (isCsv || isJson ? StatsTables.TopMax : 0),
+        };
+        if (parsed.GetValue(until) is { } end)
+        {
+            request.UntilUnixMs = end.ToUnixTimeMilliseconds();
+        }
+
+        if (parsed.GetValue(since) is { } start)
+        {
+            request.SinceUnixMs =
+                start < (parsed.GetValue(until) ?? surroundings.Clock.GetUtcNow())
+                    ? start.ToUnixTimeMilliseconds()
+                    : throw RefusedException.Usage("--since must be in the past, and before --until.");
+        }
+
+        return request;
+    }
+}

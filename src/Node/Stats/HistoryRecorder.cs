@@ -1,0 +1,272 @@
+using ClusterRas.Evidence.Store;
+using ClusterRas.Fabric;
+using ClusterRas.Master.History;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Stats;
+
+/// <summary>Turns committed entries into history rows. Each entry counts once, however often the log is replayed.</summary>
+/// <remarks>It has its own <see cref="IncidentBook"/>: by the time it runs, the core's may have dropped an incident.</remarks>
+internal sealed class HistoryRecorder(SiteHistory history)
+{
+    private const int CauseBytesMax = 200;
+
+    // 2020. An earlier time comes from a master whose clock was not set yet.
+    private const long PlausibleFromUnixMs = 1_577_836_800_000;
+
+    private IncidentBook book = IncidentBook.Empty;
+    private long replayed;
+    private int incidentsAfterTrim;
+
+    /// <summary>The cluster's <see cref="ProtocolOptions.ClosedIncidentsMax"/>.</summary>
+    public int ClosedMax { get; set; } = new ProtocolOptions().ClosedIncidentsMax;
+
+    public void Apply(IEnumerable<Entry> entries)
+    {
+        foreach (var entry in entries.Where(entry => entry.Index.Value > replayed))
+        {
+            Apply(entry);
+
+            // Evidence can arrive long after an incident has closed.
+            var kept = ClosedMax + book.Lives.Count;
+            if (book.Incidents.Count > incidentsAfterTrim + kept)
+            {
+                book = book.Without(book.Incidents.Values.Where(IsSettled).SkipLast(kept).Select(static one => one.Id));
+                incidentsAfterTrim = book.Incidents.Count;
+            }
+        }
+    }
+
+    /// <summary>Catches up with a snapshot, and notes the time of which it may have dropped incidents.</summary>
+    public void Restore(Snapshot snapshot)
+    {
+        if (snapshot.LastIndex.Value <= replayed)
+        {
+            return;
+        }
+
+        var before = history.Extent;
+        book = IncidentBook.Empty;
+        foreach (var entry in snapshot.Entries)
+        {
+            Apply(entry);
+        }
+
+        replayed = snapshot.LastIndex.Value;
+        var extent = history.Extent with { Index = Math.Max(history.Extent.Index, replayed) };
+        var isFirst = before.Newest == 0 || before.Cluster != extent.Cluster;
+
+        // A snapshot keeps at least this many of the newest closed outages: see IncidentBook.Retain.
+        var oldestCertain = book.NewestFirst().Where(static one => one.IsOver).ElementAtOrDefault((ClosedMax - 2) / 2);
+        if (oldestCertain is { OpenedUnixMs: { } certain } && (isFirst || oldestCertain.Id.Index.Value > before.Index))
+        {
+            extent = isFirst
+                ? extent with
+                {
+                    CompleteFrom = certain,
+                }
+                : extent with
+                {
+                    GapFrom = extent.GapFrom > 0 ? extent.GapFrom : before.Newest,
+                    GapUntil = certain,
+                };
+        }
+
+        history.Extent = extent;
+        if (replayed > before.Index)
+        {
+            ResumeRunningNodes();
+        }
+    }
+
+    private static OutageKind KindOf(Incident incident, bool inMaintenance, string cause)
+    {
+        if (
+            incident.IsOutlived
+            || incident.Closed is not (null or CloseReason.Rebooted or CloseReason.Operator)
+            || (incident is { Kind: EventKind.PowerOff, IsTold: false, Closed: not CloseReason.Rebooted })
+        )
+        {
+            return incident.Kind == EventKind.Silent ? OutageKind.Interruption : OutageKind.FalseAlarm;
+        }
+
+        var isPanic =
+            incident.Kind == EventKind.Panic
+            || incident.Attachments.Any(record =>
+                record.Attachment.Type is AttachmentTypes.Dump or AttachmentTypes.CrashKernel
+                || (record.Attachment.Type == AttachmentTypes.StackTrace && incident.Kind == EventKind.Silent)
+            );
+
+        // Maintenance excuses a reset or a kdump test, but not the panic of a kernel that is being rolled out.
+        var isTest = inMaintenance && cause.Contains("sysrq triggered crash", StringComparison.Ordinal);
+        return isPanic && !isTest ? OutageKind.Panic
+            : incident.Kind == EventKind.Silent && !inMaintenance ? OutageKind.Unresponsive
+            : OutageKind.Planned;
+    }
+
+    /// <summary>One that an operator has closed may still turn out to be an interruption.</summary>
+    private bool IsSettled(Incident incident) =>
+        !incident.IsOpen
+        && (incident.DismissedAt is null || book.Lives.GetValueOrDefault(incident.Victim)?.Current != incident.Life);
+
+    /// <summary>A snapshot keeps the incident of a node that is still down. Without one, the node came back while this server was away.</summary>
+    private void ResumeRunningNodes()
+    {
+        foreach (var node in history.Nodes.Values)
+        {
+            while (
+                node.Spans().FirstOrDefault() is { End: long.MaxValue, Ending: { } row }
+                && !book.Incidents.ContainsKey(new(new(row.Id)))
+            )
+            {
+                history.Put(row with { Kind = OutageKind.Interruption }, node.Outages.LastIndexOf(row));
+            }
+        }
+    }
+
+    private void Apply(Entry entry)
+    {
+        replayed = entry.Index.Value;
+        if (entry.Payload is EntryPayload.Founded founded && founded.Cluster != history.Extent.Cluster)
+        {
+            history.Rewind(1);
+            history.Extent = new() { Cluster = founded.Cluster };
+        }
+        else if (replayed <= history.Extent.Index && entry.UnixMs > history.Extent.Newest)
+        {
+            // After a restore or a recovery the log goes on from an earlier entry.
+            history.Rewind(replayed);
+            Record(book.Incidents.Keys);
+        }
+
+        IEnumerable<IncidentId>? touched = entry.Payload switch
+        {
+            EntryPayload.Opened opened when !opened.Kind.IsOnlyNoted() => [new(entry.Index)],
+            EntryPayload.Joined joined => book.Open.GetValueOrDefault(joined.Node) ?? [],
+            EntryPayload.Reported reported => [reported.Incident],
+            EntryPayload.Answered answered => [answered.Incident],
+            EntryPayload.Released released => [released.Incident],
+            EntryPayload.Attached attached => [attached.Incident],
+            EntryPayload.Closed closed => [closed.Incident],
+            EntryPayload.Muted or EntryPayload.Unmuted => [],
+            _ => null,
+        };
+        book = touched is null ? book : book.Apply(entry, Instant.Zero);
+        if (replayed <= history.Extent.Index)
+        {
+            return;
+        }
+
+        history.Extent = history.Extent with
+        {
+            Index = replayed,
+            Newest = Math.Max(history.Extent.Newest, entry.UnixMs ?? 0),
+        };
+        if (Plausible(entry.UnixMs) is { } time)
+        {
+            RecordBoots(entry, time);
+            Record(touched ?? []);
+        }
+    }
+
+    private long? Plausible(long? time) => time < PlausibleFromUnixMs ? history.Extent.Newest : time;
+
+    private void RecordBoots(Entry entry, long time)
+    {
+        switch (entry.Payload)
+        {
+            case EntryPayload.Joined joined:
+                history.Put(Running(joined.Node, joined.Life.Boot));
+                break;
+            case EntryPayload.BootDescribed described:
+                var row = Running(described.Node, described.Boot);
+                var earlier = history.Of(row.Node).Boots.FindLast(static boot => boot.Details is not null).Details;
+                history.Put(row with { Details = earlier == described.Details ? earlier : described.Details });
+                break;
+            case EntryPayload.AgentsRemoved removed:
+                Remove(removed.Nodes);
+                break;
+            case EntryPayload.MapChanged changed:
+                Remove(changed.Former.Select(static former => former.Node));
+                break;
+            default:
+                break;
+        }
+
+        BootRow Running(NodeId node, BootId boot) =>
+            history.Of(node).Boots is not [.., var last] || last.Boot != boot
+                ? new(entry.Index.Value, node, boot, time, null, null)
+            : last.RemovedUnixMs is null ? last
+            : new(entry.Index.Value, node, boot, time, null, last.Details);
+
+        void Remove(IEnumerable<NodeId> nodes)
+        {
+            foreach (var node in nodes)
+            {
+                if (history.Of(node).Boots is [.., { RemovedUnixMs: null } last])
+                {
+                    history.Put(last with { RemovedUnixMs = time });
+                }
+            }
+        }
+    }
+
+    private void Record(IEnumerable<IncidentId> ids)
+    {
+        foreach (var incident in ids.Select(book.Incidents.GetValueOrDefault))
+        {
+            if (incident is { IsDrill: false } && Plausible(incident.OpenedUnixMs) is { } start)
+            {
+                Record(incident, start);
+            }
+        }
+    }
+
+    private void Record(Incident incident, long start)
+    {
+        var (id, node) = (incident.Id.Index.Value, history.Of(incident.Victim));
+        var known = id == replayed ? -1 : node.Outages.FindLastIndex(row => row.Id == id);
+        var inMaintenance =
+            known >= 0
+                ? node.Outages[known].InMaintenance
+                : book.NoticeRules.Mutes.Values.Any(mute =>
+                    mute.IsMaintenance && mute.UntilUnixMs > start && mute.Includes(incident.Victim)
+                );
+        var (boot, diagnosis) = (BootOf(incident, start), Diagnosis.Of(incident));
+        history.Put(
+            new OutageRow(
+                id,
+                incident.Victim,
+                boot.Id,
+                boot.Boot != incident.Life.Boot,
+                start,
+                KindOf(incident, inMaintenance, diagnosis.Cause),
+                inMaintenance,
+                diagnosis.Signature,
+                AttachmentBounds.Head(diagnosis.Cause, CauseBytesMax)
+            ),
+            known
+        );
+    }
+
+    private BootRow BootOf(Incident incident, long start)
+    {
+        var boots = history.Of(incident.Victim).Boots;
+        var at = incident.Life.Boot == default ? -1 : boots.FindLastIndex(boot => boot.Boot == incident.Life.Boot);
+        if (at < 0)
+        {
+            // A node that has booted since is not down in its present boot, whatever the report's time.
+            var isPast = incident.Closed == CloseReason.Rebooted;
+            at = boots.FindLastIndex(boot => boot.StartUnixMs <= start && !(isPast && boot.Id == boots[^1].Id));
+        }
+
+        if (at >= 0)
+        {
+            return boots[at];
+        }
+
+        var unseen = new BootRow(-incident.Id.Index.Value, incident.Victim, incident.Life.Boot, start, null, null);
+        history.Put(unseen);
+        return unseen;
+    }
+}

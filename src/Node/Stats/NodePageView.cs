@@ -1,0 +1,139 @@
+using System.Text.Json.Serialization;
+using ClusterRas.Console.View;
+using ClusterRas.Fabric;
+using ClusterRas.Master.History;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Stats;
+
+/// <param name="UpMs">Until it ended; null: it has not.</param>
+/// <param name="Ending">Null: no incident ended it.</param>
+internal sealed record NodeBootView(
+    long StartUnixMs,
+    long? UpMs,
+    OutageKind? Ending,
+    string Kernel,
+    string Taint,
+    string Model,
+    string Firmware
+);
+
+/// <param name="What">Kernel, Firmware or Model.</param>
+internal sealed record NodeChangeView(long UnixMs, string What, string From, string To);
+
+/// <param name="Kind">Null: the cluster no longer retains the incident, so it has no page.</param>
+/// <param name="Outage">Null: the statistics ignore it.</param>
+/// <param name="DowntimeMs">Null: the node stayed up, or has not come back.</param>
+internal sealed record NodeIncidentView(
+    long Id,
+    long? UnixMs,
+    string? Kind,
+    bool Drill,
+    bool Open,
+    OutageKind? Outage,
+    string Cause,
+    long? DowntimeMs
+);
+
+/// <summary>The node page. Lists are newest first, and cut at <see cref="RowsMax"/>.</summary>
+/// <param name="Node">Null: it was removed.</param>
+internal sealed record NodePageView(
+    NodeRow? Node,
+    IReadOnlyList<NodeBootView> Boots,
+    IReadOnlyList<NodeChangeView> Changes,
+    IReadOnlyList<NodeIncidentView> Incidents
+)
+{
+    private const int RowsMax = 200;
+
+    public static NodePageView Of(NodeStatus status, NodeId node, NodeHistory history)
+    {
+        return new(
+            NodesPicture
+                .Of(status, new() { Hosts = HostList.Parse(status.Nodes.NameOf(node)) })
+                .Nodes.SingleOrDefault(),
+            [.. history.Spans().Take(RowsMax).Select(Boot)],
+            [
+                .. ChangesOf(history, "Kernel", static boot => boot.Kernel)
+                    .Concat(ChangesOf(history, "Firmware", static boot => boot.Firmware))
+                    .Concat(ChangesOf(history, "Model", static boot => boot.Model))
+                    .OrderByDescending(static change => change.UnixMs)
+                    .Take(RowsMax),
+            ],
+            [.. IncidentsOf(status.Book, node, history).OrderByDescending(static one => one.Id).Take(RowsMax)]
+        );
+    }
+
+    private static NodeBootView Boot(BootSpan span)
+    {
+        var details = span.Boot.Details ?? new("", 0, "", "");
+        return new(
+            span.Start,
+            span.UpUntil == long.MaxValue ? null : span.UpUntil - span.Start,
+            span.Ending?.Kind,
+            details.Kernel,
+            details.TaintFlags,
+            details.Model,
+            details.Firmware
+        );
+    }
+
+    private static IEnumerable<NodeChangeView> ChangesOf(
+        NodeHistory history,
+        string what,
+        Func<BootDetails, string> read
+    )
+    {
+        var previous = "";
+        foreach (var boot in history.Boots)
+        {
+            if (boot.Details is { } details && read(details) is { Length: > 0 } value && value != previous)
+            {
+                if (previous.Length > 0)
+                {
+                    yield return new(boot.StartUnixMs, what, previous, value);
+                }
+
+                previous = value;
+            }
+        }
+    }
+
+    private static IEnumerable<NodeIncidentView> IncidentsOf(IncidentBook book, NodeId node, NodeHistory history)
+    {
+        var outages =
+            from span in history.Spans()
+            from row in history.Outages.Take(span.Outages).Reverse()
+            let incident = book.Incidents.GetValueOrDefault(new(new(row.Id)))
+            select new NodeIncidentView(
+                row.Id,
+                row.StartUnixMs,
+                incident is null ? null : Names.Of(incident.Kind),
+                Drill: false,
+                incident?.IsOpen ?? false,
+                row.Kind,
+                row.Cause,
+                row.EndsBoot ? span.RecoveryMs(row) : null
+            );
+
+        // Fewer of these, so that a storm of memory faults does not hide the failures.
+        var others = book
+            .Incidents.Values.Where(incident => incident.Victim == node)
+            .TakeLast(RowsMax / 2)
+            .Select(static incident => new NodeIncidentView(
+                incident.Id.Index.Value,
+                incident.OpenedUnixMs,
+                Names.Of(incident.Kind),
+                incident.IsDrill,
+                incident.IsOpen,
+                null,
+                Diagnosis.Of(incident).Cause,
+                null
+            ));
+        return outages.Take(RowsMax).UnionBy(others, static one => one.Id);
+    }
+}
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true)]
+[JsonSerializable(typeof(NodePageView))]
+internal sealed partial class NodePageJson : JsonSerializerContext;

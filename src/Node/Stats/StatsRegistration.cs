@@ -1,0 +1,21 @@
+using ClusterRas.Console;
+using Microsoft.AspNetCore.Builder;
+
+namespace ClusterRas.Node.Stats;
+
+internal static class StatsRegistration
+{
+    /// <summary>The history of boots and outages, the Statistics service, and the data of the Trends and node pages.</summary>
+    public static IServiceCollection AddStats(this IServiceCollection services, NodeOptions options) =>
+        services
+            .AddSingleton(provider => new HistoryKeeper(options.DataFolder, provider.Logger("rasd")))
+            .AddSingleton<StatsService>()
+            .AddSingleton<StatsEndpoints>()
+            .AddWorker((provider, stop) => provider.GetRequiredService<HistoryKeeper>().RunAsync(stop))
+            .AddSingleton(provider => new ConsoleRoutes(routes =>
+            {
+                var endpoints = provider.GetRequiredService<StatsEndpoints>();
+                routes.MapGet("/api/stats", endpoints.StatsAsync);
+                routes.MapGet("/api/nodes/{name}", endpoints.NodeAsync);
+            }));
+}
