@@ -47,6 +47,7 @@ public sealed class PageFiles
         {
             ".html" => "text/html; charset=utf-8",
             ".css" => "text/css; charset=utf-8",
+            ".txt" => "text/plain; charset=utf-8",
             ".svg" => "image/svg+xml",
             _ => "text/javascript; charset=utf-8",
         };
