@@ -74,6 +74,7 @@ internal sealed class HelpPage : SynchronousCommandLineAction
         command switch
         {
             "rasctl ledger" or "rasctl ledger backup" or "rasctl ledger verify" => Commands.LedgerCommands.Help,
+            "rasctl stats" => Stats.StatsCommand.Help,
             "rasctl status" => (
                 [
                     ("rasctl status", "master, members, health"),

@@ -64,6 +64,7 @@ internal static class Rasctl
         root.Add(new NodesCommands(asking, surroundings).Create());
         root.Add(new Doctor.DoctorCommand(asking, surroundings).Create());
         root.Add(new FleetCommands(asking, surroundings).Create());
+        root.Add(new Stats.StatsCommand(asking, surroundings).Create());
         root.Add(TopCommand.Create(asking, surroundings));
         root.Add(
             new Command("events", "List, watch and close incidents.")

@@ -15,6 +15,7 @@ using ClusterRas.Node.Sources;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Node.Sources.Kmsg;
 using ClusterRas.Node.Sources.Logind;
+using ClusterRas.Node.Stats;
 using ClusterRas.Node.Telemetry;
 using Microsoft.AspNetCore.Builder;
 
@@ -77,6 +78,7 @@ internal static class Daemon
             .AddClusterConditions()
             .AddDoctor()
             .AddFleet(options)
+            .AddStats(options)
             .AddSerialConsoles(options.Serial)
             .AddHandlers(options)
             .AddNotifications(options)

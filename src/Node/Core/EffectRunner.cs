@@ -32,6 +32,9 @@ internal sealed class EffectRunner(
     /// <summary>Null with the embedded Raft.</summary>
     public EtcdBackend? Etcd { get; init; }
 
+    /// <summary>Gets the committed entries too, for the statistics.</summary>
+    public Stats.HistoryKeeper? History { get; init; }
+
     /// <summary>Programs and subscribers that react; set once they are there.</summary>
     public required HandlerRoster Roster { get; init; }
 
@@ -97,9 +100,11 @@ internal sealed class EffectRunner(
                 break;
             case Effect.Committed committed:
                 MustTake(ledger.Enqueue(committed));
+                History?.Follow(committed);
                 break;
             case Effect.Restored restored:
                 MustTake(ledger.Enqueue(restored));
+                History?.Follow(restored);
                 break;
             case Effect.Release release when IsFresh(release, release.Decision):
                 Release(release);

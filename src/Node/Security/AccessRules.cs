@@ -38,6 +38,7 @@ internal static class AccessRules
             ["clusterras.v1.Link", "Open" or "Bulk"] => AccessRole.Node,
             ["clusterras.v1.Events", "Report" or "Subscribe" or "Complete"] => AccessRole.Reporter,
             ["clusterras.v1.Readiness", "CheckNode" or "CheckCluster"] => AccessRole.Viewer,
+            ["clusterras.v1.Statistics", "GetStats"] => AccessRole.Viewer,
             ["clusterras.v1.SentryDrivers", "GetSettings"] => AccessRole.Viewer,
             ["clusterras.v1.SentryDrivers", "SetSettings"] => AccessRole.Admin,
             ["clusterras.v1.SerialConsoles", "ReadConsole"] => AccessRole.Viewer,

@@ -68,6 +68,7 @@ internal static class ApiRegistration
         routes.MapGrpcService<LinkService>();
         routes.MapGrpcService<Collectors.Serial.SerialConsolesService>();
         routes.MapGrpcService<Collectors.Serial.LocalConsoles>();
+        routes.MapGrpcService<Stats.StatsService>();
         routes.MapGrpcService<HealthService>();
         routes.MapGrpcService<ReflectionServiceImpl>();
         routes.MapGrpcService<ReflectionV1ServiceImpl>();
@@ -88,6 +89,7 @@ internal static class ApiRegistration
             Wire.V1.SentryDrivers.Descriptor,
             Wire.V1.SerialConsoles.Descriptor,
             Wire.V1.SerialRelay.Descriptor,
+            Wire.V1.Statistics.Descriptor,
             Grpc.Health.V1.Health.Descriptor,
         ];
 }
