@@ -47,7 +47,7 @@ public sealed record SerialConsoleOptions(
         new(
             "sol_consoles",
             "--sol-consoles FILE",
-            "a file in conman.conf format that names the nodes' BMCs, for SysRq through ipmitool",
+            "a file in conman.conf format that names the nodes' BMCs, for their power state, event log and SysRq",
             "a list of paths",
             "none",
             "[\"/etc/conman.conf\"]",
@@ -89,10 +89,14 @@ public sealed record SerialConsoleOptions(
         {
             Kind = NodeOptionKind.Text,
         },
+        .. PowerOptions.All,
     ];
 
     /// <summary>No consoles.</summary>
     public static SerialConsoleOptions None { get; } = new([], [], [], "", "off", default);
+
+    /// <summary>What is read from the BMCs, and power recovery.</summary>
+    public PowerOptions Power { get; init; } = PowerOptions.None;
 
     /// <summary>Validates the options, for rasd and for <c>rasctl config check</c>.</summary>
     /// <param name="values">The values of an option.</param>
@@ -128,12 +132,8 @@ public sealed record SerialConsoleOptions(
             problem("hang_policy", "has no console to type on", "conman or sol_consoles on this node");
         }
 
-        var seconds =
-            One("hang_delay") is [.. var digits, ('s' or 'm') and var unit]
-            && int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-                ? number * (unit == 'm' ? 60L : 1)
-                : 0;
-        if (seconds is < 1 or > TimeSpan.SecondsPerDay)
+        var delay = ParseDelay(One("hang_delay"));
+        if (delay is null)
         {
             Invalid("hang_delay", One("hang_delay"));
         }
@@ -144,12 +144,23 @@ public sealed record SerialConsoleOptions(
             [.. values("sol_consoles")],
             One("sol_passwords"),
             policy,
-            TimeSpan.FromSeconds(seconds)
-        );
+            delay ?? default
+        )
+        {
+            Power = PowerOptions.Read(values, problem),
+        };
 
         string One(string name) => values(name).LastOrDefault() ?? NodeOption.Of(name).Default;
 
         void Invalid(string name, string value) =>
             problem(name, $"has {Spelling.Shown(value)}", NodeOption.Of(name).Expected);
     }
+
+    /// <summary>Null: not a number of seconds or minutes between one second and one day.</summary>
+    internal static TimeSpan? ParseDelay(string text) =>
+        text is [.. var digits, ('s' or 'm') and var unit]
+        && int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        && number * (unit == 'm' ? 60L : 1) is >= 1 and <= TimeSpan.SecondsPerDay and var seconds
+            ? TimeSpan.FromSeconds(seconds)
+            : null;
 }

@@ -95,6 +95,7 @@ public sealed class FencingTests
     [InlineData("hypervisor", "qmp", "GUEST_PANICKED", "", "")]
     [InlineData("dump", "kdump", "", "complete", "dump has ended")]
     [InlineData("dump", "kdump", "", "failed", "dump has ended")]
+    [InlineData("action", "policy", "power-cycle", "", "power cycled")]
     [InlineData("hypervisor", "qmp", "RESET", "", "hypervisor")]
     [InlineData("watchdog", "ipmi", "", "", "watchdog")]
     [InlineData("stack-trace", "pstore", "", "", "booted again")]

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
-using System.Text;
-using ClusterRas.Evidence.ConmanFiles;
+using ClusterRas.Evidence.Bmc;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
@@ -18,9 +17,10 @@ public sealed record ConsolePort(
 /// <param name="solFiles">conman.conf files that name BMCs.</param>
 public sealed class ConsolePorts(IReadOnlyList<HostPort> servers, IReadOnlyList<string> solFiles, string passwordFile)
 {
-    private const int IpmiPort = 623;
-
     private readonly ConcurrentDictionary<NodeId, bool> reserved = new();
+
+    /// <summary>The files that name the BMCs.</summary>
+    public BmcFiles Bmcs { get; } = new(solFiles, passwordFile);
 
     /// <summary>Keeps two senders from mixing their breaks and keys; false: the console is in use.</summary>
     public bool TryReserve(NodeId node) => reserved.TryAdd(node, true);
@@ -34,14 +34,11 @@ public sealed class ConsolePorts(IReadOnlyList<HostPort> servers, IReadOnlyList<
     public async Task<ConsolePort?> FindAsync(TopologyNode node, string source, CancellationToken stop)
     {
         IOException? failure = null;
+        var usesSol = source != AttachmentSources.Conman && solFiles.Count > 0;
         var searches = (source == AttachmentSources.Ipmi ? [] : servers)
             .Select(server => FindAsync(node, server, stop))
             .ToList()
-            .Concat(
-                (source == AttachmentSources.Conman ? [] : solFiles).Select(file =>
-                    Task.Run(() => FindBmc(node, file), stop)
-                )
-            );
+            .Concat(Enumerable.Repeat(node, usesSol ? 1 : 0).Select(one => FindSolAsync(one, stop)));
         foreach (var search in searches)
         {
             try
@@ -60,41 +57,6 @@ public sealed class ConsolePorts(IReadOnlyList<HostPort> servers, IReadOnlyList<
         return failure is null ? null : throw failure;
     }
 
-    /// <summary>The login from conman.conf, completed from the password file.</summary>
-    internal BmcLogin LoginOf(ConmanConsole console, string bmc)
-    {
-        var login = console.Login;
-        if (console.Kind == ConmanDeviceKind.Ipmi)
-        {
-            login = login with { Password = FromHex(login.Password, bmc), Key = FromHex(login.Key, bmc) };
-        }
-
-        if (login.Password.Length > 0)
-        {
-            return login;
-        }
-
-        var stored =
-            ConmanPasswords.Load(passwordFile).Find(bmc, login.User)
-            ?? throw new IOException($"{passwordFile} has no password for the BMC {bmc}");
-        return stored with { Cipher = login.Cipher, Key = login.Key.Length > 0 ? login.Key : stored.Key };
-    }
-
-    private static string FromHex(string secret, string bmc)
-    {
-        if (secret is not ['0', 'x' or 'X', .. var digits] || !digits.All(char.IsAsciiHexDigit))
-        {
-            return secret;
-        }
-
-        var bytes = Convert.FromHexString(digits.Length % 2 == 0 ? digits : digits + "0").AsSpan().TrimEnd((byte)0);
-        return bytes.ContainsAnyExceptInRange((byte)1, (byte)127)
-            ? throw new IOException(
-                $"the password or key of the BMC {bmc} is not text, so ipmitool cannot get it safely; use conman"
-            )
-            : Encoding.ASCII.GetString(bytes);
-    }
-
     private static async Task<ConsolePort?> FindAsync(TopologyNode node, HostPort server, CancellationToken stop) =>
         ConsoleNames.Find(node, await ConmanClient.FindAsync(server, ConsoleNames.Of(node), stop).ConfigureAwait(false))
             is { } name
@@ -105,21 +67,8 @@ public sealed class ConsolePorts(IReadOnlyList<HostPort> servers, IReadOnlyList<
             )
             : null;
 
-    private ConsolePort? FindBmc(TopologyNode node, string file)
-    {
-        var consoles = ConmanConf.Load(file).Consoles;
-        var name = ConsoleNames.Find(node, consoles.Select(static console => console.Name));
-        if (consoles.FirstOrDefault(console => console.Name == name) is not { Bmc: { } address } found)
-        {
-            return null;
-        }
-
-        if (!HostPort.TryParse(address, IpmiPort, out var bmc))
-        {
-            throw new IOException($"{file}:{found.Line}: expected the BMC as HOST or HOST:PORT");
-        }
-
-        var login = LoginOf(found, bmc.Host);
-        return new(AttachmentSources.Ipmi, $"BMC {bmc}", token => SolSession.OpenAsync(bmc, login, token));
-    }
+    private async Task<ConsolePort?> FindSolAsync(TopologyNode node, CancellationToken stop) =>
+        (await Bmcs.ReadAsync(stop).ConfigureAwait(false)).Find(node) is { } bmc
+            ? new(AttachmentSources.Ipmi, $"{bmc}", token => SolSession.OpenAsync(bmc, token))
+            : null;
 }

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text;
-using ClusterRas.Evidence.ConmanFiles;
+using ClusterRas.Evidence.Bmc;
 using ClusterRas.Fabric;
 using ClusterRas.Processes;
 
@@ -16,12 +16,12 @@ internal sealed class SolSession(Process process) : IConsoleSession
     private static readonly TimeSpan OpenTimeout = TimeSpan.FromSeconds(40);
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(5);
 
-    public static async Task<IConsoleSession> OpenAsync(HostPort bmc, BmcLogin login, CancellationToken stop)
+    public static async Task<IConsoleSession> OpenAsync(BmcTarget bmc, CancellationToken stop)
     {
         SolSession? session = null;
         try
         {
-            session = new SolSession(ProcessRunner.Start(Command(bmc, login)));
+            session = new SolSession(ProcessRunner.Start(Command(bmc)));
             await session.WaitActiveAsync(stop).ConfigureAwait(false);
             return session;
         }
@@ -34,29 +34,16 @@ internal sealed class SolSession(Process process) : IConsoleSession
 
             stop.ThrowIfCancellationRequested();
             throw new IOException(
-                $"BMC {bmc}: {(error is OperationCanceledException ? "no answer" : error.Message)}",
+                $"{bmc}: {(error is OperationCanceledException ? "no answer" : error.Message)}",
                 error
             );
         }
     }
 
-    /// <summary>Secrets go in the environment, because every user can read a command line.</summary>
-    public static ProcessCommand Command(HostPort bmc, BmcLogin login) =>
-        new(
-            "/bin/sh",
-            [
-                "-c",
-                "exec ipmitool \"$@\" 2>&1",
-                "sh",
-                .. new[] { "-I", "lanplus", "-E", "-H", bmc.Host, "-p", $"{bmc.Port}", "-U", login.User },
-                .. login.Cipher.Length > 0 ? ["-C", login.Cipher] : Array.Empty<string>(),
-                .. login.Key.Length > 0 ? ["-K"] : Array.Empty<string>(),
-                "sol",
-                "activate",
-            ]
-        )
+    public static ProcessCommand Command(BmcTarget bmc) =>
+        new("/bin/sh", ["-c", "exec ipmitool \"$@\" 2>&1", "sh", .. bmc.IpmitoolArguments, "sol", "activate"])
         {
-            Environment = [("IPMITOOL_PASSWORD", login.Password), ("IPMI_KGKEY", login.Key)],
+            Environment = bmc.Secrets,
             Error = null,
         };
 

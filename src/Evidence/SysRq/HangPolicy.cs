@@ -22,6 +22,9 @@ public sealed class HangPolicy(
 
     private readonly Dictionary<IncidentId, Candidate> candidates = [];
 
+    /// <summary>Whether to record that a node showed no sign of life, which permits its power cycle.</summary>
+    public bool PreparesRecovery { get; init; }
+
     /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
@@ -30,9 +33,10 @@ public sealed class HangPolicy(
             var status = await sink.ViewAsync(stop).ConfigureAwait(false);
             var open = HangRules.OpenIncidents(status.Book).ToList();
             candidates.Keys.Except(open.Select(incident => incident.Id)).ToList().ForEach(id => candidates.Remove(id));
+            var started = open.FindAll(incident => HangRules.Step(incident, HangRules.Start) is not null);
             foreach (var incident in open)
             {
-                if (await ConsiderAsync(status, incident, stop).ConfigureAwait(false))
+                if (await ConsiderAsync(status, started, incident, stop).ConfigureAwait(false))
                 {
                     break;
                 }
@@ -43,7 +47,12 @@ public sealed class HangPolicy(
     }
 
     /// <returns>Whether it acted, which outdates the status.</returns>
-    private async Task<bool> ConsiderAsync(ClusterView status, Incident incident, CancellationToken stop)
+    private async Task<bool> ConsiderAsync(
+        ClusterView status,
+        List<Incident> started,
+        Incident incident,
+        CancellationToken stop
+    )
     {
         var candidate = candidates[incident.Id] = candidates.GetValueOrDefault(incident.Id) ?? new();
         if (HangRules.Step(incident, HangRules.Start) is { } start)
@@ -70,7 +79,7 @@ public sealed class HangPolicy(
             return Postpone(incident, objection);
         }
 
-        if (HangRules.Blocker(HangRules.OpenIncidents(status.Book), incident) is { } blocker)
+        if (HangRules.Blocker(started, incident) is { } blocker)
         {
             Note(incident, $"waiting for incident {blocker.Id}: one node at a time");
             return false;
@@ -96,7 +105,14 @@ public sealed class HangPolicy(
 
             Note(incident, "started");
             var run = new HangRun(sink, classifier, port, incident, crashes);
-            await FinishAsync(incident, await run.RunAsync(stop).ConfigureAwait(false), stop).ConfigureAwait(false);
+            var result = await run.RunAsync(stop).ConfigureAwait(false);
+            if (PreparesRecovery && run.IsHung)
+            {
+                await sink.ClaimAsync(incident.Id, HangRun.Step(HangRules.Hung, "found no sign of life"), stop)
+                    .ConfigureAwait(false);
+            }
+
+            await FinishAsync(incident, result, stop).ConfigureAwait(false);
             return true;
         }
         catch (IOException error)

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 using System.Text.RegularExpressions;
 using ClusterRas.Evidence.Consoles;
 
@@ -7,6 +8,11 @@ namespace ClusterRas.Evidence.SysRq;
 /// <summary>Tells a hung kernel from a healthy one whose rasd or network is down, using only the console.</summary>
 internal sealed partial class HangProbe
 {
+    /// <summary>Part of conmand's notice that it has lost the console.</summary>
+    public const string Disconnected = "is currently disconnected";
+
+    private const int OverlapLength = 64;
+
     private static readonly TimeSpan EchoTimeout = TimeSpan.FromSeconds(5);
 
     // Erased again and without Enter, so that a half-typed command stays as it is.
@@ -22,29 +28,36 @@ internal sealed partial class HangProbe
         : !hasAgent ? "the task list shows no rasd"
         : null;
 
-    /// <summary>Whether typing gets an answer. SysRq runs in an interrupt, but an echo needs the scheduler.</summary>
-    public static async Task<bool> AnswersTypingAsync(ConsolePort port, CancellationToken stop)
+    /// <summary>Types, and returns what shows life; null: nothing. SysRq runs in an interrupt, but an echo needs the scheduler.</summary>
+    /// <exception cref="IOException">The console cannot be reached, so its silence means nothing.</exception>
+    public static async Task<string?> FindLifeAsync(ConsolePort port, CancellationToken stop)
     {
         var session = await port.OpenAsync(stop).ConfigureAwait(false);
         await using (session.ConfigureAwait(false))
         {
             await session.WriteAsync(Typing, afterBreak: false, stop).ConfigureAwait(false);
-            var (reader, clock, commas) = (new ConsoleReader(session), Stopwatch.StartNew(), 0);
+            var (reader, clock, text) = (new ConsoleReader(session), Stopwatch.StartNew(), "");
             while (EchoTimeout - clock.Elapsed is { Ticks: > 0 } left)
             {
                 var bytes = await reader.ReadAsync(left, stop).ConfigureAwait(false);
-                foreach (var value in bytes.Span)
+                text = text[^Math.Min(text.Length, OverlapLength)..] + Encoding.Latin1.GetString(bytes.Span);
+                if (Echo().IsMatch(text))
                 {
-                    // Line editors and full-screen programs answer with control characters, which the kernel does not print.
-                    commas = value == ',' ? commas + 1 : 0;
-                    if (commas == 3 || (char)value is '\a' or '\b' or '\e')
-                    {
-                        return true;
-                    }
+                    return "the console answers typing, so the kernel is not hung";
+                }
+
+                if (DumpProgress().IsMatch(text))
+                {
+                    return "the console shows a dump in progress";
+                }
+
+                if (text.Contains(Disconnected, StringComparison.Ordinal))
+                {
+                    throw new IOException("conmand is not connected to the console");
                 }
             }
 
-            return false;
+            return null;
         }
     }
 
@@ -57,6 +70,14 @@ internal sealed partial class HangProbe
             isAgentStopped |= state is 'T' or 't';
         }
     }
+
+    // Line editors and full-screen programs answer with control characters, which the kernel does not print.
+    [GeneratedRegex(@",,,|[\a\b\e]")]
+    private static partial Regex Echo();
+
+    // makedumpfile's progress line, such as "Copying data : [ 12.5 %]".
+    [GeneratedRegex(@": \[ *[0-9.]+ %\]")]
+    private static partial Regex DumpProgress();
 
     // Older kernels print the columns without labels.
     [GeneratedRegex(@"(?:^|\] |task:)rasd {2,}(?:state:)?([A-Za-z])(?![A-Za-z])")]

@@ -1,13 +1,17 @@
+using ClusterRas.Evidence.Bmc;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Evidence.SysRq;
 
-/// <summary>When the hang policy may act. Its progress is three write-once attachments, so all nodes and masters agree on it.</summary>
+/// <summary>When the hang policy may act. Its progress is write-once attachments, so all nodes and masters agree on it.</summary>
 internal static class HangRules
 {
     public const string Start = "start";
     public const string Crash = "crash";
     public const string Result = "result";
+
+    /// <summary>The examination found no sign of life. Recorded only for power recovery.</summary>
+    public const string Hung = "hung";
 
     public static AttachmentRecord? Step(Incident incident, string name) =>
         incident.Attachments.FirstOrDefault(record =>
@@ -18,16 +22,26 @@ internal static class HangRules
     public static IEnumerable<Incident> OpenIncidents(IncidentBook book) =>
         book.Open.Values.SelectMany(static ids => ids).Order().Select(id => book.Incidents[id]);
 
-    /// <summary>Why the incident's node must be left alone; null: no reason.</summary>
+    /// <summary>Why the incident's node must not be examined or crashed; null: no reason.</summary>
     public static string? Objection(Incident incident, NodeHealth health, NoticeRules mutes, long nowUnixMs) =>
+        Has(incident, AttachmentTypes.CrashKernel, AttachmentTypes.Dump) ? "the node has started a dump"
+        : incident.Kind != EventKind.Silent || incident.Reports.Count > 0 ? "the node has reported its failure"
+        : Has(incident, AttachmentTypes.Watchdog, AttachmentTypes.Hypervisor, AttachmentTypes.Boot)
+            ? "the node has already crashed or been reset"
+        : ObjectionToAnyAction(incident, health, mutes, nowUnixMs);
+
+    /// <summary>Why the incident's node must be left alone; null: no reason.</summary>
+    public static string? ObjectionToAnyAction(
+        Incident incident,
+        NodeHealth health,
+        NoticeRules mutes,
+        long nowUnixMs
+    ) =>
         !incident.IsOpen ? "the incident is closed"
         : incident.Hold.State == HoldState.Held ? "many nodes went silent together, so actions are held"
         : incident.Hold.State == HoldState.Pending ? "the master is checking whether other nodes went silent too"
         : incident.IsDrill ? "it is a drill"
-        : Has(incident, AttachmentTypes.CrashKernel, AttachmentTypes.Dump) ? "the node has started a dump"
-        : incident.Kind != EventKind.Silent || incident.Reports.Count > 0 ? "the node has reported its failure"
-        : Has(incident, AttachmentTypes.Watchdog, AttachmentTypes.Hypervisor, AttachmentTypes.Boot)
-            ? "the node has already crashed or been reset"
+        : BmcAttachments.Has(incident, BmcAttachments.Off) ? "the node was found powered off"
         : health == NodeHealth.AgentDown ? "the node's kernel refuses connections, so only rasd is down"
         : health is NodeHealth.Up or NodeHealth.Degraded ? "the node is sending heartbeats"
         : mutes.Mutes.Values.Any(mute =>
@@ -48,6 +62,6 @@ internal static class HangRules
         );
     }
 
-    private static bool Has(Incident incident, params string[] types) =>
+    public static bool Has(Incident incident, params string[] types) =>
         incident.Attachments.Any(record => types.Contains(record.Attachment.Type));
 }

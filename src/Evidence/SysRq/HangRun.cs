@@ -15,6 +15,9 @@ internal sealed class HangRun(
 {
     private readonly HangProbe probe = new();
 
+    /// <summary>The kernel echoes no typing, and either answers no SysRq or lists a rasd that should be running.</summary>
+    public bool IsHung { get; private set; }
+
     private static long Now => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
     public static Attachment Step(string name, string summary) =>
@@ -36,11 +39,13 @@ internal sealed class HangRun(
                 ?? await SendAsync('m', stop).ConfigureAwait(false);
             if (objection is null && !crashes)
             {
+                IsHung = probe.Objection is null;
                 return (true, "collected tasks and memory");
             }
 
             // The task list may have taken minutes, and only now is the console known to work.
             objection ??= probe.Objection ?? await CheckTypingAsync(stop).ConfigureAwait(false);
+            IsHung |= objection is null;
             return objection is null ? await CrashAsync(stop).ConfigureAwait(false) : (false, $"no crash: {objection}");
         }
         catch (IOException error)
@@ -51,11 +56,7 @@ internal sealed class HangRun(
 
     private async Task<string?> CheckTypingAsync(CancellationToken stop) =>
         await CheckAsync(HangRules.Start, stop).ConfigureAwait(false)
-        ?? (
-            await HangProbe.AnswersTypingAsync(port, stop).ConfigureAwait(false)
-                ? "the console answers typing, so the kernel is not hung"
-                : null
-        );
+        ?? await HangProbe.FindLifeAsync(port, stop).ConfigureAwait(false);
 
     private async Task<string?> SendAsync(char key, CancellationToken stop)
     {
@@ -70,6 +71,7 @@ internal sealed class HangRun(
         if (key == '7')
         {
             // A kernel booted with "quiet" hides the output of t and m. If this key is disabled, the level may still suffice.
+            IsHung = result is { Outcome: SysRqOutcome.NoEcho, IsDisconnected: false };
             return result.Outcome == SysRqOutcome.NoEcho ? result.Summary : null;
         }
 

@@ -26,6 +26,8 @@ public sealed record SysRqResult(SysRqKey Key, SysRqOutcome Outcome, string Outp
     /// <summary>When it was sent.</summary>
     public long UnixMs { get; init; }
 
+    internal bool IsDisconnected => Output.Contains(HangProbe.Disconnected, StringComparison.Ordinal);
+
     /// <summary>One line for the operator.</summary>
     public string Summary =>
         $"SysRq {Key.Key} ({Key.Effect}) "
@@ -37,8 +39,7 @@ public sealed record SysRqResult(SysRqKey Key, SysRqOutcome Outcome, string Outp
             SysRqOutcome.Disabled =>
                 $"is disabled; kernel.sysrq on the node must be 1{(Key.Mask > 1 ? $" or include the mask {Key.Mask}" : "")}",
             SysRqOutcome.Unsupported => "is not supported by this kernel",
-            _ when Output.Contains("is currently disconnected", StringComparison.Ordinal) =>
-                "got no echo: conmand is not connected to the console",
+            _ when IsDisconnected => "got no echo: conmand is not connected to the console",
             _ =>
                 "got no echo: SysRq is disabled (kernel.sysrq=0), no getty has the port open, the kernel takes no interrupts, or the console carries no break",
         };

@@ -41,6 +41,19 @@ public static class AttachmentTypes
 
     /// <summary>A sign of life that counts against a proof of death.</summary>
     public const string Fencing = "fencing";
+
+    /// <summary>The power state that the BMC reported after the failure, named on, off or unknown. It may since have changed.</summary>
+    public const string Power = "power";
+
+    /// <summary>Records of the BMC's system event log.</summary>
+    public const string BmcLog = "bmc-log";
+}
+
+/// <summary>Names of <see cref="AttachmentTypes.Action"/> attachments that the protocol reads.</summary>
+public static class ActionNames
+{
+    /// <summary>Committed before a node is power cycled.</summary>
+    public const string PowerCycle = "power-cycle";
 }
 
 /// <summary>Where an attachment comes from. Readers accept values that they do not know.</summary>

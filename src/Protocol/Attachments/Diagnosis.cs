@@ -55,19 +55,21 @@ public sealed record Diagnosis(
             : attachments.Exists(static attachment => attachment.Type == AttachmentTypes.CrashKernel)
                 || incident.Reports.Exists(static report => report.Words.Id.Door == ReportDoor.CrashKernel);
 
-    /// <summary>Kernel text says why; a hypervisor or watchdog only says that the node was down.</summary>
+    /// <summary>Kernel text and hardware errors say why; a hypervisor, watchdog or power state only says that the node was down.</summary>
     private static int Rank(Attachment attachment) =>
         attachment.Source switch
         {
             AttachmentSources.Kdump => 0,
             AttachmentSources.Pstore => 1,
             AttachmentSources.Operator => 2,
-            AttachmentSources.KernelModule => attachment.State.Length == 0 ? ReportRank : ReportRank + 1,
+            AttachmentSources.KernelModule => attachment.State.Length == 0 ? ReportRank : ReportRank + 2,
             _ => attachment.Type switch
             {
-                AttachmentTypes.Hypervisor => ReportRank + 2,
-                AttachmentTypes.Watchdog => ReportRank + 3,
-                _ => ReportRank + 1,
+                AttachmentTypes.BmcLog => ReportRank + 1,
+                AttachmentTypes.Hypervisor => ReportRank + 3,
+                AttachmentTypes.Watchdog => ReportRank + 4,
+                AttachmentTypes.Power => ReportRank + 5,
+                _ => ReportRank + 2,
             },
         };
 }

@@ -118,6 +118,7 @@ internal static class DeathRule
         {
             { Type: AttachmentTypes.Dump, State: not (AttachmentStates.Incomplete or AttachmentStates.Stalled) } =>
                 "its dump has ended, so it reboots",
+            { Type: AttachmentTypes.Action, Name: ActionNames.PowerCycle } => "it is being power cycled",
             { Type: AttachmentTypes.Watchdog } => "its watchdog has expired",
             { Type: AttachmentTypes.Hypervisor, Name: "RESET" or "SHUTDOWN" } =>
                 "its hypervisor has reset or stopped it",

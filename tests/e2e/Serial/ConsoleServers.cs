@@ -6,7 +6,7 @@ namespace ClusterRas.E2e.Serial;
 internal static class ConsoleServers
 {
     public const int SerialPort = 9103;
-    public const string BmcPassword = "s3cret;&pw";
+    public const string BmcPassword = SimulatedBmc.Password;
 
     public static string Address => Network.Address(Network.Router, 0);
 
@@ -37,47 +37,17 @@ internal static class ConsoleServers
         await StartConmandAsync(cluster);
     }
 
+    public static SimulatedBmc BmcOf(Cluster cluster) => new(cluster.Home, Address, 623);
+
+    public static string[] BmcOptions(Cluster cluster) =>
+        [$"--sol-consoles={cluster.Home}/sol.conf", $"--sol-passwords={cluster.Home}/conman.pswd"];
+
     public static async Task StartBmcAsync(Cluster cluster)
     {
-        await File.WriteAllTextAsync(
-            $"{cluster.Home}/lan.conf",
-            $"""
-            name "bmc"
-            set_working_mc 0x20
-            startlan 1
-            addr {Address} 623
-            priv_limit admin
-            allowed_auths_admin md5
-            guid 0123456789abcdef0123456789abcdef
-            endlan
-            sol "telnet:127.0.0.1:{SerialPort}" 115200
-            user 2 true "ops" "{BmcPassword}" admin 10 md5
-
-            """
-        );
-        await File.WriteAllTextAsync(
-            $"{cluster.Home}/bmc.emu",
-            "mc_setbmc 0x20\nmc_add 0x20 0 no-device-sdrs 1 1 1 0x9f 1 1\nmc_enable 0x20\n"
-        );
-        await File.WriteAllTextAsync(
-            $"{cluster.Home}/sol.conf",
-            $"CONSOLE name=\"{Guest.Name}\" dev=\"ipmi:{Address}\" ipmiopts=\"U:ops,C:3\"\n"
-        );
+        var bmc = BmcOf(cluster);
+        cluster.StartServer("ipmi_sim", bmc.Prepare(SerialPort));
         await StorePasswordAsync(cluster, BmcPassword);
-        cluster.StartServer(
-            "ipmi_sim",
-            "env",
-            "-C",
-            cluster.Home,
-            "ipmi_sim",
-            "-c",
-            "lan.conf",
-            "-f",
-            "bmc.emu",
-            "-s",
-            ".",
-            "-n"
-        );
+        await File.WriteAllTextAsync($"{cluster.Home}/sol.conf", bmc.ConsoleLine(Guest.Name));
     }
 
     public static Task StorePasswordAsync(Cluster cluster, string password) =>

@@ -36,7 +36,7 @@ internal static class ConsoleSuite
                     "ipmi",
                     "SysRq m and c through ipmitool and ipmi_sim",
                     IpmiAsync,
-                    (cluster, node) => node == 2 ? Sol(cluster) : []
+                    (cluster, node) => node == 2 ? ConsoleServers.BmcOptions(cluster) : []
                 )
             ),
             Define(
@@ -50,7 +50,7 @@ internal static class ConsoleSuite
                     "policy-ipmi",
                     "the same through the BMC",
                     HangAsync,
-                    (cluster, _) => [.. Sol(cluster), .. Policy],
+                    (cluster, _) => [.. ConsoleServers.BmcOptions(cluster), .. Policy],
                     "6.12"
                 )
             ),
@@ -101,9 +101,6 @@ internal static class ConsoleSuite
                 SetupAsync = ConsoleServers.StartBmcAsync,
             },
         };
-
-    private static string[] Sol(Cluster cluster) =>
-        [$"--sol-consoles={cluster.Home}/sol.conf", $"--sol-passwords={cluster.Home}/conman.pswd"];
 
     private static async Task<Incident> ConmanAsync(Cluster cluster)
     {

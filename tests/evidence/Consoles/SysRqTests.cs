@@ -1,8 +1,6 @@
 using System.Text;
-using ClusterRas.Evidence.ConmanFiles;
 using ClusterRas.Evidence.Consoles;
 using ClusterRas.Evidence.SysRq;
-using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Evidence.Tests.Consoles;
@@ -76,21 +74,21 @@ public sealed class SysRqTests
         HangRules.Blocker([later, earlier with { Closed = CloseReason.Rebooted }], later).ShouldBeNull();
     }
 
-    [Fact]
-    public void BmcSecrets_StayOffTheCommandLine()
-    {
-        var console = ConmanConf
-            .Parse("CONSOLE name=\"n1\" dev=\"ipmi:127.0.0.1\" ipmiopts=\"U:ops,P:0x68756e74,K:kgkey\"\n")
-            .Consoles[0];
-        HostPort.TryParse("127.0.0.1:623", out var bmc).ShouldBeTrue();
-        var command = SolSession.Command(bmc, new ConsolePorts([], [], "").LoginOf(console, bmc.Host));
+    [Theory]
+    [InlineData("login: ,,,", "answers typing")]
+    [InlineData("\e[2J", "answers typing")]
+    [InlineData("\b \b", "answers typing")]
+    [InlineData("\rCopying data       : [ 41.3 %] |  eta: 9s", "dump in progress")]
+    public async Task Probe_FindsLife(string output, string finding) =>
+        (await new ScriptedConsole([output]).ProbeAsync()).ShouldNotBeNull().ShouldContain(finding);
 
-        string.Join(' ', command.Arguments)
-            .ShouldEndWith("sh -I lanplus -E -H 127.0.0.1 -p 623 -U ops -K sol activate");
-        command.Environment.ShouldBe([("IPMITOOL_PASSWORD", "hunt"), ("IPMI_KGKEY", "kgkey")]);
-    }
+    [Theory]
+    [InlineData("<ConMan> Console [n3] is currently disconnected from <bmc>.", "not connected")]
+    [InlineData("watchdog: BUG: soft lockup, Kdump: loaded", "closed")]
+    public async Task Probe_DoesNotTakeALostConsoleForAHang(string output, string error) =>
+        (await Should.ThrowAsync<IOException>(new ScriptedConsole([output]).ProbeAsync)).Message.ShouldContain(error);
 
-    private static Incident Silent(int index = 1, params string[] steps) =>
+    internal static Incident Silent(int index = 1, params string[] steps) =>
         new()
         {
             Id = new(new(index)),
@@ -113,6 +111,12 @@ public sealed class SysRqTests
 
         public string Keys { get; private set; } = "";
 
+        public Task<string?> ProbeAsync() =>
+            HangProbe.FindLifeAsync(
+                new("conman", "", _ => Task.FromResult<IConsoleSession>(this)),
+                TestContext.Current.CancellationToken
+            );
+
         public Task<SysRqResult> SendAsync(char key, Action<string>? observer = null) =>
             SysRqSender.SendAsync(
                 new("conman", "", _ => Task.FromResult<IConsoleSession>(this)),
@@ -125,7 +129,7 @@ public sealed class SysRqTests
 
         public ValueTask WriteAsync(ReadOnlyMemory<byte> input, bool afterBreak, CancellationToken stop)
         {
-            afterBreak.ShouldBeTrue();
+            afterBreak.ShouldBe(input.Length == 1);
             answer = new(Encoding.UTF8.GetBytes(answers[Keys.Length]));
             Keys += Encoding.UTF8.GetString(input.Span);
             return default;

@@ -62,7 +62,7 @@ internal sealed class ConsoleLocator(LocalConsoles local, StatusFeed feed, PeerC
         throw new RpcException(
             new(
                 StatusCode.NotFound,
-                $"no reachable node has the serial console of {target.Name}; {string.Join("; ", advice)}"
+                $"no reachable node has the {(ways is [AttachmentSources.Ipmi] ? "BMC" : "serial console")} of {target.Name}; {string.Join("; ", advice)}"
             )
         );
     }

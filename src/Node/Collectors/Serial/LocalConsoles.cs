@@ -1,5 +1,6 @@
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.Consoles;
+using ClusterRas.Evidence.Power;
 using ClusterRas.Evidence.SysRq;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
@@ -16,6 +17,7 @@ internal sealed class LocalConsoles(
     ConsolePorts ports,
     IEvidenceSink sink,
     SysRqAttacher attacher,
+    PowerQuery power,
     ILoggerFactory logs,
     ConsoleOutput? output = null
 ) : V1.SerialRelay.SerialRelayBase
@@ -118,6 +120,25 @@ internal sealed class LocalConsoles(
         {
             ports.Release(node.Id);
         }
+    }
+
+    public override async Task<V1.PowerReading> RelayPower(V1.ReadPowerRequest request, ServerCallContext context)
+    {
+        var (bmc, isOn, doubt) = await power
+            .AskAsync(NodeOf(request.NodeName), context.CancellationToken)
+            .ConfigureAwait(false);
+        var reply = new V1.PowerReading
+        {
+            Bmc = bmc,
+            ConfirmedOff = doubt is null,
+            Reason = doubt ?? "",
+        };
+        if (isOn is { } known)
+        {
+            reply.On = known;
+        }
+
+        return reply;
     }
 
     public override async Task RelayAttach(

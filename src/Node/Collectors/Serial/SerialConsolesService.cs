@@ -11,6 +11,7 @@ internal sealed class SerialConsolesService(LocalConsoles local, ConsoleLocator 
     : V1.SerialConsoles.SerialConsolesBase
 {
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PowerTimeout = TimeSpan.FromSeconds(70);
 
     // So that a polling reader does not search the cluster each time.
     private readonly ConcurrentDictionary<string, V1.SerialRelay.SerialRelayClient> readFrom = new();
@@ -73,6 +74,29 @@ internal sealed class SerialConsolesService(LocalConsoles local, ConsoleLocator 
         return peer is null
             ? await local.RelaySysRq(request, context).ConfigureAwait(false)
             : await peer.RelaySysRqAsync(request, cancellationToken: context.CancellationToken).ConfigureAwait(false);
+    }
+
+    public override async Task<V1.PowerReading> ReadPower(V1.ReadPowerRequest request, ServerCallContext context)
+    {
+        var (node, stop) = (local.NodeOf(request.NodeName), context.CancellationToken);
+        try
+        {
+            var (peer, _) = await locator.FindAsync(node.Name, [AttachmentSources.Ipmi], stop).ConfigureAwait(false);
+            return peer is null
+                ? await local.RelayPower(request, context).ConfigureAwait(false)
+                : await peer.RelayPowerAsync(request, deadline: DateTime.UtcNow + PowerTimeout, cancellationToken: stop)
+                    .ConfigureAwait(false);
+        }
+        catch (RpcException error)
+        {
+            return new()
+            {
+                Reason =
+                    error.StatusCode == StatusCode.NotFound
+                        ? error.Status.Detail
+                        : $"the node that has this BMC gave no answer ({error.StatusCode})",
+            };
+        }
     }
 
     public override async Task AttachConsole(

@@ -92,6 +92,9 @@ internal static class SerialRegistration
             options.HangDelay,
             crashes: options.HangPolicy == "crash",
             (incident, decision) => SerialLog.Policy(log, map.Name(incident.Victim), incident.Id, decision)
-        ).RunAsync(stop);
+        )
+        {
+            PreparesRecovery = options.Power.Recovery != "off",
+        }.RunAsync(stop);
     }
 }

@@ -1,0 +1,89 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Json;
+using ClusterRas.Ctl.Serial;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Wire.V1;
+
+namespace ClusterRas.Ctl.Power;
+
+/// <summary><c>rasctl power status|is-off NODE</c>.</summary>
+internal static class PowerCommands
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(90);
+
+    public static Command Create(AskingOptions asking, Surroundings surroundings) =>
+        new("power", "Ask a node's BMC for its power state.")
+        {
+            Define(
+                new("status", "Print a node's power state. Exits with 1 if it is unknown."),
+                reading => reading.HasOn,
+                asking,
+                surroundings
+            ),
+            Define(
+                new("is-off", "Exit with 0 only if a failed node is confirmed to be powered off now."),
+                reading => reading.ConfirmedOff,
+                asking,
+                surroundings
+            ),
+        };
+
+    private static Command Define(
+        Command command,
+        Func<PowerReading, bool> succeeds,
+        AskingOptions asking,
+        Surroundings surroundings
+    )
+    {
+        var node = new Argument<string>("NODE") { Description = "A server or agent" };
+        command.Add(node);
+        command.SetAction(
+            async (parsed, stop) =>
+            {
+                var name = parsed.GetRequiredValue(node);
+                using var asked = await SerialCalls
+                    .ReachAsync(asking.Plan(parsed, surroundings), name, surroundings, stop)
+                    .ConfigureAwait(false);
+                name = (await SerialCalls.FindAsync(asked, name, stop).ConfigureAwait(false)).NodeName;
+                var client = new SerialConsoles.SerialConsolesClient(asked.Channel);
+                var reading = await asked
+                    .CallAsync(
+                        (_, options) => client.ReadPowerAsync(new() { NodeName = name }, options),
+                        Timeout,
+                        "see docs/recovery.md",
+                        stop
+                    )
+                    .ConfigureAwait(false);
+                surroundings.Out.WriteLine(
+                    asking.IsJson(parsed) ? JsonOf(name, reading) : Printable.Of($"{name}: power {StateOf(reading)}")
+                );
+                await surroundings.Out.FlushAsync(stop).ConfigureAwait(false);
+                if (!succeeds(reading) || reading is { On: false, ConfirmedOff: false })
+                {
+                    surroundings.Note(
+                        Printable.Of(reading.HasOn ? $"not confirmed off: {reading.Reason}" : reading.Reason)
+                    );
+                }
+
+                return succeeds(reading) ? ExitCode.Done : ExitCode.Refused;
+            }
+        );
+        return command;
+    }
+
+    private static string StateOf(PowerReading reading) =>
+        !reading.HasOn ? "unknown"
+        : reading.On ? "on"
+        : "off";
+
+    private static string JsonOf(string node, PowerReading reading) =>
+        JsonLine.Of(json =>
+        {
+            json.WriteString("node", node);
+            json.WriteString("power", StateOf(reading));
+            json.WriteBoolean("confirmed_off", reading.ConfirmedOff);
+            json.WriteString("reason", reading.Reason);
+            json.WriteString("bmc", reading.Bmc);
+        });
+}

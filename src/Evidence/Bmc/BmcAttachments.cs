@@ -1,0 +1,38 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Evidence.Bmc;
+
+/// <summary>The names of a BMC's attachments.</summary>
+internal static class BmcAttachments
+{
+    public const string On = "on";
+    public const string Off = "off";
+    public const string Unknown = "unknown";
+
+    /// <summary>The records since the node was last seen running.</summary>
+    public const string New = "new";
+
+    /// <summary>The end of the log, where new records cannot be told from old ones.</summary>
+    public const string Undated = "undated";
+
+    /// <summary>Why the log could not be read.</summary>
+    public const string Error = "error";
+
+    public static Attachment? Find(Incident incident, string name) =>
+        incident
+            .Attachments.Select(static record => record.Attachment)
+            .FirstOrDefault(one =>
+                one.Type is AttachmentTypes.Power or AttachmentTypes.BmcLog
+                && one.Source == AttachmentSources.Ipmi
+                && one.Name == name
+            );
+
+    public static bool Has(Incident incident, string name) => Find(incident, name) is not null;
+
+    public static Attachment Create(string type, string name, string summary, BmcTarget? bmc) =>
+        new(type, AttachmentSources.Ipmi, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), summary)
+        {
+            Name = name,
+            Location = $"{bmc}",
+        };
+}

@@ -1,0 +1,195 @@
+using ClusterRas.Evidence.Power;
+using ClusterRas.Evidence.SysRq;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+using static ClusterRas.Evidence.Bmc.BmcAttachments;
+
+namespace ClusterRas.Evidence.Bmc;
+
+/// <summary>Attaches the power state and the new event log records to silent and panic incidents.</summary>
+public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAgent agent)
+{
+    private const int JobsMax = 16;
+    private const int UndatedMax = 10;
+
+    // A BMC may log late, or be without power itself. One more read follows the reboot, when firmware logs its findings.
+    private static readonly TimeSpan[] Pauses =
+    [
+        TimeSpan.FromSeconds(15),
+        TimeSpan.FromMinutes(2),
+        TimeSpan.FromMinutes(15),
+    ];
+
+    // Later, it is as likely that somebody has switched a failed node off.
+    private static readonly TimeSpan OffIsCauseWithin = TimeSpan.FromMinutes(10);
+
+    private readonly Dictionary<IncidentId, (int Reads, Instant At)> pending = [];
+    private readonly NodeJobs jobs = new(JobsMax);
+
+    /// <summary>Runs until cancelled.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        var book = IncidentBook.Empty;
+        while (true)
+        {
+            var view = await sink.ViewAsync(stop).ConfigureAwait(false);
+            foreach (var incident in view.Book.ChangedSince(book))
+            {
+                if (
+                    incident is { Kind: EventKind.Silent or EventKind.Panic, IsDrill: false }
+                    && book.Incidents.GetValueOrDefault(incident.Id) is null or { IsOpen: true }
+                )
+                {
+                    pending.TryAdd(incident.Id, default);
+                }
+            }
+
+            book = view.Book;
+            foreach (
+                var id in pending.OrderBy(static pair => pair.Value.Reads).Select(static pair => pair.Key).ToList()
+            )
+            {
+                Consider(view, id, stop);
+            }
+
+            await jobs.NextRoundAsync(stop).ConfigureAwait(false);
+        }
+    }
+
+    private void Consider(ClusterView view, IncidentId id, CancellationToken stop)
+    {
+        if (
+            !view.Book.Incidents.TryGetValue(id, out var incident)
+            || view.Nodes.FindNode(incident.Victim) is not { } node
+            || !(incident.IsOpen || (incident.Closed == CloseReason.Rebooted && monitor.Before(incident) is not null))
+        )
+        {
+            pending.Remove(id);
+            return;
+        }
+
+        var (reads, at) = pending[id];
+        var isDue = !incident.IsOpen || reads == 0 || (reads <= Pauses.Length && view.At - at >= Pauses[reads - 1]);
+        if (isDue && monitor.Has(node.Id))
+        {
+            jobs.TryStart(
+                node.Id,
+                () =>
+                {
+                    pending[id] = (reads + 1, view.At);
+                    if (!incident.IsOpen)
+                    {
+                        pending.Remove(id);
+                    }
+
+                    return ReadAsync(view, node, incident, stop);
+                }
+            );
+        }
+    }
+
+    private async Task ReadAsync(ClusterView view, TopologyNode node, Incident incident, CancellationToken stop)
+    {
+        var needsPower = incident.IsOpen && !Has(incident, On) && !Has(incident, Off);
+        var wasDark = Has(incident, Off) || Has(incident, Unknown);
+        try
+        {
+            var bmc = await monitor.FindAsync(node, stop).ConfigureAwait(false);
+            if (needsPower)
+            {
+                wasDark |= !await ReadPowerAsync(bmc, incident.Id, stop).ConfigureAwait(false);
+                needsPower = false;
+            }
+
+            // Of several nodes with the same inventory, the first carries on.
+            var reader = Find(incident, New)?.Collector ?? view.Node;
+            if (monitor.ReadsLogs && (reader == view.Node || !view.IsHeard(reader)))
+            {
+                await ReadLogAsync(bmc, incident, wasDark, stop).ConfigureAwait(false);
+            }
+        }
+        catch (IOException error)
+        {
+            var failure = needsPower
+                ? Create(AttachmentTypes.Power, Unknown, $"The power state is unknown: {error.Message}", null)
+                : Create(AttachmentTypes.BmcLog, Error, $"The event log could not be read: {error.Message}", null);
+            await sink.ClaimAsync(incident.Id, failure, stop).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<bool> ReadPowerAsync(BmcTarget bmc, IncidentId id, CancellationToken stop)
+    {
+        var isOn = await agent.IsOnAsync(bmc, stop).ConfigureAwait(false);
+        var view = await sink.ViewAsync(stop).ConfigureAwait(false);
+        if (
+            view.Book.Incidents.GetValueOrDefault(id) is { IsOpen: true } incident
+            && HangRules.Step(incident, RecoveryRules.Cycle) is null
+        )
+        {
+            var state = isOn ? On : Off;
+            var power = Create(AttachmentTypes.Power, state, $"The BMC reports that the power is {state}", bmc);
+            var isCause =
+                !isOn
+                && incident.Kind == EventKind.Silent
+                && power.UnixMs - incident.OpenedUnixMs < OffIsCauseWithin.TotalMilliseconds;
+            await sink.ClaimAsync(id, power with { Cause = isCause ? "Powered off" : "" }, stop).ConfigureAwait(false);
+        }
+
+        return isOn;
+    }
+
+    private async Task ReadLogAsync(BmcTarget bmc, Incident incident, bool wasDark, CancellationToken stop)
+    {
+        var before = monitor.Before(incident) is { } reading && reading.Address == bmc.Address ? reading : null;
+        var position = await Ipmitool.ReadPositionAsync(bmc, stop).ConfigureAwait(false);
+        var now = (await sink.ViewAsync(stop).ConfigureAwait(false)).At;
+        var records =
+            position.Last is null || position.Last == before?.Position?.Last
+                ? []
+                : await Ipmitool.ListAsync(bmc, stop).ConfigureAwait(false);
+        var added = records is []
+            ? []
+            : before?.Position?.NewOf(records, position.Clock, now - before.At, now - incident.ClaimedAt);
+
+        // Another node may have attached meanwhile. A log that has been cleared since must not erase what was found.
+        incident = (await sink.ViewAsync(stop).ConfigureAwait(false)).Book.Incidents.GetValueOrDefault(
+            incident.Id,
+            incident
+        );
+        var earlier = Find(incident, New);
+        var cause = SelCauses.Of(added ?? [], wasDark, hadPower: earlier is { Cause: "" } && Has(incident, On));
+        if (earlier is not null && (added is null or [] || (earlier.Cause != "" && cause == "")))
+        {
+            return;
+        }
+
+        var summary = added switch
+        {
+            null => "The end of the BMC's event log; these records may be older than the failure",
+            [] => $"The BMC's event log has no new records{(position.IsFull ? ", but it is full" : "")}",
+            _ => $"The BMC's event log has {added.Count} new record{(added.Count == 1 ? "" : "s")}",
+        };
+        await sink.AttachAsync(
+                incident.Id,
+                Create(AttachmentTypes.BmcLog, added is null ? Undated : New, summary, bmc) with
+                {
+                    Cause = cause,
+                },
+                string.Concat((added ?? records.TakeLast(UndatedMax)).Select(static record => record.Line + "\n")),
+                stop
+            )
+            .ConfigureAwait(false);
+        if (SelCauses.WatchdogOf(added ?? []) is { } reset)
+        {
+            await sink.ClaimAsync(
+                    incident.Id,
+                    Create(AttachmentTypes.Watchdog, "", reset, bmc) with
+                    {
+                        Cause = reset,
+                    },
+                    stop
+                )
+                .ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+using System.Text;
+using ClusterRas.Evidence.ConmanFiles;
+using ClusterRas.Evidence.Consoles;
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Evidence.Bmc;
+
+/// <summary>The BMCs that some conman.conf files named when they were read. Immutable.</summary>
+public sealed class BmcInventory
+{
+    private readonly Dictionary<string, (string File, ConmanConsole Console)> consoles = [];
+    private readonly ILookup<HostPort?, string> namesByAddress;
+    private readonly ConmanPasswords? passwords;
+    private readonly string passwordFile;
+    private readonly string? passwordError;
+    private readonly string? fileError;
+
+    /// <param name="read">Returns a file's text, or throws <see cref="IOException"/>.</param>
+    internal BmcInventory(IEnumerable<string> files, string passwordFile, Func<string, string> read)
+    {
+        this.passwordFile = passwordFile;
+        foreach (var file in files)
+        {
+            try
+            {
+                var conf = ConmanConf.Parse(read(file));
+                foreach (var console in conf.Consoles.DistinctBy(one => one.Name).Where(one => one.Bmc is not null))
+                {
+                    consoles.TryAdd(console.Name, (file, console));
+                }
+
+                Problem ??= conf
+                    .Problems.Where(one => one.IsError)
+                    .Select(one => $"{file}:{one.Line}: {one.Message}")
+                    .FirstOrDefault();
+            }
+            catch (IOException error)
+            {
+                Problem = fileError ??= error.Message;
+            }
+        }
+
+        namesByAddress = consoles.ToLookup(pair => AddressOf(pair.Value.Console), pair => pair.Key);
+        try
+        {
+            passwords = consoles.Values.All(one => one.Console.Login.Password.Length > 0)
+                ? null
+                : ConmanPasswords.Parse(read(passwordFile));
+        }
+        catch (IOException error)
+        {
+            passwordError = error.Message;
+        }
+    }
+
+    /// <summary>An unreadable file or faulty line; null: none.</summary>
+    public string? Problem { get; }
+
+    /// <summary>Whether a line names the node's BMC.</summary>
+    public bool Has(TopologyNode node) => ConsoleNames.Of(node).Any(consoles.ContainsKey);
+
+    /// <summary>Null: no file names the node's BMC.</summary>
+    /// <exception cref="IOException">Its entry is unusable, or it has none and a file was unreadable.</exception>
+    public BmcTarget? Find(TopologyNode node)
+    {
+        var names = ConsoleNames.Of(node).ToList();
+        if (names.Find(consoles.ContainsKey) is not { } name)
+        {
+            return fileError is null ? null : throw new IOException(fileError);
+        }
+
+        var (file, console) = consoles[name];
+        var address =
+            AddressOf(console)
+            ?? throw new IOException($"{file}:{console.Line}: expected the BMC as HOST or HOST:PORT");
+        return namesByAddress[address].Except(names).FirstOrDefault() is { } other
+            ? throw new IOException(
+                $"{file}:{console.Line}: {name} and {Spelling.Shown(other)} have the same BMC; correct one of them"
+            )
+            : new(address, LoginOf(console, address.Host));
+    }
+
+    /// <summary>Like <see cref="Find"/>, but a missing entry is an error too.</summary>
+    public BmcTarget Get(TopologyNode node) =>
+        Find(node) ?? throw new IOException($"sol_consoles names no BMC for {node.Name}");
+
+    private static HostPort? AddressOf(ConmanConsole console) =>
+        HostPort.TryParse(console.Bmc!, BmcTarget.IpmiPort, out var address) ? address : null;
+
+    private static string FromHex(string secret, string bmc)
+    {
+        if (secret is not ['0', 'x' or 'X', .. var digits] || !digits.All(char.IsAsciiHexDigit))
+        {
+            return secret;
+        }
+
+        var bytes = Convert.FromHexString(digits.Length % 2 == 0 ? digits : digits + "0").AsSpan().TrimEnd((byte)0);
+        return bytes.ContainsAnyExceptInRange((byte)1, (byte)127)
+            ? throw new IOException(
+                $"the password or key of the BMC {bmc} is not text, so ipmitool cannot get it safely; use conman"
+            )
+            : Encoding.ASCII.GetString(bytes);
+    }
+
+    /// <summary>The login from conman.conf, completed from the password file.</summary>
+    private BmcLogin LoginOf(ConmanConsole console, string bmc)
+    {
+        var login = console.Login;
+        if (console.Kind == ConmanDeviceKind.Ipmi)
+        {
+            login = login with { Password = FromHex(login.Password, bmc), Key = FromHex(login.Key, bmc) };
+        }
+
+        if (login.Password.Length > 0)
+        {
+            return login;
+        }
+
+        var stored =
+            passwords?.Find(bmc, login.User)
+            ?? throw new IOException(passwordError ?? $"{passwordFile} has no password for the BMC {bmc}");
+        return stored with { Cipher = login.Cipher, Key = login.Key.Length > 0 ? login.Key : stored.Key };
+    }
+}

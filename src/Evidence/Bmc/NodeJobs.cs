@@ -1,0 +1,33 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Evidence.Bmc;
+
+/// <summary>Runs a bounded number of jobs, at most one per node, for a loop that polls once a second.</summary>
+internal sealed class NodeJobs(int limit)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private readonly Dictionary<NodeId, Task> running = [];
+
+    public bool IsRunning(NodeId node) => running.ContainsKey(node);
+
+    /// <summary>Does nothing at the limit, or if the node has a job.</summary>
+    public void TryStart(NodeId node, Func<Task> job)
+    {
+        if (running.Count < limit && !IsRunning(node))
+        {
+            running[node] = job();
+        }
+    }
+
+    /// <summary>Waits for the next round, and rethrows what a job threw.</summary>
+    public async Task NextRoundAsync(CancellationToken stop)
+    {
+        await Task.Delay(Interval, stop).ConfigureAwait(false);
+        foreach (var (node, job) in running.Where(static pair => pair.Value.IsCompleted).ToList())
+        {
+            running.Remove(node);
+            await job.ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,65 @@
+using System.Buffers.Binary;
+
+namespace ClusterRas.Evidence.Bmc;
+
+/// <summary>Where a BMC's system event log (SEL) ended at one moment.</summary>
+/// <param name="Clock">The BMC's clock in seconds, from any origin.</param>
+/// <param name="Last">The last record's id and timestamp; null: the log was empty.</param>
+internal sealed record SelPosition(long Clock, (int Id, long Time)? Last, bool IsFull = false)
+{
+    /// <summary>Get SEL Time, Get SEL Info, and Get SEL Entry for the last record.</summary>
+    public const string Requests = "raw 0x0a 0x48\nraw 0x0a 0x40\nraw 0x0a 0x43 0 0 0xff 0xff 0 0xff\n";
+
+    private const int InfoAt = 4;
+    private const int EntryAt = InfoAt + 14;
+    private const int RecordAt = EntryAt + 2;
+    private const int RecordBytes = 16;
+
+    private const int DriftSecondsMax = 30;
+
+    // Covers the time to detect a failure, and errors that take a while to stop a machine.
+    private const int LeadSeconds = 300;
+
+    /// <summary>Takes the replies to <see cref="Requests"/> in hex; null: one is missing.</summary>
+    public static SelPosition? Parse(string output)
+    {
+        var digits = string.Concat(output.Where(static one => !char.IsWhiteSpace(one)));
+        if (digits.Length is not (2 * EntryAt or 2 * (RecordAt + RecordBytes)) || !digits.All(char.IsAsciiHexDigit))
+        {
+            return null;
+        }
+
+        var bytes = Convert.FromHexString(digits);
+        var (entries, freeBytes) = (Read16(InfoAt + 1), Read16(InfoAt + 3));
+        return entries == 0 ? new(Read32(0), null)
+            : bytes.Length == EntryAt ? null
+            : new(Read32(0), (Read16(RecordAt), Read32(RecordAt + 3)), freeBytes < RecordBytes);
+
+        int Read16(int at) => BinaryPrimitives.ReadUInt16LittleEndian(bytes.AsSpan(at));
+        long Read32(int at) => BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(at));
+    }
+
+    /// <summary>The records after this position that may belong to a failure; null: they cannot be told from old ones.</summary>
+    /// <remarks>Timestamps count only as differences, and only if the BMC's clock has kept pace with ours.</remarks>
+    /// <param name="clock">The BMC's clock now.</param>
+    /// <param name="elapsed">Since this position was read.</param>
+    /// <param name="failedAgo">Since the failure.</param>
+    public List<SelRecord>? NewOf(List<SelRecord> records, long clock, TimeSpan elapsed, TimeSpan failedAgo)
+    {
+        var isSteady = Math.Abs(clock - Clock - elapsed.TotalSeconds) <= DriftSecondsMax;
+        var from = Math.Max(Clock, clock - failedAgo.TotalSeconds - LeadSeconds);
+        var known = records.FindLastIndex(record =>
+            record.Id == Last?.Id && (record.Time is null || record.Time == Last?.Time)
+        );
+        if (known < 0 && Last is not null)
+        {
+            // The log was cleared, renumbered or flooded.
+            return isSteady
+                ? records.FindAll(record => record.Time >= from && record.Time <= clock + LeadSeconds)
+                : null;
+        }
+
+        // A BMC that lost power stamps its first records before it sets its clock, so an earlier time excludes nothing.
+        return [.. records.Skip(known + 1).Where(record => !(isSteady && record.Time >= Clock && record.Time < from))];
+    }
+}

@@ -1,0 +1,52 @@
+using ClusterRas.Evidence.Bmc;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Evidence.Power;
+
+/// <summary>Answers whether a node is powered off now. It never uses an earlier reading.</summary>
+public sealed class PowerQuery(IEvidenceSink sink, BmcMonitor monitor, PowerAgent agent) : IDisposable
+{
+    private const int CallsMax = 8;
+
+    private static readonly TimeSpan QueueTimeout = TimeSpan.FromSeconds(15);
+
+    private readonly SemaphoreSlim slots = new(CallsMax);
+
+    /// <summary>Asks the BMC. A null doubt confirms that the node is off.</summary>
+    public async Task<(string Bmc, bool? IsOn, string? Doubt)> AskAsync(TopologyNode node, CancellationToken stop)
+    {
+        if (!await slots.WaitAsync(QueueTimeout, stop).ConfigureAwait(false))
+        {
+            return ("", null, "too many power queries are waiting for BMCs; try again");
+        }
+
+        BmcTarget? bmc = null;
+        try
+        {
+            bmc = await monitor.FindAsync(node, stop).ConfigureAwait(false);
+            var before = await sink.ViewAsync(stop).ConfigureAwait(false);
+            var isOn = await agent.IsOnAsync(bmc, stop).ConfigureAwait(false);
+            var after = await sink.ViewAsync(stop).ConfigureAwait(false);
+            return ($"{bmc.Address}", isOn, isOn ? "the power is on" : Doubt(before, node.Id) ?? Doubt(after, node.Id));
+        }
+        catch (IOException error)
+        {
+            return ($"{bmc?.Address}", null, error.Message);
+        }
+        finally
+        {
+            slots.Release();
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => slots.Dispose();
+
+    private static string? Doubt(ClusterView view, NodeId node) =>
+        view.IsHeard(node) ? "the node is sending heartbeats"
+        : view.HealthOf(node) == NodeHealth.AgentDown ? "a kernel answers at the node's address"
+        : IncidentMatch.Open(view.Book, node) is not { } incident ? "the node has no open failure"
+        : RecoveryRules.IsCycling(incident) ? "the node is being power cycled"
+        : RecoveryRules.DoubtOfSilence(view, incident);
+}

@@ -1,0 +1,199 @@
+using ClusterRas.Evidence.Bmc;
+using ClusterRas.Evidence.SysRq;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+using static ClusterRas.Evidence.Power.RecoveryRules;
+
+namespace ClusterRas.Evidence.Power;
+
+/// <summary>The settings of power recovery.</summary>
+/// <param name="Delay">How long an incident must be without objections and progress.</param>
+/// <param name="CyclesPerHour">The limit for the whole cluster.</param>
+public sealed record RecoverySettings(TimeSpan Delay, int CyclesPerHour, bool IsDryRun);
+
+/// <summary>Picks the nodes to power cycle. It runs where the BMCs are, whichever node is master.</summary>
+/// <param name="log">Called with each new decision.</param>
+public sealed class PowerRecovery(
+    IEvidenceSink sink,
+    BmcMonitor monitor,
+    PowerCycler cycler,
+    RecoverySettings settings,
+    Action<Incident, string> log
+)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private readonly Dictionary<IncidentId, Candidate> candidates = [];
+
+    // Nodes whose rasd ended before they fell silent, as in a halt that nothing reported.
+    private readonly HashSet<NodeId> stopped = [];
+    private volatile string? problem;
+
+    /// <summary>Why a node that is due is not recovered; null: there is none.</summary>
+    public string? Problem => problem;
+
+    private static long Now => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+
+    /// <summary>Runs until cancelled.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        // One action at a time, beside the loop, so that signs of life are noticed meanwhile.
+        var action = Task.CompletedTask;
+        while (true)
+        {
+            var isIdle = action.IsCompleted;
+            var view = await sink.ViewAsync(stop).ConfigureAwait(false);
+            Observe(view);
+            if (isIdle)
+            {
+                await action.ConfigureAwait(false);
+                var queued = new Lazy<List<Incident>>(() => QueuedIn(view.Book));
+                action =
+                    candidates
+                        .Values.OrderBy(one => one.QuietSince)
+                        .Select(one => Consider(view, one, queued, stop))
+                        .FirstOrDefault(task => task is not null)
+                    ?? action;
+            }
+
+            problem = candidates
+                .Values.Where(one => one.Obstacle is not null)
+                .Select(one => $"{one.Node.Name} (incident {one.Incident.Id}): {one.Obstacle}")
+                .FirstOrDefault();
+            await Task.Delay(Interval, stop).ConfigureAwait(false);
+        }
+    }
+
+    private void Observe(ClusterView view)
+    {
+        stopped.RemoveWhere(node => view.IsHeard(node) || !monitor.Has(node));
+        stopped.UnionWith(monitor.Nodes.Where(node => view.HealthOf(node) == NodeHealth.AgentDown));
+        var gone = candidates.Keys.ToHashSet();
+        foreach (var incident in HangRules.OpenIncidents(view.Book))
+        {
+            if (
+                !incident.Kind.IsFatal()
+                || !monitor.Has(incident.Victim)
+                || view.Nodes.FindNode(incident.Victim) is not { } node
+            )
+            {
+                continue;
+            }
+
+            var one = gone.Remove(incident.Id)
+                ? candidates[incident.Id]
+                : candidates[incident.Id] = new(node) { Incident = incident, QuietSince = view.At };
+            one.Objection = ObjectionToCycle(view, incident, Now);
+            if (one.Objection is not null || LastProgress(incident) != LastProgress(one.Incident))
+            {
+                one.QuietSince = view.At;
+            }
+
+            one.Incident = incident;
+        }
+
+        gone.ToList().ForEach(id => candidates.Remove(id));
+    }
+
+    /// <returns>The action that it started; null: none.</returns>
+    private Task? Consider(ClusterView view, Candidate one, Lazy<List<Incident>> queued, CancellationToken stop)
+    {
+        var incident = one.Incident;
+        if (HangRules.Step(incident, Cycle) is { } cycle)
+        {
+            one.Obstacle = HangRules.Step(incident, Cycled)?.Attachment is { State: AttachmentStates.Failed } failed
+                ? failed.Summary
+                : null;
+            if (!one.IsDone && !IsCycling(incident))
+            {
+                Note(one, "not started: the incident has had its one power cycle");
+            }
+
+            return IsCycling(incident) && cycle.Attachment.Collector == view.Node && !one.IsDone
+                ? FollowAsync(
+                    one,
+                    cycler.FailAsync(incident, "interrupted by a restart of rasd; the node may be left off", stop)
+                )
+                : null;
+        }
+
+        if (
+            one.IsDone
+            || HangRules.Step(incident, Spared) is not null
+            || (settings.IsDryRun && HangRules.Step(incident, DryRun) is not null)
+        )
+        {
+            one.Obstacle = null;
+            return null;
+        }
+
+        if (one.Objection is { } objection)
+        {
+            one.Obstacle = null;
+            Note(one, $"not started: {objection}");
+
+            // It must not keep its place ahead of the others. An election is no reason to give that up.
+            return HangRules.Step(incident, Queued) is not null && DoubtOfSilence(view, incident) is null
+                ? FollowAsync(one, cycler.SpareAsync(incident, objection, stop))
+                : null;
+        }
+
+        if (stopped.Contains(incident.Victim) && !HasCrashed(incident))
+        {
+            return FollowAsync(
+                one,
+                cycler.SpareAsync(incident, "the node ran without rasd, so it may have been halted on purpose", stop)
+            );
+        }
+
+        if (view.At - one.QuietSince < settings.Delay)
+        {
+            return null;
+        }
+
+        one.Obstacle = BudgetObjection(queued.Value, incident, settings.CyclesPerHour, Now) is { } budget
+            ? Note(one, $"waiting: {budget}")
+            : null;
+        if (one.Obstacle is not null)
+        {
+            return null;
+        }
+
+        one.QuietSince = view.At;
+        return FollowAsync(one, cycler.TryAsync(one.Node, incident, stop));
+    }
+
+    private async Task FollowAsync(Candidate one, Task<(bool IsFinal, string Summary)> action)
+    {
+        try
+        {
+            (one.IsDone, var summary) = await action.ConfigureAwait(false);
+            Note(one, summary);
+        }
+        catch (IOException error)
+        {
+            one.Obstacle = Note(one, $"not started: {error.Message}");
+        }
+    }
+
+    private string Note(Candidate one, string decision)
+    {
+        if (one.Decision != decision)
+        {
+            log(one.Incident, one.Decision = decision);
+        }
+
+        return decision;
+    }
+
+    private sealed class Candidate(TopologyNode node)
+    {
+        public TopologyNode Node => node;
+        public required Incident Incident { get; set; }
+        public required Instant QuietSince { get; set; }
+        public string? Objection { get; set; }
+        public string? Obstacle { get; set; }
+        public string Decision { get; set; } = "";
+        public bool IsDone { get; set; }
+    }
+}

@@ -1,0 +1,81 @@
+using ClusterRas.Evidence.Bmc;
+
+namespace ClusterRas.Evidence.Tests.Bmc;
+
+/// <summary>Synthetic records in ipmitool's formats.</summary>
+public sealed class EventLogTests
+{
+    private const string Info = " 00 00 00 50\n 51 01 00 70 3e 00 00 00 50 00 00 00 00 0a\n";
+
+    [Fact]
+    public void Position_NeedsEveryReply()
+    {
+        SelPosition
+            .Parse(Info + " ff ff 01 02 02 07 00 00 00 20 00 04 0c 01 6f 01\n ff ff\n")
+            .ShouldBe(new(0x50000000, (0x201, 7)));
+        SelPosition.Parse(" ee 04 00 00\n 51 00 00 80 3e 00 00 00 00 00 00 00 00 0a\n").ShouldBe(new(0x4ee, null));
+        SelPosition.Parse(Info).ShouldBeNull();
+        SelPosition.Parse("").ShouldBeNull();
+    }
+
+    [Theory]
+    [InlineData("  1a | 07/13/12 | 11:01:20 UTC | Fan | x | Asserted", 0x50000000L)]
+    [InlineData("  1a | 07/13/2012 | 11:01:20 | Fan | x | Asserted\r", 0x50000000L)]
+    [InlineData("  1a |  Pre-Init  |0000000311| Fan | x | Asserted", 311L)]
+    [InlineData("  1a | OEM record e0 | 0102", null)]
+    public void Record_HasItsIdAndTime(string line, long? time) =>
+        SelRecord.ParseAll($"noise\n{line}\n").Select(one => (one.Id, one.Time)).ShouldBe([(0x1a, time)]);
+
+    // The log ended at record 2 an hour ago, at 1000 on the BMC's clock. Records are ID@TIME.
+    [Theory]
+    [InlineData("1@4590 2@900 3@4590", 4600, "3")] // an old record from the future
+    [InlineData("2@900 3@2000 4@4590", 4600, "4")] // the node outlived record 3
+    [InlineData("2@900 3@12", 4600, "3")] // logged before the BMC set its clock again
+    [InlineData("2@900 3@2000 4@5", 999999, "3 4")] // the clock jumped
+    [InlineData("2@900 3@1000", 1000, "3")] // the clock stands still
+    [InlineData("1@4580 2@4590", 4600, "1 2")] // cleared
+    [InlineData("1@900 2@4590", 4600, "2")] // renumbered
+    [InlineData("1@900 2@4590", 7, null)]
+    public void NewRecords_AreFoundWhateverTheClockSays(string log, long clock, string? expected)
+    {
+        var lines = log.Split(' ').Select(one => one.Replace("@", "|Pre-Init|", StringComparison.Ordinal));
+        var added = new SelPosition(1000, (2, 900)).NewOf(
+            SelRecord.ParseAll(string.Join('\n', lines)),
+            clock,
+            TimeSpan.FromHours(1),
+            TimeSpan.FromSeconds(5)
+        );
+
+        (added is null ? null : string.Join(' ', added.Select(one => one.Id))).ShouldBe(expected);
+    }
+
+    [Theory]
+    [InlineData("Processor #0x03 | IERR | Asserted", "CPU error: Processor #0x03: IERR")]
+    [InlineData(
+        "Processor | IERR | Asserted;Memory | Uncorrectable ECC (x |  DIMMC4) | Asserted",
+        "Memory error: Memory: Uncorrectable ECC (x, DIMMC4)"
+    )]
+    [InlineData("Power Unit | AC lost | Asserted", "Power loss: Power Unit: AC lost")]
+    [InlineData("Processor | IERR | Deasserted", "")]
+    [InlineData("Memory | Correctable ECC | Asserted", "")]
+    [InlineData("Power Unit | Power off/down | Asserted", "")]
+    [InlineData("Power Supply PS2 | Power Supply AC lost | Asserted", "")]
+    public void Cause_IsTheMostSpecificFatalRecord(string log, string cause) =>
+        SelCauses.Of(Records(log), wasDark: false, hadPower: false).ShouldBe(cause);
+
+    [Fact]
+    public void UnpluggingAFailedNode_IsNotItsCause() =>
+        SelCauses.Of(Records("Power Unit | AC lost | Asserted"), wasDark: true, hadPower: true).ShouldBeEmpty();
+
+    [Fact]
+    public void Watchdog_CountsOnlyIfItActed()
+    {
+        SelCauses
+            .WatchdogOf(Records("Watchdog2 | Hard reset | Asserted"))
+            .ShouldBe("BMC watchdog: Watchdog2: Hard reset");
+        SelCauses.WatchdogOf(Records("Watchdog2 | Timer expired | Asserted")).ShouldBeNull();
+    }
+
+    private static List<SelRecord> Records(string log) =>
+        SelRecord.ParseAll(string.Concat(log.Split(';').Select(one => $"1 | Pre-Init |1| {one}\n")));
+}
