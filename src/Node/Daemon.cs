@@ -7,6 +7,7 @@ using ClusterRas.Node.Collectors.DumpAnalysis;
 using ClusterRas.Node.Collectors.Dumps;
 using ClusterRas.Node.Collectors.KernelLogs;
 using ClusterRas.Node.Collectors.Machines;
+using ClusterRas.Node.Collectors.Power;
 using ClusterRas.Node.Collectors.Serial;
 using ClusterRas.Node.Conditions;
 using ClusterRas.Node.Security;
@@ -80,6 +81,7 @@ internal static class Daemon
             .AddFleet(options)
             .AddStats(options)
             .AddSerialConsoles(options.Serial)
+            .AddPower(options)
             .AddHandlers(options)
             .AddNotifications(options)
             .AddSystemdWatchdog()

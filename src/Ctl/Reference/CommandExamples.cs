@@ -22,6 +22,8 @@ internal static class CommandExamples
         ("rasctl console tail n03 --lines 200", "what n03 printed last"),
         ("rasctl console tail n03 -f", "watch it boot"),
         ("rasctl console attach n03 --why \"stuck in fsck\"", "open an audited session"),
+        ("rasctl power status n03", "ask its BMC"),
+        ("rasctl power is-off n03", "before starting its work elsewhere"),
         ("rasctl sysrq n03 w", "list the blocked tasks"),
         ("rasctl sysrq n03 c --why hung", "CRASH n03 to get a dump"),
         ("rasctl kdump setup --nfs nas:/srv/crash", "show what would change"),

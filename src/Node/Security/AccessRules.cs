@@ -41,7 +41,7 @@ internal static class AccessRules
             ["clusterras.v1.Statistics", "GetStats"] => AccessRole.Viewer,
             ["clusterras.v1.SentryDrivers", "GetSettings"] => AccessRole.Viewer,
             ["clusterras.v1.SentryDrivers", "SetSettings"] => AccessRole.Admin,
-            ["clusterras.v1.SerialConsoles", "ReadConsole"] => AccessRole.Viewer,
+            ["clusterras.v1.SerialConsoles", "ReadConsole" or "ReadPower"] => AccessRole.Viewer,
             ["clusterras.v1.SerialConsoles", "SendSysRq"] => AccessRole.Operator,
             ["clusterras.v1.SerialConsoles", "SendDestructiveSysRq" or "AttachConsole"] => AccessRole.Admin,
             ["clusterras.v1.SerialRelay", _] => AccessRole.Node,
