@@ -19,6 +19,9 @@ internal sealed record Dump(
 )
 {
     public string Name => Path.GetFileName(Directory);
+
+    /// <summary>When the vmcore was last written, by the file server's clock; null: there is none.</summary>
+    public long? WrittenUnixMs { get; init; }
 }
 
 /// <summary>The result of reading a dump directory.</summary>

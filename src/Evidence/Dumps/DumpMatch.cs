@@ -75,6 +75,15 @@ internal static class DumpMatch
                 : incident.OpenedUnixMs - dump.StartedUnixMs;
     }
 
+    /// <summary>A file's time, moved into the outage if its writer's clock was wrong.</summary>
+    public static long TimeIn(Incident incident, long fileUnixMs, long nowUnixMs)
+    {
+        var rejoined = incident.Closed == CloseReason.Rebooted ? incident.ClosedUnixMs : null;
+        var latest = Math.Min(nowUnixMs, rejoined - 1 ?? long.MaxValue);
+        var earliest = incident.IsFoundAtBoot ? 0 : incident.OpenedUnixMs ?? 0;
+        return fileUnixMs < earliest - ClockSkewMsMax ? latest : Math.Min(Math.Max(fileUnixMs, earliest), latest);
+    }
+
     public static Attachment? Recorded(Incident incident, string type, string name) =>
         incident
             .Attachments.FirstOrDefault(record => record.Attachment.Key == (type, AttachmentSources.Kdump, name))

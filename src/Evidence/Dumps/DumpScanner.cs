@@ -126,7 +126,10 @@ internal sealed partial class DumpScanner(string root)
             core?.Length ?? 0,
             state,
             log?.FullName
-        );
+        )
+        {
+            WrittenUnixMs = core is null ? null : new DateTimeOffset(core.LastWriteTimeUtc).ToUnixTimeMilliseconds(),
+        };
     }
 
     private static bool IsPartial(FileInfo file) => file.Name.Contains("-incomplete", StringComparison.Ordinal);

@@ -146,8 +146,8 @@ public sealed class DumpStore(
 
         progress.Incident = incident.Id;
         var recorded = DumpMatch.Recorded(incident, AttachmentTypes.Dump, dump.Name);
-        // Kept inside the outage, so that the timeline stays in order when the dump is found late.
-        var time = Math.Min(clock.GetUtcNow().ToUnixTimeMilliseconds(), incident.ClosedUnixMs - 1 ?? long.MaxValue);
+        var nowUnixMs = clock.GetUtcNow().ToUnixTimeMilliseconds();
+        var time = DumpMatch.TimeIn(incident, dump.WrittenUnixMs ?? dump.StartedUnixMs, nowUnixMs);
         var state = progress.Update(recorded, incident.Closed == CloseReason.Rebooted, options.StallAfter, now);
         if (state is not null)
         {
@@ -174,7 +174,7 @@ public sealed class DumpStore(
             var attachment = new Attachment(
                 AttachmentTypes.KernelLog,
                 AttachmentSources.Kdump,
-                time - 1,
+                Math.Min(DumpMatch.TimeIn(incident, dump.StartedUnixMs, nowUnixMs), time - 1),
                 "Log of the crashed kernel"
             )
             {

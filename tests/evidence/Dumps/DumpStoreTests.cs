@@ -57,6 +57,22 @@ public sealed class DumpStoreTests : IDisposable
         site.Written.Single(entry => entry.Attachment.Type == "kernel-log").Text.ShouldEndWith("test\n");
     }
 
+    [Theory]
+    [InlineData(-950, -950_000)]
+    [InlineData(-1060, -1_000_000)]
+    [InlineData(-850, -900_001)]
+    public async Task DumpFoundLate_IsDatedWhenItWasWritten_WithinTheOutage(int written, long expectedMs)
+    {
+        var start = site.GetUtcNow().ToUnixTimeMilliseconds();
+        site.Crash(1, -1000, -900);
+        site.Write($"{OfN1}/vmcore", Core, written);
+        var store = site.Watch();
+        await site.PollAsync(store, 30);
+        await site.PollAsync(store, 30);
+
+        (site.Dumps.ShouldHaveSingleItem().UnixMs - start).ShouldBe(expectedMs);
+    }
+
     [Fact]
     public async Task UnfinishedDump_OfARebootedNode_StallsEarly()
     {
