@@ -90,6 +90,7 @@ public sealed class ConsoleHost : IAsyncDisposable
                     .ConfigureAwait(false)
         );
         app.MapGet("/api/nodes", new NodesEndpoint(source).GetAsync);
+        app.MapGet("/api/site", new NodesEndpoint(source).GetSiteAsync);
         app.MapGet("/api/incidents", IncidentsAsync);
         app.MapGet("/api/incidents/{id}", IncidentAsync);
         app.MapGet("/metrics", MetricsAsync);

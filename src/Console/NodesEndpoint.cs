@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using ClusterRas.Console.Stream;
 using ClusterRas.Console.View;
 using ClusterRas.Fabric;
@@ -8,15 +9,34 @@ using Microsoft.AspNetCore.Http;
 
 namespace ClusterRas.Console;
 
-/// <summary><c>GET /api/nodes?hosts=&amp;state=&amp;role=&amp;label=&amp;after=&amp;count=</c>.</summary>
+/// <summary>The node list and the heat map.</summary>
 internal sealed class NodesEndpoint(ConsoleSource source)
 {
-    public async Task GetAsync(HttpContext context)
+    /// <summary><c>GET /api/nodes?hosts=&amp;state=&amp;severity=&amp;role=&amp;label=&amp;after=&amp;count=</c>.</summary>
+    public Task GetAsync(HttpContext context) =>
+        ServeAsync(
+            context,
+            status => NodesPicture.Of(status, Parse(context.Request.Query)),
+            ConsoleJson.Default.NodesView
+        );
+
+    /// <summary><c>GET /api/site?by=&amp;search=</c>.</summary>
+    public Task GetSiteAsync(HttpContext context)
     {
-        NodeQuery query;
+        var (query, now) = (context.Request.Query, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        return ServeAsync(
+            context,
+            status => SitePicture.Of(status, query["by"].ToString(), query["search"].ToString(), now),
+            ConsoleJson.Default.SiteView
+        );
+    }
+
+    private async Task ServeAsync<T>(HttpContext context, Func<NodeStatus, T> select, JsonTypeInfo<T> type)
+    {
+        T page;
         try
         {
-            query = Parse(context.Request.Query);
+            page = select(await source.Read().ConfigureAwait(false));
         }
         catch (FormatException error)
         {
@@ -25,10 +45,9 @@ internal sealed class NodesEndpoint(ConsoleSource source)
             return;
         }
 
-        var page = NodesPicture.Of(await source.Read().ConfigureAwait(false), query);
         context.Response.ContentType = "application/json; charset=utf-8";
         await JsonSerializer
-            .SerializeAsync(context.Response.Body, page, ConsoleJson.Default.NodesView, context.RequestAborted)
+            .SerializeAsync(context.Response.Body, page, type, context.RequestAborted)
             .ConfigureAwait(false);
     }
 
@@ -45,6 +64,14 @@ internal sealed class NodesEndpoint(ConsoleSource source)
                 ["agent"] => true,
                 ["server"] => false,
                 _ => throw new FormatException("role must be server or agent"),
+            },
+            Severity = Values("severity") switch
+            {
+                [] => default,
+                ["info"] => ConditionSeverity.Info,
+                ["warning"] => ConditionSeverity.Warning,
+                ["critical"] => ConditionSeverity.Critical,
+                _ => throw new FormatException("severity must be info, warning or critical"),
             },
             Labels = [.. Values("label").Select(Label)],
             After = parameters["after"].ToString(),

@@ -6,46 +6,20 @@ namespace ClusterRas.Browser.Tests;
 /// <summary>Whoever cannot use a mouse, or see colours, or see at all, or has a phone only.</summary>
 public sealed class AccessibilityTests(Browser browser) : PageBed(browser)
 {
-    private const int Phone = 390;
-
-    /// <summary>What axe finds wrong: the rule, and where.</summary>
-    private const string Violations = """
-        async () => (await axe.run(document, {
-            runOnly: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"],
-        })).violations.flatMap((rule) => rule.nodes.map((node) => `${rule.id}: ${node.target} ${node.failureSummary}`))
-        """;
-
-    /// <summary>Rules that axe tried; none would mean that it did not look.</summary>
-    private const string RulesPassed = "async () => (await axe.run(document)).passes.length";
-
     [Fact(Explicit = IsLong)]
     public async Task EveryPage_InBothThemes_HasNothingThatAxeFindsWrong_AndFitsAPhone()
     {
         var nodes = await StartAsync(3);
         var pages = await BurnAsync(nodes);
-        var axe = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "axe.js"));
-        var wrong = new List<string>();
-        foreach (var (isDark, width) in new[] { (false, 1280), (true, 1280), (false, Phone) })
+        foreach (var page in pages)
         {
-            foreach (var page in pages)
-            {
-                await using var tab = await OpenAsync(Address(nodes[1]) + page, isDark, width);
-                await tab.Page.Locator("main h1").WaitForAsync();
-                await UntilAsync(tab, "() => !document.querySelector('main').textContent.includes('Loading')");
-                await tab.Page.EvaluateAsync(axe);
-                var where = $"{page}, {(isDark ? "dark" : "light")}, {width} wide";
-                wrong.AddRange((await tab.Page.EvaluateAsync<string[]>(Violations)).Select(one => $"{where}: {one}"));
-                (await tab.Page.EvaluateAsync<int>(RulesPassed)).ShouldBeGreaterThan(10, where);
-                (
-                    await tab.Page.EvaluateAsync<int>(
-                        "document.documentElement.scrollWidth - document.documentElement.clientWidth"
-                    )
-                ).ShouldBeLessThanOrEqualTo(0, where);
-                tab.Errors.ShouldBeEmpty(where);
-            }
+            await using var tab = await OpenAsync(Address(nodes[1]) + page);
+            await tab.Page.Locator("main h1").WaitForAsync();
+            await UntilAsync(tab, "() => !document.querySelector('main').textContent.includes('Loading')");
+            await tab.Page.EvaluateAsync("() => document.querySelector('.delivery')?.setAttribute('open', '')");
+            await tab.ShouldBeAccessibleAsync($"page{page[1..].Replace('/', '-')}");
+            tab.Errors.ShouldBeEmpty(page);
         }
-
-        wrong.ShouldBeEmpty();
     }
 
     [Fact]
@@ -64,7 +38,10 @@ public sealed class AccessibilityTests(Browser browser) : PageBed(browser)
         await tab.Page.Keyboard.PressAsync("Enter");
         (await tab.Page.EvaluateAsync<string>("document.documentElement.dataset.theme")).ShouldBe("dark");
 
-        var number = await tab.Page.Locator("tbody tr", new() { HasText = "panic" }).Locator("a").InnerTextAsync();
+        var number = await tab
+            .Page.Locator("tbody tr", new() { HasText = "panic" })
+            .Locator("a")
+            .First.InnerTextAsync();
         await TabToAsync(tab, number);
         await tab.Page.Keyboard.PressAsync("Enter");
         await tab.ShowsAsync($"Incident {number}: n3, panic");

@@ -19,12 +19,19 @@ public sealed class EvidenceTests(Browser browser) : PageBed(browser)
         await tab.ShowsAsync("example_poll+0x114");
         await tab.ShowsAsync("Same crash on 2 nodes (n2, n3)");
         (await tab.Page.Locator(".diagnosis").InnerTextAsync()).ShouldContain("NULL pointer dereference");
-        (await tab.Page.Locator(".attachment pre").First.InnerTextAsync()).ShouldContain(SampleCrash.Markup);
+        await tab.Page.Locator(".attachment pre", new() { HasText = SampleCrash.Markup }).WaitForAsync();
+        await tab.Page.Locator(".frames").WaitForAsync();
+        (await tab.Page.Locator(".frames li").AllInnerTextsAsync()).ShouldBe([
+            "example_complete_rq+0x2a/0x90 [example]",
+            "example_poll+0x114/0x2b0 [example]",
+            "bio_poll+0xb1/0x110",
+        ]);
+        var next = (await tab.Page.Locator(".next-step").BoundingBoxAsync())!;
+        (next.Y + next.Height).ShouldBeLessThan(720, "the answer fits a laptop's first screen");
         (await tab.Page.Locator(".lacking").InnerTextAsync()).ShouldNotContain("stack trace");
         await tab.Page.Locator(".attachment summary", new() { HasText = "kernel log" }).ClickAsync();
         await tab.ShowsAsync("app[22]");
-        await tab.Page.SetViewportSizeAsync(375, 700);
-        (await tab.Page.EvaluateAsync<int>("document.documentElement.scrollWidth")).ShouldBeLessThanOrEqualTo(375);
+        await tab.ShouldBeAccessibleAsync("crash");
 
         await tab.Page.Locator(".diagnosis a").ClickAsync();
         await tab.ShowsAsync("PID: 11 ");
@@ -58,8 +65,8 @@ public sealed class EvidenceTests(Browser browser) : PageBed(browser)
         File.Move($"{dump}/vmcore-incomplete", $"{dump}/vmcore");
 
         await tab.Page.GetByText($"{dump}/vmcore", new() { Exact = true }).WaitForAsync();
-        (await tab.Page.Locator(".attachments tbody").InnerTextAsync()).ShouldMatch(@"\bcomplete\s+3\.0 MiB");
-        (await tab.Page.Locator(".diagnosis").InnerTextAsync()).ShouldNotContain("Dumping");
+        (await tab.Page.Locator(".facts").InnerTextAsync()).ShouldMatch(@"\bcomplete\s+3\.0 MiB");
+        (await tab.Page.Locator(".diagnosis").InnerTextAsync()).ShouldNotContain("would lose the dump");
         tab.Errors.ShouldBeEmpty();
     }
 }

@@ -25,10 +25,10 @@ public sealed class PageTests(Browser browser) : PageBed(browser)
 
         await tab.Page.GetByText("n3 panicked, 1 witness").First.ClickAsync();
         await tab.ShowsAsync("n1 reported panic of n3");
+        await tab.ShowsAsync("No dump:");
+        (await tab.Page.Locator(".window").IsVisibleAsync()).ShouldBeFalse();
+        await tab.Page.GetByText("Reports, acks and deliveries").ClickAsync();
         await tab.ShowsAsync("Window of 35.0 s");
-        (await tab.Page.Locator(".evidence .missing").AllInnerTextsAsync()).ShouldContain(text =>
-            text.Contains("crash dump")
-        );
         tab.Errors.ShouldBeEmpty();
     }
 
@@ -203,10 +203,10 @@ public sealed class PageTests(Browser browser) : PageBed(browser)
         await using var tab = await OpenAsync(Address(nodes[1]) + "#/links");
         await tab.Page.Locator(".matrix button").First.FocusAsync();
         await tab.Page.Keyboard.PressAsync("ArrowRight");
-        (await tab.Page.Locator("#picked").InnerTextAsync()).ShouldStartWith("n1 sees n2 on DIE 0: up");
+        (await tab.Page.Locator("#picked").InnerTextAsync()).ShouldStartWith("n1 sees n2 on rail 0: up");
         await tab.Page.Keyboard.PressAsync("ArrowDown");
         await tab.Page.Keyboard.PressAsync("ArrowLeft");
-        (await tab.Page.Locator("#picked").InnerTextAsync()).ShouldStartWith("n2 sees n1 on DIE 0:");
+        (await tab.Page.Locator("#picked").InnerTextAsync()).ShouldStartWith("n2 sees n1 on rail 0:");
         tab.Errors.ShouldBeEmpty();
     }
 
@@ -220,7 +220,8 @@ public sealed class PageTests(Browser browser) : PageBed(browser)
         await tab.Page.GetByRole(AriaRole.Link, new() { Name = "Incidents" }).ClickAsync();
         (await tab.Page.Locator("tbody .excerpt").First.InnerTextAsync()).ShouldBe(hostile);
         await tab.Page.Locator("tbody a").First.ClickAsync();
-        (await tab.Page.Locator("pre.message").InnerTextAsync()).ShouldBe(hostile);
+        (await tab.Page.Locator(".cause").InnerTextAsync()).ShouldBe(hostile);
+        await tab.Page.GetByText("Reports, acks and deliveries").ClickAsync();
         await tab.Page.Locator("details.raw summary").ClickAsync();
         (await tab.Page.Locator("details.raw pre").InnerTextAsync()).ShouldContain("onerror");
 

@@ -18,6 +18,7 @@ public sealed class SessionTests(Browser browser) : PageBed(browser)
 
         await tab.Page.GetByText("n1 panicked, 1 witness").ClickAsync();
         await tab.ShowsAsync("n2 reported panic of n1");
+        await tab.ShowsAsync("Read-only: actions need the operator role.");
         tab.Errors.ShouldBeEmpty();
     }
 
@@ -58,9 +59,7 @@ public sealed class SessionTests(Browser browser) : PageBed(browser)
 
     private static async Task SignInAsync(Tab tab, string token)
     {
-        await tab.Page.GetByLabel("Token").FillAsync(token);
-        await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Sign in" }).ClickAsync();
+        await tab.SignInAsync(token);
         await tab.ShowsAsync("ada (viewer)");
-        await tab.Page.Locator("#age:not(.stale)").WaitForAsync();
     }
 }

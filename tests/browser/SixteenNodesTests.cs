@@ -1,5 +1,4 @@
 using ClusterRas.Daemon.Tests;
-using Microsoft.Playwright;
 
 namespace ClusterRas.Browser.Tests;
 
@@ -81,32 +80,19 @@ public sealed class SixteenNodesTests(Browser browser) : PageBed(browser)
 
     private async Task ShootAsync(RealCluster nodes, string name)
     {
-        if (Environment.GetEnvironmentVariable("CLUSTERRAS_SHOTS") is not { Length: > 0 } folder)
+        if (Environment.GetEnvironmentVariable("CLUSTERRAS_SHOTS") is not { Length: > 0 })
         {
             return;
         }
 
         var incident = (await nodes[1].IncidentsAsync())!.LastOrDefault(one => one.Kind == EventKind.Panic);
         string[] pages = incident is null ? Pages : [.. Pages, $"incidents/{incident.Id}"];
-        foreach (var (theme, width) in new[] { ("light", 1280), ("dark", 1280), ("light", 390) })
+        foreach (var page in pages)
         {
-            foreach (var page in pages)
-            {
-                await using var tab = await OpenAsync($"{Address(nodes[1])}#/{page}", theme == "dark", width);
-                await tab.Page.Locator("main h1").WaitForAsync();
-                await UntilAsync(tab, "() => !document.querySelector('main').textContent.includes('Loading')");
-                var title =
-                    page.Length == 0 ? "overview"
-                    : page.Split('/') is [_, _] ? "incident"
-                    : page;
-                await tab.Page.ScreenshotAsync(
-                    new PageScreenshotOptions
-                    {
-                        Path = Path.Combine(folder, $"{name}-{title}-{(width < 500 ? "phone" : theme)}.png"),
-                        FullPage = true,
-                    }
-                );
-            }
+            await using var tab = await OpenAsync($"{Address(nodes[1])}#/{page}");
+            await tab.Page.Locator("main h1").WaitForAsync();
+            await UntilAsync(tab, "() => !document.querySelector('main').textContent.includes('Loading')");
+            await tab.ShootAsync($"{name}-{page.Replace('/', '-')}");
         }
     }
 }

@@ -30,7 +30,7 @@ public sealed class IncidentPictureTests
             .Text.ShouldBe(
                 "n03 reported panic of n02 (kernel device record, reached the master after 120 ms, 34.0 s of its window left)"
             );
-        whole.Window.ShouldBe(new WindowView(35_001, 33_800, 33_500));
+        whole.Window.ShouldBe(new WindowView(35_001, 34_000, 33_500));
         whole.Summary.Sentence.ShouldBe("n02 panicked, 2 witnesses, 1 acked");
         whole.Summary.Ending.ShouldBe("rejoined with a new life");
         whole
@@ -134,9 +134,9 @@ public sealed class IncidentPictureTests
 
         var whole = Whole(id);
 
-        whole.Summary.Sentence.ShouldBe("n02 stopped responding without a report");
+        whole.Summary.Sentence.ShouldBe("n02 became unresponsive without a report");
         whole.Silence.ShouldBe(
-            "last seen by n04 over DIE 1, 900 ms before it was declared unresponsive; no reply to probes through n03"
+            "last seen by n04 over rail 1, 900 ms before it was declared unresponsive; no reply to probes through n03"
         );
         whole.Window.ShouldBeNull();
     }

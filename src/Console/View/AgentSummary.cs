@@ -107,6 +107,7 @@ public sealed record AgentSummary(
             NodeState.Degraded => "not reachable on every rail",
             NodeState.Unknown => "not heard yet",
             NodeState.AgentDown => "without a running rasd",
+            NodeState.Silent => "unresponsive",
             NodeState.PoweredOff => "powered off",
             _ => state.Name(),
         };

@@ -15,7 +15,14 @@ public sealed record AttachmentView(
     string Location,
     bool Unauthenticated,
     string Collector
-);
+)
+{
+    /// <summary>When it happened, by the collector's clock.</summary>
+    public long UnixMs { get; init; }
+
+    /// <summary>Why the node failed according to it; empty: it does not say.</summary>
+    public string Cause { get; init; } = "";
+}
 
 /// <summary>The incidents with one crash signature; see <see cref="CrashGroup"/>.</summary>
 public sealed record SameCrashView(int Count, IReadOnlyList<string> Nodes, IReadOnlyList<long> Incidents);
@@ -30,6 +37,12 @@ public sealed record FindingsView(
 {
     /// <summary>Null: the boot was not described.</summary>
     public BootView? Boot { get; init; }
+
+    /// <summary>What to do about it.</summary>
+    public NextStep? NextStep { get; init; }
+
+    /// <summary>The conditions that preceded a failure, oldest first, or the one that the incident records.</summary>
+    public IReadOnlyList<ConditionRow> Conditions { get; init; } = [];
 }
 
 /// <summary>What the victim was running; see <see cref="BootDetails"/>.</summary>
@@ -38,10 +51,13 @@ public sealed record BootView(string Kernel, string Taint, string Model, string 
 /// <summary>Builds the parts of an incident's page that come from attachments.</summary>
 internal static class EvidencePicture
 {
-    public static FindingsView Findings(NodeStatus status, Incident incident) =>
-        new(
+    public static FindingsView Findings(NodeStatus status, Incident incident)
+    {
+        var group = CrashGroup.Of(status.Book, incident);
+        var conditions = incident.Condition is { } own ? [own] : Preceding(status.Book, incident);
+        return new(
             Diagnosis.Of(incident),
-            CrashGroup.Of(status.Book, incident) is { } group
+            group is not null
                 ? new(
                     group.Count,
                     [.. group.Nodes.Select(node => status.Of(node))],
@@ -59,7 +75,19 @@ internal static class EvidencePicture
             Boot = status.Book.Boots.Of(incident) is { Details: var details } boot
                 ? new(details.Kernel, details.TaintFlags, details.Model, details.Firmware, boot.UptimeMsAt(incident))
                 : null,
+            NextStep = NextStep.Of(status.Book, incident, status.Of(incident.Victim), group),
+            Conditions = [.. conditions.Select(ConditionRow.Of)],
         };
+    }
+
+    /// <summary>The latest of each condition, since one that flaps may have been set thousands of times in a boot.</summary>
+    public static IEnumerable<ConditionRecord> Preceding(IncidentBook book, Incident incident) =>
+        book
+            .Conditions.Preceding(incident)
+            .Reverse()
+            .DistinctBy(static record => record.Condition.Key)
+            .Take(incident.IsDrill ? 0 : Condition.PerNodeMax)
+            .Reverse();
 
     /// <summary>Inserts the attachments into a timeline by their own time, because they may be committed much later.</summary>
     public static void AddSteps(Incident incident, List<StoryStep> steps)
@@ -67,7 +95,7 @@ internal static class EvidencePicture
         foreach (var (index, one) in incident.Attachments)
         {
             var state = one.Summary.Contains(one.State, StringComparison.OrdinalIgnoreCase) ? "" : $"{one.State}: ";
-            var later = steps.FindIndex(1, step => step.UnixMs > one.UnixMs);
+            var later = steps.FindIndex(Math.Min(1, steps.Count), step => step.UnixMs > one.UnixMs);
             steps.Insert(
                 later < 0 ? steps.Count : later,
                 new(
@@ -105,5 +133,9 @@ internal static class EvidencePicture
             one.Location,
             one.IsUnauthenticated,
             status.Of(one.Collector)
-        );
+        )
+        {
+            UnixMs = one.UnixMs,
+            Cause = one.Cause,
+        };
 }

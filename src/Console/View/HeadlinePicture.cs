@@ -34,6 +34,7 @@ internal static class HeadlinePicture
             );
         }
 
+        sentences.AddRange(ConditionSentences(status));
         if (quorum.CanLose <= 0 && status.Store is null)
         {
             sentences.Add(
@@ -60,6 +61,7 @@ internal static class HeadlinePicture
         {
             (EventKind.Panic, _) => "panicked",
             (EventKind.KernelReboot, _) => "rebooting",
+            (EventKind.PowerOff, _) => "powered off",
             (not null, _) => "unresponsive",
             (_, "unheard") => "unreachable",
             (_, "agent down") => "rasd down",
@@ -73,8 +75,25 @@ internal static class HeadlinePicture
         {
             EventKind.Panic => "panicked",
             EventKind.KernelReboot => "rebooted",
-            _ => "stopped responding",
+            _ => "became unresponsive",
         };
+
+    private static IEnumerable<string> ConditionSentences(NodeStatus status) =>
+        status
+            .Book.Conditions.Active.Where(static record => record.Condition.Severity > ConditionSeverity.Info)
+            .GroupBy(static record =>
+                (IsQuarantine: record.Condition.Type == Condition.Quarantine, record.Condition.Severity)
+            )
+            .OrderByDescending(static same => same.Key)
+            .Select(same =>
+            {
+                var count = same.DistinctBy(static record => record.Node).Count();
+                var (who, are, have) =
+                    count == 1 ? (status.Of(same.First().Node), "is", "has") : ($"{count} nodes", "are", "have");
+                return same.Key.IsQuarantine
+                    ? $"{who} {are} quarantined."
+                    : $"{who} {have} a {same.First().Condition.SeverityName} condition.";
+            });
 
     private static string Sentence(HealthProblem blocker) =>
         blocker.Code is "no_master" or "no_quorum"

@@ -27,7 +27,7 @@ public static class IncidentPicture
             incident.OpenedIn.Value,
             incident.OpenedUnixMs ?? 0,
             incident.Closed is { } reason ? Names.Of(reason) : "open",
-            Sentence(status, incident, acked),
+            Sentence(status, incident),
             incident.Reports.Count
                 + incident.Releases.Count
                 + incident.Results.Count
@@ -42,6 +42,8 @@ public static class IncidentPicture
             Message = incident.Message,
             Cause = diagnosis.Cause,
             Signature = diagnosis.Signature,
+            CauseUnauthenticated = diagnosis.IsUnauthenticated,
+            DowntimeMs = DowntimeMs(incident),
         };
     }
 
@@ -79,11 +81,26 @@ public static class IncidentPicture
             Findings = EvidencePicture.Findings(status, incident),
         };
 
-    private static string Ending(CloseReason reason) =>
+    // An incident that opened closed was recorded after the node's return, so its closing time says nothing.
+    private static long? DowntimeMs(Incident incident) =>
+        incident is { Closed: CloseReason.Rebooted or CloseReason.HeardAgain, IsDrill: false, IsFoundAtBoot: false }
+        && incident.ClosedAt != incident.Id.Index
+        && incident.ClosedUnixMs > incident.OpenedUnixMs
+            ? incident.ClosedUnixMs - incident.OpenedUnixMs
+            : null;
+
+    private static int AckingWitnesses(Incident incident) =>
+        incident
+            .Releases.Where(static release => release.Outcome == ReleaseOutcome.Acked)
+            .DistinctBy(static release => release.Report.Witness)
+            .Count();
+
+    private static string Ending(CloseReason reason, bool isDrill) =>
         reason switch
         {
             CloseReason.Rebooted => "rejoined after a reboot",
             CloseReason.Cancelled => "cancelled by the node",
+            CloseReason.Contradicted when isDrill => "the drill finished",
             CloseReason.Contradicted => "still running long after the window ended",
             CloseReason.Noted => "informational event, closed automatically",
             CloseReason.HeardAgain => "responded again without a reboot",
@@ -98,46 +115,41 @@ public static class IncidentPicture
     private static bool IsDrill(Incident incident) =>
         incident.Reports.Exists(report => report.Words.Id.Door == ReportDoor.Drill);
 
-    private static string Sentence(NodeStatus status, Incident incident, int acked)
+    private static string Sentence(NodeStatus status, Incident incident)
     {
         var name = status.Of(incident.Victim);
-        var what =
-            incident.Reports.Count == 0
-                ? $"{name} {(incident.IsFoundAtBoot ? "rebooted" : "stopped responding")} without a report"
-                : incident.Kind switch
-                {
-                    EventKind.Panic => $"{name} panicked",
-                    EventKind.KernelReboot => $"{name} announced a reboot",
-                    EventKind.PowerOff => $"{name} was asked to power off",
-                    EventKind.OutOfMemory => $"{name} ran out of memory",
-                    EventKind.MemoryFault => $"{name} had a memory fault",
-                    EventKind.LinkChange => $"{name} had a link change",
-                    EventKind.Condition => $"{name} got a condition",
-                    _ => $"{name}: {Names.Of(incident.Kind)}",
-                };
-        if (incident.Reports.Count > 0 && incident.Kind.IsFatal())
+        var what = incident switch
         {
-            var witnesses = incident.Reports.Select(report => report.Words.Id.Witness).Distinct().Count();
-            what += string.Create(
-                CultureInfo.InvariantCulture,
-                $", {witnesses} {(witnesses == 1 ? "witness" : "witnesses")}, {acked} acked"
-            );
-        }
-
-        return what;
+            { IsDrill: true } => $"Drill: a simulated {Names.Of(incident.Kind)} of {name}",
+            { Condition.Condition.Type: Condition.Quarantine } => $"{name} was quarantined",
+            { Condition.Condition: var set } => $"{name} reported the {set.SeverityName} condition {set.Type}",
+            { Reports.Count: 0, IsFoundAtBoot: true } => $"{name} rebooted without a report",
+            { Reports.Count: 0 } => $"{name} became unresponsive without a report",
+            { Kind: EventKind.Panic } => $"{name} panicked",
+            { Kind: EventKind.KernelReboot } => $"{name} announced a reboot",
+            { Kind: EventKind.PowerOff } => $"{name} was asked to power off",
+            { Kind: EventKind.OutOfMemory } => $"{name} ran out of memory",
+            { Kind: EventKind.MemoryFault } => $"{name} had a memory fault",
+            { Kind: EventKind.LinkChange } => $"{name} had a link change",
+            _ => $"{name}: {Names.Of(incident.Kind)}",
+        };
+        var witnesses = incident.Reports.DistinctBy(static report => report.Words.Id.Witness).Count();
+        return witnesses > 0 && incident.Kind.IsFatal() && !incident.IsDrill
+            ? $"{what}, {Count(witnesses, "witness", "witnesses")}, {AckingWitnesses(incident)} acked"
+            : what;
     }
 
     private static string Silence(NodeStatus status, Incident incident)
     {
         if (incident.Silence is not { } silence)
         {
-            return incident.FellSilent ? "stopped responding; the last contact was not recorded" : "";
+            return incident.FellSilent ? "became unresponsive; the last contact was not recorded" : "";
         }
 
         var last = silence.Last is { AgoMs: { } ago } sight
             ? string.Create(
                 CultureInfo.InvariantCulture,
-                $"last seen by {status.Of(sight.By)} over DIE {sight.Die.Value}, {ago} ms before it was declared unresponsive"
+                $"last seen by {status.Of(sight.By)} over rail {sight.Die.Value}, {ago} ms before it was declared unresponsive"
             )
             : "no peer had received a heartbeat from it";
         return silence.Asked.Count == 0
@@ -147,29 +159,23 @@ public static class IncidentPicture
 
     private static WindowView? Window(Incident incident)
     {
-        WindowView? shortest = null;
-        foreach (var report in incident.Reports)
+        var ack = incident.Releases.Find(static release => release.Outcome == ReleaseOutcome.Acked);
+        var timed = incident.Reports.FindAll(static report => report is { Words.WindowMs: not null, LeftMs: not null });
+        var waiting = timed.Find(report => report.Words.Id == ack?.Report) ?? timed.FirstOrDefault();
+        if (waiting?.Words.WindowMs is not { } whole)
         {
-            if (
-                report is { Words.WindowMs: { } whole, LeftMs: { } left }
-                && (shortest is null || left < shortest.LeftMs)
-            )
-            {
-                shortest = new WindowView(whole, left, null);
-            }
+            return null;
         }
 
-        return shortest is null
-            ? null
-            : shortest with
-            {
-                AckLeftMs = incident.Releases.Find(release => release.Outcome == ReleaseOutcome.Acked)?.LeftMs,
-            };
+        // The crash kernel repeats a panic many seconds after the module's report has recorded it.
+        var first = incident.Reports.First(report => report.Words.Kind == waiting.Words.Kind);
+        var recordedAfterMs = first.Words.WindowMs - first.LeftMs ?? first.AgeMs;
+        return new(whole, Math.Max(0, whole - recordedAfterMs), ack?.LeftMs);
     }
 
     private static List<StoryStep> Story(NodeStatus status, Incident incident)
     {
-        var steps = new List<StoryStep>();
+        var (steps, routine) = (new List<StoryStep>(), RoutineEntries(incident));
         foreach (var report in incident.Reports)
         {
             var left = report.LeftMs is { } ms ? $", {Seconds(ms)} of its window left" : "";
@@ -183,7 +189,7 @@ public static class IncidentPicture
             );
         }
 
-        if (incident.Reports.Count == 0 && !incident.IsFoundAtBoot)
+        if (incident is { Reports.Count: 0, IsFoundAtBoot: false, Condition: null })
         {
             steps.Add(
                 At(incident.Id.Index, "silence", $"The master declared {status.Of(incident.Victim)} unresponsive")
@@ -205,10 +211,16 @@ public static class IncidentPicture
                 )
             )
         );
-        if (incident.ClosedAt is { } closedAt && incident.Closed is { } reason)
+        if (incident is { ClosedAt: { } closedAt, Closed: { } reason, Condition: null })
         {
             var by = incident.ClosedBy.Length > 0 ? $" ({incident.ClosedBy})" : "";
-            steps.Add(At(closedAt, reason == CloseReason.Rebooted ? "rejoin" : "end", $"{Ending(reason)}{by}"));
+            steps.Add(
+                At(
+                    closedAt,
+                    reason == CloseReason.Rebooted ? "rejoin" : "end",
+                    $"{Ending(reason, incident.IsDrill)}{by}"
+                )
+            );
         }
 
         steps.Sort((left, right) => Nullable.Compare(left.Index, right.Index));
@@ -225,14 +237,28 @@ public static class IncidentPicture
         if (incident.IsHeld)
         {
             var text =
-                $"Actions are held because many nodes went silent together. To start them: rasctl events release {incident.Id}";
+                $"Actions are held because many nodes became unresponsive together. To start them: rasctl events release {incident.Id}";
             steps.Add(new StoryStep(null, null, "handlers", text));
         }
 
         EvidencePicture.AddSteps(incident, steps);
         return steps;
 
-        StoryStep At(LogIndex index, string what, string text) => new(index.Value, incident.TimeOf(index), what, text);
+        StoryStep At(LogIndex index, string what, string text) =>
+            new(index.Value, incident.TimeOf(index), what, text) { Routine = routine.Contains(index) };
+    }
+
+    /// <summary>All reports and acks but the first report of each source and kind, and the first ack.</summary>
+    private static HashSet<LogIndex> RoutineEntries(Incident incident)
+    {
+        var ack = incident.Releases.Find(static release => release.Outcome == ReleaseOutcome.Acked);
+        return
+        [
+            .. incident
+                .Reports.GroupBy(static report => (report.Words.Id.Door, report.Words.Kind))
+                .SelectMany(static same => same.Skip(1), static (_, report) => report.Index),
+            .. incident.Releases.Where(release => release != ack).Select(static release => release.Index),
+        ];
     }
 
     private static List<HandlerOutcomeView> HandlersOf(Incident incident)
@@ -288,15 +314,7 @@ public static class IncidentPicture
             ?
             [
                 new("last words", incident.Reports.Count > 0, Count(incident.Reports.Count, "report")),
-                new(
-                    "ack",
-                    incident.IsAcked,
-                    Count(
-                        incident.Releases.Count(release => release.Outcome == ReleaseOutcome.Acked),
-                        "witness",
-                        "witnesses"
-                    )
-                ),
+                new("ack", incident.IsAcked, Count(AckingWitnesses(incident), "witness", "witnesses")),
                 new("silence on our links", incident.FellSilent, incident.FellSilent ? "detected" : ""),
                 EvidencePicture.Slot(incident, "console tail", AttachmentTypes.Console, AttachmentTypes.KernelLog),
                 EvidencePicture.Slot(incident, "crash dump", AttachmentTypes.Dump),

@@ -188,12 +188,22 @@ public sealed record IncidentSummary(
 
     /// <summary>The crash signature; empty: none.</summary>
     public string Signature { get; init; } = "";
+
+    /// <summary>The cause comes from a source that can be spoofed.</summary>
+    public bool CauseUnauthenticated { get; init; }
+
+    /// <summary>From the failure to the node's return; null: it is not back, did not fail, or a time is unknown.</summary>
+    public long? DowntimeMs { get; init; }
 }
 
 /// <summary>One step of an incident's story.</summary>
 /// <param name="Index">Its entry in the ledger; null: it has none of its own.</param>
 /// <param name="UnixMs">The time of its entry; null: not recorded.</param>
-public sealed record StoryStep(long? Index, long? UnixMs, string What, string Text);
+public sealed record StoryStep(long? Index, long? UnixMs, string What, string Text)
+{
+    /// <summary>A further report or ack of a source that the timeline already shows. The page folds it away.</summary>
+    public bool Routine { get; init; }
+}
 
 /// <summary>A place where evidence goes; empty until somebody fills it.</summary>
 public sealed record EvidenceSlot(string Name, bool Filled, string Text);
@@ -241,7 +251,7 @@ public sealed record ToldView(
 );
 
 /// <summary>The window that runs while somebody waits.</summary>
-/// <param name="WholeMs">The shortest window that was said.</param>
+/// <param name="WholeMs">The window of the report that was acked first, or else the first window.</param>
 /// <param name="LeftMs">What was left of it when it was committed first.</param>
 /// <param name="AckLeftMs">What was left when the first answer was taken; null: none was.</param>
 public sealed record WindowView(long WholeMs, long LeftMs, long? AckLeftMs);
@@ -316,6 +326,7 @@ public sealed record AgeView(string Node, long UnixMs, string? Master, long? Mas
 [JsonSerializable(typeof(OverviewView))]
 [JsonSerializable(typeof(LinksView))]
 [JsonSerializable(typeof(NodesView))]
+[JsonSerializable(typeof(SiteView))]
 [JsonSerializable(typeof(IncidentSummary))]
 [JsonSerializable(typeof(IncidentView))]
 [JsonSerializable(typeof(ElectionsView))]

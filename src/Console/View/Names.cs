@@ -107,7 +107,7 @@ internal static class Names
         cause switch
         {
             GroupCause.Seated => "it had caught up",
-            GroupCause.Died => "it was reported down and stopped responding",
+            GroupCause.Died => "it was reported down and became unresponsive",
             GroupCause.DiskLost => "its data directory was wiped or restored",
             GroupCause.Stopped => "it was drained",
             GroupCause.NonVoter => "it is diskless or configured not to vote",

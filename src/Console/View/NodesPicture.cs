@@ -28,7 +28,17 @@ public sealed record NodeRow(
     string PanicReporting,
     IReadOnlyList<string> Labels,
     long? OpenIncident
-);
+)
+{
+    /// <summary>It stays out of service until an operator releases it.</summary>
+    public bool Quarantined { get; init; }
+
+    /// <summary>The active ones, worst first.</summary>
+    public IReadOnlyList<ConditionRow> Conditions { get; init; } = [];
+
+    /// <summary>Null: it is not in maintenance.</summary>
+    public MaintenanceView? Maintenance { get; init; }
+}
 
 /// <summary>One page of the node list.</summary>
 /// <param name="States">The matching nodes of all pages.</param>
@@ -41,8 +51,9 @@ public static class NodesPicture
     public static NodesView Of(NodeStatus status, NodeQuery query)
     {
         var page = query.Run(status);
+        var maintenance = new MaintenanceWindows(status, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
         return new(
-            [.. page.Nodes.Select(node => Row(status, node))],
+            [.. page.Nodes.Select(node => Row(status, node, maintenance))],
             page.More,
             [.. page.Counts.Select(static group => Group(new(group.State, group.Count, "")))]
         );
@@ -64,7 +75,7 @@ public static class NodesPicture
     private static NodeGroupView Group(AgentGroup<NodeState> group) =>
         new(group.State.Name(), group.State.Severity(), group.Count, group.Hosts);
 
-    private static NodeRow Row(NodeStatus status, TopologyNode node)
+    internal static NodeRow Row(NodeStatus status, TopologyNode node, MaintenanceWindows maintenance)
     {
         var state = status.StateOf(node.Id);
         return new(
@@ -77,6 +88,11 @@ public static class NodesPicture
             PanicReportingPicture.Of(status, node.Id).State,
             [.. status.Book.Agents.LabelsOf(node.Id).Select(static label => label.ToString())],
             status.Book.OpenFatal(node.Id)?.Id.Index.Value
-        );
+        )
+        {
+            Quarantined = status.Book.Conditions.IsQuarantined(node.Id),
+            Conditions = ConditionRow.ActiveOf(status.Book, node.Id),
+            Maintenance = maintenance.Of(node.Id),
+        };
     }
 }

@@ -1,20 +1,21 @@
 import { h } from "./preact.js";
 import { label } from "./labels.js";
 import { changed, get, state } from "./store.js";
-import { badge, duration, table } from "./words.js";
+import { badge, table } from "./words.js";
 
 /**
  * @typedef {{ type: string, source: string, name: string, summary: string, state: string, size: number, sha256: string,
- *   location: string, unauthenticated: boolean, collector: string }} Attachment
+ *   location: string, unauthenticated: boolean, collector: string, unixMs?: number, cause?: string }} Attachment
  * @typedef {{ cause: string, causeSource: string, isUnauthenticated: boolean, signature: string, note: string, isDumping: boolean }} Diagnosis
  * @typedef {{ count: number, nodes: string[], incidents: number[] }} SameCrash
  * @typedef {{ kernel: string, taint: string, model: string, firmware: string, uptimeMs: number | null }} Boot
- * @typedef {{ diagnosis: Diagnosis, sameCrash: SameCrash | null, boot?: Boot | null, attachments: Attachment[], missing: { type: string, hint: string }[] }} Findings
+ * @typedef {{ diagnosis: Diagnosis, sameCrash: SameCrash | null, boot?: Boot | null, attachments: Attachment[], missing: { type: string, hint: string }[],
+ *   nextStep?: { text: string, command: string }, conditions?: import("./conditions.js").Condition[] }} Findings
  * @typedef {{ open: boolean, sha256: string, text: string, error: string }} Pane
  */
 
 /** @type {Record<string, string>} */
-const dumpLevels = { complete: "Good", incomplete: "Weak", stalled: "Bad", failed: "Bad" };
+export const dumpLevels = { complete: "Good", incomplete: "Weak", stalled: "Bad", failed: "Bad" };
 
 /**
  * The texts of the incident on screen, by attachment key.
@@ -27,48 +28,21 @@ let panesOf = 0;
  * @param {string} source
  * @param {boolean} unauthenticated
  */
-const origin = (source, unauthenticated) => `from ${source}${unauthenticated ? " (unauthenticated)" : ""}`;
+export const origin = (source, unauthenticated) => `from ${source}${unauthenticated ? " (unauthenticated)" : ""}`;
 
 /** @param {number} size */
-function bytes(size) {
+export function bytes(size) {
   const power = Math.min(4, Math.floor(Math.log2(Math.max(1, size)) / 10));
   return `${(size / 1024 ** power).toFixed(power ? 1 : 0)} ${["B", "KiB", "MiB", "GiB", "TiB"][power]}`;
 }
 
 /**
- * @param {number} id
- * @param {SameCrash} same
- */
-function recurrence(id, same) {
-  if (same.count < 2) return ["No other incident has this signature."];
-  const where = same.nodes.length > 1 ? `on ${same.nodes.length} nodes (${same.nodes.slice(0, 32).join(", ")}${same.nodes.length > 32 ? ", …" : ""})` : `${same.count} times on this node`;
-  const links = same.incidents.filter((other) => other !== id).map((other) => h("a", { href: `#/incidents/${other}` }, `incident ${other}`));
-  return [`Same crash ${where}: `, ...links.flatMap((link) => [", ", link]).slice(1), same.count > same.incidents.length ? ", …" : ""];
-}
-
-/**
- * Why the node failed, whether that has happened before, and what it was running.
- * @param {number} id
+ * The stack trace that gave the cause, else any.
  * @param {Findings} findings
  */
-export function cause(id, { diagnosis, sameCrash, boot }) {
-  /** @type {(name: string, ...value: import("./preact.js").ComponentChildren[]) => import("./preact.js").ComponentChildren} */
-  const row = (name, ...value) => [h("dt", null, name), h("dd", null, ...value)];
-  /** @type {(...parts: (string | false)[]) => string} */
-  const list = (...parts) => parts.filter(Boolean).join(", ");
-  const kernel = boot && list(boot.kernel, boot.taint && `tainted ${boot.taint}`, typeof boot.uptimeMs === "number" && `up ${duration(boot.uptimeMs)}`);
-  const machine = boot && list(boot.model, boot.firmware && `firmware ${boot.firmware}`);
-  const rows = [
-    diagnosis.cause &&
-      diagnosis.causeSource !== "report" &&
-      row("Cause", h("code", null, diagnosis.cause), ` ${origin(diagnosis.causeSource, diagnosis.isUnauthenticated)}`),
-    diagnosis.note && row("Known issue", diagnosis.note),
-    sameCrash && row("Signature", h("code", null, diagnosis.signature), " ", ...recurrence(id, sameCrash)),
-    diagnosis.isDumping && row("Dumping", "The node is in its crash kernel. A reset now would lose the dump."),
-    kernel && row("Kernel", kernel),
-    machine && row("Machine", machine),
-  ];
-  return rows.some(Boolean) && h("dl", { class: "diagnosis" }, rows);
+export function bestTrace({ attachments: all, diagnosis }) {
+  const traces = all.filter((one) => one.sha256 && one.type === "stack-trace");
+  return traces.find((one) => one.source === diagnosis.causeSource) ?? traces.at(0);
 }
 
 /**
@@ -126,13 +100,13 @@ export function attachments(id, findings) {
   const dumps = findings.attachments.filter((one) => one.type === "dump");
   const texts = findings.attachments.filter((one) => one.sha256);
   const traces = texts.filter((one) => one.type === "stack-trace");
-  const best = traces.find((one) => one.source === findings.diagnosis.causeSource) ?? traces[0];
+  const best = bestTrace(findings);
   return h(
     "div",
     { class: "attachments" },
     findings.missing.length > 0 &&
       h("ul", { class: "lacking" }, findings.missing.map((one) => h("li", null, h("strong", null, `No ${label(one.type)}: `), one.hint))),
-    dumps.length > 0 &&
+    dumps.length > 1 &&
       table(
         "Crash dumps",
         ["Crash dump", "Size", "Path", "Seen by"],
@@ -147,7 +121,7 @@ export function attachments(id, findings) {
           ),
         ),
       ),
-    [...new Set([...traces, ...texts])].map((one) => textPane(one, one === best)),
+    [...new Set([...(best ? [best] : []), ...traces, ...texts])].map((one) => textPane(one, one === best)),
     texts.length > 0 && h("p", { class: "note" }, "Bundle for a vendor: ", h("code", null, `rasctl events export ${id}`)),
   );
 }

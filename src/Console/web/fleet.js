@@ -1,5 +1,6 @@
 // All clusters that share this cluster's etcd. The page polls only while it is shown.
 import { h } from "./preact.js";
+import { label } from "./labels.js";
 import { changed, get, state } from "./store.js";
 import { badge, dateTime, empty, table } from "./words.js";
 
@@ -138,7 +139,7 @@ function incidentTable({ events, more, omitted_incidents: omitted }) {
       incident.id,
       dateTime(incident.opened_unix_ms) || null,
       incident.victim,
-      incident.kind + (incident.drill ? " (drill)" : ""),
+      label(incident.kind) + (incident.drill ? " (drill)" : ""),
       incident.open ? badge("Bad", stale ? "open (stale)" : "open") : "closed",
       excerpt(incident.cause),
     ),

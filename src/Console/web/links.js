@@ -21,7 +21,7 @@ function cell(links, die, by, to, sight) {
   const more = own
     ? ` over ${own.transport}, ${own.roundTripMs ?? "?"} ms round trip, ${own.lossPercent} % loss`
     : "";
-  const text = by === to ? `${by}` : `${by} sees ${to} on DIE ${die}: ${words}${more}`;
+  const text = by === to ? `${by}` : `${by} sees ${to} on rail ${die}: ${words}${more}`;
   return h(
     "td",
     { key: to, class: `cell ${kind}` },
@@ -66,7 +66,7 @@ export function Links() {
   const links = state.links;
   return [
     h("h1", null, "Links"),
-    h("p", { class: "lead" }, "Each row shows the heartbeats that one node receives from the others. Each DIE is a separate network (rail)."),
+    h("p", { class: "lead" }, "Each row shows the heartbeats that one node receives from the others. Each rail is a separate network."),
     h(
       "ul",
       { class: "legend" },
@@ -84,7 +84,7 @@ export function Links() {
         h(
           "section",
           { key: matrix.die },
-          h("h2", null, `DIE ${matrix.die}`),
+          h("h2", null, `Rail ${matrix.die}`),
           h(
             "div",
             { class: "scroll" },
@@ -117,7 +117,7 @@ export function Links() {
     h("p", { class: "lead" }, "For another node's measurements, open its console."),
     table(
       `Links of ${links.node}`,
-      ["Peer", "DIE", "Transport", "State", "Round trip", "Jitter", "Loss"],
+      ["Peer", "Rail", "Transport", "State", "Round trip", "Jitter", "Loss"],
       links.own.map((link) =>
         h(
           "tr",

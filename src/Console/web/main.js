@@ -3,7 +3,8 @@ import { byMaster, changed, connect, onChange, state, watchSession } from "./sto
 import { Overview } from "./overview.js";
 import { Fleet, hasFleet } from "./fleet.js";
 import { Links } from "./links.js";
-import { Incident, Incidents } from "./incidents.js";
+import { Incident } from "./incident.js";
+import { Incidents } from "./incidents.js";
 import { Nodes } from "./nodes.js";
 import { Readiness } from "./readiness.js";
 import { Audit, Elections, Topology } from "./records.js";
@@ -83,7 +84,7 @@ function Page() {
       h(
         "nav",
         { "aria-label": "Pages" },
-        pages.filter(([path]) => (path !== "fleet" || hasFleet()) && (path !== "nodes" || state.overview?.agents)).map(([path, title]) =>
+        pages.filter(([path]) => path !== "fleet" || hasFleet()).map(([path, title]) =>
           h(
             "a",
             { key: path, href: `#/${path}`, "aria-current": path === found[0] ? "page" : null },

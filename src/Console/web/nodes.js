@@ -1,20 +1,21 @@
 // The node list (#/nodes or #/nodes/STATE), and the overview's summary of the agents. The server filters and pages.
-import { Component, h } from "./preact.js";
-import { get, state } from "./store.js";
-import { badge, empty, table } from "./words.js";
+import { h } from "./preact.js";
+import { nodeFlags } from "./conditions.js";
+import { Polled } from "./polled.js";
+import { badge, empty, nodeLink, table } from "./words.js";
 
 /** @typedef {{ state: string, level: string, count: number, hosts: string }} Group */
 /**
  * @typedef {{ name: string, role: string, level: string, state: string, addresses: string[], kernel: string,
- *   panicReporting: string, labels: string[], openIncident?: number }} NodeRow
+ *   panicReporting: string, labels: string[], openIncident?: number, quarantined?: boolean, conditions?: import("./conditions.js").Condition[],
+ *   maintenance?: { id: number, hosts: string, untilUnixMs: number, by: string, why: string } | null }} NodeRow
  */
 /** @typedef {{ nodes: NodeRow[], states: Group[], more: boolean }} Page */
 
-const refreshMs = 2000;
 const states = ["up", "degraded", "unknown", "agent_down", "unreachable", "silent", "panicked", "rebooting", "powered_off"];
 
 /** @param {string} name */
-const stateLabel = (name) => ({ agent_down: "rasd down", silent: "unresponsive" })[name] ?? name.replaceAll("_", " ");
+export const stateLabel = (name) => ({ agent_down: "rasd down", silent: "unresponsive" })[name] ?? name.replaceAll("_", " ");
 
 /** @param {{ count: number, states: Group[], panicReporting: Group[] }} agents */
 export function agentSummary(agents) {
@@ -41,9 +42,10 @@ const nodeRow = (node) =>
   h(
     "tr",
     { key: node.name },
-    h("td", null, node.name),
+    h("td", { class: "short" }, nodeLink(node.name)),
     h("td", null, node.role),
     h("td", null, badge(node.level, stateLabel(node.state))),
+    h("td", null, node.conditions?.length || node.maintenance ? nodeFlags(node) : "–"),
     h("td", null, node.addresses.join(", ")),
     h("td", null, node.kernel || "–"),
     h("td", null, stateLabel(node.panicReporting)),
@@ -51,41 +53,15 @@ const nodeRow = (node) =>
     h("td", { class: "number" }, node.openIncident ? h("a", { href: `#/incidents/${node.openIncident}` }, node.openIncident) : "–"),
   );
 
-/** @extends {Component<{ initialState: string }, { page: Page | null, problem: string }>} */
-class NodeList extends Component {
-  /** @type {{ page: Page | null, problem: string }} */
-  state = { page: null, problem: "" };
+/** @extends {Polled<{ initialState: string }, Page>} */
+class NodeList extends Polled {
   /** @type {Record<string, string>} */
-  filter = { hosts: "", label: "", role: "", state: this.props.initialState };
+  filter = { hosts: "", label: "", role: "", severity: "", state: this.props.initialState };
   /** @type {string[]} The last name of each earlier page. */
   cursors = [];
-  requests = 0;
-  timer = 0;
 
-  componentDidMount() {
-    this.load();
-  }
-
-  componentWillUnmount() {
-    this.requests += 1;
-    clearTimeout(this.timer);
-  }
-
-  async load() {
-    clearTimeout(this.timer);
-    const request = ++this.requests;
-    const result = await this.read().catch(() => ({ problem: "Cannot load the nodes: rasd is unreachable." }));
-    // An answer to an earlier filter may arrive last.
-    if (request !== this.requests) return;
-    this.setState(result);
-    this.timer = setTimeout(() => this.load(), refreshMs);
-  }
-
-  async read() {
-    const query = new URLSearchParams({ ...this.filter, after: this.cursors.at(-1) ?? "" });
-    const answer = await get(state.source, `nodes?${query}`);
-    if (answer.ok) return { page: await answer.json(), problem: "" };
-    return { page: null, problem: answer.status === 400 ? await answer.text() : `Cannot load the nodes (HTTP ${answer.status}).` };
+  path() {
+    return `nodes?${new URLSearchParams({ ...this.filter, after: this.cursors.at(-1) ?? "" })}`;
   }
 
   /** @param {string[]} cursors */
@@ -116,12 +92,13 @@ class NodeList extends Component {
       input("Names", "hosts", "cn[001-100],login"),
       input("Label", "label", "rack=r12"),
       choice("State", "state", states),
+      choice("Condition, at least", "severity", ["info", "warning", "critical"]),
       choice("Role", "role", ["server", "agent"]),
     );
   }
 
   render() {
-    const { page, problem } = this.state;
+    const { data: page, problem } = this.state;
     /** @type {(text: string, disabled: boolean, cursors: () => string[]) => import("preact").ComponentChild} */
     const button = (text, disabled, cursors) => h("button", { type: "button", disabled, onclick: () => this.turn(cursors()) }, text);
     const counts = page?.states.map((group) => `${group.count} ${stateLabel(group.state)}`).join(", ");
@@ -130,7 +107,7 @@ class NodeList extends Component {
       this.form(),
       h("p", { class: "lead", "aria-live": "polite" }, problem || (page ? counts || "No matching nodes." : "Loading…")),
       page && page.nodes.length > 0 &&
-        table("Nodes by name", ["Name", "Role", "State", "Addresses", "Kernel", "Panic reporting", "Labels", "Incident"], page.nodes.map(nodeRow)),
+        table("Nodes by name", ["Name", "Role", "State", "Conditions", "Addresses", "Kernel", "Panic reporting", "Labels", "Incident"], page.nodes.map(nodeRow)),
       (page?.more || this.cursors.length > 0) &&
         h(
           "p",

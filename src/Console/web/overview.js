@@ -1,45 +1,62 @@
 import { h } from "./preact.js";
-import { badge, empty, mark, table, duration } from "./words.js";
+import { badge, dateTime, empty, fact, mark, table, duration } from "./words.js";
+import { causeExcerpt, levelOf } from "./incidents.js";
 import { label } from "./labels.js";
 import { agentSummary } from "./nodes.js";
 import { problems } from "./problems.js";
 import { panicReporting } from "./reporting.js";
-import { state } from "./store.js";
+import { Site, nodeCard } from "./site.js";
+import { allIncidents, incidentTime, state } from "./store.js";
 
-const railMarks = { heard: "Good", itself: "Good", "not heard": "Bad", refused: "Bad", never: "Unknown" };
+const openShown = 6;
+const recentShown = 3;
+const recentMs = 86_400_000;
+const urgency = ["Bad", "Weak", "Unknown"];
 
-function member(one) {
-  const roles = [one.master && "master", one.voter && "voter"].filter(Boolean);
-  const inside = [
-    h("span", { class: "name" }, one.name),
-    h("span", { class: "state" }, mark(one.level), " ", one.label ?? label(one.state)),
-    h("span", { class: "roles" }, roles.join(" · ") || "\u00a0"),
-    h(
-      "span",
-      { class: "rails" },
-      one.rails.map((rail, die) =>
-        h("span", { class: "rail", title: `DIE ${die}: ${label(rail)}` }, mark(railMarks[rail] ?? "Unknown"), ` DIE ${die}`),
-      ),
-    ),
-  ];
-  const kind = `node ${one.level.toLowerCase()}${one.master ? " master" : ""}`;
-  return h(
+/** @param {import("./incident.js").Summary} one */
+const incidentItem = (one) =>
+  h(
     "li",
     { key: one.id },
-    one.openIncident
-      ? h("a", { class: kind, href: `#/incidents/${one.openIncident}` }, inside)
-      : h("div", { class: kind }, inside),
+    mark(levelOf(one)),
+    " ",
+    h("a", { href: `#/incidents/${one.id}` }, one.sentence),
+    causeExcerpt(one),
+    h("div", { class: "note" }, [dateTime(incidentTime(one.openedUnixMs)), one.downtimeMs && `back after ${duration(one.downtimeMs)}`].filter(Boolean).join(", ")),
+  );
+
+function openIncidents() {
+  const open = allIncidents().filter((one) => one.open);
+  const shown = open.sort((a, b) => urgency.indexOf(levelOf(a)) - urgency.indexOf(levelOf(b))).slice(0, openShown);
+  // The page holds only the newest incidents of agents.
+  const unlisted = (state.overview.agents ? state.overview.openIncidents : open.length) - shown.length;
+  return [
+    h("h2", null, "Open incidents"),
+    shown.length || unlisted > 0
+      ? h("ul", { class: "open" }, shown.map(incidentItem), unlisted > 0 && h("li", null, h("a", { href: "#/incidents" }, `and ${unlisted} more`)))
+      : empty("None."),
+  ];
+}
+
+/** A crashed node is often back before anybody looks. */
+function recentFailures() {
+  const since = Date.now() - state.skewMs - recentMs;
+  const recent = allIncidents().filter((one) => !one.open && !one.drill && ["panic", "silence"].includes(one.kind) && one.openedUnixMs > since);
+  return (
+    recent.length > 0 && [
+      h("h2", null, "Earlier failures, last 24 hours"),
+      h(
+        "ul",
+        { class: "open" },
+        recent.slice(0, recentShown).map(incidentItem),
+        recent.length > recentShown && h("li", null, h("a", { href: "#/incidents" }, "and more")),
+      ),
+    ]
   );
 }
 
-const fact = (name, value, note) =>
-  h("div", { class: "fact" }, h("dt", null, name), h("dd", null, value), h("dd", { class: "note" }, note || "\u00a0"));
-
 export function Overview() {
   const o = state.overview;
-  const open = [...state.incidents.values()].filter((one) => one.open).reverse();
-  // The page holds only the newest incidents of agents.
-  const unlisted = (o.agents ? o.openIncidents : open.length) - Math.min(open.length, 12);
   const quorum = o.quorum.canLose < 0 ? "Bad" : o.quorum.canLose === 0 ? "Weak" : "Good";
   const voters = `${o.quorum.live} of ${o.quorum.voters} voters available`;
   return [
@@ -55,6 +72,8 @@ export function Overview() {
     problems(o.problems),
     o.otherVersions && h("p", { class: "versions" }, badge("Weak", o.otherVersions)),
     o.clockDifferences && h("p", { class: "versions" }, badge("Weak", o.clockDifferences)),
+    h(Site, { members: o.members, hasAgents: Boolean(o.agents), open: openIncidents(), recent: recentFailures() }),
+    h("h2", null, "Cluster"),
     h(
       "dl",
       { class: "facts" },
@@ -67,28 +86,12 @@ export function Overview() {
         o.outbox ? `pending reports: ${o.outbox}` : "no pending reports",
       ),
     ),
-    h("h2", null, o.agents ? "Servers" : "Nodes"),
-    h("ul", { class: "nodes" }, o.members.map(member)),
-    o.agents && [h("h2", null, "Agents"), agentSummary(o.agents)],
-    h("h2", null, "Open incidents"),
-    open.length || unlisted > 0
-      ? h(
-          "ul",
-          { class: "open" },
-          open.slice(0, 12).map((one) =>
-            h(
-              "li",
-              { key: one.id },
-              mark(one.level),
-              " ",
-              h("a", { href: `#/incidents/${one.id}` }, one.sentence),
-              one.drill ? " (drill)" : "",
-              one.message && h("code", { class: "excerpt", title: one.message }, one.message),
-            ),
-          ),
-          unlisted > 0 && h("li", null, h("a", { href: "#/incidents" }, `and ${unlisted} more`)),
-        )
-      : empty("None."),
+    o.agents && [
+      h("h2", null, "Servers"),
+      h("ul", { class: "nodes" }, o.members.map((one) => nodeCard(one))),
+      h("h2", null, "Agents"),
+      agentSummary(o.agents),
+    ],
     h("h2", null, o.agents ? "Panic reporting on servers" : "Panic reporting"),
     panicReporting(o.members),
     h("h2", null, "Handlers"),

@@ -1,5 +1,5 @@
 import { h } from "./preact.js";
-import { badge, dateTime, empty, table } from "./words.js";
+import { badge, dateTime, empty, nodeLink, table } from "./words.js";
 import { label } from "./labels.js";
 import { byMaster, state } from "./store.js";
 
@@ -30,6 +30,7 @@ export function Elections() {
 
 export function Topology() {
   const t = state.topology;
+  const hasEids = t.nodes.some((node) => node.cna || node.dies.some((die) => die.eid));
   const different = t.nodes.filter((node) => node.difference);
   return [
     h("h1", null, "Topology"),
@@ -49,19 +50,19 @@ export function Topology() {
     ),
     table(
       "Nodes in the topology",
-      ["Node", "Rack", "CNA", "DIE", "eid", "Address", "Switch", "Difference"],
+      ["Node", "Rack", ...(hasEids ? ["CNA", "DIE", "eid"] : ["Rail"]), "Address", "Switch", "Difference"],
       t.nodes.flatMap((node) =>
         node.dies.map((die, at) =>
           h(
             "tr",
             { key: `${node.id}/${die.die}`, class: at ? "" : "first" },
             at === 0 && [
-              h("th", { scope: "row", rowspan: node.dies.length }, node.name, node.control ? h("span", { class: "note" }, " initial voter") : ""),
+              h("th", { scope: "row", rowspan: node.dies.length }, nodeLink(node.name), node.control ? h("span", { class: "note" }, " initial voter") : ""),
               h("td", { rowspan: node.dies.length }, node.rack ?? "–"),
-              h("td", { class: "number", rowspan: node.dies.length }, node.cna ?? "–"),
+              hasEids && h("td", { class: "number", rowspan: node.dies.length }, node.cna ?? "–"),
             ],
             h("td", { class: "number" }, die.die),
-            h("td", null, h("code", null, die.eid || "–")),
+            hasEids && h("td", null, h("code", null, die.eid || "–")),
             h("td", null, h("code", null, die.address)),
             h("td", null, die.switch ?? "–"),
             at === 0 && h("td", { rowspan: node.dies.length }, node.difference ? badge("Weak", node.difference) : "none"),

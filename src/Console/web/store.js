@@ -20,6 +20,7 @@ export const state = {
   incidents: new Map(),
   older: new Map(), // from before those; never updated
   incidentsChanged: 0, // counts changes of the two
+  actionsDone: 0, // counts the operator actions of this page
   age: null, // { node, unixMs, master, masterHeardMs, aheadOfMasterMs }
   heardAt: 0, // performance.now() of the last word of any node
   connected: false,
@@ -99,6 +100,33 @@ export async function get(base, path, timeoutMs = 10_000) {
     location.replace(`${base}/login`);
   }
   return answer;
+}
+
+/**
+ * Sends an operator action to the node that the stream comes from.
+ * @param {string} action
+ * @param {Record<string, unknown>} values
+ * @returns {Promise<string>} Why it failed; empty: it is committed.
+ */
+export async function act(action, values) {
+  const unknown = "No confirmation arrived. Check the Audit page before you try again.";
+  try {
+    const answer = await fetch(apiUrl(state.source, `actions/${action}`), {
+      method: "POST",
+      // Another site cannot set this header. On another node, the ticket shows that the request is ours.
+      headers: state.source === home ? { "X-Requested-With": "console" } : {},
+      body: new URLSearchParams(values),
+      signal: AbortSignal.timeout(30_000),
+    });
+    if (answer.ok) return "";
+    const text = answer.headers.get("Content-Type")?.startsWith("text/plain") ? await answer.text() : "";
+    return answer.status < 500 ? `Refused: ${text || `HTTP ${answer.status}`}` : text || unknown;
+  } catch {
+    return unknown;
+  } finally {
+    state.actionsDone += 1;
+    changed();
+  }
 }
 
 async function checkSession() {

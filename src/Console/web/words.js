@@ -24,8 +24,16 @@ export function duration(ms) {
   if (ms < 1000) return `${Math.round(ms)} ms`;
   if (ms < 60_000) return `${(ms / 1000).toFixed(1)} s`;
   if (ms < 3_600_000) return `${Math.floor(ms / 60_000)} min`;
-  return `${Math.floor(ms / 3_600_000)} h`;
+  if (ms < 172_800_000) return `${Math.floor(ms / 3_600_000)} h`;
+  return `${Math.floor(ms / 86_400_000)} days`;
 }
+
+/** @param {string} name */
+export const nodeLink = (name) => h("a", { href: `#/nodes/${encodeURIComponent(name)}` }, name);
+
+/** @type {(name: string, value: import("preact").ComponentChildren, note?: import("preact").ComponentChildren) => import("preact").ComponentChild} */
+export const fact = (name, value, note) =>
+  h("div", { class: "fact" }, h("dt", null, name), h("dd", null, value), h("dd", { class: "note" }, note || "\u00a0"));
 
 export const empty = (text) => h("p", { class: "empty" }, text);
 

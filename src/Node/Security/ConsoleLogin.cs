@@ -49,6 +49,23 @@ internal sealed class ConsoleLogin(
         app.MapGet("/api/session", SessionAsync);
     }
 
+    /// <summary>Why a request may change nothing, whatever its role; null: it may.</summary>
+    public static string? WhyReadOnly(HttpContext context)
+    {
+        if (context.Features.Get<Caller>() is not { Credential: not null } caller)
+        {
+            return "the console is read-only without TLS and a login; use rasctl";
+        }
+
+        // A browser adds cookies and client certificates to any site's request. Another site cannot know a ticket,
+        // and cannot add a header, because no preflight is ever granted.
+        var hasTicket = caller.Token is not null && context.Request.Query["ticket"] is [{ Length: > 0 }];
+        var hasHeader = context.Request.Headers.XRequestedWith == "console" && !IsCrossSite(context);
+        return hasTicket || hasHeader
+            ? null
+            : "the request did not come from the console; a script must send the header X-Requested-With: console";
+    }
+
     private Task ShowAsync(HttpContext context, string? error) =>
         Authenticator.UsesTls(context)
             ? LoginPage.WriteAsync(context.Response, options.Topology.Cluster, error)

@@ -1,6 +1,8 @@
 using ClusterRas.Console;
 using ClusterRas.Console.Stream;
 using ClusterRas.Console.View;
+using ClusterRas.Node.Attachments;
+using Microsoft.AspNetCore.Builder;
 
 namespace ClusterRas.Node;
 
@@ -13,6 +15,18 @@ internal static class WebConsoleRegistration
         return services
             .AddSingleton(new CoreObserver(moments.Note))
             .AddSingleton<SiteNames>()
+            .AddSingleton<ActionsEndpoint>()
+            .AddSingleton(provider => new ConsoleRoutes(routes =>
+            {
+                routes.MapPost(
+                    "/api/actions/{action}",
+                    context => provider.GetRequiredService<ActionsEndpoint>().PostAsync(context)
+                );
+                routes.MapGet(
+                    "/api/attachments/{sha256}/frames",
+                    context => FramesEndpoint.GetAsync(context, provider.GetRequiredService<AttachmentTexts>())
+                );
+            }))
             .AddSingleton(provider =>
             {
                 var feed = provider.GetRequiredService<StatusFeed>();

@@ -1,0 +1,86 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Console.View;
+
+/// <summary>What the person on call should do about an incident. The console and <c>rasctl events show</c> both print it.</summary>
+/// <param name="Command">Built only from node names and ids, so it is safe to paste; empty: none.</param>
+public sealed record NextStep(string Text, string Command = "")
+{
+    /// <summary>The first advice that applies.</summary>
+    /// <param name="node">The name of the incident's node.</param>
+    /// <param name="sameCrash">The incidents with its signature.</param>
+    public static NextStep Of(IncidentBook book, Incident incident, string node, CrashGroup? sameCrash) =>
+        incident switch
+        {
+            { IsDrill: true } => incident.Results.Any(static result => result.Outcome != HandlerOutcome.Done)
+                ? new("A handler did not succeed. Fix it and repeat the drill.")
+                : new($"None: this is a drill, and it does not mean that {node} failed."),
+            { Condition.IsActive: false } => new("None: this condition has been cleared or replaced."),
+            { Condition.Condition.Type: Condition.Quarantine } => Release(node),
+            { Condition.Condition: var condition } => new(
+                $"The condition is active. Repair {node}, and clear the condition if it remains.",
+                $"rasctl nodes clear {node} --type {condition.Type}"
+            ),
+            { Kind: EventKind.OutOfMemory } => new($"Check which workload exhausted the memory of {node}."),
+            { Kind: EventKind.MemoryFault } => new($"Have the memory of {node} checked if this recurs."),
+            { Kind: EventKind.LinkChange } => new("Check the cable and switch port if the change was not planned."),
+            { IsOpen: true } => WhileOpen(incident, node),
+            _ when book.OpenFatal(incident.Victim) is { } current => new(
+                $"{node} has another incident that is still open.",
+                $"rasctl events show {current.Id}"
+            ),
+            _ when book.Conditions.IsQuarantined(incident.Victim) => Release(node),
+            { Closed: CloseReason.HeardAgain } => new(
+                $"{node} did not reboot. Look for a network outage, a paused virtual machine or overload at that time."
+            ),
+            { Closed: CloseReason.Cancelled or CloseReason.Contradicted } => new($"None: {node} kept running."),
+            { Kind: EventKind.KernelReboot or EventKind.PowerOff } => new("None, if this shutdown was planned."),
+            _ => AfterFailure(incident, node, sameCrash),
+        };
+
+    private static NextStep Release(string node) =>
+        new($"Repair {node}, then release it from quarantine.", $"rasctl nodes release {node} --why repaired");
+
+    private static NextStep WhileOpen(Incident incident, string node) =>
+        incident switch
+        {
+            _ when Diagnosis.Of(incident).IsDumping => new(
+                $"Wait: {node} is in its crash kernel. A reset now would lose the dump."
+            ),
+            { IsHeld: true } => new(
+                "Many nodes became unresponsive together, so actions are held. Check the network and power; release them only if the node is really down.",
+                $"rasctl events release {incident.Id}"
+            ),
+            { Kind: EventKind.PowerOff } => new("None, if this shutdown was planned."),
+            { Kind: EventKind.Silent } => new(
+                $"Check the power, network and console of {node}. It may still be running."
+            ),
+            _ => new($"Wait for {node} to reboot. If it does not rejoin, check its console and reset it."),
+        };
+
+    private static NextStep AfterFailure(Incident incident, string node, CrashGroup? sameCrash)
+    {
+        var export = $"rasctl events export {incident.Id}";
+        return (Diagnosis.Of(incident), sameCrash) switch
+        {
+            ({ Note.Length: > 0 }, _) => new("This is a known issue at your site. Follow its note."),
+            (_, { Nodes.Count: > 1 and var nodes }) => new(
+                $"{nodes} nodes had this crash, so suspect their kernel, a driver or the workload. Send the evidence to the vendor.",
+                export
+            ),
+            (_, { Count: > 1 }) => new(
+                $"Only {node} has had this crash, {sameCrash.Count} times. Consider taking it out of service to check it.",
+                $"rasctl nodes quarantine {node} --why 'incident {incident.Id}'"
+            ),
+            ({ Cause: "" }, _) => new(
+                $"No evidence names a cause. Check on {node} that its next failure would be captured.",
+                "rasctl doctor"
+            ),
+            ({ Signature: "" }, _) => new(
+                $"No stack trace confirms the cause. Check the hardware and logs of {node}.",
+                export
+            ),
+            _ => new("Read the stack trace, or send the evidence to the vendor of the kernel or driver.", export),
+        };
+    }
+}

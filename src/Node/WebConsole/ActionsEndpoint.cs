@@ -1,0 +1,105 @@
+using System.Globalization;
+using ClusterRas.Node.Security;
+using ClusterRas.Node.Services;
+using Grpc.Core;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace ClusterRas.Node;
+
+/// <summary><c>POST /api/actions/{action}</c>. The RPC methods validate and audit; <see cref="AccessRules"/> has checked the role.</summary>
+internal sealed class ActionsEndpoint(ClusterService cluster, NodesService nodes)
+{
+    private const int BodyBytesMax = 8192;
+    private const ulong MinutesMax = 365 * 24 * 60;
+
+    private static readonly TimeSpan CommitWithin = TimeSpan.FromSeconds(20);
+
+    public async Task PostAsync(HttpContext context)
+    {
+        var (status, problem) = ConsoleLogin.WhyReadOnly(context) is { } refusal
+            ? (StatusCodes.Status403Forbidden, refusal)
+            : await TryAsync(context).ConfigureAwait(false);
+        context.Response.StatusCode = status;
+        if (problem.Length > 0)
+        {
+            context.Response.ContentType = "text/plain; charset=utf-8";
+            await context.Response.WriteAsync(problem + "\n").ConfigureAwait(false);
+        }
+    }
+
+    private static RpcException Invalid(string why) => new(new Status(StatusCode.InvalidArgument, why));
+
+    private async Task<(int Status, string Problem)> TryAsync(HttpContext context)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
+        deadline.CancelAfter(CommitWithin);
+        try
+        {
+            context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = BodyBytesMax;
+            var form = context.Request.HasFormContentType
+                ? await context.Request.ReadFormAsync(deadline.Token).ConfigureAwait(false)
+                : throw Invalid("send the fields as application/x-www-form-urlencoded");
+            await CallAsync(context.Request.RouteValues["action"] as string, form, new(context, deadline.Token))
+                .ConfigureAwait(false);
+            return (StatusCodes.Status204NoContent, "");
+        }
+        catch (RpcException error)
+        {
+            var status = error.StatusCode switch
+            {
+                StatusCode.InvalidArgument => StatusCodes.Status400BadRequest,
+                StatusCode.NotFound => StatusCodes.Status404NotFound,
+                _ => StatusCodes.Status409Conflict,
+            };
+            return (status, error.Status.Detail);
+        }
+        catch (Exception error) when (error is OperationCanceledException or CoreRestartedException)
+        {
+            return (
+                StatusCodes.Status503ServiceUnavailable,
+                "The cluster has not confirmed the action. Check that it has a master, and read the audit log before you try again."
+            );
+        }
+        catch (Exception error) when (error is IOException or InvalidDataException)
+        {
+            return (StatusCodes.Status400BadRequest, $"the form is malformed or larger than {BodyBytesMax} bytes");
+        }
+    }
+
+    private Task CallAsync(string? action, IFormCollection form, ConsoleCall call)
+    {
+        return action switch
+        {
+            "close" => cluster.CloseIncident(new() { Id = Number("id") }, call),
+            "maintenance" => cluster.Mute(new() { Mute = Maintenance() }, call),
+            "end-maintenance" => cluster.Unmute(new() { Id = Number("id"), Why = Text("why") }, call),
+            "quarantine" => nodes.QuarantineNodes(new() { Hosts = Text("node"), Why = Text("why") }, call),
+            "release" => nodes.ReleaseNodes(new() { Hosts = Text("node"), Why = Text("why") }, call),
+            _ => throw Invalid("the action must be close, maintenance, end-maintenance, quarantine or release"),
+        };
+
+        Wire.V1.Mute Maintenance() =>
+            new()
+            {
+                Maintenance = true,
+                NodeName = Text("node"),
+                Why = Text("why"),
+                UntilUnixMs = (ulong)
+                    DateTimeOffset.UtcNow.AddMinutes(Number("minutes", MinutesMax)).ToUnixTimeMilliseconds(),
+            };
+
+        // Never empty: a mute without a node would cover the whole cluster.
+        string Text(string field) =>
+            form[field] is [{ } value] && !string.IsNullOrWhiteSpace(value)
+                ? value.Trim()
+                : throw Invalid($"the field \"{field}\" needs one value that is not blank");
+
+        ulong Number(string field, ulong max = long.MaxValue) =>
+            ulong.TryParse(Text(field), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            && number > 0
+            && number <= max
+                ? number
+                : throw Invalid($"the field \"{field}\" must be a number from 1 to {max}");
+    }
+}

@@ -1,0 +1,86 @@
+using System.Diagnostics;
+using System.Net;
+using ClusterRas.Console;
+using ClusterRas.Tests;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Playwright;
+
+namespace ClusterRas.Browser.Tests;
+
+/// <summary>The real console server, over the ledger of a synthetic site.</summary>
+public sealed class HeatMapTests(Browser browser, ITestOutputHelper output) : IClassFixture<Browser>
+{
+    [Fact]
+    public async Task TenThousandNodes_ProblemsComeFirst_AndEachNodeIsFound()
+    {
+        Assert.SkipWhen(browser.Absence is not null, browser.Absence ?? "");
+        var sick = new SickSite(racks: 250);
+        var (status, unchanged) = (Task.FromResult(sick.Site.Status()), new TaskCompletionSource());
+        await using var console = new ConsoleHost(
+            new(() => status, () => unchanged.Task, "1"),
+            new(TimeProvider.System),
+            () => new HashSet<string>(),
+            TimeProvider.System,
+            NullLoggerFactory.Instance
+        );
+        await using var server = await ListenAsync(console);
+        await using var tab = await browser.OpenAsync(server.Urls.Single());
+        var (page, search) = (tab.Page, tab.Page.GetByLabel("Find nodes"));
+        await tab.ShowsAsync("9,997 healthy", withinMs: 120_000);
+        var start = Stopwatch.GetTimestamp();
+        await page.ReloadAsync();
+        await tab.ShowsAsync("9,997 healthy");
+        output.WriteLine($"overview of 10,003 nodes: {Stopwatch.GetElapsedTime(start).TotalMilliseconds:F0} ms");
+
+        (await page.Locator(".tile button").AllInnerTextsAsync()).Take(2).ShouldBe(["r3", "r2"]);
+        (await page.Locator("main *").CountAsync()).ShouldBeLessThan(2000);
+        (await page.Locator(".sick").InnerTextAsync()).ShouldContain(SickSite.Markup);
+        await tab.ShootAsync("site");
+
+        // cn100 is the 20th node of its rack, which has 12 in a row.
+        var rack = (await page.GetByRole(AriaRole.Img, new() { Name = "r3: 1 down, 39 healthy" }).BoundingBoxAsync())!;
+        await page.Mouse.ClickAsync(rack.X + (rack.Width * 7.5f / 12), rack.Y + (rack.Width * 1.5f / 12));
+        await page.WaitForFunctionAsync("() => location.hash === '#/nodes/cn100'");
+        await page.GoBackAsync();
+
+        await page.GetByRole(AriaRole.Button, new() { Name = "r2", Exact = true }).ClickAsync();
+        await tab.ShowsAsync("40 of 10003 nodes match.");
+        (await page.Locator(".site .node.bad .name").AllInnerTextsAsync()).ShouldBe(["cn42", "cn43"]);
+        await tab.ShootAsync("rack");
+        await search.FillAsync("cn[1-");
+        await tab.ShowsAsync("Invalid filter");
+        await search.FillAsync("cn[1-400]");
+        await page.GetByLabel("Group by").SelectOptionAsync("hall");
+        await page.GetByRole(AriaRole.Img, new() { Name = "a: 1 down, 199 healthy" }).WaitForAsync();
+        await tab.ShouldBeAccessibleAsync("halls");
+
+        await page.GetByText("cn100 panicked").ClickAsync();
+        await tab.ShowsAsync("Conditions before the failure");
+        await tab.ShootAsync("preceding");
+        await page.GetByRole(AriaRole.Link, new() { Name = "disk sda" }).ClickAsync();
+        await tab.ShowsAsync("rasctl nodes clear cn100 --type disk");
+        await tab.ShouldBeAccessibleAsync("condition");
+
+        await page.GetByRole(AriaRole.Link, new() { Name = "Nodes", Exact = true }).ClickAsync();
+        await page.GetByLabel("Condition, at least").SelectOptionAsync("critical");
+        await page.GetByText("2 up", new() { Exact = true }).WaitForAsync();
+        (await page.Locator("tbody").InnerTextAsync()).ShouldMatch("(?s)cn42.*oops.*cn43.*quarantined");
+        tab.Errors.ShouldBeEmpty();
+    }
+
+    private static async Task<WebApplication> ListenAsync(ConsoleHost console)
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new());
+        builder
+            .WebHost.UseKestrelCore()
+            .ConfigureKestrel(kestrel =>
+                kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Run(console.Connections.ServeAsync))
+            );
+        var server = builder.Build();
+        await server.StartAsync();
+        return server;
+    }
+}
