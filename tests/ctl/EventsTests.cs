@@ -30,14 +30,14 @@ public sealed class EventsTests : IAsyncLifetime
     public async Task Message_IsEscapedInText_AndExactInJson(ReportDoor origin, string name)
     {
         var incident = Samples.Opened();
-        var padding = new string('x', 70);
+        var padding = new string('x', 110);
         incident.Message = $"Oops\e[2J\n{padding}\U0001F525 end";
         incident.Reports[0].Door = origin;
         node.Incidents.Add(incident);
 
         (await AskAsync("events", "list")).Out.ShouldContain($"\"Oops\\u001b[2J\\n{padding}...\"\n");
         (await AskAsync("events", "show", $"{incident.Id}")).Out.ShouldContain(
-            $"  message   Oops\\u001b[2J\\n{padding}\U0001F525 end\n"
+            $"  cause     Oops\\u001b[2J\\n{padding}\U0001F525 end\n"
         );
         using var json = JsonDocument.Parse((await AskAsync("events", "list", "--json")).Out);
         var listed = json.RootElement.GetProperty("incidents")[0];
@@ -126,6 +126,92 @@ public sealed class EventsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Show_OfACrash_GivesTheAnswerFirst_AndFoldsRepeatedReports()
+    {
+        var incident = Samples.Closed();
+        incident.Reports[1].Door = incident.Reports[0].Door;
+        incident.MergeFrom(
+            new Incident
+            {
+                Silent = true,
+                Message = "Fatal exception",
+                Cause = "BUG: unable to handle page fault in f",
+                CauseSource = "netconsole",
+                CauseUnauthenticated = true,
+                Signature = "ab12",
+                SameCrash = new() { Count = 1 },
+                BootDetails = new() { Kernel = "6.1.0-18-amd64", UptimeMs = 7_200_000 },
+                NextStep = "Read the stack trace.",
+                NextCommand = "rasctl events export 118",
+            }
+        );
+        var at = incident.OpenedUnixMs + 9000;
+        incident.Attachments.Add(
+            new Attachment
+            {
+                Type = "dump",
+                Source = "kdump",
+                State = "complete",
+                Summary = "saved",
+                Location = "/crash/vmcore",
+                Size = 4096,
+                UnixMs = at,
+            }
+        );
+        incident.Attachments.Add(
+            new Attachment
+            {
+                Type = "watchdog",
+                Source = "qmp",
+                Summary = "expired",
+                Cause = "watchdog reset",
+                UnixMs = at,
+            }
+        );
+        var disk = new Condition
+        {
+            Type = "disk",
+            Subject = "sda",
+            Severity = ConditionSeverity.Warning,
+            Reason = "I/O error\e[2J",
+            Count = 3,
+        };
+        incident.PrecedingConditions.Add(new ConditionView { Condition = disk, Incident = 110 });
+        node.Incidents.Add(incident);
+
+        var shown = (await AskAsync("events", "show", "118")).Out;
+
+        shown.ShouldBeGolden("show-crash.txt");
+        shown.ShouldNotMatch("have stopped|still unresponsive|n02 read");
+        (await AskAsync("events", "show", "118", "--details")).Out.ShouldContain("#119    n02 read");
+    }
+
+    [Theory]
+    [InlineData("list")]
+    [InlineData("show", "130")]
+    public async Task FinishedDrill_DoesNotReadAsAFailure(params string[] command)
+    {
+        var drill = Samples.Drill(130);
+        (drill.State, drill.CloseReason) = (IncidentState.Closed, CloseReason.Contradicted);
+        node.Incidents.Add(drill);
+
+        var shown = (await AskAsync(["events", .. command])).Out;
+
+        shown.ShouldContain("closed: drill finished");
+        shown.ShouldNotMatch("ACKED|contradicted|still running|downtime");
+    }
+
+    [Theory]
+    [InlineData("unresponsive")]
+    [InlineData("silent")]
+    public async Task List_TakesTheKindThatItPrints_AndTheOneInJson(string kind)
+    {
+        node.Incidents.AddRange([Samples.Silent(), Samples.Closed()]);
+
+        (await AskAsync("events", "list", "--kind", kind)).Out.ShouldMatch(@"CAUSE\n141 +n03 +unresponsive .*\n\z");
+    }
+
+    [Fact]
     public async Task Show_OfASilentOne_SaysThatNobodySaidAnything()
     {
         node.Incidents.Add(
@@ -153,7 +239,7 @@ public sealed class EventsTests : IAsyncLifetime
     {
         node.Incidents.Add(Samples.Silent());
 
-        var run = await AskAsync("events", "show", "141");
+        var run = await AskAsync("events", "show", "141", "--details");
         var json = await AskAsync("events", "show", "141", "--json");
 
         run.Out.ShouldBeGolden("show-silent-seen.txt");
@@ -201,7 +287,7 @@ public sealed class EventsTests : IAsyncLifetime
 
         run.ExitCode.ShouldBe(0);
         run.Out.ShouldStartWith("incident 130: reboot of n02, closed: operator alice\n");
-        run.Out.ShouldEndWith("  closed    #131    by an operator: alice\n");
+        run.Out.ShouldEndWith("  closed    by an operator: alice\n");
         node.Requests.ShouldHaveSingleItem().ShouldBe(new CloseIncidentRequest { Id = 130, By = "alice" });
     }
 

@@ -136,11 +136,10 @@ internal static class DrillCommand
 
         if (!isJson)
         {
-            var left = reply.HasWindowLeftMs ? $"{Spans.OfMs(reply.WindowLeftMs)} of the window left" : "no window";
+            var left = reply.HasWindowLeftMs ? $", {Spans.OfMs(reply.WindowLeftMs)} of the window left" : "";
             var title = $"{IncidentWords.NounOf(request.Kind)} of {request.VictimNodeName} (drill)";
             var answer = IncidentWords.AnswerOf(reply.Verdict, reply.Result);
-            Page.On(surroundings)
-                .Line($"incident {reply.Incident}: {title}, {answer}, {left}; injected at {asked.Name}");
+            Page.On(surroundings).Line($"incident {reply.Incident}: {title}, {answer}{left}; injected at {asked.Name}");
         }
     }
 }

@@ -105,7 +105,17 @@ internal static class EventsExportCommand
         byte[] Render(bool isJson)
         {
             using var text = new StringWriter();
-            EventsShowCommand.Write(isJson, surroundings with { Out = text, HasColour = false }, node, incident);
+            EventsShowCommand.Write(
+                isJson,
+                surroundings with
+                {
+                    Out = text,
+                    HasColour = false,
+                },
+                node,
+                incident,
+                isDetailed: true
+            );
             return Encoding.UTF8.GetBytes(text.ToString());
         }
     }

@@ -31,10 +31,10 @@ internal static class EventsListCommand
         string[] kinds = [.. Enum.GetValues<EventKind>().Select(Words.Of).Where(name => name.Length > 0)];
         var kind = new Option<string[]>("--kind")
         {
-            Description = $"Only this kind: {string.Join(", ", kinds)}; repeatable",
+            Description = $"Only this kind: {string.Join(", ", kinds.Select(Words.Plain))}; repeatable",
             HelpName = "KIND",
         };
-        kind.AcceptOnlyFromAmong(kinds);
+        kind.AcceptOnlyFromAmong([.. kinds, "unresponsive"]);
         var since = TimeOption.Create("--since", "Only incidents opened at or after this time", surroundings.Clock);
         var until = TimeOption.Create("--until", "Only incidents opened at or before this time", surroundings.Clock);
         var signature = new Option<string?>("--signature")
@@ -69,7 +69,7 @@ internal static class EventsListCommand
                 }
 
                 var filter = new IncidentFilter(
-                    parsed.GetValue(kind) ?? [],
+                    [.. (parsed.GetValue(kind) ?? []).Select(name => name == "unresponsive" ? "silent" : name)],
                     parsed.GetValue(since),
                     parsed.GetValue(until)
                 )

@@ -2,6 +2,7 @@ using System.CommandLine;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
+using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Commands;
@@ -13,7 +14,8 @@ internal static class EventsShowCommand
     {
         var id = WholeNumber.Argument("ID");
         id.Description = "Incident ID from rasctl events list";
-        var command = new Command("show", "Show an incident's details and timeline.") { id };
+        var details = new Option<bool>("--details") { Description = "List every report and ack, with log indexes" };
+        var command = new Command("show", "Show an incident's cause, next step and timeline.") { id, details };
         command.SetAction(
             async (parsed, stop) =>
             {
@@ -21,10 +23,14 @@ internal static class EventsShowCommand
                     .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
                 var incident = await asked.IncidentAsync((ulong)parsed.GetValue(id), stop).ConfigureAwait(false);
-                Write(asking.IsJson(parsed), surroundings, asked, incident);
-                if (!asking.IsJson(parsed))
+                if (asking.IsJson(parsed))
                 {
-                    await WriteTextsAsync(surroundings, asked, incident, stop).ConfigureAwait(false);
+                    Write(isJson: true, surroundings, asked, incident);
+                }
+                else
+                {
+                    await WriteWithTextsAsync(surroundings, asked, incident, parsed.GetValue(details), stop)
+                        .ConfigureAwait(false);
                 }
 
                 return ExitCode.Done;
@@ -34,7 +40,13 @@ internal static class EventsShowCommand
     }
 
     /// <summary>One incident as the answer.</summary>
-    public static void Write(bool isJson, Surroundings surroundings, ReachedNode asked, Incident incident)
+    public static void Write(
+        bool isJson,
+        Surroundings surroundings,
+        ReachedNode asked,
+        Incident incident,
+        bool isDetailed = false
+    )
     {
         var names = new NodeNames(asked.Status);
         if (isJson)
@@ -43,14 +55,15 @@ internal static class EventsShowCommand
         }
         else
         {
-            new IncidentText(Page.On(surroundings), names).WriteOne(incident);
+            new IncidentText(Page.On(surroundings), names) { IsDetailed = isDetailed }.WriteOne(incident);
         }
     }
 
-    private static async Task WriteTextsAsync(
+    private static async Task WriteWithTextsAsync(
         Surroundings surroundings,
         ReachedNode asked,
         Incident incident,
+        bool isDetailed,
         CancellationToken stop
     )
     {
@@ -58,12 +71,13 @@ internal static class EventsShowCommand
         var analysis = incident.Attachments.LastOrDefault(one =>
             one is { Type: Protocol.AttachmentTypes.Analysis, Sha256.Length: > 0 }
         );
+        var texts = new List<(Attachment Of, string Text)>();
         foreach (var trace in new[] { EvidenceText.BestTrace(incident), analysis }.OfType<Attachment>())
         {
             try
             {
                 var text = await asked.TextAsync(trace, stop).ConfigureAwait(false);
-                EvidenceText.WriteTrace(page, trace, text.ToStringUtf8());
+                texts.Add((trace, text.ToStringUtf8()));
             }
             catch (RefusedException refusal)
             {
@@ -71,6 +85,9 @@ internal static class EventsShowCommand
             }
         }
 
+        var frames = texts.Where(one => one.Of != analysis).SelectMany(one => TopFrames.Of(one.Text));
+        new IncidentText(page, new NodeNames(asked.Status)) { IsDetailed = isDetailed }.WriteOne(incident, frames);
+        texts.ForEach(one => EvidenceText.WriteTrace(page, one.Of, one.Text));
         var types = incident
             .Attachments.Where(one => one.Sha256.Length > 0)
             .Select(one => one.Type)

@@ -16,6 +16,14 @@ internal static class EvidenceJson
         json.WriteBoolean("dumping", incident.Dumping);
         json.List("attachments", incident.Attachments, (to, attachment) => Write(to, attachment, names));
         json.WordList("missing", incident.Missing.Select(missing => missing.Type));
+        json.Number("downtime_ms", Text.IncidentBrief.DowntimeMs(incident));
+        if (incident.NextStep.Length > 0)
+        {
+            json.WriteString("next_step", incident.NextStep);
+            json.Word("next_command", incident.NextCommand);
+            json.List("preceding_conditions", incident.PrecedingConditions, Conditions.ConditionOutput.Write);
+        }
+
         if (incident.SameCrash is { } group)
         {
             json.WriteStartObject("same_crash");

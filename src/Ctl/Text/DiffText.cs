@@ -56,6 +56,9 @@ internal static class DiffText
         page.Table(sheet);
     }
 
+    private static bool HasDies(TopologyDiff diff) =>
+        diff.Links.Any(static link => link.Transport != TransportKind.Grpc);
+
     private static Sheet CountsOf(TopologyDiff diff)
     {
         var sheet = new Sheet("LINKS", "STAY", "GO DOWN", "COME UP", "RE-MADE");
@@ -63,7 +66,7 @@ internal static class DiffText
         {
             var counts = way.CountBy(link => link.Fate).ToDictionary();
             sheet.Add(
-                WayOf(way.Key.Die, way.Key.Transport),
+                WayOf(way.Key.Die, way.Key.Transport, HasDies(diff)),
                 $"{counts.GetValueOrDefault(LinkFate.Stays)}",
                 Count(LinkFate.GoesDown, Tone.Bad),
                 Count(LinkFate.ComesUp, Tone.Good),
@@ -95,7 +98,7 @@ internal static class DiffText
                     left.RemoveAll(its.Contains);
                     var peers = its.Select(link => link.One == most ? link.Other : link.One);
                     page.Line(
-                        $"  {WayOf(way.Key.Die, way.Key.Transport)} {WordOf(fate)}: {most} with {string.Join(", ", peers)}"
+                        $"  {WayOf(way.Key.Die, way.Key.Transport, HasDies(diff))} {WordOf(fate)}: {most} with {string.Join(", ", peers)}"
                     );
                 }
             }
@@ -133,11 +136,11 @@ internal static class DiffText
     }
 
     /// <summary>A rail and a wire: <c>die0 urma</c>; UVB has no rails.</summary>
-    public static string WayOf(Die die, TransportKind transport) =>
+    public static string WayOf(Die die, TransportKind transport, bool hasDies) =>
         transport switch
         {
             TransportKind.Urma => $"{die} urma",
             TransportKind.Uvb => "uvb",
-            _ => $"{die} grpc",
+            _ => hasDies ? $"{die} grpc" : $"rail {die.Value} grpc",
         };
 }

@@ -51,7 +51,7 @@ internal static class FleetText
                 $"{incident.Id}",
                 Time(incident.OpenedUnixMs),
                 Printable.Of(incident.Victim),
-                Printable.Of(incident.Kind) + (incident.Drill ? " (drill)" : ""),
+                Printable.Of(Words.Plain(incident.Kind)) + (incident.Drill ? " (drill)" : ""),
                 incident.Open ? new Cell(isStale ? "open (stale)" : "open", Tone.Bad) : "closed",
                 Printable.Of(incident.Signature),
                 Printable.Of(incident.Cause)

@@ -5,7 +5,7 @@ namespace ClusterRas.Ctl.Text;
 /// <summary>Incidents for people: as a table, and one in full.</summary>
 internal sealed class IncidentText(Page page, NodeNames names)
 {
-    private const int ListedMessageMax = 80;
+    private const int ListedMessageMax = 120;
 
     private readonly IncidentWords words = new(names);
 
@@ -17,27 +17,27 @@ internal sealed class IncidentText(Page page, NodeNames names)
             return;
         }
 
-        var sheet = new Sheet("ID", "VICTIM", "KIND", "STATE", "VERDICT", "REPORTS", "ACKED", "OPENED", "NOTE");
+        var sheet = new Sheet("ID", "NODE", "KIND", "STATE", "OPENED", "DOWN", "CAUSE");
         foreach (var incident in incidents)
         {
             var notes = (string[])
                 [
                     incident.Drill ? "drill" : "",
-                    incident.Silent ? "silent" : "",
+                    incident is { Drill: true, Verdict: Verdict.Handled } ? "handled" : "",
+                    incident.Verdict == Verdict.Failed ? "handler failed" : "",
                     incident.FoundAtBoot ? "found at boot" : "",
                     incident.Held ? "held" : "",
                     incident.Dumping ? "dumping" : "",
                     Excerpt(incident.Cause.Length > 0 ? incident.Cause : incident.Message),
+                    incident.CauseUnauthenticated ? "unauthenticated" : "",
                 ];
             sheet.Add(
                 $"{incident.Id}",
                 words.VictimOf(incident),
                 Words.Plain(Words.Of(incident.Kind)),
                 new Cell(IncidentWords.StateOf(incident), IncidentWords.ToneOf(incident)),
-                incident.Verdict == Verdict.Unspecified ? "" : Words.Plain(Words.Of(incident.Verdict)),
-                $"{incident.ReportCount}",
-                $"{incident.AckedCount}",
-                incident.HasOpenedUnixMs ? Spans.Time(incident.OpenedUnixMs) : "",
+                incident.HasOpenedUnixMs ? Spans.Second(incident.OpenedUnixMs) : "",
+                IncidentBrief.DowntimeMs(incident) is { } ms ? Spans.OfMs(ms) : "",
                 string.Join(", ", notes.Where(note => note.Length > 0))
             );
         }
@@ -45,64 +45,60 @@ internal sealed class IncidentText(Page page, NodeNames names)
         page.Table(sheet);
     }
 
-    /// <summary>Everything, in the order in which it happened.</summary>
-    public void WriteOne(Incident incident)
+    /// <summary>Also print every report and ack, the boot ID and the log indexes.</summary>
+    public bool IsDetailed { get; init; }
+
+    /// <summary>The answer first, then the timeline.</summary>
+    public void WriteOne(Incident incident, params IEnumerable<string> frames)
     {
         page.Line($"incident {incident.Id}: {words.TitleOf(incident)}, {IncidentWords.StateOf(incident)}");
-        if (incident.Message.Length > 0)
-        {
-            page.Line($"  message   {Printable.Of(incident.Message)}");
-        }
-
-        EvidenceText.WriteCause(page, incident);
-        EvidenceText.WriteBoot(page, incident.BootDetails);
-        page.Line($"  boot      {LifeOf(incident)}");
-        page.Line($"  silent    {(incident.Silent ? "yes, heartbeats have stopped" : "no heartbeat loss recorded")}");
+        new IncidentBrief(page, names, incident).Write(frames);
         page.Line();
-        var opened = incident.HasOpenedUnixMs ? $", {Spans.Time(incident.OpenedUnixMs)}" : "";
-        Step("opened", $"in term {incident.OpenedTerm}{opened}", incident.Id);
+        var opened = incident.HasOpenedUnixMs ? Spans.Time(incident.OpenedUnixMs) : "time not recorded";
+        Step(
+            "opened",
+            IsDetailed ? $"{opened}, in term {incident.OpenedTerm}; boot {LifeOf(incident)}" : opened,
+            incident.Id
+        );
         if (incident.FoundAtBoot)
         {
             Step("", "recorded after the node had booted again; no handlers ran");
         }
-        else if (incident.Reports.Count == 0)
+        else if (incident.Reports.Count == 0 && incident.Kind != EventKind.Condition)
         {
             Step("", "no report received; the master declared the node unresponsive");
         }
 
-        WriteSilence(incident);
-        foreach (var report in incident.Reports)
-        {
-            Step("report", words.Of(report), report.LogIndex);
-        }
-
-        if (incident.ReportCount > incident.Reports.Count)
-        {
-            Step("report", $"{incident.ReportCount - incident.Reports.Count} more (counted, not stored)");
-        }
-
+        WriteFolded(
+            "report",
+            incident.ReportCount,
+            from report in IsDetailed ? incident.Reports : incident.Reports.DistinctBy(one => (one.Door, one.Kind))
+            select (words.Of(report), report.LogIndex)
+        );
         WriteHandlers(incident);
-        if (incident.Verdict != Verdict.Unspecified)
+        if (incident.Verdict != Verdict.Unspecified && (IsDetailed || incident.Verdict != Verdict.Recorded))
         {
             Step("verdict", IncidentWords.AnswerOf(incident.Verdict, incident.Result));
         }
 
-        foreach (var release in incident.Releases)
-        {
-            Step("ack", words.Of(release), release.LogIndex);
-        }
-
-        if (incident.ReleaseCount > incident.Releases.Count)
-        {
-            Step("ack", $"{incident.ReleaseCount - incident.Releases.Count} more (counted, not stored)");
-        }
-
+        WriteFolded(
+            "ack",
+            incident.ReleaseCount,
+            from release in IsDetailed ? incident.Releases : incident.Releases.DistinctBy(one => one.Outcome)
+            where IsDetailed || release.Outcome != ReleaseOutcome.NobodyWaits
+            select (words.Of(release), release.LogIndex)
+        );
+        WriteSilence(incident);
         WriteNotices(incident);
         var afterClose = incident.Attachments.ToLookup(one =>
             incident.HasClosedUnixMs && one.UnixMs > incident.ClosedUnixMs
         );
         WriteAttachments(afterClose[false]);
-        WriteEnd(incident);
+        if (incident.Kind != EventKind.Condition)
+        {
+            WriteEnd(incident);
+        }
+
         WriteAttachments(afterClose[true]);
         foreach (var missing in incident.Missing)
         {
@@ -110,9 +106,22 @@ internal sealed class IncidentText(Page page, NodeNames names)
         }
     }
 
+    private void WriteFolded(string what, uint total, IEnumerable<(string Text, ulong LogIndex)> shown)
+    {
+        var rows = shown.ToList();
+        rows.ForEach(row => Step(what, row.Text, row.LogIndex));
+        if (rows.Count > 0 && total > rows.Count)
+        {
+            Step(
+                "",
+                $"{total - rows.Count} more ({(IsDetailed ? "counted, not stored" : "events show --details lists them")})"
+            );
+        }
+    }
+
     private void WriteAttachments(IEnumerable<Attachment> attachments)
     {
-        foreach (var (what, text) in attachments.SelectMany(one => EvidenceText.Steps(one, names)))
+        foreach (var (what, text) in attachments.Select(EvidenceText.Step))
         {
             Step(what, text);
         }
@@ -136,7 +145,12 @@ internal sealed class IncidentText(Page page, NodeNames names)
             return;
         }
 
-        Step("silent", IncidentWords.LastOf(silence, names), silence.LogIndex);
+        Step("contact", IncidentWords.LastOf(silence, names), silence.LogIndex);
+        if (!IsDetailed)
+        {
+            return;
+        }
+
         foreach (var observer in silence.Sights.GroupBy(sight => names.Of(sight.By, sight.ByNodeName)))
         {
             Step("", $"{Printable.Of(observer.Key)}: {string.Join("; ", observer.Select(IncidentWords.Of))}");
@@ -164,7 +178,10 @@ internal sealed class IncidentText(Page page, NodeNames names)
 
         if (incident.Held)
         {
-            Step("held", $"many nodes went silent together; to act on this one: rasctl events release {incident.Id}");
+            Step(
+                "held",
+                $"many nodes became unresponsive together; to act on this one: rasctl events release {incident.Id}"
+            );
         }
 
         foreach (var held in incident.HeldHandlers)
@@ -172,7 +189,7 @@ internal sealed class IncidentText(Page page, NodeNames names)
             Step("handler", $"{Printable.Of(held)}: not started");
         }
 
-        if (incident.Handlers.Count + incident.HeldHandlers.Count == 0)
+        if (IsDetailed && incident.Handlers.Count + incident.HeldHandlers.Count == 0)
         {
             Step("handler", "none registered for this kind");
         }
@@ -195,7 +212,7 @@ internal sealed class IncidentText(Page page, NodeNames names)
         {
             Step(
                 "open",
-                $"until {words.VictimOf(incident)} rejoins; to close it now: rasctl events close {incident.Id}"
+                $"until {(incident.Drill ? "the drill ends by itself" : $"{words.VictimOf(incident)} rejoins")}; to close it now: rasctl events close {incident.Id}"
             );
             return;
         }
@@ -204,6 +221,7 @@ internal sealed class IncidentText(Page page, NodeNames names)
         {
             CloseReason.Rebooted => $"{words.VictimOf(incident)} rejoined after a reboot",
             CloseReason.Cancelled => $"{words.VictimOf(incident)} cancelled the event",
+            CloseReason.Contradicted when incident.Drill => "the drill finished",
             CloseReason.Contradicted => $"{words.VictimOf(incident)} was still running long after the window ended",
             CloseReason.Operator => $"by an operator: {Printable.Of(incident.ClosedBy)}",
             CloseReason.Noted => "informational event, closed automatically",
@@ -224,6 +242,6 @@ internal sealed class IncidentText(Page page, NodeNames names)
     private void Step(string what, string text, ulong logIndex = 0)
     {
         var index = logIndex > 0 ? $"#{logIndex}" : "";
-        page.Line($"  {what, -8}  {index, -6}  {text}".TrimEnd());
+        page.Line($"  {what, -8}  {(IsDetailed ? $"{index, -6}  " : "")}{text}".TrimEnd());
     }
 }

@@ -8,13 +8,18 @@ internal sealed class IncidentWords(NodeNames names)
 {
     /// <summary><c>panic of n05 (drill)</c>.</summary>
     public string TitleOf(Incident incident) =>
-        $"{(incident is { FoundAtBoot: true, Kind: EventKind.Silent } ? "unreported reboot" : NounOf(incident.Kind))} of {VictimOf(incident)}{(incident.Drill ? " (drill)" : "")}";
+        incident switch
+        {
+            { Kind: EventKind.Silent, FoundAtBoot: true } => $"unreported reboot of {VictimOf(incident)}",
+            { Kind: EventKind.Silent } => $"{VictimOf(incident)} became unresponsive",
+            _ => $"{NounOf(incident.Kind)} of {VictimOf(incident)}{(incident.Drill ? " (drill)" : "")}",
+        };
 
     /// <summary><c>silence</c>, <c>memory fault</c>: where the short word alone would not read.</summary>
     public static string NounOf(EventKind kind) =>
         kind switch
         {
-            EventKind.Silent => "heartbeat loss",
+            EventKind.Silent => "unresponsive",
             EventKind.PowerOff => "power-off",
             EventKind.OutOfMemory => "memory shortage",
             EventKind.MemoryFault => "memory fault",
@@ -27,12 +32,19 @@ internal sealed class IncidentWords(NodeNames names)
 
     /// <summary><c>open</c> or <c>closed: rebooted</c>.</summary>
     public static string StateOf(Incident incident) =>
-        incident.State != IncidentState.Closed ? Plain(Words.Of(incident.State))
-        : incident.ClosedBy.Length > 0
-            ? $"closed: {Plain(Words.Of(incident.CloseReason))} {Printable.Of(incident.ClosedBy)}"
-        : $"closed: {Plain(Words.Of(incident.CloseReason))}";
+        incident switch
+        {
+            { State: not IncidentState.Closed } => Plain(Words.Of(incident.State)),
+            { Kind: EventKind.Condition } => "recorded",
+            { CloseReason: CloseReason.Contradicted } => incident.Drill
+                ? "closed: drill finished"
+                : "closed: kept running",
+            { CloseReason: CloseReason.HeardAgain } => "closed: responding again",
+            _ => $"closed: {Plain(Words.Of(incident.CloseReason))} {Printable.Of(incident.ClosedBy)}".TrimEnd(),
+        };
 
-    public static Tone ToneOf(Incident incident) => incident.State == IncidentState.Open ? Tone.Bad : Tone.Plain;
+    public static Tone ToneOf(Incident incident) =>
+        incident is { State: IncidentState.Open, Drill: false } ? Tone.Bad : Tone.Plain;
 
     /// <summary><c>n01 read "panic" from its device, 2 ms before the master had it; 34.98 s of 35 s left</c>.</summary>
     public string Of(ReportView report)
@@ -72,21 +84,21 @@ internal sealed class IncidentWords(NodeNames names)
         };
     }
 
-    /// <summary><c>heard last by n03 over DIE 1, 1.06 s before the master found it silent</c>.</summary>
+    /// <summary><c>heard last by n03 over rail 1, 1.06 s before the master found it silent</c>.</summary>
     public static string LastOf(SilenceView silence, NodeNames names)
     {
         var last = silence.Sights.Where(sight => sight.HasAgoMs).MinBy(sight => sight.AgoMs);
         return last is null
             ? "no peer had received a heartbeat from it"
-            : $"last seen by {Printable.Of(names.Of(last.By, last.ByNodeName))} over DIE {last.Die}, "
+            : $"last seen by {Printable.Of(names.Of(last.By, last.ByNodeName))} over rail {last.Die}, "
                 + $"{Spans.OfMs(last.AgoMs)} before it was declared unresponsive";
     }
 
-    /// <summary><c>DIE 0 1.1 s before</c>, or <c>DIE 1 never</c>.</summary>
+    /// <summary><c>rail 0 1.1 s before</c>, or <c>rail 1 never</c>.</summary>
     public static string Of(SightView sight)
     {
         var when = sight.HasAgoMs ? $"{Spans.OfMs(sight.AgoMs)} before" : "never";
-        return $"DIE {sight.Die} {when}{(sight.Refused ? ", connection refused" : "")}";
+        return $"rail {sight.Die} {when}{(sight.Refused ? ", connection refused" : "")}";
     }
 
     /// <summary><c>fence: done, "powered off"</c>.</summary>

@@ -50,7 +50,7 @@ internal static class MapText
     private static Sheet NodesOf(Topology map)
     {
         var withPlaces = map.Nodes.Any(node => node.Rack is not null || node.Dies.Any(die => die.Switch is not null));
-        string[] headings = ["ID", "NODE", "VOTES", "CNA", "DIE", "EID", "GRPC"];
+        string[] headings = ["ID", "NODE", "VOTES", "CNA", map.HasEids ? "DIE" : "RAIL", "EID", "GRPC"];
         var sheet = withPlaces ? new Sheet([.. headings, "RACK", "SWITCH"]) : new Sheet(headings);
         foreach (var node in map.Nodes)
         {
@@ -106,7 +106,8 @@ internal static class MapText
     private static string Legend(Topology map)
     {
         var wire = Shown(map) == TransportKind.Urma ? "URMA" : "gRPC";
-        var example = map.DieCount == 1 ? "\"0\"" : "\"01\" on both DIEs, \"0.\" on die0 only, \"..\" not at all";
+        var (both, first) = map.HasEids ? ("DIEs", "die0") : ("rails", "rail 0");
+        var example = map.DieCount == 1 ? "\"0\"" : $"\"01\" on both {both}, \"0.\" on {first} only, \"..\" not at all";
         return $"{wire} links: {example}. Columns are ids.";
     }
 

@@ -32,7 +32,8 @@ internal static class MuteText
 
     private static string About(Mute mute)
     {
-        var kinds = mute.Kinds.Count == 0 ? "" : $"{string.Join(", ", mute.Kinds.Select(Words.Of))} of ";
+        var kinds =
+            mute.Kinds.Count == 0 ? "" : $"{string.Join(", ", mute.Kinds.Select(Words.Of).Select(Words.Plain))} of ";
         var whose = mute.NodeName.Length == 0 ? "any node" : Printable.Of(mute.NodeName);
         return $"{kinds}{whose}{(mute.Maintenance ? " (maintenance)" : "")}";
     }

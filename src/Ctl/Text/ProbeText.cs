@@ -25,7 +25,7 @@ internal static class ProbeText
         page.Line();
         page.Table(LinkMatrix.Of(probe.Map, CellOf(probe)));
         page.Line(
-            "gRPC links, one symbol per DIE: + up, / up at one end only, - down, ? no answer. Columns are ids.",
+            $"gRPC links, one symbol per {(probe.Map.HasEids ? "DIE" : "rail")}: + up, / up at one end only, - down, ? no answer. Columns are ids.",
             Tone.Quiet
         );
         WriteDown(page, probe);
@@ -34,6 +34,8 @@ internal static class ProbeText
         page.Line(probe.IsAsPlanned ? "as planned" : "not as planned", probe.IsAsPlanned ? Tone.Good : Tone.Bad);
     }
 
+    private static string RailOf(Probe probe, int number) => probe.Map.HasEids ? $"die{number}" : $"rail {number}";
+
     private static Sheet NodesOf(Probe probe)
     {
         var sheet = new Sheet("NODE", "ANSWERS AT", "MAP", "LIFE", "RASD");
@@ -41,7 +43,7 @@ internal static class ProbeText
         {
             var doors = node
                 .Dies.Index()
-                .Select(die => $"die{die.Index}{(die.Item.Length > 0 ? $": {die.Item}" : "")}")
+                .Select(die => $"{RailOf(probe, die.Index)}{(die.Item.Length > 0 ? $": {die.Item}" : "")}")
                 .ToList();
             var isWhole = node.Dies.All(found => found.Length == 0);
             sheet.Add(
@@ -84,7 +86,7 @@ internal static class ProbeText
                     : Tone.Bad
             ));
             sheet.Add([
-                new Cell(DiffText.WayOf(way.Key.Die, way.Key.Transport), Tone.Plain),
+                new Cell(DiffText.WayOf(way.Key.Die, way.Key.Transport, probe.Map.HasEids), Tone.Plain),
                 new Cell($"{way.Count()}", Tone.Plain),
                 .. cells,
                 new Cell(rtts.Count == 0 ? "" : $"{Spans.OfUs(rtts[0])} to {Spans.OfUs(rtts[^1])}", Tone.Plain),
@@ -122,7 +124,10 @@ internal static class ProbeText
         foreach (var one in probe.Links.Where(link => link.Finding is LinkFinding.HalfUp or LinkFinding.Down))
         {
             var names = $"{probe.Map[one.Link.Lower].Name}-{probe.Map[one.Link.Higher].Name}";
-            page.Line($"  {DiffText.WayOf(one.Link.Die, one.Link.Transport)} {names}: {one.Reason}", Tone.Bad);
+            page.Line(
+                $"  {DiffText.WayOf(one.Link.Die, one.Link.Transport, probe.Map.HasEids)} {names}: {one.Reason}",
+                Tone.Bad
+            );
         }
     }
 

@@ -24,6 +24,9 @@ internal static class Spans
     public static string Time(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
+    /// <summary>A time without its milliseconds, for tables.</summary>
+    public static string Second(ulong unixMs) => Time(unixMs).Split('.') is [var whole, _] ? $"{whole}Z" : "?";
+
     /// <summary>The same from a view.</summary>
     public static string Time(ulong unixMs) =>
         unixMs <= (ulong)DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()

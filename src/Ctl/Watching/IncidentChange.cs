@@ -19,7 +19,7 @@ internal sealed class IncidentChange(Incident? was, Incident now, NodeNames name
         var about = $"incident {now.Id}";
         if (was is null)
         {
-            yield return new WatchLine($"{about} opened: {words.TitleOf(now)}", Tone.Bad);
+            yield return new WatchLine($"{about} opened: {words.TitleOf(now)}", now.Drill ? Tone.Plain : Tone.Bad);
         }
 
         if (known.Kind != now.Kind)
@@ -33,9 +33,9 @@ internal sealed class IncidentChange(Incident? was, Incident now, NodeNames name
             yield return new WatchLine($"{about}: {words.Of(report)}");
         }
 
-        if (now.Silent && !known.Silent)
+        if (now.Silent && !known.Silent && now.Kind != EventKind.Silent)
         {
-            yield return new WatchLine($"{about}: {words.VictimOf(now)} stopped sending heartbeats");
+            yield return new WatchLine($"{about}: {words.VictimOf(now)} became unresponsive");
         }
 
         foreach (var result in now.HandlerResults.Skip(known.HandlerResults.Count))

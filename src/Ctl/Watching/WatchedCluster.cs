@@ -153,7 +153,7 @@ internal sealed class WatchedCluster
         if (isKnown ? was != link.Condition : link.Condition is not LinkCondition.Up)
         {
             var reason = link.Reason.Length > 0 ? $": {Printable.Of(link.Reason)}" : "";
-            var road = $"die{link.Die} {Words.Plain(Words.Of(link.Transport))}";
+            var road = $"rail {link.Die} {Words.Plain(Words.Of(link.Transport))}";
             var condition = Words.Plain(Words.Of(link.Condition));
             lines.Add(
                 new WatchLine(

@@ -1,3 +1,4 @@
+using ClusterRas.Console.View;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
 using V1 = ClusterRas.Wire.V1;
@@ -24,16 +25,25 @@ internal static class EvidenceView
         );
     }
 
-    public static V1.BootDetails? BootDetails(IncidentBook book, Incident incident) =>
-        book.Boots.Of(incident) is { } boot ? BootEntries.Write(boot.Details, boot.UptimeMsAt(incident)) : null;
+    /// <summary>What needs the rest of the ledger, and is too costly for a list.</summary>
+    public static void WriteContext(IncidentBook book, Incident incident, V1.Incident view, StatusView names)
+    {
+        var group = CrashGroup.Of(book, incident);
+        (view.NextStep, view.NextCommand) = NextStep.Of(book, incident, names.Name(incident.Victim), group);
+        view.PrecedingConditions.Add(EvidencePicture.Preceding(book, incident).Select(ConditionMessages.Of));
+        if (book.Boots.Of(incident) is { } boot)
+        {
+            view.BootDetails = BootEntries.Write(boot.Details, boot.UptimeMsAt(incident));
+        }
 
-    public static V1.CrashGroup? SameCrash(IncidentBook book, Incident incident, StatusView names) =>
-        CrashGroup.Of(book, incident) is { } group
-            ? new()
+        if (group is not null)
+        {
+            view.SameCrash = new()
             {
                 Count = (uint)group.Count,
                 NodeNames = { group.Nodes.Select(names.Name) },
                 Incidents = { group.Newest.Select(id => (ulong)id.Index.Value) },
-            }
-            : null;
+            };
+        }
+    }
 }

@@ -1,0 +1,124 @@
+using System.Globalization;
+using ClusterRas.Wire.V1;
+using AttachmentTypes = ClusterRas.Protocol.AttachmentTypes;
+
+namespace ClusterRas.Ctl.Text;
+
+/// <summary>The head of <c>events show</c>, in the order of the console: cause, frames, kernel, downtime, dump, recurrence, next step.</summary>
+internal sealed class IncidentBrief(Page page, NodeNames names, Incident incident)
+{
+    /// <summary>From the failure to the node's return; null: it is not back, did not fail, or a time is unknown.</summary>
+    public static ulong? DowntimeMs(Incident incident) =>
+        incident
+            is {
+                CloseReason: CloseReason.Rebooted or CloseReason.HeardAgain,
+                Drill: false,
+                FoundAtBoot: false,
+                HasOpenedUnixMs: true
+            }
+        && incident.ClosedIndex != incident.Id
+        && incident.ClosedUnixMs > incident.OpenedUnixMs
+            ? incident.ClosedUnixMs - incident.OpenedUnixMs
+            : null;
+
+    public void Write(IEnumerable<string> frames)
+    {
+        WriteCause();
+        Rows("frames", frames);
+        WriteBoot();
+        Rows("downtime", Downtime());
+        Rows("dump", OfType(AttachmentTypes.Dump).Select(Dump));
+        Rows("dumping", incident.Dumping ? "yes; a reset now would lose the dump" : "");
+        Rows("signature", incident.Signature + Recurrence());
+        Rows("next", incident.NextStep, incident.NextCommand);
+        Rows("before", incident.PrecedingConditions.Select(Preceding));
+    }
+
+    private static string Joined(params string[] parts) =>
+        string.Join(", ", parts.Where(static part => part.Length > 0));
+
+    private static string Preceding(ConditionView view)
+    {
+        var one = view.Condition ?? new();
+        var what = Joined(
+            $"{Conditions.ConditionOutput.NameOf(one.Severity)} {one.Type} {one.Subject}".TrimEnd(),
+            one.Count > 1 ? $"{one.Count} times" : "",
+            view.HasSinceUnixMs ? $"since {Spans.Time(view.SinceUnixMs)}" : ""
+        );
+        return $"{what} (incident {view.Incident}): {one.Reason}";
+    }
+
+    private void WriteCause()
+    {
+        // Release 0.1.0 sends no cause.
+        var cause = incident.Cause.Length > 0 ? incident.Cause : incident.Message;
+        var origin = incident.CauseSource is "" or "report"
+            ? ""
+            : $" ({EvidenceText.Origin(incident.CauseSource, incident.CauseUnauthenticated)})";
+        var isFailure = incident is { Kind: EventKind.Panic or EventKind.Silent, Drill: false };
+        Rows("cause", cause.Length == 0 && isFailure ? "unknown" : cause + origin);
+        Rows("message", IsNew(incident.Message) ? incident.Message : "");
+        Rows(
+            "also",
+            incident
+                .Attachments.Where(one => IsNew(one.Cause))
+                .DistinctBy(static one => one.Cause)
+                .Select(static one => $"{one.Cause} ({EvidenceText.Origin(one.Source, one.Unauthenticated)})")
+        );
+        Rows("known", incident.KnownIssue);
+
+        bool IsNew(string text) => !cause.Contains(text, StringComparison.Ordinal);
+    }
+
+    private void WriteBoot()
+    {
+        var boot = incident.BootDetails ?? new();
+        var flags = EvidenceText.TaintFlags(boot);
+        var uptime = boot.HasUptimeMs ? $"up {Spans.OfMs(boot.UptimeMs)}" : "";
+        Rows("kernel", Joined(boot.Kernel, flags.Length > 0 ? $"tainted {flags}" : "", uptime));
+        Rows("machine", Joined(boot.Model, boot.Firmware.Length > 0 ? $"firmware {boot.Firmware}" : ""));
+    }
+
+    private string Downtime() =>
+        incident switch
+        {
+            _ when DowntimeMs(incident) is { } ms => $"{Spans.OfMs(ms)}, from {Spans.Time(incident.OpenedUnixMs)}",
+            { Drill: true } or { Kind: not (EventKind.Panic or EventKind.Silent or EventKind.KernelReboot) } => "",
+            { State: IncidentState.Open } => Joined(
+                incident.HasOpenedUnixMs ? $"since {Spans.Time(incident.OpenedUnixMs)}" : "",
+                incident.Silent ? "still unresponsive" : "not rejoined yet"
+            ),
+            { CloseReason: CloseReason.Cancelled or CloseReason.Contradicted } => "none",
+            _ => "unknown",
+        };
+
+    private IEnumerable<Attachment> OfType(string type) => incident.Attachments.Where(one => one.Type == type);
+
+    private string Dump(Attachment dump) =>
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"{dump.State}: {names.Of(dump.Collector, dump.Collector == incident.Victim ? incident.VictimNodeName : "")}:{dump.Location}, {dump.Size:N0} bytes"
+        );
+
+    private string Recurrence()
+    {
+        if (incident.SameCrash is not { Count: > 1 } group)
+        {
+            return incident.SameCrash is null ? "" : ", no other incident has it";
+        }
+
+        var where =
+            group.NodeNames.Count > 1
+                ? $"on {group.NodeNames.Count} nodes ({NodeNames.Join(", ", group.NodeNames)})"
+                : $"{group.Count} times on this node";
+        return $", same crash {where}: incidents {string.Join(", ", group.Incidents)}{(group.Count > group.Incidents.Count ? ", ..." : "")}";
+    }
+
+    private void Rows(string name, params IEnumerable<string> lines)
+    {
+        foreach (var (at, line) in lines.Where(static line => line.Length > 0).Index())
+        {
+            page.Line(Printable.Of($"  {(at == 0 ? name : ""), -10}{line}"));
+        }
+    }
+}
