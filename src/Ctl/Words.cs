@@ -264,7 +264,14 @@ internal static class Words
         };
 
     /// <summary>For people: blanks in place of underscores, "?" for what is not set.</summary>
-    public static string Plain(string word) => word.Length == 0 ? "?" : word.Replace('_', ' ');
+    public static string Plain(string word) =>
+        word switch
+        {
+            "" => "?",
+            "silent" or "died" => "unresponsive",
+            "unheard" => "unreachable",
+            _ => word.Replace('_', ' '),
+        };
 
     private static string Number(int value) => value.ToString(CultureInfo.InvariantCulture);
 }

@@ -124,7 +124,12 @@ public sealed partial class AccessControlTests : IDisposable
         foreach (var route in Routes())
         {
             using var response = await viewer.GetAsync(route, HttpCompletionOption.ResponseHeadersRead);
-            response.StatusCode.ShouldBeOneOf([HttpStatusCode.OK, HttpStatusCode.NotFound], route);
+            response.StatusCode.ShouldBeOneOf(
+                route.Contains("/actions/")
+                    ? [HttpStatusCode.MethodNotAllowed]
+                    : [HttpStatusCode.OK, HttpStatusCode.NotFound],
+                route
+            );
         }
     }
 

@@ -18,7 +18,7 @@ public sealed partial class TutorialTests : IDisposable
         var output = await RunAsync(Page("getting-started.md"));
 
         output.ShouldMatch(@"incident \d+: .*n3.*handled");
-        output.ShouldMatch(@"(?m)^\d+ +n3 +panic +closed: rebooted +handled");
+        output.ShouldMatch(@"(?m)^\d+ +n3 +panic +closed: rebooted .* drill, handled");
         Lines("handler.log").ShouldBe(["Panic of n3, drill=1"]);
         Lines("webhook.log")
             .Where(line => line.Contains("\"opened\"", StringComparison.Ordinal))

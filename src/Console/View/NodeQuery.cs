@@ -88,6 +88,8 @@ public sealed record NodeQuery
             ? status.Book.Boots.Of(node, lives.Current.Boot)?.Details.Kernel ?? ""
             : "";
 
+    internal static (string Name, NodeId Id)[] Ordered(SiteDirectory site) => Sorted.GetValue(site, Sort);
+
     private static (string Name, NodeId Id)[] Sort(SiteDirectory site)
     {
         (string Name, NodeId Id)[] nodes =
@@ -100,7 +102,7 @@ public sealed record NodeQuery
     }
 
     /// <summary>Puts cn9 before cn10: where two names differ, the longer run of digits comes later.</summary>
-    private static int Compare(string left, string right)
+    internal static int Compare(string left, string right)
     {
         var at = left.AsSpan().CommonPrefixLength(right);
         var (ours, theirs) = (Digits(left.AsSpan(at)), Digits(right.AsSpan(at)));

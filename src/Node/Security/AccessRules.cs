@@ -53,6 +53,7 @@ internal static class AccessRules
             ["clusterras.v1.Cluster", "ConfirmDeath"] => AccessRole.Viewer,
             ["clusterras.v1.Cluster", var method] => RoleForCluster(method),
             ["grpc.health.v1.Health", _] or [_, "ServerReflectionInfo"] => AccessRole.Viewer,
+            ["api", "actions", _] => AccessRole.Operator,
             ["api", ..] or ["metrics"] or ["{file?}"] when HttpMethods.IsGet(context.Request.Method) =>
                 AccessRole.Viewer,
             _ => null,

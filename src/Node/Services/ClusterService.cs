@@ -86,8 +86,7 @@ internal sealed class ClusterService(
         var incident = await FindAsync(request.Id).ConfigureAwait(false);
         var reply = view.Of(incident);
         var book = (await feed.ReadAsync().ConfigureAwait(false)).Book;
-        reply.SameCrash = EvidenceView.SameCrash(book, incident, view);
-        reply.BootDetails = EvidenceView.BootDetails(book, incident);
+        EvidenceView.WriteContext(book, incident, reply, view);
         return reply;
     }
 

@@ -26,7 +26,9 @@ public sealed record Diagnosis(
         var message = incident.Message;
         if (best is not null && Rank(best) > ReportRank && incident.Kind == EventKind.Panic && message.Length > 0)
         {
-            best = null;
+            // "Fatal exception" only says that an oops came first, which a console's stack trace names.
+            var followsOops = message.Contains("Fatal exception", StringComparison.Ordinal);
+            best = followsOops && best.Type == AttachmentTypes.StackTrace ? best : null;
         }
 
         // SysRq's task list can push a hang out of the kernel's buffer, so that only a console has both it and the crash.
