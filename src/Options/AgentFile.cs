@@ -21,6 +21,8 @@ public static class AgentFile
         "panic_log_kib",
         "kernel_log_rules",
         "pstore_dirs",
+        "checks",
+        "watch_processes",
         "kmsg_file",
         "watchdog_sysfs",
         "boot_id_file",

@@ -14,7 +14,7 @@ public static class KernelLogOptions
         new(
             "kernel_log_rules",
             "--kernel-log-rules FILE",
-            "site rules that add a known-issue note to crashes; the same on every node",
+            "site rules that add a known-issue note to crashes, or set and change conditions; the same on every node",
             "the path of a file of kernel log rules",
             "none",
             "\"/etc/clusterras/kernel-log-rules.json\"",

@@ -37,6 +37,9 @@ public sealed record NodeFile
     /// <summary>Programs that are started for events, each name once.</summary>
     public ImmutableArray<HandlerSetting> Handlers { get; init; } = [];
 
+    /// <summary>Programs that test this node, each name once.</summary>
+    public ImmutableArray<Said<CheckSetting>> Checks { get; init; } = [];
+
     /// <summary>File with the channels that people are told by.</summary>
     public Said<string>? Notifications { get; init; }
 

@@ -66,7 +66,7 @@ public sealed class NodeFileReader
         string path
     ) => Read(utf8, path, isAgent: false);
 
-    /// <summary>The same for the file of an agent, of which only <see cref="NodeFile.Values"/> is set.</summary>
+    /// <summary>The same for the file of an agent, of which only <see cref="NodeFile.Values"/> and <see cref="NodeFile.Checks"/> are set.</summary>
     public static (NodeFile File, ImmutableArray<TopologyProblem> Problems) ReadAgent(
         ReadOnlySpan<byte> utf8,
         string path
@@ -130,9 +130,12 @@ public sealed class NodeFileReader
             }
         }
 
+        var checks = Once(CheckReader.Read(file, Form("checks"), problems), NameOf, "check");
+        values["checks"] = [.. checks.Select(NameOf)];
+        CheckProcesses(values[ConditionOptions.Processes.Name]);
         if (isAgent)
         {
-            return new NodeFile { Values = values.ToImmutable() };
+            return new NodeFile { Values = values.ToImmutable(), Checks = checks };
         }
 
         return new NodeFile
@@ -145,6 +148,7 @@ public sealed class NodeFileReader
             Events = values.TryGetValue("events", out var events) ? events : null,
             Listen = listen,
             Handlers = Once(ReadHandlers(file), handler => handler.Name, "handler"),
+            Checks = checks,
             Notifications = First("notifications"),
             BootIdFile = First("boot_id_file"),
             Record = First("record"),
@@ -155,6 +159,22 @@ public sealed class NodeFileReader
         Said<string>? First(string name) => values.TryGetValue(name, out var found) ? found[0] : null;
 
         Said<bool>? Switch(string name) => First(name) is { } text ? new(bool.Parse(text.Value), text.At) : null;
+
+        static Said<string> NameOf(Said<CheckSetting> check) => new(check.Value.Name, check.At);
+    }
+
+    private void CheckProcesses(ImmutableArray<Said<string>> names)
+    {
+        var option = ConditionOptions.Processes;
+        foreach (var name in names.Where(name => WatchedProcess.Parse(name.Value) is null))
+        {
+            Refuse(
+                name.At.Offset,
+                $"{option.Name} has {Spelling.Shown(name.Value)}",
+                option.Expected,
+                $"for example: {option.Example}"
+            );
+        }
     }
 
     private IEnumerable<Said<string>>? ReadValues(

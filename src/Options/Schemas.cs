@@ -195,6 +195,7 @@ public static class Schemas
             NodeOptionKind.Preference => ListOf("", WordOf([.. option.Choices]), 1, option.Choices.Length),
             NodeOptionKind.Listen => ListOf("", Listen(), 0, Fabric.Limits.DieCountMax),
             NodeOptionKind.Handlers => ListOf("", Handler(), 0, null),
+            NodeOptionKind.Checks => ListOf("", Check(), 0, CheckSetting.CountMax),
             NodeOptionKind.Number => Number("", option.Minimum, option.Maximum),
             NodeOptionKind.Choice => WordOf([.. option.Choices]),
             NodeOptionKind.Switch => new JsonObject { ["type"] = "boolean", ["default"] = false },
@@ -331,6 +332,20 @@ public static class Schemas
             ("idempotent", Flag("allow it to run again for the same incident")),
             ("silence", Flag("run it only once the node has stopped responding")),
             ("command", ListOf("the program's path and its arguments; no shell", TextOf("", "."), 1, null))
+        );
+
+    private static JsonObject Check() =>
+        ObjectOf(
+            "a program that tests this node",
+            ["name", "command"],
+            ("name", TextOf("a unique name: a lower-case DNS label", Label)),
+            ("command", ListOf("the program's path and its arguments; no shell", TextOf("", ""), 1, null)),
+            ("interval_seconds", Number("the pause between two runs", 1, CheckReader.Interval.Maximum)),
+            ("timeout_seconds", Number("the time after which it is killed", 1, CheckReader.Timeout.Maximum)),
+            ("attempts", Number("how many runs in a row must fail", 1, CheckReader.Attempts.Maximum)),
+            ("exit_codes", WordOf(CheckReader.ExitCodes.Choices)),
+            ("unknown_severity", WordOf(CheckReader.Unknown.Choices)),
+            ("max_severity", WordOf(CheckReader.Max.Choices))
         );
 
     private static JsonObject File(string title, string[] required, params (string Name, JsonObject Form)[] members)

@@ -126,14 +126,21 @@ public static class SiteRuleFile
 
     private static SiteRule ReadRule(JsonTree.Object tree, HashSet<string> names, ProblemList problems)
     {
-        var rule = new JsonMembers(tree, "a rule", [Name, Pattern, Signature, Severity, Note], problems);
+        var matchers = tree.Members.Count(member => member.Name is "pattern" or "signature");
+        var isOverride = matchers == 0 && tree.Members.Exists(member => member.Name == ConditionRuleReader.Form.Name);
+        var rule = new JsonMembers(
+            tree,
+            "a rule",
+            [Name, Pattern, Signature, Severity, Note with { Required = !isOverride }, ConditionRuleReader.Form],
+            problems
+        );
         var name = rule.GetLabel(Name);
         if (name is not null && !names.Add(name))
         {
             problems.Add(tree.Offset, Option, $"two rules are named {name}", "distinct names", "rename one");
         }
 
-        if (tree.Members.Count(member => member.Name is "pattern" or "signature") != 1)
+        if (matchers != 1 && !isOverride)
         {
             problems.Add(
                 tree.Offset,
@@ -144,13 +151,28 @@ public static class SiteRuleFile
             );
         }
 
+        var condition = rule.Get<JsonTree.Object>(ConditionRuleReader.Form);
+        if (condition is not null && rule.Get<JsonTree.Text>(isOverride ? Severity : Signature) is { } stray)
+        {
+            problems.Add(
+                stray.Offset,
+                Option,
+                $"{(isOverride ? Severity : Signature).Name} does not apply to the rule's condition",
+                isOverride ? "severity inside condition" : "a pattern",
+                isOverride ? "move it there" : "match the kernel message, or remove condition"
+            );
+        }
+
         return new(
             name ?? "",
             Text(Pattern, value => value.Length <= MaxLength) is { } pattern ? Compile(pattern, problems) : null,
             Text(Signature, value => value.Length == 16 && value.All(char.IsAsciiHexDigit))?.Value.ToLowerInvariant(),
             Text(Severity, value => Severities.Contains(value))?.Value ?? "warning",
             Text(Note, value => value.Trim().Length is > 0 and <= MaxLength)?.Value.Trim() ?? ""
-        );
+        )
+        {
+            Condition = condition is null ? null : ConditionRuleReader.Read(condition, name, isOverride, problems),
+        };
 
         JsonTree.Text? Text(JsonMemberForm form, Func<string, bool> isValid)
         {

@@ -95,5 +95,20 @@ internal static class AddedRules
         new("nic-hang", "error", "tx hang", Nic + @"tx hang \d+ detected"),
         new("nic-hang", "error", "mit timed out", Nic + "[Tt]ransmit timed out"),
         new("nic-hang", "error", "'s health", @"mlx5_core (?<dev>\S+): .*device's health compromised"),
+        new(
+            "fs-error",
+            "error",
+            "Remounting",
+            @"(?:EXT[234]|LDISKFS)-fs \((?<dev>[^)]+)\): Remounting filesystem read-only"
+        ),
+        new(
+            "nvme-down",
+            "error",
+            " failure",
+            @"nvme (?<dev>nvme\d+): (?:Disabling device after reset|Removing after probe) failure"
+        ),
+        new("conntrack-full", "error", "nf_conntrack", "(?:nf_conntrack: ){1,2}table full, dropping packet"),
+        new("files-full", "error", "VFS: ", @"VFS: file-max limit \d+ reached"),
+        new("pids-limit", "warning", "fork rejected", "cgroup: fork rejected by pids controller in (?<cgroup>.+)"),
     ];
 }

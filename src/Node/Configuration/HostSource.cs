@@ -12,7 +12,7 @@ internal enum HostSource
     /// <summary>systemd-logind: orderly shutdowns.</summary>
     Logind,
 
-    /// <summary>The kernel log: OOM kills and memory errors.</summary>
+    /// <summary>The kernel log: OOM kills, memory errors and conditions.</summary>
     Kmsg,
 
     /// <summary>The kernel log that the previous boot saved.</summary>

@@ -32,6 +32,9 @@ internal abstract record LocalOptions
     /// <summary>Site rules, netconsole and pstore.</summary>
     public Collectors.KernelLogs.KernelLogSettings KernelLogs { get; init; } = new([], null, []);
 
+    /// <summary>Checks and watched processes.</summary>
+    public Conditions.ConditionSettings Conditions { get; init; } = new([], []);
+
     /// <summary>Ids of doctor checks that are left out.</summary>
     public ImmutableArray<string> DoctorSkip { get; init; } = [];
 

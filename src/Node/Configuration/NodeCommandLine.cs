@@ -60,6 +60,7 @@ internal sealed class NodeCommandLine
             is NodeOptionKind.Paths
                 or NodeOptionKind.Texts
                 or NodeOptionKind.Listen
+                or NodeOptionKind.Checks
                 or NodeOptionKind.Handlers;
         Option flag = repeats ? new Option<string[]>(option.Flag, aliases) : new Option<string?>(option.Flag, aliases);
         var syntax = option.CommandLine[(option.Flag.Length + 1)..];

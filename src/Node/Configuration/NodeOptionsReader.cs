@@ -89,6 +89,7 @@ internal sealed class NodeOptionsReader
             (name, value, expected) => problems.Add($"{raw.NameOf(name)} {Spelling.Shown(value)}: expected {expected}")
         );
         var kernelLogs = Collectors.KernelLogs.KernelLogSettings.Read(raw, problems);
+        var conditions = Conditions.ConditionSettings.Read(raw, problems);
         var panicWait = raw.Choice<Sources.KernelModule.PanicWait>("panic_wait", problems);
         var panicLogKib = raw.Number("panic_log_kib", problems) ?? ModuleOptions.LogKibDefault;
         var wires = ReadWires(raw, topology, node);
@@ -156,6 +157,7 @@ internal sealed class NodeOptionsReader
                 ConsoleHosts = raw.List("console_hosts"),
                 Handlers = handlers,
                 Channels = channels,
+                Conditions = conditions,
                 KernelLogs = kernelLogs,
                 Serial = serial,
                 Boot = boot,

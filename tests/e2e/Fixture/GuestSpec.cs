@@ -6,7 +6,7 @@ internal sealed record GuestSpec(string Kernel = "6.1", string Nic = "virtio-net
     /// <summary>Boot Debian with systemd instead of staying in the BusyBox initramfs.</summary>
     public bool Systemd { get; init; }
 
-    /// <summary>The root disk for systemd: debian or debian-kdump.</summary>
+    /// <summary>The root disk for systemd: debian, debian-health or debian-kdump.</summary>
     public string Disk { get; init; } = "debian";
 
     /// <summary>Boot the persistent root.img, without rasd, and mount data.img on /mnt.</summary>

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.RegularExpressions;
 
 namespace ClusterRas.E2e.Fixture;
@@ -7,6 +8,7 @@ internal sealed class LineLog(string name, bool echo = false)
 {
     private const int TailLines = 30;
     private readonly List<string> lines = [];
+    private readonly List<long> arrivals = [];
 
     public string Name => name;
 
@@ -58,6 +60,15 @@ internal sealed class LineLog(string name, bool echo = false)
     public Match? Find(string pattern, int from = 0) =>
         Lines.Skip(from).Select(line => Regex.Match(line, pattern)).FirstOrDefault(match => match.Success);
 
+    /// <summary>The <see cref="Stopwatch"/> timestamp of the first matching line, which must exist.</summary>
+    public long ArrivalOf(string pattern)
+    {
+        lock (lines)
+        {
+            return arrivals[lines.FindIndex(line => Regex.IsMatch(line, pattern))];
+        }
+    }
+
     public async Task ReadAsync(Stream stream)
     {
         using var reader = new StreamReader(stream, leaveOpen: true);
@@ -80,6 +91,7 @@ internal sealed class LineLog(string name, bool echo = false)
         lock (lines)
         {
             lines.Add(line);
+            arrivals.Add(Stopwatch.GetTimestamp());
         }
 
         if (echo)

@@ -18,17 +18,42 @@ internal sealed class Rasctl(string[] command)
 
     public Task<Status> StatusAsync() => ReadAsync<Status>("n1", "status");
 
-    /// <summary>The guest's incidents, as one node has them.</summary>
+    /// <summary>The guest's incidents, as one node has them, without those that only record a condition.</summary>
     public async Task<Incident[]> IncidentsAsync(string node = "n1") =>
-        (await ReadAsync<IncidentList>(node, "events", "list", "--victim", Guest.Name, "--count", "1000")).Incidents;
+        Array.FindAll(await ListAsync(node), incident => incident.Kind != "condition");
+
+    /// <summary>Every condition that the guest has had.</summary>
+    public async Task<Incident[]> ConditionIncidentsAsync() =>
+        Array.FindAll(await ListAsync("n1"), incident => incident.Kind == "condition");
+
+    /// <summary>The guest's active conditions.</summary>
+    public async Task<NodeCondition[]> ConditionsAsync() =>
+        (await ReadAsync<NodeList>("n1", "nodes", Guest.Name)).Nodes.Single().Conditions;
 
     public Task<Details> ShowAsync(Incident incident) => ReadAsync<Details>("n1", "events", "show", $"{incident.Id}");
+
+    private async Task<Incident[]> ListAsync(string node) =>
+        (await ReadAsync<IncidentList>(node, "events", "list", "--victim", Guest.Name, "--count", "1000")).Incidents;
 
     private async Task<T> ReadAsync<T>(string node, params string[] args) =>
         JsonSerializer.Deserialize<T>(await RunAsync(["--node", node, "--json", .. args]), Json)!;
 
     private sealed record IncidentList(Incident[] Incidents);
+
+    private sealed record NodeList(NodeRow[] Nodes);
+
+    private sealed record NodeRow(NodeCondition[] Conditions);
 }
+
+internal sealed record NodeCondition(
+    string Type,
+    string? Subject,
+    string Severity,
+    string Reason,
+    long Count,
+    long Incident,
+    string? Location
+);
 
 internal sealed record Status(string? Master, int? FeatureLevel, int? SupportedFeatureLevel, Member[] Members)
 {

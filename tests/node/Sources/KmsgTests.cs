@@ -102,9 +102,15 @@ public sealed class KmsgTests : IDisposable
         using var stop = new CancellationTokenSource(Eventually.Patience);
         host.CaughtUp = stop.Cancel;
         var cursor = new KmsgCursor(scratch.Path("cursor"), new BootId(boot), host);
-        await new KmsgSource(() => host, new HashSet<EventKind> { EventKind.OutOfMemory }, cursor, host, host).RunAsync(
-            stop.Token
-        );
+        var faults = new KernelFaultWatch([], new Conditions.Tests.RecordedFaults(), isOwnLog: false);
+        await new KmsgSource(
+            () => host,
+            new HashSet<EventKind> { EventKind.OutOfMemory },
+            cursor,
+            host,
+            faults,
+            host
+        ).RunAsync(stop.Token);
         return host;
     }
 

@@ -1,8 +1,10 @@
+using ClusterRas.Node.Conditions;
+
 namespace ClusterRas.Node.Sources.Kmsg;
 
 internal static class KmsgRegistration
 {
-    /// <summary>The OOM kills and memory errors in the kernel log, if enabled.</summary>
+    /// <summary>The OOM kills, memory errors and faults in the kernel log, if enabled.</summary>
     public static IServiceCollection AddKmsg(this IServiceCollection services, LocalOptions options) =>
         options.Sources.Contains(HostSource.Kmsg)
             ? services.AddWorker((provider, stop) => RunAsync(options, provider, stop))
@@ -13,11 +15,13 @@ internal static class KmsgRegistration
         var reporter = provider.GetRequiredService<IHostReporter>();
         var log = provider.Logger("source");
         var cursor = new KmsgCursor(Path.Combine(options.DataFolder, "kmsg-cursor.json"), options.Boot, log);
+        var isDevice = LibC.Identify(options.KmsgPath, out _) is { Type: FileType.CharacterDevice };
         return new KmsgSource(
             () => new KmsgDevice(options.KmsgPath),
             options.HostEvents,
             cursor,
             reporter,
+            new KernelFaultWatch(options.KernelLogs.Rules, provider.GetRequiredService<ConditionTracker>(), isDevice),
             log
         ).RunAsync(stop);
     }

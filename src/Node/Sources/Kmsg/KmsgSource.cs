@@ -1,14 +1,16 @@
+using ClusterRas.Node.Conditions;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
 
 namespace ClusterRas.Node.Sources.Kmsg;
 
-/// <summary>Reports the OOM kills and memory errors in the kernel log, each once.</summary>
+/// <summary>Reports the OOM kills and memory errors in the kernel log, each once, and passes every record to the fault watch.</summary>
 internal sealed class KmsgSource(
     Func<IKmsgDevice> open,
     IReadOnlySet<EventKind> kinds,
     KmsgCursor cursor,
     IHostReporter reporter,
+    KernelFaultWatch faults,
     ILogger log
 )
 {
@@ -68,9 +70,14 @@ internal sealed class KmsgSource(
         {
             if (record is not null)
             {
+                faults.Add(record, caughtUp, ConditionTracker.Now);
                 Handle(record, filter, caughtUp, stop);
             }
-            else if (!caughtUp)
+            else if (caughtUp)
+            {
+                faults.OnIdle(ConditionTracker.Now);
+            }
+            else
             {
                 caughtUp = true;
                 KmsgLog.Ready(log, cursor.Next);

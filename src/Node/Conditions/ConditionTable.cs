@@ -1,0 +1,309 @@
+using ClusterRas.Protocol;
+using static ClusterRas.Node.Conditions.TrackedCondition;
+using Key = (string Type, string Subject);
+
+namespace ClusterRas.Node.Conditions;
+
+/// <summary>What to ask of the cluster next.</summary>
+internal abstract record ConditionStep
+{
+    public sealed record Read : ConditionStep;
+
+    public sealed record Write(Condition Condition, string? Trace) : ConditionStep;
+
+    public sealed record Clear(string Type, string Subject) : ConditionStep;
+
+    public sealed record Wait(long Until) : ConditionStep;
+}
+
+/// <summary>Turns faults into as few log writes as possible. It has no clock and does no I/O. Not thread-safe.</summary>
+internal sealed class ConditionTable(ConditionPolicies policies)
+{
+    public const int SubjectsMax = 8;
+    public const string OtherSubjects = "others";
+
+    private const int FlapsMax = 5;
+    private const int EndedMax = 256;
+
+    private readonly Dictionary<Key, TrackedCondition> tracked = [];
+    private readonly Dictionary<string, long> positions = [];
+    private readonly OrderedDictionary<Key, (int Flaps, long At)> ended = [];
+    private readonly HashSet<string> passedChecks = [];
+    private readonly Queue<Key> obsolete = [];
+
+    /// <summary>Conditions in the log that only an operator can remove, and that no rule of this node explains.</summary>
+    private int foreign;
+    private long readAt;
+    private long lastReadAt;
+    private bool hasJustRead;
+
+    /// <returns>Whether the next step may be due earlier now.</returns>
+    public bool Add(Fault fault, long? position, long at, long now)
+    {
+        if (policies.Find(fault.Type, fault.Subject) is not { } policy || !Advance(fault.Type, position))
+        {
+            return false;
+        }
+
+        if (policy.Clearing == ConditionClearing.QuietTime && at + policy.PeriodMs <= now)
+        {
+            return false;
+        }
+
+        if (fault.Type == Fault.Check)
+        {
+            passedChecks.Remove(fault.Subject);
+        }
+        else if (
+            !tracked.ContainsKey((fault.Type, fault.Subject))
+            && tracked.Keys.Count(key => key.Type == fault.Type) >= SubjectsMax
+        )
+        {
+            fault = fault with { Subject = OtherSubjects };
+        }
+
+        var severity = fault.Severity ?? policy.Severity;
+        if (!tracked.TryGetValue((fault.Type, fault.Subject), out var one))
+        {
+            one = new(fault, policy, at) { Severity = severity };
+            one.Flaps = FlapsOnReturn(one, at);
+            tracked.Add(one.Key, one);
+            return true;
+        }
+
+        var isFirstRepeat = one.Count == one.Confirmed;
+        one.Repeat(fault, at);
+        return (fault.Type == Fault.Check && Regrade(one, severity, at)) || isFirstRepeat;
+    }
+
+    /// <returns>Whether the check had not passed before.</returns>
+    public bool Pass(string check)
+    {
+        tracked.GetValueOrDefault((Fault.Check, check))?.HasPassed = true;
+        return passedChecks.Add(check);
+    }
+
+    /// <summary>The caller completes each step, and reports its result, before it asks for the next.</summary>
+    public ConditionStep Next(long now)
+    {
+        if (now >= readAt)
+        {
+            return StartRead();
+        }
+
+        if (obsolete.TryDequeue(out var key))
+        {
+            return new ConditionStep.Clear(key.Type, key.Subject);
+        }
+
+        var (until, isCurrent) = (readAt, hasJustRead);
+        hasJustRead = false;
+        foreach (
+            var one in tracked.Values.OrderByDescending(one => one.Severity).ThenBy(one => one.Published is not null)
+        )
+        {
+            if (one.Published is null && now >= one.EndsAt)
+            {
+                tracked.Remove(one.Key);
+            }
+            else if (one.Published is null)
+            {
+                // Only a read shows that an operator has made room.
+                var hasRoom = HasRoom(one);
+                if (IsDue(hasRoom ? one.RetryAt : lastReadAt + Minute))
+                {
+                    return hasRoom ? Write(one) : StartRead();
+                }
+            }
+            else if (IsDue(one.UpdateAt))
+            {
+                // A late count must not bring back what an operator has cleared.
+                return isCurrent ? Write(one) : StartRead();
+            }
+            else if (IsDue(one.EndsAt))
+            {
+                tracked.Remove(one.Key);
+                RememberEnd(one, now);
+                return new ConditionStep.Clear(one.Key.Type, one.Key.Subject);
+            }
+        }
+
+        return tracked.Values.Any(one => IsDue(one.ConfirmAt)) ? StartRead() : new ConditionStep.Wait(until);
+
+        bool IsDue(long at)
+        {
+            until = Math.Min(until, at);
+            return at <= now;
+        }
+    }
+
+    public void OnRead(BootId boot, IReadOnlyList<Condition> active, long now)
+    {
+        // A member that has just started may not have caught up with the log.
+        readAt =
+            readAt == 0 ? now + Minute
+            : readAt > now ? readAt
+            : Never;
+        (lastReadAt, hasJustRead, foreign) = (now, true, 0);
+        obsolete.Clear();
+        var missing = tracked.Values.ToHashSet();
+        foreach (var condition in active)
+        {
+            var key = (condition.Type, condition.Subject);
+            var policy = policies.Find(condition.Type, condition.Subject);
+            var isOver =
+                policy is null
+                || (condition.Boot != boot && (policy.EndsWithBoot || condition.Clearing == ConditionClearing.Reboot));
+            if (isOver && condition.Clearing != ConditionClearing.Operator)
+            {
+                obsolete.Enqueue(key);
+            }
+            else if (policy is null)
+            {
+                foreign++;
+            }
+            else
+            {
+                var one = tracked.GetValueOrDefault(key) ?? (tracked[key] = Adopt(condition, policy, now));
+                one.OnFound(condition, now);
+                missing.Remove(one);
+            }
+        }
+
+        foreach (var one in missing)
+        {
+            one.OnMissing();
+            if (one.Count <= 0 || one.HasPassed)
+            {
+                tracked.Remove(one.Key);
+            }
+        }
+    }
+
+    public void OnWritten(Condition condition, long now) =>
+        tracked[(condition.Type, condition.Subject)].OnWritten(condition, now);
+
+    public void OnRefused(string type, string subject, long now)
+    {
+        readAt = Math.Min(readAt, now + Minute);
+        tracked.GetValueOrDefault((type, subject))?.RetryAt = now + Minute;
+    }
+
+    /// <summary>What a restart needs. Checks are left out: they run again.</summary>
+    public SavedConditions Save(BootId boot) =>
+        new(
+            boot.Value,
+            new(positions),
+            [
+                .. from one in tracked.Values
+                where one.Fault.Type != Fault.Check
+                let fault = one.Count > one.Confirmed ? one.Fault : one.Fault with { Trace = null }
+                select new SavedCondition(fault, one.Count, one.Confirmed, one.SeenAt),
+            ]
+        );
+
+    public void Restore(SavedConditions saved, BootId boot, long now)
+    {
+        var isSameBoot = saved.Boot == boot.Value;
+        foreach (var (type, position) in isSameBoot ? saved.Positions : [])
+        {
+            positions[type] = position;
+        }
+
+        foreach (var (fault, count, confirmed, seenAt) in saved.Conditions)
+        {
+            if (policies.Find(fault.Type, fault.Subject) is { } policy && (isSameBoot || !policy.EndsWithBoot))
+            {
+                tracked[(fault.Type, fault.Subject)] = new(fault, policy, isSameBoot ? Math.Min(seenAt, now) : now)
+                {
+                    Count = count,
+                    Confirmed = confirmed,
+                };
+            }
+        }
+    }
+
+    private static ConditionStep.Write Write(TrackedCondition one) =>
+        new(one.ToCondition(), one.Severity == one.Published?.Severity ? null : one.Fault.Trace);
+
+    /// <summary>The number of active conditions at which one of this severity has to wait. The last place is for quarantine.</summary>
+    private static int LimitOf(ConditionSeverity severity) =>
+        Condition.PerNodeMax
+        - severity switch
+        {
+            ConditionSeverity.Info => 20,
+            ConditionSeverity.Warning => 10,
+            _ => 1,
+        };
+
+    // Further subjects of one type leave four places to other types, and the worst condition never waits.
+    private bool HasRoom(TrackedCondition one)
+    {
+        var published = tracked.Values.Where(other => other.Published is not null).ToList();
+        var isFurther = one.Key.Type != Fault.Check && published.Exists(other => other.Key.Type == one.Key.Type);
+        return foreign + published.Count + (isFurther ? 4 : 0) < LimitOf(one.Severity)
+            || published.TrueForAll(other => other.Severity < one.Severity);
+    }
+
+    private bool Advance(string type, long? position)
+    {
+        if (position is null || position <= positions.GetValueOrDefault(type, -1))
+        {
+            return position is null;
+        }
+
+        positions[type] = position.Value;
+        return true;
+    }
+
+    /// <summary>A check gets worse at once. It gets better only by a real result, and not while it flaps.</summary>
+    private bool Regrade(TrackedCondition one, ConditionSeverity severity, long at)
+    {
+        var before = one.Severity;
+        if (severity > before)
+        {
+            one.Flaps = Math.Max(one.Flaps, FlapsOnReturn(one, at));
+        }
+        else if (severity < before)
+        {
+            if (one.Fault.Severity is null || at < one.PeakAt + one.Penalty)
+            {
+                return false;
+            }
+
+            RememberEnd(one, at);
+        }
+
+        (one.Severity, one.PeakAt) = (severity, at);
+        return severity != before;
+    }
+
+    private TrackedCondition Adopt(Condition condition, ConditionPolicy policy, long now) =>
+        new(new(condition.Type, condition.Subject, condition.Reason, Location: condition.Location), policy, now)
+        {
+            Severity = condition.Type == Fault.Check ? condition.Severity : policy.Severity,
+            HasPassed = condition.Type == Fault.Check && passedChecks.Contains(condition.Subject),
+        };
+
+    private ConditionStep.Read StartRead()
+    {
+        foreach (var one in tracked.Values)
+        {
+            one.OnReading();
+        }
+
+        return new();
+    }
+
+    private int FlapsOnReturn(TrackedCondition one, long at) =>
+        ended.Remove(one.Key, out var last) && at - last.At < Hour ? Math.Min(last.Flaps + 1, FlapsMax) : 0;
+
+    private void RememberEnd(TrackedCondition one, long now)
+    {
+        ended[one.Key] = (one.Flaps, now);
+        if (ended.Count > EndedMax)
+        {
+            ended.RemoveAt(0);
+        }
+    }
+}

@@ -1,0 +1,30 @@
+using System.Collections.Immutable;
+
+namespace ClusterRas.Options;
+
+/// <summary>A site's program that tests this node at an interval.</summary>
+/// <param name="Name">A DNS label: the subject of its condition.</param>
+/// <param name="Command">The program and its arguments; no shell.</param>
+public sealed record CheckSetting(string Name, ImmutableArray<string> Command)
+{
+    /// <summary>The most checks of one node.</summary>
+    public const int CountMax = 16;
+
+    /// <summary>From the end of one run to the start of the next.</summary>
+    public int IntervalSeconds { get; init; } = 60;
+
+    /// <summary>Longer than the 30 s of NHC's own watchdog, which names the test that hung.</summary>
+    public int TimeoutSeconds { get; init; } = 45;
+
+    /// <summary>How many runs in a row must fail.</summary>
+    public int Attempts { get; init; } = 1;
+
+    /// <summary>nagios, nhc or npd.</summary>
+    public string ExitCodes { get; init; } = "nagios";
+
+    /// <summary>The severity of a run that gives no result.</summary>
+    public string UnknownSeverity { get; init; } = "warning";
+
+    /// <summary>No result is more severe than this.</summary>
+    public string MaxSeverity { get; init; } = "critical";
+}

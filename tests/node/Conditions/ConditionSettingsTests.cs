@@ -1,0 +1,75 @@
+using System.Collections.Immutable;
+using System.Text;
+using ClusterRas.Node.Sources.Tests;
+using ClusterRas.Options;
+
+namespace ClusterRas.Node.Conditions.Tests;
+
+public sealed class ConditionSettingsTests : IDisposable
+{
+    private const string Check = """ "name": "a", "command": ["bin/a", ""] """;
+
+    private readonly Scratch scratch = new();
+    private readonly List<string> problems = [];
+
+    public void Dispose() => scratch.Dispose();
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Checks_AreReadFromTheFile_AndReplacedByFlags(bool isAgent)
+    {
+        const string members = $$""" "checks": [{ {{Check}}, "exit_codes": "nhc", "interval_seconds": 5 }] """;
+
+        var check = Read(members, isAgent).Checks.ShouldHaveSingleItem();
+
+        check.Command.ShouldBe([scratch.Path("bin/a"), ""]);
+        (check.ExitCodes, check.IntervalSeconds).ShouldBe(("nhc", 5));
+        Read(members, isAgent, "b=/b x=1").Checks.ShouldHaveSingleItem().Command.ShouldBe(["/b", "x=1"]);
+        problems.ShouldBeEmpty();
+        Read(members, isAgent, "/b", "b=", "c=/c", "c=/c");
+        problems.Count.ShouldBe(3);
+    }
+
+    [Theory]
+    [InlineData($$""" "checks": [{ {{Check}} }, { {{Check}} }] """, "appears twice")]
+    [InlineData($$""" "checks": [{ {{Check}}, "interval_seconds": 0 }] """, "1 to 86400")]
+    [InlineData($$""" "checks": [{ {{Check}}, "exit_codes": "icinga" }] """, "nagios, nhc, npd")]
+    [InlineData(""" "checks": [{ "name": "a", "command": [] }] """, "no program")]
+    [InlineData(""" "checks": [{ "name": "a", "command": ["/a", 5] }] """, "list of strings")]
+    [InlineData(""" "watch_processes": ["/usr/sbin/slurmd"] """, "without a directory")]
+    public void AMistakeInTheFile_IsOneProblem(string members, string expected)
+    {
+        Read(members, isAgent: false);
+
+        problems.ShouldHaveSingleItem().ShouldContain(expected);
+    }
+
+    [Theory]
+    [InlineData(""" "name": "hung-tasks", "condition": {} """, "did you mean \"hung-task\"")]
+    [InlineData(""" "name": "oops", "severity": "info", "condition": {} """, "inside condition")]
+    [InlineData(""" "name": "oops", "condition": { "severity": "error" } """, "info, warning, critical, off")]
+    [InlineData(""" "name": "oops", "condition": { "clears": "reboot", "quiet_seconds": 5 } """, "clears is reboot")]
+    [InlineData(""" "name": "quarantine", "pattern": "x", "note": "n", "condition": {} """, "rename the rule")]
+    [InlineData(""" "name": "a", "signature": "0123456789abcdef", "note": "n", "condition": {} """, "a pattern")]
+    public void AMistakeInARule_IsOneProblem(string rule, string expected) =>
+        SiteRuleFile
+            .Read(Encoding.UTF8.GetBytes($$"""{ "version": 1, "rules": [{ {{rule}} }] }"""), "rules")
+            .Problems.ShouldHaveSingleItem()
+            .ToString()
+            .ShouldContain(expected);
+
+    private ConditionSettings Read(string members, bool isAgent, params string[] checkFlags)
+    {
+        File.WriteAllText(scratch.Path("config"), $$"""{ "version": 1, {{members}} }""");
+        var flags = ImmutableDictionary<string, ImmutableArray<string>>.Empty;
+        var raw = new RawOptions(
+            scratch.Path("config"),
+            checkFlags is [] ? flags : flags.Add("checks", [.. checkFlags])
+        )
+        {
+            IsAgent = isAgent,
+        };
+        return ConditionSettings.Read(raw.WithFile(problems), problems);
+    }
+}
