@@ -97,6 +97,7 @@ internal static class Daemon
             .AddKernelLogs(options, state.Listening)
             .AddUncleanBoots(state)
             .AddLogind(options)
+            .AddFaultSources(options)
             .AddKmsg(options);
 
         var app = builder.Build();

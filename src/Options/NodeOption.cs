@@ -297,6 +297,8 @@ public sealed record NodeOption(
         ),
         .. ModuleOptions.All,
         .. KernelLogOptions.All,
+        ConditionOptions.Checks,
+        ConditionOptions.Processes,
         new(
             "kmsg_file",
             "--kmsg-file PATH",

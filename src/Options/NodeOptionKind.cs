@@ -38,4 +38,7 @@ public enum NodeOptionKind
 
     /// <summary>One of <see cref="NodeOption.Choices"/>.</summary>
     Choice,
+
+    /// <summary>Check programs.</summary>
+    Checks,
 }

@@ -221,6 +221,7 @@ public sealed class NodeStartRule
                 .All.Where(option => option.Kind == NodeOptionKind.Path)
                 .SelectMany(option => Values(option.Name)),
             .. file.Handlers.Select(handler => handler.Command[0]),
+            .. file.Checks.Select(check => new Said<string>(check.Value.Command[0], check.At)),
         ];
         if (
             needed.OfType<Said<string>>().Where(path => !Path.Exists(Resolve(path))).ToList() is [var first, ..] missing

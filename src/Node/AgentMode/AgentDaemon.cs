@@ -104,6 +104,7 @@ internal static class AgentDaemon
             .AddBootDetails()
             .AddKernelArming(options)
             .AddLogind(options)
+            .AddFaultSources(options)
             .AddKmsg(options);
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using ClusterRas.Fabric;
 using ClusterRas.Node.Collectors.KernelLogs;
+using ClusterRas.Node.Conditions;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Options;
 using ClusterRas.Security;
@@ -74,6 +75,7 @@ internal sealed record AgentOptions : LocalOptions
             PanicWait = raw.Choice<PanicWait>("panic_wait", problems),
             PanicLogKib = raw.Number("panic_log_kib", problems) ?? ModuleOptions.LogKibDefault,
             KernelLogs = KernelLogSettings.Read(raw, problems),
+            Conditions = ConditionSettings.Read(raw, problems),
             KmsgPath = TextOrDefault("kmsg_file"),
             WatchdogSysfs = TextOrDefault("watchdog_sysfs"),
             Boot = ReadBootId(TextOrDefault("boot_id_file"), problems),

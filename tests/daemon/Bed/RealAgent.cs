@@ -41,17 +41,18 @@ internal sealed class RealAgent : IDisposable
         File.WriteAllText(In("kmsg"), "");
     }
 
-    public void Start(FakeLogind logind)
+    public void Start(FakeLogind logind, params string[] more)
     {
         lines = [];
         process = Rasd.Start(
-            arguments,
+            [.. arguments, .. more],
             new Launch { OnLine = lines.Enqueue }.With("DBUS_SYSTEM_BUS_ADDRESS", logind.Address)
         );
     }
 
-    public void LogOom(int sequence) =>
-        File.AppendAllText(In("kmsg"), $"3,{sequence},1000,-;Out of memory: Killed process 10{sequence} (awk)\n");
+    public void LogOom(int sequence) => LogKernel(sequence, $"Out of memory: Killed process 10{sequence} (awk)");
+
+    public void LogKernel(int sequence, string text) => File.AppendAllText(In("kmsg"), $"3,{sequence},1000,-;{text}\n");
 
     public Task SaidAsync(string text) =>
         UntilAsync(
