@@ -17,7 +17,8 @@ internal sealed class AttachmentTexts(
     ILoggerFactory logs
 )
 {
-    private const int MaxFetchesPerRepair = 64;
+    private const int MaxFetchesPerRepair = 2048;
+    private const int MaxFailuresPerRepair = 64;
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(3);
 
@@ -74,9 +75,15 @@ internal sealed class AttachmentTexts(
             .ConfigureAwait(false);
 
         // Shuffled, so that texts that are lost for good do not block the others.
+        var failures = 0;
         foreach (var digest in missing.Shuffle().Take(MaxFetchesPerRepair))
         {
             await FetchAsync(status, digest, stop).ConfigureAwait(false);
+            var isHere = await disk.StartNew(() => store.Has(digest), stop).WaitAsync(stop).ConfigureAwait(false);
+            if (!isHere && ++failures == MaxFailuresPerRepair)
+            {
+                return;
+            }
         }
     }
 

@@ -92,7 +92,7 @@ internal sealed class EvidenceSink(
 
     private async Task<string?> CommitAsync(IncidentId id, Attachment attachment, byte[]? text, CancellationToken stop)
     {
-        var isStored = false;
+        var (isStored, startedAt) = (false, TimeProvider.System.GetTimestamp());
         while (true)
         {
             var status = await ReadAsync(stop).ConfigureAwait(false);
@@ -143,7 +143,7 @@ internal sealed class EvidenceSink(
         }
 
         // The copies may have expired during a long wait for a master.
-        if (text is not null)
+        if (text is not null && (!isStored || TimeProvider.System.GetElapsedTime(startedAt) > TextStore.Grace / 2))
         {
             await texts.WriteLocalAsync(text, stop).ConfigureAwait(false);
         }

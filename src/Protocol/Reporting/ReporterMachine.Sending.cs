@@ -24,9 +24,17 @@ internal sealed partial class ReporterMachine
         }
 
         raised.SendAt = outlet.Now + options.ResendEvery;
-        raised.CopyAt = outlet.Now + VoterCopiesAfter;
+        raised.CopyAt = ReachesEveryServer(raised) ? Instant.Never : outlet.Now + VoterCopiesAfter;
         SendTo(master, raised.Report, Spread.All);
     }
+
+    /// <summary>An agent's kernel repeats its report to every server while it waits, so copies would only slow down a storm.</summary>
+    private static bool ReachesEveryServer(ReportCase known) =>
+        known
+            is {
+                WindowIsOver: false,
+                Report: { IsWaitedFor: true, Words: { VictimNode.IsAgent: true, Id.Door: ReportDoor.KernelModule } }
+            };
 
     private void CopyToVoters(ReportCase known)
     {
@@ -85,7 +93,7 @@ internal sealed partial class ReporterMachine
         }
 
         known.SendAt = outlet.Now + (known.WindowIsOver ? options.DeliverEvery : options.ResendEvery);
-        if (spread == Spread.All)
+        if (spread == Spread.All && !(ReachesEveryServer(known) && Route.Master is not null))
         {
             known.CopyAt = Instant.Never;
             foreach (var target in Route.Targets())

@@ -19,6 +19,7 @@ public sealed class HeartbeatSender : IDisposable
     ];
     private readonly Socket socket = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
     private readonly Thread thread;
+    private volatile int slotsSent;
     private volatile bool isStopping;
 
     public HeartbeatSender()
@@ -33,6 +34,16 @@ public sealed class HeartbeatSender : IDisposable
 
     public void Stop(SyntheticAgent agent) => slots[agent.Node % SlotCount].TryRemove(agent.Node, out _);
 
+    /// <summary>Waits until every agent has sent another heartbeat.</summary>
+    public Task RoundAsync()
+    {
+        var until = slotsSent + SlotCount;
+        return new Wait(TimeSpan.FromMinutes(1)).UntilAsync(
+            "a round of heartbeats",
+            () => Task.FromResult(slotsSent > until)
+        );
+    }
+
     public void Dispose()
     {
         isStopping = true;
@@ -42,7 +53,7 @@ public sealed class HeartbeatSender : IDisposable
 
     private void Run()
     {
-        for (var tick = Environment.TickCount64 / SlotMs; !isStopping; tick++)
+        for (var tick = Environment.TickCount64 / SlotMs; !isStopping; tick++, slotsSent++)
         {
             // After a pause each agent sends one heartbeat, not all that it has missed.
             var now = Environment.TickCount64;

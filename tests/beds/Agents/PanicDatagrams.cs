@@ -35,10 +35,13 @@ internal sealed class PanicDatagrams
     public PanicDatagrams(SyntheticAgent agent, int logKib)
     {
         this.agent = agent;
+
+        // Servers store equal texts once, and no two real logs are equal.
+        var crash = Crash.Replace("PID: 1 ", $"PID: {ReadUInt32BigEndian(eventId)} ", StringComparison.Ordinal);
         var text = string.Concat(
-            Enumerable.Repeat(Filler, Math.Max(0, (logKib * 1024) - Crash.Length) / Filler.Length)
+            Enumerable.Repeat(Filler, Math.Max(0, (logKib * 1024) - crash.Length) / Filler.Length)
         );
-        log = logKib == 0 ? [] : Encrypt(Encoding.ASCII.GetBytes(text + Crash));
+        log = logKib == 0 ? [] : Encrypt(Encoding.ASCII.GetBytes(text + crash));
     }
 
     private enum Type : byte

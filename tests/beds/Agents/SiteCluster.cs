@@ -54,11 +54,20 @@ public sealed class SiteCluster(string home, bool usesEtcd) : IDisposable
 
     public string JoinTokenFile => Path.Combine(home, "join-token");
 
+    public string AdminCredentials => Bundle("admin");
+
     /// <summary>The command line of an admin's rasctl.</summary>
-    public string[] Rasctl => [Programs.Rasctl, "--timeout=60000", "--credentials", Bundle("admin")];
+    public string[] Rasctl => [Programs.Rasctl, "--timeout=60000", "--credentials", AdminCredentials];
 
     /// <summary>The server's latest process.</summary>
     public ChildProcess this[int server] => processes[server]!;
+
+    /// <summary>The datagrams that the running servers' agent ports had no room for.</summary>
+    public static long DroppedDatagrams =>
+        File.ReadLines("/proc/net/udp")
+            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            .Where(socket => socket[1].EndsWith($":{AgentPort:X4}", StringComparison.Ordinal))
+            .Sum(socket => long.Parse(socket[^1], System.Globalization.CultureInfo.InvariantCulture));
 
     public static string NameOf(int server) => $"s{server + 1}";
 

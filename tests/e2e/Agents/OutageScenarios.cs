@@ -36,11 +36,26 @@ internal static class OutageScenarios
         var incidents = await site.ExpectAsync(names, "Panic");
         Site.None("the ack names another incident for", names.Where(name => acks[name].Incident != incidents[name].Id));
 
+        // Servers without CAP_NET_ADMIN may have too small a buffer.
+        var dropped = SiteCluster.DroppedDatagrams;
+        await Check.EventuallyAsync(async () =>
+            Site.None(
+                "no trace for",
+                (await site.Cluster.IncidentsAsync(master)).Where(one => one.Signature == "").Skip((int)dropped)
+            )
+        );
+        var traced = (await site.Cluster.IncidentsAsync(master)).First(one => one.Signature != "");
+        Check.Contains(
+            "synthetic_fault",
+            await site.Rasctl.RunAsync("events", "cat", $"{traced.Id}", "stack-trace"),
+            "the trace"
+        );
+
         await site.Synthetic.RebootAsync(victims);
         incidents = await site.ExpectAsync(names, "Panic", "Rebooted");
         return $"{panics} of {count} synthetic agents acked in {slowest.TotalSeconds:0.0} s, "
             + $"{acks.Values.Count(ack => ack.Witness != master)} by the surviving servers; "
-            + $"{incidents.Values.Count(incident => incident.Signature != "")} traces";
+            + $"{incidents.Values.Count(incident => incident.Signature != "")} traces, {dropped} datagrams dropped";
     }
 
     public static async Task<string> RestartAsync(Site site)

@@ -15,18 +15,21 @@ internal sealed class KernelEvidence(
     EvidenceCounters counters
 )
 {
-    // At most 64 MiB of logs. Members have room whatever the agents send.
-    private const int EventsMax = 1024;
-    private const int AgentEventsMax = EventsMax - (Limits.NodeCountMax * EventsPerNodeMax);
+    // Members have room whatever the agents send.
+    private const int AgentLogBytesMax = 64 << 20;
     private const int EventsPerNodeMax = 4;
+
+    // These share commits and fsyncs.
+    private const int AttachedAtOnce = 32;
 
     private static readonly TimeSpan CheckEvery = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan CheckOldEvery = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PausePerEvent = TimeSpan.FromMicroseconds(100);
 
     // A kernel sends its log in one burst.
     private static readonly TimeSpan LostAfter = TimeSpan.FromMilliseconds(500);
 
-    // Every server gets an agent's log. One copy is enough.
+    // Several servers get an agent's log. The others wait while the master makes progress.
     private static readonly TimeSpan MasterGoesFirstFor = TimeSpan.FromSeconds(5);
 
     // Without a quorum there is no incident yet.
@@ -35,14 +38,19 @@ internal sealed class KernelEvidence(
     private readonly Lock gate = new();
     private readonly Dictionary<KernelEventId, Pending> pending = [];
     private readonly Channel<bool> wake = Channel.CreateBounded<bool>(1);
+    private readonly Dictionary<NodeId, int> eventsOfNode = [];
+    private long logBytes;
+    private long newestAttached;
+    private Instant attachedElsewhereAt;
 
-    /// <summary>Reports are waiting for the log, and go before traces.</summary>
+    /// <summary>Reports are waiting for the log, and go before agents' traces.</summary>
     public bool IsPaused { get; set; }
 
     /// <summary>Takes a verified piece, without waiting.</summary>
     public void Add(LogPiece piece, byte[] bootKey) =>
         Change(
             piece.Event,
+            piece.LogLength,
             item =>
                 Count(
                     (item.Log ??= new(piece.Event.Nonce, piece.LogLength, bootKey)).Add(piece) ? "pieces" : "repeated"
@@ -50,7 +58,7 @@ internal sealed class KernelEvidence(
         );
 
     /// <summary>Takes the reason from a verified report, without waiting.</summary>
-    public void Add(KernelEventId id, NoWaitReason reason) => Change(id, item => item.Reason = reason);
+    public void Add(KernelEventId id, NoWaitReason reason) => Change(id, logLength: 0, item => item.Reason = reason);
 
     /// <summary>Attaches until cancelled. It has no timer while nothing is pending.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -60,35 +68,44 @@ internal sealed class KernelEvidence(
             for (TimeSpan? pause = TimeSpan.Zero; pause is { } delay; pause = NextPause())
             {
                 await Task.Delay(delay, stop).ConfigureAwait(false);
-                var status = await sink.ReadAsync(stop).ConfigureAwait(false);
-                while (!IsPaused && TakeReady(status) is var (incident, item))
+                while (TakeReady(await sink.ReadAsync(stop).ConfigureAwait(false)) is [_, ..] ready)
                 {
-                    await AttachAsync(incident, item, stop).ConfigureAwait(false);
+                    await Task.WhenAll(ready.Select(one => AttachAsync(one.Incident, one.Item, stop)))
+                        .ConfigureAwait(false);
                 }
             }
         }
     }
 
+    private static Attachment? LogOf(Incident incident) =>
+        AttachmentRules
+            .Current(incident, new(AttachmentTypes.KernelLog, AttachmentSources.KernelModule, 0, ""))
+            ?.Attachment;
+
     private void Count(string what) => counters.Add(AttachmentSources.KernelModule, what);
 
-    private void Change(KernelEventId id, Action<Pending> change)
+    private void Change(KernelEventId id, int logLength, Action<Pending> change)
     {
         lock (gate)
         {
-            if (!pending.TryGetValue(id, out var item))
+            var item = pending.GetValueOrDefault(id);
+            var added = item?.Log is null ? logLength : 0;
+            if (
+                (added > 0 && id.Node.IsAgent && logBytes + added > AgentLogBytesMax)
+                || (item is null && eventsOfNode.GetValueOrDefault(id.Node) >= EventsPerNodeMax)
+            )
             {
-                if (
-                    pending.Count >= (id.Node.IsAgent ? AgentEventsMax : EventsMax)
-                    || pending.Keys.Count(known => known.Node == id.Node) >= EventsPerNodeMax
-                )
-                {
-                    Count("overflow");
-                    return;
-                }
-
-                pending.Add(id, item = new());
+                Count("overflow");
+                return;
             }
 
+            if (item is null)
+            {
+                pending.Add(id, item = new());
+                eventsOfNode[id.Node] = eventsOfNode.GetValueOrDefault(id.Node) + 1;
+            }
+
+            logBytes += added;
             item.ChangedAt = MonotonicClock.Now;
             change(item);
         }
@@ -101,42 +118,83 @@ internal sealed class KernelEvidence(
         lock (gate)
         {
             return pending.Count == 0 ? null
-                : pending.Values.Any(item => MonotonicClock.Now - item.ChangedAt < 2 * LostAfter) ? CheckEvery
+                : pending.Values.Any(item => MonotonicClock.Now - item.ChangedAt < 2 * LostAfter)
+                    ? CheckEvery + (PausePerEvent * pending.Count)
                 : CheckOldEvery;
         }
     }
 
-    private (Incident, Pending)? TakeReady(NodeStatus status)
+    private List<(Incident Incident, Pending Item)> TakeReady(NodeStatus status)
     {
+        var (ready, now) = (new List<(Incident, Pending)>(), MonotonicClock.Now);
         lock (gate)
         {
             foreach (var (id, item) in pending)
             {
-                var age = MonotonicClock.Now - item.ChangedAt;
-                if (IncidentMatch.OfBoot(status.Book, id.Node, id.Boot.Boot) is { } incident)
+                if (id.Node.IsAgent && (IsPaused || ready.Count >= AttachedAtOnce))
                 {
-                    var isMastersTurn = id.Node.IsAgent && status.Master != status.Node && age < MasterGoesFirstFor;
-                    if (!isMastersTurn && (item.Log is not { Missing: > 0 } || age > LostAfter))
+                    continue;
+                }
+
+                if (IncidentMatch.OfBoot(status.Book, id.Node, id.Boot.Boot) is not { } incident)
+                {
+                    if (
+                        now - item.ChangedAt > IncidentWithin
+                        || !ReplayCheck.IsCurrentBoot(id, status, tracker.LastBootOf(id.Node))
+                    )
                     {
-                        pending.Remove(id);
-                        return (incident, item);
+                        Remove(id, item);
+                        Count("expired");
                     }
                 }
-                else if (age > IncidentWithin || !ReplayCheck.IsCurrentBoot(id, status, tracker.LastBootOf(id.Node)))
+                else if (IsReady(incident, item, id.Node.IsAgent && status.Master != status.Node, now))
                 {
-                    pending.Remove(id);
-                    Count("expired");
+                    Remove(id, item);
+                    ready.Add((incident, item));
                 }
             }
+        }
 
-            return null;
+        return ready;
+    }
+
+    private bool IsReady(Incident incident, Pending item, bool masterGoesFirst, Instant now)
+    {
+        if (item.Log is { Missing: > 0 } && now - item.ChangedAt <= LostAfter)
+        {
+            return false;
+        }
+
+        if (masterGoesFirst && LogOf(incident) is not null)
+        {
+            // Only a new log is progress, so that replayed pieces hold nothing back.
+            if (incident.Attachments[^1].Index.Value > newestAttached)
+            {
+                (newestAttached, attachedElsewhereAt) = (incident.Attachments[^1].Index.Value, now);
+            }
+
+            return true;
+        }
+
+        item.IncidentSeenAt ??= now;
+        return !masterGoesFirst
+            || now - Instant.Max(item.IncidentSeenAt.Value, attachedElsewhereAt) >= MasterGoesFirstFor;
+    }
+
+    private void Remove(KernelEventId id, Pending item)
+    {
+        pending.Remove(id);
+        logBytes -= item.Log?.Length ?? 0;
+        if (--eventsOfNode[id.Node] == 0)
+        {
+            eventsOfNode.Remove(id.Node);
         }
     }
 
     private async Task AttachAsync(Incident incident, Pending item, CancellationToken stop)
     {
         var log = new Attachment(AttachmentTypes.KernelLog, AttachmentSources.KernelModule, item.UnixMs, "");
-        if (item.Log is { } pieces && AttachmentRules.Current(incident, log) is not { Attachment.State: "" })
+        if (item.Log is { } pieces && LogOf(incident) is not { State: "" })
         {
             var (text, afterLastGap) = pieces.Read();
             var crash = classifier.Analyze(text);
@@ -180,6 +238,8 @@ internal sealed class KernelEvidence(
         public long UnixMs { get; } = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
         public Instant ChangedAt { get; set; }
+
+        public Instant? IncidentSeenAt { get; set; }
 
         public PanicLog? Log { get; set; }
 

@@ -11,6 +11,9 @@ internal sealed class PanicLog(UInt128 eventId, int length, byte[] bootKey)
 
     private readonly byte[]?[] pieces = new byte[(length + LogPiece.Length - 1) / LogPiece.Length][];
 
+    /// <summary>Of the whole log, in bytes.</summary>
+    public int Length => length;
+
     /// <summary>How many pieces have not come.</summary>
     public int Missing => pieces.Count(piece => piece is null);
 
@@ -33,7 +36,7 @@ internal sealed class PanicLog(UInt128 eventId, int length, byte[] bootKey)
     public (string Text, string AfterLastGap) Read()
     {
         var plain = Decrypt();
-        var text = new StringBuilder();
+        var text = new StringBuilder(length);
         var (done, afterLastGap) = (0, 0);
         foreach (var (start, end) in Runs())
         {
@@ -50,7 +53,8 @@ internal sealed class PanicLog(UInt128 eventId, int length, byte[] bootKey)
         }
 
         MarkGap(length);
-        return (text.ToString(), text.ToString(afterLastGap, text.Length - afterLastGap));
+        var whole = text.ToString();
+        return (whole, whole[afterLastGap..]);
 
         void MarkGap(int until)
         {
@@ -62,12 +66,17 @@ internal sealed class PanicLog(UInt128 eventId, int length, byte[] bootKey)
         }
     }
 
-    private static string Printable(ReadOnlySpan<byte> bytes) =>
-        string.Concat(
-            Encoding
-                .UTF8.GetString(bytes)
-                .Select(letter => char.IsControl(letter) && letter is not ('\n' or '\t') ? '\uFFFD' : letter)
-        );
+    private static char[] Printable(ReadOnlySpan<byte> bytes)
+    {
+        var letters = new char[Encoding.UTF8.GetCharCount(bytes)];
+        Encoding.UTF8.GetChars(bytes, letters);
+        foreach (ref var letter in letters.AsSpan())
+        {
+            letter = char.IsControl(letter) && letter is not ('\n' or '\t') ? '\uFFFD' : letter;
+        }
+
+        return letters;
+    }
 
     private IEnumerable<(int Start, int End)> Runs()
     {
