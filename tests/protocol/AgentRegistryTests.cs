@@ -94,6 +94,10 @@ public class AgentRegistryTests
         site.Run(2);
 
         site.Book.Open.ShouldBeEmpty();
+        var (incident, act) = (site.Book.OutagesOf(node).Single(), site.Book.Audit.Acts.ShouldHaveSingleItem());
+        (incident.Closed, incident.ClosedBy, incident.ClosedAt).ShouldBe(
+            (CloseReason.Operator, Operator.By, act.Index)
+        );
         site.Cluster.Machines[0].Nodes.NameOf(node).ShouldBe("cn1");
         site.Join("cn1", "10.9.0.5").Value.ShouldBe(node.Value + 1);
     }

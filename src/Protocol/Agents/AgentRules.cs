@@ -81,7 +81,7 @@ public static class AgentRules
                 $"this needs feature level {FeatureLevels.Agents}; upgrade the nodes that rasctl status names",
             _ when Holds(state.Appended, request) => "",
             EntryPayload.AgentJoinRequested join => WhyNot(state.Appended, members, join) ?? Join(state, log, join),
-            EntryPayload.AgentsRemoved removal => Remove(state, log, removal),
+            EntryPayload.AgentsRemoved removal => log.Propose(removal) ? "" : Retry,
             EntryPayload.NodesLabelled labels
                 when labels.Nodes.All(node =>
                     state.Appended.Agents.Active.ContainsKey(node) || members.FindNode(node) is not null
@@ -116,19 +116,5 @@ public static class AgentRules
         return !isNewBoot || log.Propose(new EntryPayload.Joined(node, life, new DiskId((UInt128)node.Value)))
             ? ""
             : Retry;
-    }
-
-    private static string Remove(ClusterState state, IReplicatedLog log, EntryPayload.AgentsRemoved removal)
-    {
-        // Nothing else would ever close them.
-        foreach (var id in removal.Nodes.SelectMany(node => state.Appended.Open.GetValueOrDefault(node) ?? []).ToList())
-        {
-            if (!log.Propose(new EntryPayload.Closed(id, CloseReason.Operator, removal.Warrant.By)))
-            {
-                return Retry;
-            }
-        }
-
-        return log.Propose(removal) ? "" : Retry;
     }
 }
