@@ -110,6 +110,55 @@ public sealed class AgentModeTests
     }
 
     [Fact]
+    public async Task TheDoctor_ChecksAnAgentThroughAnyServer_AndAStoppedOneIsUnknown()
+    {
+        using var cluster = NewCluster(servers: 2, rails: 1);
+        foreach (var server in cluster.Nodes)
+        {
+            server.Options.AddRange(["--doctor-root", cluster.Folder]);
+        }
+
+        var files = await TlsFiles.StartAsync(cluster);
+        using var logind = await StartLogindAsync(cluster);
+        using var agent = new RealAgent(cluster, files);
+        await File.WriteAllTextAsync(agent.TokenPath, await files.TokenAsync("site", "join"));
+        var commandLine = $"{Directory.CreateDirectory($"{agent.Root}/proc").FullName}/cmdline";
+        await File.WriteAllTextAsync(commandLine, "ro");
+        agent.Start(logind);
+        await agent.SaidAsync("agent.joined");
+        await ShowsAsync("n1", @"c1: NOT READY[\s\S]*fail +KD01 .*\(c1\): no crashkernel=", "--cluster");
+
+        await File.WriteAllTextAsync(commandLine, "crashkernel=256M");
+        await ShowsAsync("n2", @"running as c1[\s\S]*ok +KD01 .*: crashkernel=256M", "--node", "c1", "--all");
+        await ShowsAsync("n2", "c2: UNKNOWN.*has no node", "--node", "c2");
+
+        await agent.StopAsync();
+        await cluster.UntilAsync(
+            "n1 misses the agent",
+            async () =>
+                (await Rasctl.RunAsync(files.In("n1/topology.json"), "nodes", "c1", "--json")).Out.Contains(
+                    "agent_down",
+                    StringComparison.Ordinal
+                )
+        );
+        await ShowsAsync(
+            "n1",
+            "does not hear its rasd\",\"agents\":{\"count\":1,\"hosts\":\"c1\"",
+            "--cluster",
+            "--json"
+        );
+
+        Task ShowsAsync(string server, string pattern, params string[] flags) =>
+            new Wait(TimeSpan.FromMinutes(3), 500).EventuallyAsync(
+                async () =>
+                    (await Rasctl.RunAsync(files.In($"{server}/topology.json"), ["doctor", .. flags])).Out.ShouldMatch(
+                        pattern
+                    ),
+                error => error is ShouldAssertException
+            );
+    }
+
+    [Fact]
     public async Task BadOptions_AreAllNamed()
     {
         var (status, said) = await Rasd.RunAsync(

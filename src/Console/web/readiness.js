@@ -5,7 +5,8 @@ import { badge, dateTime, empty, table } from "./words.js";
 
 /** @typedef {"fail" | "unknown" | "warn" | "ok" | "info" | "skip"} Status */
 /** @typedef {{ id: string, title: string, status: Status, seen: string, fix: string | null }} Check */
-/** @typedef {{ node: string, status: Status, error: string | null, checks: Check[] }} NodeReport */
+/** @typedef {{ count: number, hosts: string, age_seconds: number }} Group Agents with the same findings. */
+/** @typedef {{ node: string, status: Status, error: string | null, checks: Check[], agents?: Group }} NodeReport */
 /** @typedef {{ status: Status, nodes: NodeReport[] }} Report */
 
 const levels = { fail: "Bad", unknown: "Unknown", warn: "Weak", ok: "Good", info: "Unknown", skip: "Unknown" };
@@ -26,9 +27,28 @@ let dueAt = 0;
 let isChecking = false;
 let failure = "";
 
+/** @type {{ name: string, report: NodeReport | null } | null} The agent that is checked on its own. */
+let agent = null;
+
+/** @param {string} name */
+async function checkAgent(name) {
+  /** @type {NonNullable<typeof agent>} */
+  const asked = { name, report: null };
+  agent = asked;
+  try {
+    const answer = await get(state.source, `readiness?node=${encodeURIComponent(name)}`, timeoutMs);
+    if (!answer.ok) throw new Error(answer.status === 404 ? "the cluster has no such node" : `HTTP ${answer.status}`);
+    asked.report = (await answer.json()).nodes[0];
+  } catch (error) {
+    asked.report = { node: name, status: "unknown", error: error instanceof Error ? error.message : `${error}`, checks: [] };
+  }
+  changed();
+}
+
 async function check() {
   if (isChecking) return;
   isChecking = true;
+  agent = null;
   changed();
   try {
     const answer = await get(state.source, "readiness", timeoutMs);
@@ -42,6 +62,11 @@ async function check() {
   dueAt = Date.now() + (failure ? retryMs : refreshMs);
   isChecking = false;
   changed();
+}
+
+/** @param {Group} group */
+function describe({ count, age_seconds: age }) {
+  return `${count} ${count === 1 ? "agent" : "agents"}${age >= 60 ? `, checked ${Math.floor(age / 60)} min ago` : ""}`;
 }
 
 /**
@@ -58,10 +83,11 @@ function card(node, isSelected) {
     { key: node.node },
     h(
       "a",
-      { class: `node ${levels[node.status].toLowerCase()}`, href: `#/readiness/${node.node}`, "aria-current": isSelected ? "true" : null },
+      { class: `node ${levels[node.status].toLowerCase()}`, href: `#/readiness/${encodeURIComponent(node.node)}`, "aria-current": isSelected ? "true" : null },
       h("span", { class: "name" }, node.node),
       badge(levels[node.status], verdicts[node.status]),
       h("span", { class: "roles" }, node.error ? "not checked" : counts.join(", ") || "no findings"),
+      node.agents && h("span", { class: "roles" }, describe(node.agents)),
     ),
   );
 }
@@ -102,16 +128,34 @@ function findings(nodes, statuses) {
   );
 }
 
+function nodeForm() {
+  const onsubmit = (/** @type {SubmitEvent} */ event) => {
+    event.preventDefault();
+    const name = `${new FormData(/** @type {HTMLFormElement} */ (event.target)).get("node")}`;
+    location.hash = `#/readiness/${encodeURIComponent(name.trim().toLowerCase())}`;
+  };
+  return h("form", { class: "filter", onsubmit }, h("label", null, "Check one node", h("input", { type: "search", name: "node", placeholder: "name, then Enter" })));
+}
+
+/** @param {NodeReport[]} nodes */
+const total = (nodes) => nodes.reduce((sum, node) => sum + (node.agents?.count ?? 1), 0);
+
 /** @param {Report} shown */
 function results({ status, nodes }) {
-  const selected = nodes.find(({ node }) => node === location.hash.split("/")[2]);
-  const ready = nodes.filter((node) => verdicts[node.status] === "ready").length;
+  const name = location.hash.split("/")[2] ?? "";
+  const listed = nodes.find(({ node }) => encodeURIComponent(node) === name);
+  const hasAgents = nodes.some((node) => node.agents);
+  const isAgent = listed ? listed.agents?.count === 1 : hasAgents && /^[\w.-]+$/.test(name);
+  if (isAgent && agent?.name !== name) checkAgent(name);
+  const selected = isAgent ? agent?.report : listed;
+  const ready = total(nodes.filter((node) => verdicts[node.status] === "ready"));
   return [
-    h("p", { class: `headline ${levels[status].toLowerCase()}` }, `Ready to report and capture a crash: ${ready} of ${nodes.length} nodes.`),
-    h("ul", { class: "nodes" }, nodes.map((node) => card(node, node === selected))),
+    h("p", { class: `headline ${levels[status].toLowerCase()}` }, `Ready to report and capture a crash: ${ready} of ${total(nodes)} nodes.`),
+    h("ul", { class: "nodes" }, nodes.map((node) => card(node, node === listed))),
+    hasAgents && nodeForm(),
     h("h2", null, selected ? `All checks of ${selected.node}` : "Findings"),
     h("p", { class: "lead" }, selected ? h("a", { href: "#/readiness" }, "Show the findings of all nodes") : "Select a node to see all its checks."),
-    selected ? findings([selected], worstFirst) : findings(nodes, problems),
+    selected ? findings([selected], worstFirst) : isAgent ? empty(`Checking ${name}…`) : findings(nodes, problems),
   ];
 }
 

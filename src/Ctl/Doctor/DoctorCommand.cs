@@ -179,9 +179,10 @@ internal sealed class DoctorCommand(AskingOptions asking, Surroundings surroundi
             );
         }
 
-        var plan = asking.Plan(parsed, surroundings);
-        var first = plan.Doors[0];
         var isCluster = parsed.GetValue(_cluster);
+        var plan = asking.Plan(parsed, surroundings, mayNameAgent: !isCluster);
+        var first = plan.Doors[0];
+        var target = plan.IsOneNode ? first.NodeName : asking.NodeName(parsed);
         if (plan is { Credentials.Node: { } own, Map.Path: var path } && own != first.NodeName)
         {
             // A node's certificate logs in only to its own rasd, which can ask the others.
@@ -192,7 +193,7 @@ internal sealed class DoctorCommand(AskingOptions asking, Surroundings surroundi
         try
         {
             using var node = await Reach.AnyAsync(plan, surroundings, stop).ConfigureAwait(false);
-            var request = new CheckClusterRequest { Node = isCluster ? "" : first.NodeName ?? node.Status.NodeName };
+            var request = new CheckClusterRequest { Node = isCluster ? "" : target ?? node.Status.NodeName };
             var answer = await node.CallAsync(
                     (_, call) => new Readiness.ReadinessClient(node.Channel).CheckClusterAsync(request, call),
                     DoctorOptions.DefaultTimeout,
@@ -202,7 +203,10 @@ internal sealed class DoctorCommand(AskingOptions asking, Surroundings surroundi
                 .ConfigureAwait(false);
             return
             [
-                .. answer.Nodes.Select(one => new NodeReport(one.Node, [.. one.Checks.Select(Convert)], one.Error)),
+                .. answer.Nodes.Select(one => new NodeReport(one.Node, [.. one.Checks.Select(Convert)], one.Error)
+                {
+                    Agents = one.Agents is { } group ? new((int)group.Count, group.Hosts, (int)group.AgeSeconds) : null,
+                }),
             ];
         }
         catch (RefusedException failure)
@@ -211,7 +215,7 @@ internal sealed class DoctorCommand(AskingOptions asking, Surroundings surroundi
             return
             [
                 new(
-                    isCluster ? "cluster" : first.NodeName ?? first.ToString(),
+                    isCluster ? "cluster" : target ?? first.ToString(),
                     [],
                     lines.Replace(":; ", ": ", StringComparison.Ordinal)
                 ),

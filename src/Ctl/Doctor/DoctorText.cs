@@ -38,9 +38,11 @@ internal static class DoctorText
                 .Checks.CountBy(check => check.Status)
                 .OrderByDescending(count => count.Key)
                 .Select(count => $"{count.Value} {count.Key.Name()}");
+            var agents = report.Agents is { Count: > 1 and var size } ? $"{size} agents; " : "";
+            var age = report.Agents is { AgeSeconds: >= 60 and var seconds } ? $"; checked {seconds / 60} min ago" : "";
             page.Line(
                 Printable.Of(
-                    $"{report.Node}: {verdict} ({(report.Error.Length > 0 ? report.Error : string.Join(", ", counts))})"
+                    $"{report.Node}: {verdict} ({agents}{(report.Error.Length > 0 ? report.Error : string.Join(", ", counts))}{age})"
                 ),
                 ToneOf(report.Status)
             );

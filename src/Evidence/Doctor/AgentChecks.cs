@@ -200,7 +200,8 @@ internal static class AgentChecks
                     ),
                 Ok("rasctl health has no problem for this node")
             )
-            : Skip("only rasd can tell; use --node or --cluster");
+        : machine.Options.Agent is { IsAgent: true } ? Skip("the servers judge health; see rasctl health")
+        : Skip("only rasd can tell; use --node or --cluster");
 
     private static Finding Module(Machine machine)
     {

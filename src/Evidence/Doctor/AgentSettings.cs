@@ -42,7 +42,7 @@ public sealed record AgentSettings(
     public bool HasNetAdmin { get; init; } = true;
 
     /// <summary>The machine runs <c>rasd agent</c>.</summary>
-    internal bool IsAgent { get; init; }
+    public bool IsAgent { get; init; }
 
     /// <summary>Null: no agent has run in this boot.</summary>
     internal AgentStatusFile? AgentStatus { get; init; }

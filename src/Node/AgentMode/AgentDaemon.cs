@@ -74,6 +74,7 @@ internal static class AgentDaemon
             )
             .AddWorker((_, stop) => joiner.RunAsync(SaveState, stop))
             .AddWorker((_, stop) => reporter.RunAsync(stop))
+            .AddWorker((_, stop) => new AgentDoctor(options, session, contact, servers, heartbeats).RunAsync(stop))
             .AddSystemdWatchdog(_ => WhenRunningAsync(heartbeats))
             .AddUncleanBoots(
                 options,

@@ -80,6 +80,7 @@ internal sealed record AgentOptions : LocalOptions
             WatchdogSysfs = TextOrDefault("watchdog_sysfs"),
             Boot = ReadBootId(TextOrDefault("boot_id_file"), problems),
             DoctorSkip = raw.List("doctor_skip"),
+            DoctorRoot = TextOrDefault("doctor_root"),
             IsVerbose = raw.IsOn("verbose"),
         };
         return problems.Count == 0 ? options : null;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using ClusterRas.Fabric;
 using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;
 
@@ -70,16 +71,18 @@ internal sealed class ServerClient(
     }
 
     /// <summary>Tries each address of each server once.</summary>
+    /// <param name="only">No other server is tried.</param>
     /// <exception cref="RpcException">A server refused the request, or none answered; its detail says why.</exception>
     public async Task<T> TryEachAsync<T>(
         string bearer,
         Func<V1.Agents.AgentsClient, CallOptions, AsyncUnaryCall<T>> call,
-        CancellationToken stop
+        CancellationToken stop,
+        NodeId? only = null
     )
     {
         var reasons = new SortedSet<string>(StringComparer.Ordinal);
-        var isAllRefused = true;
-        foreach (var (server, source) in Candidates())
+        var isAllRefused = only is null;
+        foreach (var (server, source) in Candidates(only))
         {
             try
             {
@@ -130,11 +133,12 @@ internal sealed class ServerClient(
         : (cause?.Message ?? error.Status.Detail).TrimEnd('.');
 
     /// <summary>Those that answer heartbeats first, then the one that may still be connected, and otherwise in random order.</summary>
-    private List<(IPEndPoint Server, IPAddress Source)> Candidates()
+    private List<(IPEndPoint Server, IPAddress Source)> Candidates(NodeId? only)
     {
         var own = rails.All;
         var learned =
             from server in session.Last?.Servers ?? []
+            where server.Id == (only ?? server.Id)
             from die in server.Dies
             select (
                 die.Grpc,
@@ -143,7 +147,9 @@ internal sealed class ServerClient(
             );
         var candidates =
             from known in learned.Concat(
-                options.Servers.Select(static server => (Grpc: server, Rail: (Rail?)null, IsHeard: false))
+                (only is null ? options.Servers : []).Select(static server =>
+                    (Grpc: server, Rail: (Rail?)null, IsHeard: false)
+                )
             )
             from address in names.Of(known.Grpc)
             let rail = known.Rail?.Ip.AddressFamily == address.AddressFamily ? known.Rail : rails.Towards(address)

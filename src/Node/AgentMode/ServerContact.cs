@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using ClusterRas.Fabric;
 using ClusterRas.Transport;
 
@@ -16,12 +17,18 @@ internal sealed class ServerContact
 
     private readonly Lock gate = new();
     private readonly long[] heardAt = [.. Enumerable.Repeat(Never, Limits.NodeCountMax * Limits.DieCountMax)];
+    private readonly Channel<(NodeId, long)> readinessRequests = Channel.CreateBounded<(NodeId, long)>(
+        Limits.NodeCountMax
+    );
     private (NodeId? Node, long At) master = (null, Never);
     private uint? revision;
     private long refusedAt = Never;
 
     /// <summary>Milliseconds since the boot.</summary>
     public static long NowMs => MonotonicClock.Now.Nanoseconds / 1_000_000;
+
+    /// <summary>The replies that asked for the doctor's results.</summary>
+    public ChannelReader<(NodeId Server, long AtMs)> ReadinessRequests => readinessRequests.Reader;
 
     /// <summary>The last master that a server named.</summary>
     public NodeId? Master
@@ -81,6 +88,11 @@ internal sealed class ServerContact
             heardAt[index] = at;
             master = reply.Master is not null && at >= master.At ? (reply.Master, at) : master;
             revision = reply.Master == reply.Server ? reply.Revision : revision;
+        }
+
+        if (reply.WantsReadiness)
+        {
+            readinessRequests.Writer.TryWrite((reply.Server, at));
         }
     }
 

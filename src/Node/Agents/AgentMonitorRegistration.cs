@@ -27,6 +27,7 @@ internal static class AgentMonitorRegistration
                 provider.GetRequiredService<CurrentMap>(),
                 provider.GetRequiredService<NodeLinks>(),
                 provider.GetRequiredService<PanicReportingTracker>(),
+                provider.GetRequiredService<AgentReadiness>(),
                 provider.GetRequiredService<CoreGateway>().Post,
                 () => provider.GetRequiredService<StatusFeed>().Touch()
             ))

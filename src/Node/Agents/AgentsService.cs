@@ -10,6 +10,7 @@ namespace ClusterRas.Node.Agents;
 internal sealed class AgentsService(
     NodeOptions options,
     CurrentMap map,
+    AgentReadiness readiness,
     AgentJoins joins,
     AgentReports reports,
     AgentEvidence evidence,
@@ -29,6 +30,13 @@ internal sealed class AgentsService(
 
     public override Task<V1.AgentHistory> GetHistory(V1.AgentHistoryRequest request, ServerCallContext context) =>
         Task.FromResult(AgentEvidence.HistoryOf(map.Book, AgentOf(context).Node, map.Master));
+
+    public override Task<V1.AgentDone> SendReadiness(V1.NodeReadiness request, ServerCallContext context)
+    {
+        var agent = AgentOf(context);
+        readiness.Take(agent.Node, agent.Joined, request);
+        return Task.FromResult(new V1.AgentDone());
+    }
 
     public override Task<V1.AgentDone> DescribeBoot(V1.BootDetails request, ServerCallContext context) =>
         DoneAsync(evidence.DescribeBootAsync(request, AgentOf(context), context.CancellationToken));

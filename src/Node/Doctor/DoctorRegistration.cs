@@ -12,6 +12,7 @@ internal static class DoctorRegistration
     public static IServiceCollection AddDoctor(this IServiceCollection services) =>
         services
             .AddSingleton<LocalDoctor>()
+            .AddSingleton(new AgentReadiness(TimeProvider.System))
             .AddSingleton<ReadinessService>()
             .AddSingleton(provider => new ConsoleRoutes(routes =>
                 routes.MapGet(
@@ -22,24 +23,13 @@ internal static class DoctorRegistration
 
     private static async Task WriteAsync(HttpContext context, ReadinessService service)
     {
-        var nodes = await service.CheckAsync("", context.RequestAborted).ConfigureAwait(false);
-        var reports = nodes.Select(node => new NodeReport(
-            node.Node,
-            [
-                .. node.Checks.Select(check => new CheckResult(
-                    check.Id,
-                    check.Title,
-                    CheckStatuses.Parse(check.Status),
-                    check.Seen,
-                    check.Fix
-                )),
-            ],
-            node.Error
-        ));
+        var name = context.Request.Query["node"].ToString();
+        var reports = await service.CheckAsync(name, context.RequestAborted).ConfigureAwait(false);
+        context.Response.StatusCode = reports.Length > 0 ? StatusCodes.Status200OK : StatusCodes.Status404NotFound;
         context.Response.ContentType = "application/json; charset=utf-8";
         using var json = new Utf8JsonWriter(context.Response.BodyWriter);
         json.WriteStartObject();
-        NodeReport.WriteMembers(json, [.. reports]);
+        NodeReport.WriteMembers(json, reports);
         json.WriteEndObject();
     }
 }

@@ -9,12 +9,36 @@ namespace ClusterRas.Node;
 /// <summary>Runs the read-only checks on this node, with the settings that rasd is running with.</summary>
 internal sealed class LocalDoctor(NodeOptions options, StatusFeed feed, IHostApplicationLifetime lifetime)
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     private readonly DoctorRunner _runner = new();
     private readonly SharedResult<IReadOnlyList<CheckResult>> _results = new(TimeSpan.FromSeconds(5));
 
     public Task<IReadOnlyList<CheckResult>> CheckAsync(CancellationToken stop) => _results.GetAsync(RunAsync, stop);
+
+    public static Finding ArmingOf(PanicReportingState state, PanicReportingView view) =>
+        new(
+            state switch
+            {
+                PanicReportingState.Armed => CheckStatus.Ok,
+                PanicReportingState.Unknown => CheckStatus.Unknown,
+                _ => view.Armed ? CheckStatus.Warn : CheckStatus.Fail,
+            },
+            view.Reason,
+            view.Fix
+        );
+
+    public static DoctorOptions OptionsOf(LocalOptions options, AgentSettings settings)
+    {
+        var root = Path.GetFullPath(options.DoctorRoot);
+        return new()
+        {
+            Root = root,
+            IsLive = root == "/",
+            Agent = settings,
+            Timeout = Timeout,
+        };
+    }
 
     private static bool HasNetAdmin()
     {
@@ -49,29 +73,8 @@ internal sealed class LocalDoctor(NodeOptions options, StatusFeed feed, IHostApp
             AgentAddresses = status.Book.Agents.Active.Values.Sum(one => one.Addresses.Count),
             UsesIPv6 = options.Listen[0].Host.Contains(':', StringComparison.Ordinal),
             HasNetAdmin = HasNetAdmin(),
-            Arming = new(
-                status.PanicReporting.Of(status.Node) switch
-                {
-                    PanicReportingState.Armed => CheckStatus.Ok,
-                    PanicReportingState.Unknown => CheckStatus.Unknown,
-                    _ => arming.Armed ? CheckStatus.Warn : CheckStatus.Fail,
-                },
-                arming.Reason,
-                arming.Fix
-            ),
+            Arming = ArmingOf(status.PanicReporting.Of(status.Node), arming),
         };
-        var root = Path.GetFullPath(options.DoctorRoot);
-        return await _runner
-            .RunAsync(
-                new()
-                {
-                    Root = root,
-                    IsLive = root == "/",
-                    Agent = agent,
-                    Timeout = Timeout,
-                },
-                lifetime.ApplicationStopping
-            )
-            .ConfigureAwait(false);
+        return await _runner.RunAsync(OptionsOf(options, agent), lifetime.ApplicationStopping).ConfigureAwait(false);
     }
 }

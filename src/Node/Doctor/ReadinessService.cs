@@ -7,30 +7,69 @@ using Grpc.Core;
 namespace ClusterRas.Node;
 
 /// <summary>The doctor's RPCs. However many callers wait, each peer gets one call at a time.</summary>
-internal sealed class ReadinessService(NodeOptions options, CurrentMap map, LocalDoctor doctor, PeerChannels peers)
-    : Readiness.ReadinessBase
+internal sealed class ReadinessService(
+    NodeOptions options,
+    CurrentMap map,
+    LocalDoctor doctor,
+    PeerChannels peers,
+    AgentReadiness agents,
+    StatusFeed feed
+) : Readiness.ReadinessBase
 {
     private static readonly TimeSpan PeerTimeout = TimeSpan.FromSeconds(15);
 
-    private readonly ConcurrentDictionary<NodeId, SharedResult<NodeReadiness>> _answers = new();
+    private readonly ConcurrentDictionary<NodeId, SharedResult<NodeReport>> _answers = new();
+    private readonly SharedResult<List<NodeReport>> _allAgents = new(TimeSpan.FromSeconds(1));
 
-    public override Task<NodeReadiness> CheckNode(CheckNodeRequest request, ServerCallContext context) =>
-        CheckSelfAsync(context.CancellationToken);
+    public override async Task<NodeReadiness> CheckNode(CheckNodeRequest request, ServerCallContext context) =>
+        ReadinessMessages.Write(await CheckSelfAsync(context.CancellationToken).ConfigureAwait(false));
 
     public override async Task<ClusterReadiness> CheckCluster(CheckClusterRequest request, ServerCallContext context) =>
         await CheckAsync(request.Node, context.CancellationToken).ConfigureAwait(false) is { Length: > 0 } nodes
-            ? new() { Nodes = { nodes } }
+            ? new() { Nodes = { nodes.Select(ReadinessMessages.Write) } }
             : throw new RpcException(
-                new(
-                    StatusCode.NotFound,
-                    map.Nodes.Agents.Find(request.Node) is null
-                        ? $"the topology has no node {Spelling.Shown(request.Node)}"
-                        : $"{request.Node} is an agent, which servers cannot check; run rasctl doctor on it"
-                )
+                new(StatusCode.NotFound, $"the cluster has no node {Spelling.Shown(request.Node)}")
             );
 
     /// <summary>Checks the named node, or all if the name is empty.</summary>
-    public Task<NodeReadiness[]> CheckAsync(string name, CancellationToken stop) =>
+    public async Task<NodeReport[]> CheckAsync(string name, CancellationToken stop)
+    {
+        if (
+            name.Length > 0
+            && map.Nodes.FindHost(name) is { } node
+            && map.Book.Agents.Active.TryGetValue(node.Id, out var agent)
+        )
+        {
+            var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+            return [await agents.CheckAsync(Describe(agent, status), stop).ConfigureAwait(false)];
+        }
+
+        var members = CheckMembersAsync(name, stop);
+        var groups = name.Length == 0 ? await _allAgents.GetAsync(CheckAgentsAsync, stop).ConfigureAwait(false) : [];
+        return [.. await members.ConfigureAwait(false), .. groups];
+    }
+
+    private static CheckedAgent Describe(Protocol.AgentRecord agent, Protocol.NodeStatus status) =>
+        new(
+            agent.Node,
+            agent.Name,
+            status.Book.Lives.GetValueOrDefault(agent.Node)?.CurrentIndex ?? default,
+            status.PanicReporting.Of(agent.Node),
+            status.HealthOf(agent.Node) is Protocol.NodeHealth.Up or Protocol.NodeHealth.Degraded
+        );
+
+    private async Task<List<NodeReport>> CheckAgentsAsync()
+    {
+        var status = await feed.ReadAsync().ConfigureAwait(false);
+        return await agents
+            .CheckAllAsync(
+                [.. status.Book.Agents.Active.Values.Select(agent => Describe(agent, status))],
+                CancellationToken.None
+            )
+            .ConfigureAwait(false);
+    }
+
+    private Task<NodeReport[]> CheckMembersAsync(string name, CancellationToken stop) =>
         Task.WhenAll(
             map.Topology.Nodes.Where(node => name.Length == 0 || node.Name == name)
                 .Select(node =>
@@ -42,27 +81,10 @@ internal sealed class ReadinessService(NodeOptions options, CurrentMap map, Loca
                 )
         );
 
-    private async Task<NodeReadiness> CheckSelfAsync(CancellationToken stop)
-    {
-        var checks = await doctor.CheckAsync(stop).ConfigureAwait(false);
-        return new()
-        {
-            Node = map.Name(options.Node.Id),
-            Checks =
-            {
-                checks.Select(check => new ReadinessCheck
-                {
-                    Id = check.Id,
-                    Title = check.Title,
-                    Status = check.Status.Name(),
-                    Seen = check.Seen,
-                    Fix = check.Fix,
-                }),
-            },
-        };
-    }
+    private async Task<NodeReport> CheckSelfAsync(CancellationToken stop) =>
+        new(map.Name(options.Node.Id), await doctor.CheckAsync(stop).ConfigureAwait(false));
 
-    private async Task<NodeReadiness> AskAsync(TopologyNode node)
+    private async Task<NodeReport> AskAsync(TopologyNode node)
     {
         using var deadline = new CancellationTokenSource(PeerTimeout);
         string error;
@@ -78,7 +100,7 @@ internal sealed class ReadinessService(NodeOptions options, CurrentMap map, Loca
                 .ConfigureAwait(false);
             if (answer.Node == node.Name)
             {
-                return answer;
+                return ReadinessMessages.Read(answer);
             }
 
             error = $"{answer.Node} answers at its address";
@@ -97,6 +119,6 @@ internal sealed class ReadinessService(NodeOptions options, CurrentMap map, Loca
             };
         }
 
-        return new() { Node = node.Name, Error = error };
+        return new(node.Name, [], error);
     }
 }

@@ -21,6 +21,7 @@ internal sealed class RealAgent : IDisposable
             .. new[] { "agent", "--name", "c1", "--server", cluster[1].Node.Dies[0].Grpc.ToString() },
             .. new[] { "--ca", files.In("ca/ca.crt"), "--token-file", TokenPath, "--data", Data },
             .. new[] { "--sources", "kmsg,logind", "--kmsg-file", In("kmsg"), "--boot-id-file", In("boot") },
+            .. new[] { "--doctor-root", Directory.CreateDirectory(Root).FullName },
             .. Addresses.SelectMany(address => new[] { "--listen", address }),
         ];
         NewBoot();
@@ -29,6 +30,9 @@ internal sealed class RealAgent : IDisposable
     public string[] Addresses { get; }
 
     public string Data => In("data");
+
+    /// <summary>What its doctor examines.</summary>
+    public string Root => In("root");
 
     public string TokenPath => In("token");
 

@@ -1,0 +1,84 @@
+using ClusterRas.Console.View;
+using ClusterRas.Evidence.Doctor;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+using Grpc.Core;
+
+namespace ClusterRas.Node.AgentMode;
+
+/// <summary>Runs the read-only checks when a server asks for them, and sends it the results.</summary>
+internal sealed class AgentDoctor(
+    AgentOptions options,
+    CurrentSession session,
+    ServerContact contact,
+    ServerClient servers,
+    HeartbeatSender heartbeats
+)
+{
+    private const long RetryAfterMs = 5000;
+
+    private readonly DoctorRunner runner = new();
+    private readonly SharedResult<IReadOnlyList<CheckResult>> results = new(TimeSpan.FromSeconds(5));
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        // A server repeats its request with every heartbeat until it has the results.
+        var answeredUntilMs = new Dictionary<NodeId, long>();
+        await foreach (var (server, atMs) in contact.ReadinessRequests.ReadAllAsync(stop).ConfigureAwait(false))
+        {
+            if (atMs <= answeredUntilMs.GetValueOrDefault(server))
+            {
+                continue;
+            }
+
+            var joined = await session.WaitAsync(stop).ConfigureAwait(false);
+            var checks = await results
+                .GetAsync(() => runner.RunAsync(LocalDoctor.OptionsOf(options, SettingsOf(joined)), stop), stop)
+                .ConfigureAwait(false);
+            var upload = ReadinessMessages.Write(new(options.Name, checks));
+            try
+            {
+                await servers
+                    .TryEachAsync(
+                        joined.Reply.Credential,
+                        (client, call) => client.SendReadinessAsync(upload, call),
+                        stop,
+                        server
+                    )
+                    .ConfigureAwait(false);
+                answeredUntilMs[server] = ServerContact.NowMs;
+            }
+            catch (RpcException)
+            {
+                // Meanwhile the server shows this agent as unknown.
+                answeredUntilMs[server] = ServerContact.NowMs + RetryAfterMs;
+            }
+        }
+    }
+
+    private AgentSettings SettingsOf(AgentSession joined)
+    {
+        var (state, detail) = heartbeats.PanicReporting;
+        var arming = PanicReportingPicture.OfAgents(state);
+        return new(
+            joined.Reply.Cluster,
+            options.Name,
+            joined.Windows,
+            Reports(HostSource.Module, EventKind.Panic),
+            Reports(HostSource.Logind, EventKind.KernelReboot),
+            TlsDirectory: null
+        )
+        {
+            IsAgent = true,
+            HasMaster = contact.CanAck,
+            Skip = options.DoctorSkip,
+            Arming = LocalDoctor.ArmingOf(
+                state,
+                detail.Length > 0 ? arming with { Reason = $"{arming.Reason} ({detail})" } : arming
+            ),
+        };
+
+        bool Reports(HostSource source, EventKind kind) =>
+            options.Sources.Contains(source) && options.HostEvents.Contains(kind);
+    }
+}
