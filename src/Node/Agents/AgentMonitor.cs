@@ -15,6 +15,7 @@ internal sealed class AgentMonitor(
     CurrentMap map,
     NodeLinks links,
     PanicReportingTracker tracker,
+    AgentReadiness readiness,
     Action<Input> post,
     Action changed
 )
@@ -33,6 +34,7 @@ internal sealed class AgentMonitor(
     private readonly byte[] buffer = new byte[2048];
     private (AgentObservation? Seen, Instant At) published;
     private uint revision;
+    private Instant drainedAt = MonotonicClock.Now;
     private long lossAtNs = long.MinValue;
 
     /// <summary>When this server last dropped heartbeats or could not read them; null: never.</summary>
@@ -76,7 +78,7 @@ internal sealed class AgentMonitor(
         while (!stop.IsCancellationRequested && map.Topology.Tuning[ClusterOption.AgentPort] == port)
         {
             Wait(rails, waitFor, isGathering, lookedAt + LookEvery - MonotonicClock.Now, stop);
-            var (heartbeats, isBehind) = (0, false);
+            var (heartbeats, isBehind, readAt) = (0, false, MonotonicClock.Now);
             foreach (var rail in rails)
             {
                 ReadKernelDatagrams(rail.Reports);
@@ -86,6 +88,7 @@ internal sealed class AgentMonitor(
             }
 
             var now = MonotonicClock.Now;
+            drainedAt = isBehind ? drainedAt : readAt;
             isGathering = heartbeats > 0 && !isBehind;
             if (now - lookedAt >= (isBehind ? PauseNoticed : LookEvery))
             {
@@ -155,21 +158,37 @@ internal sealed class AgentMonitor(
             count++
         )
         {
-            if (
-                table.Receive(buffer.AsSpan(0, length), book, servers, MonotonicClock.Now) is
-                ({ WantsReply: true } beat, var key)
-            )
+            if (table.Receive(buffer.AsSpan(0, length), book, servers, ArrivalOfLast(socket)) is not var (beat, key))
+            {
+                continue;
+            }
+
+            var wantsReadiness = readiness.IsDue(beat.Node);
+            if (beat.WantsReply || wantsReadiness)
             {
                 revision = revision == 0 ? AgentKeys.Revision(servers, options.ClusterKeys[0]) : revision;
-                new AgentHeartbeatReply(options.Node.Id, beat.Rail, beat.Sequence, map.Master, revision).Write(
-                    reply,
-                    key
-                );
+                new AgentHeartbeatReply(options.Node.Id, beat.Rail, beat.Sequence, map.Master, revision)
+                {
+                    WantsReadiness = wantsReadiness,
+                }.Write(reply, key);
                 AgentSockets.Send(socket, reply, sender);
             }
         }
 
         return count;
+    }
+
+    /// <summary>A heartbeat that waited in the buffer must not seem to follow a panic, which would withdraw the proof of death.</summary>
+    private Instant ArrivalOfLast(Socket socket)
+    {
+        var now = MonotonicClock.Now;
+        if (now - drainedAt < 5 * HeartbeatsGather)
+        {
+            return now;
+        }
+
+        // Bounded, because the wall clock may have been set.
+        return now - new TimeSpan(Math.Clamp(AgentSockets.AgeOfLast(socket).Ticks, 0, (now - drainedAt).Ticks));
     }
 
     private void Publish(AgentTable table, Instant now)

@@ -8,6 +8,9 @@ namespace ClusterRas.Node.Agents;
 internal sealed unsafe partial class AgentSockets : IDisposable
 {
     private const int BufferBytes = 16 << 20;
+
+    // Kernels send their logs only once. This holds over 1,000 of the usual size, and takes memory only when it is used.
+    private const int TraceBufferBytes = 48 << 20;
     private const int DontWait = 0x40;
     private const int IpLevel = 0;
     private const int FreeBind = 15;
@@ -16,6 +19,7 @@ internal sealed unsafe partial class AgentSockets : IDisposable
     private const int ForceReceiveBuffer = 33;
     private const int AttachSteering = 51;
     private const int MemoryInfo = 55;
+    private const uint GetTimestamp = 0x8907;
     private const int DropsInMemoryInfo = 8;
 
     // Classic BPF over the UDP payload. It returns the index of a socket, in the order in which they were bound.
@@ -43,10 +47,12 @@ internal sealed unsafe partial class AgentSockets : IDisposable
                 sockets.Add(socket);
                 socket.SetRawSocketOption(SocketLevel, ReusePort, BitConverter.GetBytes(1));
                 socket.SetRawSocketOption(IpLevel, FreeBind, BitConverter.GetBytes(1));
-                Enlarge(socket);
+                Enlarge(socket, count == 2 ? TraceBufferBytes : BufferBytes);
                 socket.Bind(address);
             }
 
+            // The first call turns timestamps on.
+            _ = AgeOfLast(Heartbeats);
             fixed (Instruction* code = Steering)
             {
                 var program = new Program((ushort)Steering.Length, (nint)code);
@@ -94,6 +100,15 @@ internal sealed unsafe partial class AgentSockets : IDisposable
         return received;
     }
 
+    /// <summary>Since the datagram that was read last arrived, by the wall clock; zero: not known.</summary>
+    public static TimeSpan AgeOfLast(Socket socket)
+    {
+        Span<long> time = stackalloc long[2];
+        return ioctl(socket.SafeHandle, GetTimestamp, time) == 0
+            ? DateTime.UtcNow - DateTime.UnixEpoch.AddSeconds(time[0]).AddTicks(time[1] / TimeSpan.NanosecondsPerTick)
+            : TimeSpan.Zero;
+    }
+
     /// <summary>From any thread. A failure counts as a loss in the network.</summary>
     public static void Send(Socket socket, ReadOnlySpan<byte> datagram, SocketAddress to)
     {
@@ -109,18 +124,21 @@ internal sealed unsafe partial class AgentSockets : IDisposable
 
     public void Dispose() => sockets.ForEach(static socket => socket.Dispose());
 
-    private static void Enlarge(Socket socket)
+    private static void Enlarge(Socket socket, int bytes)
     {
         try
         {
-            socket.SetRawSocketOption(SocketLevel, ForceReceiveBuffer, BitConverter.GetBytes(BufferBytes));
+            socket.SetRawSocketOption(SocketLevel, ForceReceiveBuffer, BitConverter.GetBytes(bytes));
         }
         catch (SocketException)
         {
             // Without CAP_NET_ADMIN, Linux caps the size at net.core.rmem_max.
-            socket.ReceiveBufferSize = BufferBytes;
+            socket.ReceiveBufferSize = bytes;
         }
     }
+
+    [LibraryImport("libc")]
+    private static partial int ioctl(SafeHandle socket, nuint request, Span<long> time);
 
     [LibraryImport("libc")]
     private static partial nint recvfrom(

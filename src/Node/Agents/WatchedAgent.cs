@@ -42,7 +42,8 @@ internal sealed class WatchedAgent(NodeId node, BootId boot, Instant since)
             return false;
         }
 
-        (rails[beat.Rail.Value], heardAt, probe, isMissed) = ((beat.Sequence, now), now, null, false);
+        (rails[beat.Rail.Value], probe, isMissed) = ((beat.Sequence, now), null, false);
+        heardAt = Instant.Max(heardAt ?? now, now);
         return true;
     }
 

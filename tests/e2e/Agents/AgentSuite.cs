@@ -15,6 +15,7 @@ internal static class AgentSuite
         new("storm", "synthetic agents panic at once while the master is killed", OutageScenarios.StormAsync, Raft),
         new("rack", "real agents are cut off together: one notification, no handler", RackScenario.RunAsync, Etcd),
         new("restart", "all servers restart: no live agent is declared silent", OutageScenarios.RestartAsync, Etcd),
+        new("evidence", "an agent's console and dump are attached, and it is fenced", EvidenceScenario.RunAsync, Raft),
         new("refusals", "bad tokens and an agent speaking for another change nothing", RefusalScenario.RunAsync, Raft),
     ];
 
@@ -42,7 +43,9 @@ internal static class AgentSuite
         if (options.PrintImages)
         {
             var guest = kinds.Contains(Kinds[0]) ? DisklessScenario.GuestOf(options).Images : [];
-            Console.WriteLine(string.Join(' ', ["package:etcd-server", "package:etcd-client", .. guest]));
+            Console.WriteLine(
+                string.Join(' ', ["package:etcd-server", "package:etcd-client", "package:conman", .. guest])
+            );
             return 0;
         }
 
