@@ -27,6 +27,7 @@ public static class AgentFile
         "watchdog_sysfs",
         "boot_id_file",
         "doctor_skip",
+        "doctor_root",
         "verbose",
     ];
 

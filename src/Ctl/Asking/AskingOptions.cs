@@ -109,8 +109,9 @@ internal sealed class AskingOptions
         TimeSpan.FromMilliseconds(parsed.GetValue(timeoutMs) ?? TimeoutMsDefault);
 
     /// <summary>Whom to ask.</summary>
+    /// <param name="mayNameAgent">If --node names no server, any server is asked.</param>
     /// <exception cref="RefusedException">The options or the file are wrong; all its problems are told.</exception>
-    public AskPlan Plan(ParseResult parsed, Surroundings surroundings)
+    public AskPlan Plan(ParseResult parsed, Surroundings surroundings, bool mayNameAgent = false)
     {
         var within = Within(parsed);
         var name = parsed.GetValue(node);
@@ -136,6 +137,11 @@ internal sealed class AskingOptions
             path,
             "name it with --topology FILE or $CLUSTERRAS_TOPOLOGY, or ask one node with --address HOST:PORT"
         );
+        if (mayNameAgent && map.Tuning[ClusterOption.AgentPort] != 0 && name is [_, ..] && map.FindHost(name) is null)
+        {
+            name = null;
+        }
+
         var login = Credentials(parsed, surroundings, map.Cluster);
         return new AskPlan(
             name is null ? InOrder(map, login?.Node ?? surroundings.HostName) : [.. DoorsOf(Find(map, path, name))],

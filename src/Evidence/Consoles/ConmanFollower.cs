@@ -79,7 +79,9 @@ public sealed class ConmanFollower(
                     && await MonitorNewAsync(nodes, asked, monitors, round.Token).ConfigureAwait(false)
                 )
                 {
-                    following(monitors.Count(monitor => monitor != requery));
+                    monitors.RemoveAll(monitor => monitor == requery);
+                    problem = "";
+                    following(monitors.Count);
                 }
             }
         }

@@ -99,6 +99,7 @@ public sealed class NotificationDesk(
             case Fact.EntryCommitted
             {
                 Entry.Payload: EntryPayload.NoOp
+                    or EntryPayload.AgentsRemoved
                     or EntryPayload.Joined
                     or EntryPayload.Closed
                     or EntryPayload.ConditionChanged { IsCleared: true }

@@ -38,6 +38,9 @@ internal abstract record LocalOptions
     /// <summary>Ids of doctor checks that are left out.</summary>
     public ImmutableArray<string> DoctorSkip { get; init; } = [];
 
+    /// <summary>The root directory that the doctor examines.</summary>
+    public string DoctorRoot { get; init; } = "/";
+
     /// <summary>This boot.</summary>
     public required BootId Boot { get; init; }
 

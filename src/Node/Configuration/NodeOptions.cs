@@ -57,9 +57,6 @@ internal sealed record NodeOptions : LocalOptions
     /// <summary>Callers without TLS have full access, on any address.</summary>
     public bool IsInsecure { get; init; }
 
-    /// <summary>The root directory that the doctor examines.</summary>
-    public string DoctorRoot { get; init; } = "/";
-
     /// <summary>Further host names of the console.</summary>
     public ImmutableArray<string> ConsoleHosts { get; init; } = [];
 

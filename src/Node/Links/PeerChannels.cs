@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using ClusterRas.Fabric;
 using ClusterRas.Transport.Grpc;
 using Grpc.Core;
@@ -6,15 +7,29 @@ using Grpc.Net.Client;
 namespace ClusterRas.Node;
 
 /// <summary>Calls the API of other nodes with this node's certificate, on connections apart from the peer links.</summary>
-internal sealed class PeerChannels(CurrentMap map, ILinkSecurity? security = null)
+internal sealed class PeerChannels(CurrentMap map, ILinkSecurity? security = null) : IDisposable
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
 
+    // Calls in a burst share a TLS handshake, but none gets an old connection whose rail may have failed since.
+    private static readonly TimeSpan SharedFor = TimeSpan.FromSeconds(3);
+
+    private readonly ConcurrentDictionary<(NodeId Node, TopologyDie Die), GrpcChannel> shared = new();
+
+    public void Dispose()
+    {
+        foreach (var channel in shared.Values)
+        {
+            channel.Dispose();
+        }
+    }
+
     /// <summary>A channel to one address of a node. The caller disposes it.</summary>
-    public GrpcChannel Open(NodeId node, TopologyDie die)
+    public GrpcChannel Open(NodeId node, TopologyDie die, TimeSpan? connectionLifetime = null)
     {
         var handler = Wire.DirectChannel.CreateHandler();
         handler.ConnectTimeout = ConnectTimeout;
+        handler.PooledConnectionLifetime = connectionLifetime ?? Timeout.InfiniteTimeSpan;
         if (security is not null)
         {
             var connect = handler.ConnectCallback!;
@@ -40,7 +55,7 @@ internal sealed class PeerChannels(CurrentMap map, ILinkSecurity? security = nul
         var failure = new RpcException(new Status(StatusCode.Unavailable, $"{map.Name(node)} is not in the topology"));
         foreach (var die in map.Topology.Nodes.FirstOrDefault(known => known.Id == node)?.Dies ?? [])
         {
-            using var channel = Open(node, die);
+            var channel = shared.GetOrAdd((node, die), key => Open(key.Node, key.Die, SharedFor));
             try
             {
                 return await call(channel, new(deadline: DateTime.UtcNow + timeout, cancellationToken: stop))

@@ -139,10 +139,15 @@ public sealed partial record IncidentBook
                     Group = Group.Apply(entry),
                 },
             EntryPayload.MapChanged => ApplyMap(entry),
-            EntryPayload.AgentRegistered or EntryPayload.AgentsRemoved or EntryPayload.NodesLabelled => this with
-            {
-                Agents = Agents.Apply(entry),
-            },
+            EntryPayload.AgentsRemoved removed => OpenOf(removed.Nodes)
+                .Aggregate(
+                    this with
+                    {
+                        Agents = Agents.Apply(entry),
+                    },
+                    (book, id) => book.With(Close(Incidents[id], CloseReason.Operator, removed.Warrant.By, entry.Index))
+                ),
+            EntryPayload.AgentRegistered or EntryPayload.NodesLabelled => this with { Agents = Agents.Apply(entry) },
             EntryPayload.BootDescribed described => this with { Boots = Boots.Apply(entry, described) },
             EntryPayload.FeatureLevelRaised raised when raised.Level > FeatureLevel => this with
             {
@@ -239,6 +244,7 @@ public sealed partial record IncidentBook
     {
         IEnumerable<IncidentId> touched = entry.Payload switch
         {
+            EntryPayload.AgentsRemoved removed => before.OpenOf(removed.Nodes),
             EntryPayload.Joined joined => before.Open.GetValueOrDefault(joined.Node) ?? [],
             EntryPayload.Opened => [new IncidentId(entry.Index)],
             EntryPayload.Released released => [released.Incident],
@@ -333,6 +339,9 @@ public sealed partial record IncidentBook
 
         return book;
     }
+
+    private IEnumerable<IncidentId> OpenOf(EquatableArray<NodeId> nodes) =>
+        nodes.Distinct().SelectMany(node => Open.GetValueOrDefault(node) ?? []).Order();
 
     private IncidentBook ApplyMap(Entry entry)
     {

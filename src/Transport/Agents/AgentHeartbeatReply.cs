@@ -19,6 +19,9 @@ public readonly record struct AgentHeartbeatReply(
 
     private static ReadOnlySpan<byte> Magic => "RAR\u0001"u8;
 
+    /// <summary>The server asks the agent to run the doctor and send it the results.</summary>
+    public bool WantsReadiness { get; init; }
+
     /// <summary>Null: it is malformed, or not signed with this key.</summary>
     public static AgentHeartbeatReply? Read(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> key) =>
         bytes.Length == AgentHeartbeat.Length && bytes.StartsWith(Magic) && AgentHeartbeat.IsSigned(bytes, key)
@@ -29,6 +32,9 @@ public readonly record struct AgentHeartbeatReply(
                 bytes[6] == NoMaster ? null : new NodeId(bytes[6]),
                 ReadUInt32BigEndian(bytes[8..])
             )
+            {
+                WantsReadiness = (bytes[7] & 1) != 0,
+            }
             : null;
 
     /// <summary>Writes and signs <see cref="AgentHeartbeat.Length"/> bytes.</summary>
@@ -37,6 +43,7 @@ public readonly record struct AgentHeartbeatReply(
         bytes[..AgentHeartbeat.SignedLength].Clear();
         Magic.CopyTo(bytes);
         (bytes[4], bytes[5], bytes[6]) = ((byte)Server.Value, (byte)Rail.Value, (byte?)Master?.Value ?? NoMaster);
+        bytes[7] = WantsReadiness ? (byte)1 : (byte)0;
         WriteUInt32BigEndian(bytes[8..], Revision);
         WriteUInt64BigEndian(bytes[28..], Sequence);
         AgentHeartbeat.Sign(bytes, key);
