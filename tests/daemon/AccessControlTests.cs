@@ -21,7 +21,7 @@ public sealed partial class AccessControlTests : IDisposable
         [AccessRole.Join] = "Join",
         [AccessRole.Reporter] = "Report Subscribe Complete",
         [AccessRole.Operator] =
-            "CloseIncident ReleaseActions Drill Transfer Drain Mute Unmute LabelNodes VerifyLedger Test SendSysRq AttachLog AnalyzeDump",
+            "CloseIncident ReleaseActions Drill Transfer Drain Mute Unmute LabelNodes QuarantineNodes ReleaseNodes ClearConditions VerifyLedger Test SendSysRq AttachLog AnalyzeDump",
     };
 
     /// <summary>RPCs that any node may call on another.</summary>

@@ -191,6 +191,22 @@ public static class Samples
             [new("rack", "r1")],
             new Warrant("anna", "", 5)
         ),
+        new EntryPayload.Opened(new NodeId(40), default, 0, EventKind.Condition, null, 0, null, [])
+        {
+            Condition = new("oops", "nic_poll", ConditionSeverity.Critical, "BUG: \u00e4", ConditionClearing.Reboot)
+            {
+                Count = 1_000_000,
+                Signature = "5ig",
+                Location = "/core",
+                Boot = new BootId(UInt128.MaxValue),
+            },
+        },
+        new EntryPayload.ConditionChanged(new(new LogIndex(7)), Condition.OfQuarantine("why"), true, "anna"),
+        new EntryPayload.ConditionRequested(new NodeId(0), Condition.OfQuarantine(""), false, new LogIndex(9), "anna"),
+        new EntryPayload.Audited("quarantine", new NodeId(0), "start", new Warrant("anna", "", 5))
+        {
+            MoreNodes = [new NodeId(40)],
+        },
         new EntryPayload.BootDescribed(new NodeId(2), new BootId(7), new("6.1.0", 4096, "box", "1.2"), 5000),
         new EntryPayload.FeatureLevelRaised(FeatureLevels.Supported),
         new EntryPayload.HoldDecided([new(new LogIndex(7)), new(new LogIndex(300))], true, null),

@@ -196,7 +196,9 @@ internal sealed class RealCluster : IDisposable
             await ask()
             ?? (
                 Nodes.FirstOrDefault(node => node.HasFailed) is { } failed
-                    ? throw new InvalidOperationException($"{failed.Name} has ended by itself.")
+                    ? throw new InvalidOperationException(
+                        $"{failed.Name} has exited with {failed.ExitCode}: {string.Join(" | ", failed.Log().TakeLast(12))}"
+                    )
                     : null
             )
         ) ?? throw new TimeoutException($"Waited {Patience.TotalSeconds} s until {what}.");

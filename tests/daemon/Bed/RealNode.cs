@@ -78,6 +78,8 @@ internal sealed class RealNode : IDisposable
     /// <summary>It was started, not stopped by anybody, and is gone.</summary>
     public bool HasFailed => rasd is { HasExited: true };
 
+    public int? ExitCode => rasd?.ExitCode;
+
     public int ProcessId => rasd?.Id ?? throw new InvalidOperationException($"{Name} does not run.");
 
     /// <summary>Bounds one call.</summary>

@@ -1,0 +1,238 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol.Tests;
+
+public sealed class ConditionTests
+{
+    private const long StartMs = 1_800_000_000_000;
+    private const long HourMs = 3_600_000;
+
+    private static readonly Warrant Anna = new("anna", "", 1);
+    private static readonly Condition Hung = new(
+        "hung-task",
+        "writer",
+        ConditionSeverity.Warning,
+        "blocked",
+        ConditionClearing.QuietTime
+    );
+
+    private readonly AgentSite site = new(new() { LogEntriesMax = 16, ClosedIncidentsMax = 12 }, quarantineFailures: 3);
+    private readonly NodeId node;
+    private int boot = 1;
+
+    public ConditionTests()
+    {
+        SetClocks(0);
+        node = site.Join("cn1", "10.0.0.1");
+    }
+
+    private ConditionIndex Conditions => site.Book.Conditions;
+
+    private LogIndex Commit => site.Cluster.Status(site.Cluster.Master).CommitIndex;
+
+    [Fact]
+    public void OnlyChangesEnterTheLog_AndASnapshotKeepsTheActiveOneThroughAFlood()
+    {
+        var late = site.Follower;
+        site.Cluster.Stop(late, LinkLoss.Refused);
+        Set(Hung).ShouldBe("");
+        var (first, before) = (Conditions.Active.Single(), Commit);
+        Set(Hung).ShouldBe("");
+        Commit.ShouldBe(before);
+
+        Set(Hung with { Count = 1_000_000 }).ShouldBe("");
+        Flood();
+        site.Cluster.Start(late);
+        site.Run(4);
+
+        site.Cluster.Of<Effect.Restored>(late).ShouldNotBeEmpty();
+        var restored = site.Cluster.Status(late).Book.Conditions.Active.ShouldHaveSingleItem();
+        (restored.Incident, restored.SinceUnixMs, restored.Condition.Count).ShouldBe(
+            (first.Incident, first.SinceUnixMs.ShouldNotBeNull(), 1_000_000)
+        );
+        Conditions.HistoryOf(node).Count().ShouldBeLessThan(30);
+    }
+
+    [Fact]
+    public void AnotherSeverity_IsAnotherIncident()
+    {
+        Set(Hung);
+        Set(Hung with { Severity = ConditionSeverity.Critical }).ShouldBe("");
+
+        Conditions.HistoryOf(node).Select(one => one.IsActive).ShouldBe([false, true]);
+        Conditions.SeverityOf(node).ShouldBe(ConditionSeverity.Critical);
+    }
+
+    [Fact]
+    public void ADelayedRequest_DoesNotReviveAClearedCondition()
+    {
+        var request = new EntryPayload.ConditionRequested(node, Hung, false, Commit, "");
+        site.Ask(request).ShouldBe("");
+        Clear(Hung).ShouldBe("");
+
+        site.Ask(request).ShouldBe(AttachmentRules.Retry);
+        Conditions.Active.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void ANode_CannotLiftWhatOnlyAnOperatorMay()
+    {
+        var held = Hung with { Clearing = ConditionClearing.Operator };
+        Set(held).ShouldBe("");
+
+        Clear(held).ShouldContain("only an operator");
+        Set(Hung).ShouldContain("only an operator");
+        Set(held with { Severity = ConditionSeverity.Info }).ShouldContain("only an operator");
+        Set(Condition.OfQuarantine("")).ShouldContain("its own quarantine");
+        Clear(held, "anna").ShouldBe("");
+        Conditions.HistoryOf(node).ShouldHaveSingleItem().ClearedBy.ShouldBe("anna");
+    }
+
+    [Fact]
+    public void AtTheLimit_OnlyAWorseConditionIsTaken_AndRemovalClearsAll()
+    {
+        for (var subject = 0; subject < Condition.PerNodeMax; subject++)
+        {
+            Set(Hung with { Subject = $"{subject}" }).ShouldBe("");
+        }
+
+        Set(Hung).ShouldBe("a node has at most 32 conditions");
+        Set(Hung with { Severity = ConditionSeverity.Critical }).ShouldBe("");
+
+        site.Ask(new EntryPayload.AgentsRemoved([node], Anna)).ShouldBe("");
+        site.Run(1);
+        Conditions.ActiveCount.ShouldBe(0);
+    }
+
+    [Fact]
+    public void ACrash_IsPrecededByTheConditionsOfItsBoot()
+    {
+        Condition InThisBoot(string subject) =>
+            Hung with
+            {
+                Subject = subject,
+                Boot = site.Book.Lives[node].Current.Boot,
+            };
+
+        Set(InThisBoot("earlier boot"));
+        Clear(InThisBoot("earlier boot"));
+        Fail(EventKind.KernelReboot);
+        Set(InThisBoot("cleared"));
+        Clear(InThisBoot("cleared"));
+        Set(InThisBoot("active"));
+        Fail();
+        Clear(InThisBoot("active"));
+        Set(InThisBoot("later"));
+
+        Conditions
+            .Preceding(site.Book.OutagesOf(node).Last())
+            .Select(one => one.Condition.Subject)
+            .ShouldBe(["cleared", "active"]);
+    }
+
+    [Fact]
+    public void TheThirdFailure_Quarantines_AndAReleaseOutlastsFloodsAndFailovers()
+    {
+        Fail();
+        Fail();
+        Conditions.IsQuarantined(node).ShouldBeFalse();
+        Silence();
+        Reboot();
+        Conditions.Active.ShouldHaveSingleItem().Condition.Reason.ShouldStartWith("3 failures in 24 h");
+
+        Clear(Condition.OfQuarantine(""), "anna").ShouldBe("");
+        Flood();
+        site.Cluster.Stop(site.Cluster.Master, LinkLoss.Refused);
+        site.Run(4);
+        Fail();
+        Fail();
+        Conditions.IsQuarantined(node).ShouldBeFalse();
+        Fail();
+        Conditions.IsQuarantined(node).ShouldBeTrue();
+    }
+
+    [Fact]
+    public void OldFailures_Reboots_Drills_Outages_AndMaintenance_DoNotCount()
+    {
+        Fail();
+        SetClocks(25 * HourMs);
+        Fail();
+        Fail();
+        Fail(EventKind.KernelReboot);
+        Fail(origin: ReportDoor.Drill);
+        Silence();
+        site.Run(3);
+        site.Book.OutagesOf(node).Last().Closed.ShouldBe(CloseReason.HeardAgain);
+        site.Ask(new EntryPayload.Muted(node, [], StartMs + (27 * HourMs), true, Anna)).ShouldBe("");
+        Fail();
+        site.Ask(new EntryPayload.Unmuted(site.Book.NoticeRules.Mutes.Keys.Single(), Anna)).ShouldBe("");
+        Fail(EventKind.KernelReboot);
+        Conditions.IsQuarantined(node).ShouldBeFalse();
+
+        Fail();
+        Conditions.IsQuarantined(node).ShouldBeTrue();
+    }
+
+    [Fact]
+    public void BelowTheirFeatureLevel_NothingOfConditionsIsSent()
+    {
+        var old = new MiniCluster(3);
+        Array.ForEach([0, 1, 2], old.Start);
+        old.Run(4);
+        var handler = new HandlerDeclaration("h", [EventKind.Condition], TimeSpan.FromSeconds(1), false, false, false);
+
+        old.Give(1, new Input.Asked(1, new EntryPayload.ConditionRequested(new(1), Hung, false, default, "")));
+        old.Give(1, new Input.Asked(2, new EntryPayload.HandlerDeclared(handler)));
+        old.Give(1, new Input.Asked(3, new EntryPayload.Muted(null, [EventKind.Condition], 1, false, Anna)));
+        old.Run(1);
+
+        old.Of<Effect.Granted>(1).Select(one => one.Refusal).ShouldBe(Enumerable.Repeat(FeatureLevels.Refusal(7), 3));
+    }
+
+    private string Set(Condition condition) =>
+        site.Ask(new EntryPayload.ConditionRequested(node, condition, false, Commit, ""));
+
+    private string Clear(Condition condition, string by = "") =>
+        site.Ask(new EntryPayload.ConditionRequested(node, condition, true, Commit, by));
+
+    private void Flood()
+    {
+        for (var round = 0; round < 40; round++)
+        {
+            Set(Hung with { Subject = "flood" }).ShouldBe("");
+            Clear(Hung with { Subject = "flood" }).ShouldBe("");
+        }
+    }
+
+    private void SetClocks(long laterMs)
+    {
+        foreach (var server in site.Cluster.Running)
+        {
+            site.Cluster.Give(server, new Input.WallClockSet(StartMs + laterMs));
+        }
+    }
+
+    private void Fail(EventKind kind = EventKind.Panic, ReportDoor origin = ReportDoor.KernelModule)
+    {
+        site.Cluster.Give(site.Follower, new Input.Raised(site.Report(node, new(site.Follower), kind, origin), null));
+        site.Run(1);
+        Reboot();
+    }
+
+    private void Silence()
+    {
+        site.See(node, AgentState.Unreachable);
+        site.Run(8);
+        site.Book.OpenFatal(node).ShouldNotBeNull();
+        site.See(node, null);
+    }
+
+    private void Reboot()
+    {
+        site.Cluster.Give(
+            site.Cluster.Master,
+            new Input.Asked(ulong.MaxValue, site.Request("cn1", "10.0.0.1", ++boot))
+        );
+        site.Run(2);
+    }
+}
