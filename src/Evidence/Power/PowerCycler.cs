@@ -18,6 +18,8 @@ public sealed class PowerCycler(
     RecoverySettings settings
 )
 {
+    internal const string AlreadyCycled = "not started: the incident has had its one power cycle";
+
     private static readonly TimeSpan InspectionLife = TimeSpan.FromSeconds(10);
 
     private static long Now => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
@@ -65,7 +67,15 @@ public sealed class PowerCycler(
             : (true, "not started: another node has started");
     }
 
-    internal Task<Outcome> FailAsync(Incident incident, string summary, CancellationToken stop) =>
+    /// <summary>Ends a cycle of this node's previous process. Its result may be committed, and not yet applied here.</summary>
+    internal async Task<Outcome> RecordInterruptionAsync(Incident incident, CancellationToken stop)
+    {
+        const string summary = "interrupted by a restart of rasd; the node may be left off";
+        var result = Step(Cycled, summary) with { State = AttachmentStates.Failed };
+        return (true, await sink.ClaimAsync(incident.Id, result, stop).ConfigureAwait(false) ? summary : AlreadyCycled);
+    }
+
+    private Task<Outcome> FailAsync(Incident incident, string summary, CancellationToken stop) =>
         EndAsync(incident, Cycled, summary, AttachmentStates.Failed, stop);
 
     private static Attachment Step(string name, string summary) =>

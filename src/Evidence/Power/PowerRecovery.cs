@@ -106,14 +106,11 @@ public sealed class PowerRecovery(
                 : null;
             if (!one.IsDone && !IsCycling(incident))
             {
-                Note(one, "not started: the incident has had its one power cycle");
+                Note(one, PowerCycler.AlreadyCycled);
             }
 
             return IsCycling(incident) && cycle.Attachment.Collector == view.Node && !one.IsDone
-                ? FollowAsync(
-                    one,
-                    cycler.FailAsync(incident, "interrupted by a restart of rasd; the node may be left off", stop)
-                )
+                ? FollowAsync(one, cycler.RecordInterruptionAsync(incident, stop))
                 : null;
         }
 

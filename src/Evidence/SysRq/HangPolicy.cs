@@ -129,9 +129,16 @@ public sealed class HangPolicy(
     {
         candidates[incident.Id].IsDone = true;
         var state = result.IsComplete ? AttachmentStates.Complete : AttachmentStates.Failed;
-        await sink.ClaimAsync(incident.Id, HangRun.Step(HangRules.Result, result.Summary) with { State = state }, stop)
-            .ConfigureAwait(false);
-        Note(incident, result.Summary);
+        var step = HangRun.Step(HangRules.Result, result.Summary) with { State = state };
+
+        // After a restart, the earlier process's result may be committed and not yet applied here.
+        if (
+            await sink.ClaimAsync(incident.Id, step, stop).ConfigureAwait(false)
+            || HangRules.Step(incident, HangRules.Start) is null
+        )
+        {
+            Note(incident, result.Summary);
+        }
     }
 
     private bool Postpone(Incident incident, string reason)

@@ -18,7 +18,7 @@ public sealed class SimulatedBmc(string directory, string host, int port)
     /// <summary>An uncorrectable error at the sensor DIMM_B2.</summary>
     public const string DimmError = "0x0c 1 0x6f 1";
 
-    /// <summary>The power commands so far: 0 for off, 1 for on.</summary>
+    /// <summary>The power changes so far: 0 for off, 1 for on. A resent packet counts once.</summary>
     public string Switches => File.ReadAllText($"{directory}/switches");
 
     /// <summary>Its line for sol_consoles, without the password.</summary>
@@ -68,8 +68,8 @@ public sealed class SimulatedBmc(string directory, string host, int port)
             $"""
             case "$*" in
             "get power") if [ -e off ]; then echo power:0; else echo power:1; fi ;;
-            "set power 0") printf 0 >>switches; : >off; [ ! -e {PidFile} ] || kill "$(cat {PidFile})" ;;
-            "set power 1") printf 1 >>switches; rm -f off ;;
+            "set power 0") [ -e off ] && exit; printf 0 >>switches; : >off; [ ! -e {PidFile} ] || kill "$(cat {PidFile})" ;;
+            "set power 1") [ -e off ] || exit 0; printf 1 >>switches; rm -f off ;;
             esac
             """
         );
