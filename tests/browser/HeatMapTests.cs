@@ -41,14 +41,21 @@ public sealed class HeatMapTests(Browser browser, ITestOutputHelper output) : IC
         await tab.ShootAsync("site");
 
         // cn100 is the 20th node of its rack, which has 12 in a row.
-        var rack = (await page.GetByRole(AriaRole.Img, new() { Name = "r3: 1 down, 39 healthy" }).BoundingBoxAsync())!;
-        await page.Mouse.ClickAsync(rack.X + (rack.Width * 7.5f / 12), rack.Y + (rack.Width * 1.5f / 12));
+        var rack = page.GetByRole(AriaRole.Img, new() { Name = "r3: 1 down, 39 healthy" });
+        var cell = (await rack.BoundingBoxAsync())!.Width / 12;
+        await rack.ClickAsync(
+            new()
+            {
+                Position = new() { X = cell * 7.5f, Y = cell * 1.5f },
+            }
+        );
         await page.WaitForFunctionAsync("() => location.hash === '#/nodes/cn100'");
         await page.GoBackAsync();
 
         await page.GetByRole(AriaRole.Button, new() { Name = "r2", Exact = true }).ClickAsync();
         await tab.ShowsAsync("40 of 10003 nodes match.");
         (await page.Locator(".site .node.bad .name").AllInnerTextsAsync()).ShouldBe(["cn42", "cn43"]);
+        (await page.Locator(".site .node.weak .name").AllInnerTextsAsync()).ShouldBe(["cn41", "cn47"]);
         await tab.ShootAsync("rack");
         await search.FillAsync("cn[1-");
         await tab.ShowsAsync("Invalid filter");

@@ -122,6 +122,17 @@ public sealed class FirstScreenTests
     }
 
     [Fact]
+    public void NextStep_OfAnUnresponsiveNode_FollowsItsBmc()
+    {
+        var id = known.Open(3, EventKind.Silent, null);
+        Page(id).Findings!.NextStep!.Text.ShouldEndWith("It may still be running.");
+        Attach(id, new(AttachmentTypes.Power, "ipmi", 1, "") { Name = "off" });
+        Page(id).Findings!.NextStep!.Command.ShouldBe("rasctl power status n03");
+        Attach(id, new(AttachmentTypes.Action, "policy", 1, "") { Name = ActionNames.PowerCycle });
+        Page(id).Findings!.NextStep!.Text.ShouldStartWith("Recovery has tried");
+    }
+
+    [Fact]
     public void Crash_ShowsEachEarlierConditionOfItsNodeOnce_AndAConditionIsNoOutage()
     {
         var sick = new SickSite(racks: 3);

@@ -41,6 +41,9 @@ public sealed record NextStep(string Text, string Command = "")
     private static NextStep Release(string node) =>
         new($"Repair {node}, then release it from quarantine.", $"rasctl nodes release {node} --why repaired");
 
+    private static bool Has(Incident incident, string type, string name) =>
+        incident.Attachments.Any(record => record.Attachment.Type == type && record.Attachment.Name == name);
+
     private static NextStep WhileOpen(Incident incident, string node) =>
         incident switch
         {
@@ -52,6 +55,13 @@ public sealed record NextStep(string Text, string Command = "")
                 $"rasctl events release {incident.Id}"
             ),
             { Kind: EventKind.PowerOff } => new("None, if this shutdown was planned."),
+            _ when Has(incident, AttachmentTypes.Action, ActionNames.PowerCycle) => new(
+                $"Recovery has tried a power cycle, and does not repeat it. If {node} does not rejoin, check its console."
+            ),
+            _ when Has(incident, AttachmentTypes.Power, "off") => new(
+                $"The BMC reported {node} as powered off. Check its power supply before you switch it on.",
+                $"rasctl power status {node}"
+            ),
             { Kind: EventKind.Silent } => new(
                 $"Check the power, network and console of {node}. It may still be running."
             ),
@@ -76,10 +86,7 @@ public sealed record NextStep(string Text, string Command = "")
                 $"No evidence names a cause. Check on {node} that its next failure would be captured.",
                 "rasctl doctor"
             ),
-            ({ Signature: "" }, _) => new(
-                $"No stack trace confirms the cause. Check the hardware and logs of {node}.",
-                export
-            ),
+            ({ Signature: "" }, _) => new($"There is no stack trace. Check the hardware and logs of {node}.", export),
             _ => new("Read the stack trace, or send the evidence to the vendor of the kernel or driver.", export),
         };
     }

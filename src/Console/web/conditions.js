@@ -29,11 +29,11 @@ export function ConditionTable({ conditions, caption = "Conditions" }) {
     conditions.map((one) =>
       h(
         "tr",
-        null,
+        { class: "stacking" },
         h("td", { class: "short" }, one.incident ? h("a", { href: `#/incidents/${one.incident}` }, conditionName(one)) : conditionName(one)),
         h("td", { class: "short" }, badge(one.level, one.severity)),
         h("td", { class: "time" }, dateTime(incidentTime(one.sinceUnixMs)) || "–"),
-        h("td", { class: "number" }, one.count.toLocaleString("en")),
+        h("td", { class: "number" }, `${one.count.toLocaleString("en")}×`),
         h("td", { class: "wide" }, one.reason, one.location && h("div", null, h("code", null, one.location))),
         h("td", { class: "short" }, standing(one)),
       ),

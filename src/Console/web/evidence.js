@@ -28,7 +28,7 @@ let panesOf = 0;
  * @param {string} source
  * @param {boolean} unauthenticated
  */
-export const origin = (source, unauthenticated) => `from ${source}${unauthenticated ? " (unauthenticated)" : ""}`;
+export const origin = (source, unauthenticated) => `from ${source.replace("kernel_module", "the kernel module")}${unauthenticated ? " (unauthenticated)" : ""}`;
 
 /** @param {number} size */
 export function bytes(size) {

@@ -1,6 +1,5 @@
 // One square per node. A group is a few SVG paths, so 10,000 nodes need no more elements than their racks do.
 import { Component, h } from "./preact.js";
-import { mark } from "./words.js";
 
 /** @typedef {{ name: string, nodes: string[], cells: string }} Group `cells` has one digit per node, an index into `heats`. */
 
@@ -76,7 +75,7 @@ function tile(group, by, onPick) {
       { role: "img", "aria-label": `${title}: ${words.join(", ")}`, onmousemove, onclick },
       h("svg", { viewBox: `0 0 ${columns * pitch} ${Math.ceil(count / columns) * pitch}` }, present.map((heat) => cells(heat.name, heat.places, columns))),
     ),
-    present.map((heat, at) => heat.name !== "healthy" && h("span", { class: "flag" }, mark(heat.level), " ", words[at])),
+    present.map((heat, at) => heat.name !== "healthy" && h("span", { class: "tally", title: words[at], "aria-hidden": "true" }, swatch(heat.name), ` ${heat.places.length}`)),
   );
 }
 

@@ -75,17 +75,7 @@ export function Incident({ id }) {
   const steps = one.story.filter((step) => !step.routine);
   return [
     h("p", { class: "back" }, h("a", { href: "#/incidents" }, "All incidents")),
-    h(
-      "div",
-      { class: "title-row" },
-      h("h1", null, `Incident ${id}: `, nodeLink(summary.victim), `, ${label(summary.kind)}${summary.drill ? " (drill)" : ""}`),
-      h(
-        "div",
-        { class: "actions" },
-        h("button", { type: "button", onclick: () => download(one) }, "Export as JSON"),
-        h("button", { type: "button", onclick: () => print() }, "Print"),
-      ),
-    ),
+    h("h1", null, `Incident ${id}: `, nodeLink(summary.victim), `, ${label(summary.kind)}${summary.drill ? " (drill)" : ""}`),
     headline(one),
     trouble && h("p", { class: "stale", role: "status" }, trouble),
     findings ? firstScreen(summary, findings) : summary.message && h("pre", { class: "message" }, summary.message),
@@ -93,5 +83,11 @@ export function Incident({ id }) {
     steps.length > 0 && [h("h2", null, "Timeline"), timeline(steps)],
     findings && (findings.missing.length > 0 || findings.attachments.some((text) => text.sha256)) && [h("h2", null, "Evidence"), attachments(id, findings)],
     delivery(one),
+    h(
+      "div",
+      { class: "actions more" },
+      h("button", { type: "button", onclick: () => download(one) }, "Export as JSON"),
+      h("button", { type: "button", onclick: () => print() }, "Print"),
+    ),
   ];
 }

@@ -104,13 +104,13 @@ export function Incidents() {
           shown.map((one) =>
             h(
               "tr",
-              { key: one.id, class: "incident-row" },
+              { key: one.id, class: "stacking" },
               h("td", { class: "number" }, h("a", { href: `#/incidents/${one.id}` }, one.id)),
               h("td", { class: "time" }, dateTime(incidentTime(one.openedUnixMs)) || "–"),
               h("td", { class: "short" }, nodeLink(one.victim)),
               h("td", { class: "short" }, label(one.kind), one.drill ? " (drill)" : ""),
               h("td", { class: "short" }, badge(levelOf(one), endingOf(one)), one.verdict === "failed" && h("span", { class: "flag" }, badge("Weak", "handler failed"))),
-              h("td", { class: "number" }, one.downtimeMs ? duration(one.downtimeMs) : "–"),
+              h("td", { class: one.downtimeMs ? "number" : "none" }, one.downtimeMs ? duration(one.downtimeMs) : "–"),
               h("td", { class: "wide" }, causeExcerpt(one)),
             ),
           ),

@@ -20,6 +20,12 @@ const railMarks = { heard: "Good", itself: "Good", "not heard": "Bad", refused: 
 // Outlives the component, so that the way back from a node finds the same view.
 const filter = { search: "", by: "" };
 
+/** @param {NodeRow} node */
+const impairedReporting = ({ state, panicReporting }) =>
+  state === "up" &&
+  !["armed", "disabled", "unknown"].includes(panicReporting) &&
+  h("span", { class: "flag" }, badge("Weak", `panic reporting: ${stateLabel(panicReporting)}`));
+
 /**
  * A member's state comes from the stream, which is ahead of the polled row.
  * @param {Member | undefined} member
@@ -27,7 +33,8 @@ const filter = { search: "", by: "" };
  */
 export function nodeCard(member, row) {
   const { name, level, state } = /** @type {Member | NodeRow} */ (member ?? row);
-  const levels = [level, ...(row?.conditions ?? []).map((one) => one.level)];
+  const reporting = row && impairedReporting(row);
+  const levels = [level, reporting && "Weak", ...(row?.conditions ?? []).map((one) => one.level)];
   const worst = ["Bad", "Weak"].find((one) => levels.includes(one)) ?? level;
   return h(
     "li",
@@ -38,6 +45,7 @@ export function nodeCard(member, row) {
       h("span", { class: "name" }, name),
       h("span", { class: `state ${level.toLowerCase()}` }, mark(level), " ", member ? (member.label ?? label(state)) : stateLabel(state)),
       row && nodeFlags(row),
+      reporting,
       member && [
         h("span", { class: "roles" }, [member.master && "master", member.voter && "voter"].filter(Boolean).join(" · ") || "\u00a0"),
         h(
@@ -49,9 +57,6 @@ export function nodeCard(member, row) {
     ),
   );
 }
-
-/** @param {NodeRow} node */
-const unarmed = (node) => h("span", { class: "flag" }, badge("Weak", `panic reporting: ${stateLabel(node.panicReporting)}`));
 
 /** @param {SiteView} site */
 const attention = ({ attention: nodes, attentionCount }) =>
@@ -66,12 +71,12 @@ const attention = ({ attention: nodes, attentionCount }) =>
           { key: node.name },
           nodeLink(node.name),
           node.state !== "up" && h("span", { class: "flag" }, badge(node.level, stateLabel(node.state))),
-          node.state === "up" && !node.conditions?.some((one) => one.severity !== "info") && unarmed(node),
+          impairedReporting(node),
           nodeFlags(node),
           node.conditions?.[0] && h("code", { class: "excerpt", title: node.conditions[0].reason }, node.conditions[0].reason),
         ),
       ),
-      attentionCount > nodes.length && h("li", null, h("a", { href: "#/nodes" }, `and ${attentionCount - nodes.length} more`)),
+      attentionCount > nodes.length && h("li", { class: "note" }, `${attentionCount - nodes.length} more are marked under Nodes.`),
     ),
   ];
 
