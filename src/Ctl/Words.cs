@@ -61,6 +61,9 @@ internal static class Words
             _ => Number((int)state),
         };
 
+    /// <summary>In text. <c>--state</c> takes this name too.</summary>
+    public static string Shown(NodeState state) => state == NodeState.Silent ? "unresponsive" : Of(state);
+
     public static string Of(NodeRole role) =>
         role switch
         {

@@ -14,7 +14,10 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
     private const int LimitDefault = 100;
     private const int LimitMax = 100_000;
 
-    private static readonly Dictionary<string, NodeState> States = ByWord<NodeState>(Words.Of);
+    private static readonly Dictionary<string, NodeState> States = new(ByWord<NodeState>(Words.Shown))
+    {
+        ["silent"] = NodeState.Silent,
+    };
     private static readonly Dictionary<string, NodeRole> Roles = ByWord<NodeRole>(Words.Of);
     private static readonly Dictionary<string, PanicReportingState> Reporting = ByWord<PanicReportingState>(Words.Of);
     private static readonly Dictionary<string, ConditionSeverity> Severities = ByWord<ConditionSeverity>(
@@ -28,7 +31,7 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
     };
     private readonly Option<string[]> states = new("--state")
     {
-        Description = $"Only this state: {string.Join(", ", States.Keys)}; repeatable",
+        Description = $"Only this state: {string.Join(", ", States.Keys.Except(["silent"]))}; repeatable",
         HelpName = "STATE",
     };
     private readonly Option<string?> role = new("--role") { Description = "Only server or agent", HelpName = "ROLE" };

@@ -29,7 +29,7 @@ internal static class NodesText
             sheet.Add(
                 Printable.Of(node.Name),
                 Words.Of(node.Role),
-                new Cell(Words.Of(node.State), ToneOf(node.State)),
+                new Cell(Words.Shown(node.State), ToneOf(node.State)),
                 Printable.Of(string.Join(',', node.Addresses)),
                 Printable.Of(node.Kernel),
                 new Cell(Words.Of(node.PanicReporting), PanicReportingText.ToneOf(node.PanicReporting)),
@@ -48,7 +48,7 @@ internal static class NodesText
         page.Line(agents.Count == 0 ? "agents   none has joined" : $"agents   {agents.Count}: {Counts(agents.States)}");
         foreach (var group in agents.States.Where(static group => group.Hosts.Length > 0))
         {
-            page.Line($"         {Words.Of(group.State)}: {Printable.Of(group.Hosts)}", ToneOf(group.State));
+            page.Line($"         {Words.Shown(group.State)}: {Printable.Of(group.Hosts)}", ToneOf(group.State));
         }
 
         var reporting = agents
@@ -72,7 +72,7 @@ internal static class NodesText
 
     /// <summary>"9998 up, 2 panicked".</summary>
     public static string Counts(IEnumerable<NodeGroup> states) =>
-        string.Join(", ", states.Select(static group => $"{group.Count} {Words.Of(group.State)}"));
+        string.Join(", ", states.Select(static group => $"{group.Count} {Words.Shown(group.State)}"));
 
     public static string Counted(uint count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
 

@@ -224,7 +224,7 @@ internal static class StatusText
     private static string RailOf(RailView rail)
     {
         var heard = rail.HasHeardAgoMs ? Spans.OfMs(rail.HeardAgoMs) : "never";
-        return $"die{rail.Die} {heard}{(rail.Refused ? " refused" : "")}";
+        return $"rail {rail.Die}: {heard}{(rail.Refused ? " refused" : "")}";
     }
 
     private static Sheet HandlersOf(Status status, NodeNames names)
@@ -249,7 +249,7 @@ internal static class StatusText
 
     private static Sheet LinksOf(Status status, NodeNames names)
     {
-        var sheet = new Sheet("PEER", "DIE", "TRANSPORT", "LINK", "ROUND TRIP", "REASON");
+        var sheet = new Sheet("PEER", "RAIL", "TRANSPORT", "LINK", "ROUND TRIP", "REASON");
         foreach (var link in status.Links)
         {
             sheet.Add(
