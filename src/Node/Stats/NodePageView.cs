@@ -39,19 +39,27 @@ internal sealed record NodeIncidentView(
 /// <param name="Node">Null: it was removed.</param>
 internal sealed record NodePageView(
     NodeRow? Node,
+    IReadOnlyList<ConditionRow> ClearedConditions,
     IReadOnlyList<NodeBootView> Boots,
     IReadOnlyList<NodeChangeView> Changes,
     IReadOnlyList<NodeIncidentView> Incidents
 )
 {
     private const int RowsMax = 200;
+    private const int ClearedMax = 10;
 
     public static NodePageView Of(NodeStatus status, NodeId node, NodeHistory history)
     {
+        var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        var cleared = status.Book.Conditions.HistoryOf(node).Where(static record => !record.IsActive);
         return new(
-            NodesPicture
-                .Of(status, new() { Hosts = HostList.Parse(status.Nodes.NameOf(node)) })
-                .Nodes.SingleOrDefault(),
+            status.Nodes.FindNode(node) is { } found ? NodesPicture.Row(status, found, new(status, now)) : null,
+            [
+                .. cleared
+                    .OrderByDescending(static record => record.ClearedUnixMs)
+                    .Take(ClearedMax)
+                    .Select(ConditionRow.Of),
+            ],
             [.. history.Spans().Take(RowsMax).Select(Boot)],
             [
                 .. ChangesOf(history, "Kernel", static boot => boot.Kernel)

@@ -30,6 +30,7 @@ public sealed class HistoryTests
     [InlineData(EventKind.KernelReboot, CloseReason.None, 0, 90, 0)]
     [InlineData(EventKind.KernelReboot, CloseReason.Cancelled, 0, 100, 0)]
     [InlineData(EventKind.PowerOff, CloseReason.None, 0, 90, 0)]
+    [InlineData(EventKind.Condition, CloseReason.None, 0, 100, 0)]
     [InlineData(EventKind.OutOfMemory, CloseReason.None, 0, 100, 0)]
     public void Incident_CountsByItsKindAndEnd(EventKind kind, CloseReason closed, int failures, int up, int down)
     {
@@ -200,6 +201,32 @@ public sealed class HistoryTests
             saved.Boots.ShouldBe(expected.Boots.OrderBy(row => row.Id));
             saved.Outages.ShouldBe(expected.Outages.OrderBy(row => row.Id));
             saved.Extent.ShouldBe(expected.Extent);
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    [Fact]
+    public void Format1_IsRead_AndANewerOneIsLeftAlone()
+    {
+        var folder = Directory.CreateTempSubdirectory();
+        try
+        {
+            var file = new HistoryFile(folder.FullName);
+            var bytes = File.ReadAllBytes(Path.Combine(Beds.Core.Programs.Root, "tests/fixtures/history-1.db"));
+            File.WriteAllBytes(file.Path, bytes);
+            var rows = file.Read()!;
+            (rows.Extent.Index, rows.Boots.Count, rows.Outages.Count(row => row.IsFailure)).ShouldBe((909, 224, 103));
+            rows.Boots[^2].Details.ShouldBe(new("6.8.0-41-synthetic", 0, "Synthetic R100", "2.4.0"));
+            rows.Outages.Single(row => row.Id == 183).Signature.ShouldBe("f03377d1e6c4");
+
+            // The last byte of SQLite's user_version.
+            bytes[63] = 99;
+            File.WriteAllBytes(file.Path, bytes);
+            Should.Throw<IOException>(file.Read).Message.ShouldContain("newer release");
+            File.ReadAllBytes(file.Path).ShouldBe(bytes);
         }
         finally
         {

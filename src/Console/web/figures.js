@@ -1,0 +1,51 @@
+// The statistics of /api/stats, as the Trends and node pages show them.
+import { dateTime, duration, fact } from "./words.js";
+
+/** @typedef {{ failures: number, node_days: number, failures_per_node_day: number | null }} Rated */
+/** @typedef {Rated & { downtime_ms: number, availability: number | null }} Timed */
+/**
+ * @typedef {Rated & { name: string | null, nodes: number, failed_nodes: number, worst_node: string | null, worst_node_failures: number,
+ *   first_seen_unix_ms: number, outlier: boolean, interval_failures: number[] }} Group
+ */
+/**
+ * @typedef {{ signature: string, cause: string | null, failures: number, nodes: number, first_seen_unix_ms: number,
+ *   last_seen_unix_ms: number, last_incident: number | null }} Signature
+ */
+/**
+ * @typedef {Timed & { server: string, from_unix_ms: number, until_unix_ms: number, history_from_unix_ms: number | null, warnings: string[],
+ *   node_count: number, failed_nodes: number, panics: number, planned: number, interruptions: number, recovered: number,
+ *   recovery_median_ms: number | null, recovery_p90_ms: number | null, interval_ms: number, intervals: (Timed & { start_unix_ms: number })[],
+ *   nodes: (Timed & { name: string, last_failure_unix_ms: number, outlier: boolean })[], kernels: Group[], models: Group[],
+ *   signatures: Signature[] }} Stats
+ */
+
+const whole = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
+const small = new Intl.NumberFormat("en", { maximumSignificantDigits: 3 });
+
+/** @param {number | null} value */
+export const number = (value) => (value === null ? "–" : (value >= 100 ? whole : small).format(value));
+
+/** @type {(count: number, noun: string) => string} */
+export const counted = (count, noun) => `${number(count)} ${noun}${count === 1 ? "" : "s"}`;
+
+/** @param {number | null} share Rounded down, so that only no downtime at all shows as 100%. */
+export const percent = (share) => (share === null ? "–" : `${Math.floor(share * 100_000) / 1000}%`);
+
+/** @param {number | null} unixMs */
+export const minute = (unixMs) => dateTime(unixMs).slice(0, -3) || "–";
+
+/** @param {number | null} ms */
+export const span = (ms) => (ms === null ? "–" : duration(ms));
+
+/** @param {Stats} stats */
+export const mainFacts = (stats) => [
+  fact("Failures", number(stats.failures), `${counted(stats.panics, "panic")}, ${number(stats.failures - stats.panics)} unresponsive`),
+  fact("Failures per node-day", number(stats.failures_per_node_day), `in ${counted(stats.node_days, "node-day")}`),
+  fact("Availability", percent(stats.availability), stats.downtime_ms ? `${duration(stats.downtime_ms)} of downtime` : "no downtime"),
+  fact(
+    "Median time to recover",
+    span(stats.recovery_median_ms),
+    stats.failures > 0 &&
+      `${stats.recovered ? `p90 ${span(stats.recovery_p90_ms)}; ` : ""}${number(stats.recovered)} of ${number(stats.failures)} recovered`,
+  ),
+];

@@ -1,0 +1,168 @@
+// Failure statistics (#/trends or #/trends/DAYS).
+import { h } from "./preact.js";
+import { FailureChart, intervalName } from "./chart.js";
+import { counted, mainFacts, minute, number, percent, span } from "./figures.js";
+import { Polled } from "./polled.js";
+import { badge, empty, nodeLink, table } from "./words.js";
+
+/** @typedef {import("./figures.js").Stats} Stats */
+/** @typedef {import("./figures.js").Group} Group */
+/** @typedef {import("preact").ComponentChildren} Children */
+
+const periods = { 1: "24 hours", 7: "7 days", 30: "30 days", 90: "90 days", 365: "1 year", 36500: "All" };
+const top = 10;
+const findingsOfEachKind = 3;
+
+/** @param {Children[]} values */
+const cells = (...values) => values.map((value) => h("td", { class: "number" }, value));
+
+/** @type {(name: Children, isOutlier: boolean) => Children} */
+const nameCell = (name, isOutlier) => h("td", { class: "subject" }, name, isOutlier && [" ", badge("Bad", "outlier")]);
+
+/** @type {(row: import("./figures.js").Rated & { outlier: boolean }, all: import("./figures.js").Rated[]) => Children} */
+function rate(row, all) {
+  const share = (row.failures_per_node_day ?? 0) / (Math.max(...all.map((one) => one.failures_per_node_day ?? 0)) || 1);
+  const bar = h("svg", { class: `rate ${row.outlier ? "bad" : "unknown"}`, "aria-hidden": "true" }, h("rect", { width: `${100 * share}%`, height: "100%" }));
+  return [bar, number(row.failures_per_node_day)];
+}
+
+/** @param {Stats} stats */
+function findings(stats) {
+  /** @param {import("./figures.js").Rated} row */
+  const compared = (row) =>
+    `${number(row.failures_per_node_day)} per node-day, against ${number((stats.failures - row.failures) / (stats.node_days - row.node_days))} elsewhere`;
+  /** @type {<Row extends { outlier: boolean }>(rows: Row[]) => Row[]} */
+  const outliers = (rows) => rows.filter((row) => row.outlier).slice(0, findingsOfEachKind);
+  /** @type {(kind: string) => (row: Group) => Children} */
+  const group = (kind) => (row) => [
+    h("strong", null, `${kind} ${row.name}`),
+    ` failed ${number(row.failures)} times, on ${number(row.failed_nodes)} of its ${number(row.nodes)} nodes: ${compared(row)}.`,
+  ];
+  const found = [
+    ...outliers(stats.kernels).map(group("Kernel")),
+    ...outliers(stats.models).map(group("Model")),
+    ...outliers(stats.nodes).map((row) => [h("strong", null, "Node ", nodeLink(row.name)), ` failed ${number(row.failures)} times: ${compared(row)}.`]),
+  ];
+  if (found.length) return h("ul", { class: "headline bad findings", "aria-label": "Outliers" }, found.map((one) => h("li", null, one)));
+  return stats.failures
+    ? h("p", { class: "headline unknown" }, `${counted(stats.failures, "failure")} on ${counted(stats.failed_nodes, "node")}. No node, kernel or model is a clear outlier.`)
+    : h("p", { class: `headline ${stats.downtime_ms ? "weak" : "good"}` }, `No ${stats.downtime_ms ? "new " : ""}failures in this period.`);
+}
+
+/** @param {Stats} stats */
+const nodeTable = ({ nodes }) =>
+  table(
+    "Worst nodes",
+    ["Node", "Failures", "Per node-day", "Downtime", "Availability", "Last failure"],
+    nodes.map((row) =>
+      h(
+        "tr",
+        null,
+        nameCell(nodeLink(row.name), row.outlier),
+        cells(number(row.failures), rate(row, nodes), span(row.downtime_ms), percent(row.availability), minute(row.last_failure_unix_ms)),
+      ),
+    ),
+  );
+
+/** @type {(kind: string, rows: Group[], stats: Stats) => Children} */
+const groupTable = (kind, rows, stats) =>
+  table(
+    `${kind}s`,
+    [kind, "Failures", "Per node-day", "Node-days", "Nodes that failed", "Worst node", "In use since"],
+    rows.map((row) =>
+      h(
+        "tr",
+        null,
+        nameCell(row.name ?? "unknown", row.outlier),
+        cells(
+          number(row.failures),
+          rate(row, rows),
+          number(row.node_days),
+          `${number(row.failed_nodes)} of ${number(row.nodes)}`,
+          row.worst_node ? [nodeLink(row.worst_node), ` (${number(row.worst_node_failures)})`] : "–",
+          row.first_seen_unix_ms > stats.from_unix_ms ? minute(row.first_seen_unix_ms) : "start of period",
+        ),
+      ),
+    ),
+  );
+
+/** @param {Stats} stats */
+const signatureTable = ({ signatures }) =>
+  table(
+    "Top signatures",
+    ["Cause", "Failures", "Nodes", "First seen", "Last seen", "Signature"],
+    signatures.map((row) =>
+      h(
+        "tr",
+        null,
+        h("td", { class: "wide" }, row.last_incident ? h("a", { href: `#/incidents/${row.last_incident}` }, row.cause ?? "unknown") : row.cause),
+        cells(number(row.failures), number(row.nodes), minute(row.first_seen_unix_ms), minute(row.last_seen_unix_ms), h("code", null, row.signature)),
+      ),
+    ),
+  );
+
+/** @extends {Polled<{ days: string }, Stats>} */
+class Report extends Polled {
+  refreshMs = 30_000;
+
+  path() {
+    return `stats?days=${this.props.days}&top=${top}`;
+  }
+
+  /**
+   * @param {string} title
+   * @param {"intervals" | "nodes" | "kernels" | "models" | "signatures"} name
+   */
+  heading(title, name) {
+    const text = name !== "intervals" && this.state.data?.[name].length === top ? "All rows as CSV" : "CSV";
+    const link = { href: `api/stats?days=${this.props.days}&csv=${name}`, download: "", "aria-label": `${title}: ${text}` };
+    return h("div", { class: "section-title" }, h("h2", null, title), h("a", link, text));
+  }
+
+  /** @param {Stats} stats */
+  figures(stats) {
+    const isCut = stats.history_from_unix_ms === stats.from_unix_ms;
+    return [
+      h(
+        "p",
+        { class: "lead" },
+        `${counted(stats.node_count, "node")}, from ${minute(stats.from_unix_ms)}${isCut ? `, where the history of ${stats.server} begins,` : ""} to ${minute(stats.until_unix_ms)}. `,
+        `Not counted: drills, ${counted(stats.planned, "planned reboot")} and ${counted(stats.interruptions, "interruption")} without a reboot.`,
+      ),
+      findings(stats),
+      h("dl", { class: "facts" }, mainFacts(stats)),
+      stats.failures > 0 && [this.heading(`Failures per ${intervalName(stats)}, by kernel`, "intervals"), h(FailureChart, { stats })],
+      this.heading("Kernels", "kernels"),
+      groupTable("Kernel", stats.kernels, stats),
+      stats.failures > 0 && [this.heading("Worst nodes", "nodes"), nodeTable(stats)],
+      this.heading("Machine models", "models"),
+      groupTable("Model", stats.models, stats),
+      stats.signatures.length > 0 && [this.heading("Top signatures", "signatures"), signatureTable(stats)],
+      h(
+        "p",
+        { class: "note" },
+        "A failure is a panic, or a node that stayed unresponsive until it rebooted. An outlier fails at least twice as often as the others, and more than chance explains. Outlier nodes do not make their kernel or model one.",
+      ),
+    ];
+  }
+
+  render() {
+    const { data: stats, problem } = this.state;
+    return [
+      problem && h("p", { class: "headline bad", role: "alert" }, problem),
+      stats?.warnings.map((warning) => h("p", { class: "headline weak" }, warning)),
+      stats?.node_count ? this.figures(stats) : !problem && empty(stats ? `${stats.server} has no history for this period.` : "Loading…"),
+    ];
+  }
+}
+
+export function Trends() {
+  const days = Object.keys(periods).find((one) => location.hash === `#/trends/${one}`) ?? "30";
+  const links = Object.entries(periods).map(([one, text]) => h("a", { href: `#/trends/${one}`, "aria-current": one === days ? "true" : null }, text));
+  return h(
+    "div",
+    { class: "history" },
+    h("div", { class: "title-row" }, h("h1", null, "Trends"), h("nav", { class: "periods", "aria-label": "Period" }, links)),
+    h(Report, { key: days, days }),
+  );
+}
