@@ -5,19 +5,21 @@ import { Fleet, hasFleet } from "./fleet.js";
 import { Links } from "./links.js";
 import { Incident } from "./incident.js";
 import { Incidents } from "./incidents.js";
-import { Nodes } from "./nodes.js";
+import { NodeOrList } from "./node.js";
 import { Readiness } from "./readiness.js";
 import { Audit, Elections, Topology } from "./records.js";
 import { Serial } from "./serial.js";
 import { sessionControls } from "./session.js";
+import { Trends } from "./trends.js";
 import { time, duration } from "./words.js";
 
 const pages = [
   ["", "Overview", Overview, "overview"],
-  ["nodes", "Nodes", Nodes, "overview"],
+  ["nodes", "Nodes", NodeOrList, "overview"],
   ["readiness", "Readiness", Readiness, "overview"],
   ["links", "Links", Links, "links"],
   ["incidents", "Incidents", Incidents, "overview"],
+  ["trends", "Trends", Trends, "overview"],
   ["serial", "Serial", Serial, "overview"],
   ["elections", "Elections", Elections, "elections"],
   ["topology", "Topology", Topology, "topology"],

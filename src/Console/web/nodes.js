@@ -12,7 +12,7 @@ import { badge, empty, nodeLink, table } from "./words.js";
  */
 /** @typedef {{ nodes: NodeRow[], states: Group[], more: boolean }} Page */
 
-const states = ["up", "degraded", "unknown", "agent_down", "unreachable", "silent", "panicked", "rebooting", "powered_off"];
+export const states = ["up", "degraded", "unknown", "agent_down", "unreachable", "silent", "panicked", "rebooting", "powered_off"];
 
 /** @param {string} name */
 export const stateLabel = (name) => ({ agent_down: "rasd down", silent: "unresponsive" })[name] ?? name.replaceAll("_", " ");

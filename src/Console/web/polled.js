@@ -11,6 +11,8 @@ const refreshMs = 2000;
 export class Polled extends Component {
   /** @type {{ data: Data | null, problem: string }} */
   state = { data: null, problem: "" };
+  refreshMs = refreshMs;
+  timeoutMs = 10_000;
   requests = 0;
   timer = 0;
   text = "";
@@ -43,20 +45,22 @@ export class Polled extends Component {
     clearTimeout(this.timer);
     this.actionsSeen = state.actionsDone;
     const request = ++this.requests;
+    let delay = refreshMs;
     try {
       if (document.hidden && this.state.data) return;
-      const answer = await get(state.source, this.path());
+      const answer = await get(state.source, this.path(), this.timeoutMs);
       const text = await answer.text();
       // An answer to an earlier filter may arrive last.
       if (request !== this.requests) return;
       // Unchanged data keeps its identity, so that large views can skip drawing.
       if (answer.ok) this.setState({ data: text === this.text ? this.state.data : JSON.parse(text), problem: "" });
-      else this.setState({ data: null, problem: answer.status === 400 ? text : `Cannot load the data (HTTP ${answer.status}).` });
+      else this.setState({ data: null, problem: [400, 404].includes(answer.status) && /^\w/.test(text) ? text : `Cannot load the data (HTTP ${answer.status}).` });
       this.text = text;
+      if (answer.ok) delay = this.refreshMs;
     } catch {
       if (request === this.requests) this.setState({ problem: "Cannot update the data: rasd is unreachable." });
     } finally {
-      if (request === this.requests) this.timer = setTimeout(() => this.load(), refreshMs);
+      if (request === this.requests) this.timer = setTimeout(() => this.load(), delay);
     }
   }
 }

@@ -159,6 +159,9 @@ function results({ status, nodes }) {
   ];
 }
 
+/** @param {NodeReport} node */
+export const nodeFindings = (node) => [h("p", { class: "lead" }, badge(levels[node.status], verdicts[node.status])), findings([node], problems)];
+
 export function Readiness() {
   if (Date.now() >= dueAt && !document.hidden) queueMicrotask(check);
   return h(

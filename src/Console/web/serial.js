@@ -6,7 +6,7 @@ const retryMs = 3000;
 const maxLines = 2000;
 
 /** A live, read-only view of one serial console. Its text is only ever rendered as text nodes. */
-class Output extends Component {
+export class Output extends Component {
   /** @type {{ lines: { id: number, text: string }[], location: string, problem: string }} */
   state = { lines: [], location: "", problem: "" };
   box = createRef();
