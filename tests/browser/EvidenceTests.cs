@@ -26,6 +26,9 @@ public sealed class EvidenceTests(Browser browser) : PageBed(browser)
             "example_poll+0x114/0x2b0 [example]",
             "bio_poll+0xb1/0x110",
         ]);
+        (await Rasctl.RunAsync(nodes.TopologyPath, "events", "show", second, "--node", "n1")).Out.ShouldContain(
+            "frames    example_complete_rq+0x2a/0x90 [example]\n"
+        );
         var next = (await tab.Page.Locator(".next-step").BoundingBoxAsync())!;
         (next.Y + next.Height).ShouldBeLessThan(720, "the answer fits a laptop's first screen");
         (await tab.Page.Locator(".lacking").InnerTextAsync()).ShouldNotContain("stack trace");

@@ -11,7 +11,7 @@ public sealed class SessionTests(Browser browser) : PageBed(browser)
         var nodes = Create(3);
         var files = await TlsFiles.StartAsync(nodes);
         await using var tab = await OpenAsync($"https://{nodes[1].Node.Dies[0].Grpc}/");
-        await SignInAsync(tab, await files.TokenAsync("ada", "viewer"));
+        await tab.SignInAsync(await files.TokenAsync("ada", "viewer"));
 
         nodes[1].Kill();
         await nodes.AckedAsync(nodes[2].Kernel.Tell(RealCluster.Panic(1)));
@@ -61,5 +61,8 @@ public sealed class SessionTests(Browser browser) : PageBed(browser)
     {
         await tab.SignInAsync(token);
         await tab.ShowsAsync("ada (viewer)");
+        // The overview polls, and would go to the login page by itself in the middle of a step.
+        await tab.Page.GetByRole(AriaRole.Link, new() { Name = "Audit" }).ClickAsync();
+        await tab.ShowsAsync("No operator actions.");
     }
 }

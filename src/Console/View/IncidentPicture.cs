@@ -149,7 +149,7 @@ public static class IncidentPicture
         var last = silence.Last is { AgoMs: { } ago } sight
             ? string.Create(
                 CultureInfo.InvariantCulture,
-                $"last seen by {status.Of(sight.By)} over rail {sight.Die.Value}, {ago} ms before it was declared unresponsive"
+                $"last seen by {status.Of(sight.By)} over rail {sight.Die.Value}, {Seconds(ago)} before it was declared unresponsive"
             )
             : "no peer had received a heartbeat from it";
         return silence.Asked.Count == 0

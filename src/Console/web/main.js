@@ -15,11 +15,11 @@ import { time, duration } from "./words.js";
 
 const pages = [
   ["", "Overview", Overview, "overview"],
+  ["incidents", "Incidents", Incidents, "overview"],
   ["nodes", "Nodes", NodeOrList, "overview"],
+  ["trends", "Trends", Trends, "overview"],
   ["readiness", "Readiness", Readiness, "overview"],
   ["links", "Links", Links, "links"],
-  ["incidents", "Incidents", Incidents, "overview"],
-  ["trends", "Trends", Trends, "overview"],
   ["serial", "Serial", Serial, "overview"],
   ["elections", "Elections", Elections, "elections"],
   ["topology", "Topology", Topology, "topology"],

@@ -41,9 +41,6 @@ internal static class WebConsoleScenarios
         await cluster.RejoinAsync(new GuestSpec(), outcome.Incident);
         await Check.EventuallyAsync(() => CheckFiguresAsync(page));
         await ShootAsync("incident", page, height: 960, ".frames");
-        var shown = await cluster.Rasctl.RunAsync("events", "show", $"{outcome.Incident.Id}");
-        await File.WriteAllTextAsync(Path.Combine(Paths.Logs, "events-show.txt"), shown);
-        Check.Contains("frames    write_to_null+0x", shown, "rasctl events show");
         return outcome;
     }
 
@@ -54,11 +51,9 @@ internal static class WebConsoleScenarios
         Check.Contains("2 witnesses", (string?)view["summary"]!["sentence"], "the headline");
 
         var recordedAfter = (long)view["window"]!["wholeMs"]! - (long)view["window"]!["leftMs"]!;
-        var late = view["words"]!.AsArray().First(report => (string?)report!["door"] == "crash kernel")!;
-        Check.That(
-            recordedAfter < (long)late["windowMs"]! - (long)late["leftMs"]!,
-            $"recorded after {recordedAfter} ms, which is not before the crash kernel's report {late}"
-        );
+        var first = view["words"]![0]!;
+        Check.Equal("kernel module", (string?)first["door"], "source of the first report");
+        Check.Equal((long)first["ageMs"]!, recordedAfter, "milliseconds until the panic was recorded");
 
         var dump = view["findings"]!["attachments"]!.AsArray().FirstOrDefault(one => (string?)one!["type"] == "dump");
         Check.Equal("complete", (string?)dump?["state"], "state of the dump");
