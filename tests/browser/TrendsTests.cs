@@ -34,6 +34,7 @@ public sealed class TrendsTests(Browser browser, ITestOutputHelper output) : Pag
         (await Rows(tab, "Kernel and firmware changes").InnerTextAsync()).ShouldEndWith("Firmware\t2.3.1\t2.4.0");
         await Rows(tab, "Incidents").GetByText("Fatal machine check").First.WaitForAsync();
         await tab.ShowsAsync("Median time to recover");
+        await tab.ShowsAsync("Not checked");
         await tab.ShouldBeAccessibleAsync("node");
         var boots = site.Boots.Count(boot => boot.Node == SyntheticSite.BadNode);
         await tab.Page.GetByRole(AriaRole.Button, new() { Name = $"Show the last {boots} boots" }).ClickAsync();

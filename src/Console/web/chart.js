@@ -1,6 +1,6 @@
 // Failures over time, stacked by kernel.
 import { Component, createRef, h } from "./preact.js";
-import { number, percent } from "./figures.js";
+import { nodeDays, number, percent } from "./figures.js";
 import { table } from "./words.js";
 
 /** @typedef {import("./figures.js").Stats} Stats */
@@ -131,7 +131,7 @@ export class FailureChart extends Component {
     const { hasFailed } = this.state;
     const layers = layersOf(stats);
     const rows = stats.intervals.map((one, at) =>
-      [utc(stats, one.start_unix_ms), one.failures, ...layers.map((layer) => layer.counts[at]), number(one.node_days), percent(one.availability)],
+      [utc(stats, one.start_unix_ms), one.failures, ...layers.map((layer) => layer.counts[at]), nodeDays(one), percent(one.availability)],
     );
     return h(
       "div",

@@ -35,13 +35,22 @@ export const percent = (share) => (share === null ? "–" : `${Math.floor(share 
 export const minute = (unixMs) => dateTime(unixMs).slice(0, -3) || "–";
 
 /** @param {number | null} ms */
-export const span = (ms) => (ms === null ? "–" : duration(ms));
+export function span(ms) {
+  if (ms === null) return "–";
+  const hours = ms / 3_600_000;
+  return hours < 1 ? duration(ms) : hours < 48 ? `${hours.toFixed(1)} h` : counted(hours / 24, "day");
+}
+
+/** @param {Rated} row */
+export const nodeDays = ({ node_days: days }) => (days > 0 && days < 0.01 ? "< 0.01" : number(days));
 
 /** @param {Stats} stats */
 export const mainFacts = (stats) => [
   fact("Failures", number(stats.failures), `${counted(stats.panics, "panic")}, ${number(stats.failures - stats.panics)} unresponsive`),
-  fact("Failures per node-day", number(stats.failures_per_node_day), `in ${counted(stats.node_days, "node-day")}`),
-  fact("Availability", percent(stats.availability), stats.downtime_ms ? `${duration(stats.downtime_ms)} of downtime` : "no downtime"),
+  stats.node_days < 1
+    ? fact("Failures per node-day", "–", "under one node-day so far")
+    : fact("Failures per node-day", number(stats.failures_per_node_day), `in ${counted(stats.node_days, "node-day")}`),
+  fact("Availability", percent(stats.availability), stats.downtime_ms ? `${span(stats.downtime_ms)} of downtime` : "no downtime"),
   fact(
     "Median time to recover",
     span(stats.recovery_median_ms),

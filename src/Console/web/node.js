@@ -82,7 +82,7 @@ class Listing extends Component {
 
 /** @extends {Polled<{ name: string }, import("./figures.js").Stats>} */
 class Figures extends Polled {
-  refreshMs = 10_000;
+  refreshMs = 30_000;
 
   path() {
     return `stats?hosts=${this.props.name}`;
@@ -101,7 +101,7 @@ class Figures extends Polled {
 /** @extends {Polled<{ name: string }, import("./readiness.js").Report>} */
 class Checks extends Polled {
   // They reach the dump server, and a node that does not answer takes 15 seconds.
-  refreshMs = 300_000;
+  refreshMs = 120_000;
   timeoutMs = 20_000;
 
   path() {
@@ -109,12 +109,10 @@ class Checks extends Polled {
   }
 
   render() {
-    const { name } = this.props;
-    const report = this.state.data?.nodes.find(({ node }) => node === name);
-    return [
-      h("div", { class: "section-title" }, h("h2", null, "Readiness"), h("a", { href: `#/readiness/${name}` }, "All checks")),
-      report && !this.state.problem ? h("div", { class: "readiness" }, nodeFindings(report)) : empty(this.state.problem || "Checking…"),
-    ];
+    const { data, problem } = this.state;
+    const report = data?.nodes.find(({ node }) => node === this.props.name);
+    if (report && !problem) return h("div", { class: "readiness" }, nodeFindings(report));
+    return empty(problem || (data ? "Not checked: run rasctl doctor on the node." : "Checking…"));
   }
 }
 
@@ -156,19 +154,21 @@ class NodePage extends Polled {
     const { name } = this.props;
     const active = view.node?.conditions ?? [];
     const cleared = view.clearedConditions;
+    // What is polled rarely starts over when the node fails or reboots.
+    const key = `${view.node?.openIncident} ${view.boots[0]?.startUnixMs}`;
     return [
       summary(view),
       active.length > 0 && [h("h2", null, "Conditions"), h(ConditionTable, { conditions: active })],
-      h(Figures, { name }),
+      h(Figures, { key, name }),
       h(Listing, { title: "Incidents", heads: ["Id", "Time", "Kind", "Downtime", "Cause"], rows: view.incidents.map(incidentRow) }),
       h(Listing, { title: "Kernel and firmware changes", heads: ["Time", "What", "From", "To"], rows: view.changes.map(changeRow) }),
       h(Listing, { title: "Boots", heads: ["Joined", "Ran for", "Ended", "Kernel", "Taint", "Firmware"], rows: view.boots.map(bootRow) }),
       cleared.length > 0 && [h("h2", null, "Recently cleared conditions"), h(ConditionTable, { conditions: cleared, caption: "Cleared conditions" })],
       view.node && [
-        // An earlier "ready" says nothing about a node that has failed or rebooted since.
-        h(Checks, { key: `${view.node.openIncident} ${view.boots[0]?.startUnixMs}`, name }),
         h("h2", null, "Serial console"),
         h(Output, { node: name }),
+        h("div", { class: "section-title" }, h("h2", null, "Readiness"), h("a", { href: `#/readiness/${name}` }, "All checks")),
+        view.node.openIncident ? empty("Not checked while the node is down.") : h(Checks, { key, name }),
       ],
     ];
   }

@@ -1,7 +1,7 @@
 // Failure statistics (#/trends or #/trends/DAYS).
 import { h } from "./preact.js";
 import { FailureChart, intervalName } from "./chart.js";
-import { counted, mainFacts, minute, number, percent, span } from "./figures.js";
+import { counted, mainFacts, minute, nodeDays, number, percent, span } from "./figures.js";
 import { Polled } from "./polled.js";
 import { badge, empty, nodeLink, table } from "./words.js";
 
@@ -9,7 +9,7 @@ import { badge, empty, nodeLink, table } from "./words.js";
 /** @typedef {import("./figures.js").Group} Group */
 /** @typedef {import("preact").ComponentChildren} Children */
 
-const periods = { 1: "24 hours", 7: "7 days", 30: "30 days", 90: "90 days", 365: "1 year", 36500: "All" };
+const periods = { 1: "1 day", 7: "7 days", 30: "30 days", 90: "90 days", 365: "1 year", 36500: "All" };
 const top = 10;
 const findingsOfEachKind = 3;
 
@@ -43,6 +43,7 @@ function findings(stats) {
     ...outliers(stats.models).map(group("Model")),
     ...outliers(stats.nodes).map((row) => [h("strong", null, "Node ", nodeLink(row.name)), ` failed ${number(row.failures)} times: ${compared(row)}.`]),
   ];
+  if ([...stats.kernels, ...stats.models, ...stats.nodes].filter((row) => row.outlier).length > found.length) found.push("The tables show more outliers.");
   if (found.length) return h("ul", { class: "headline bad findings", "aria-label": "Outliers" }, found.map((one) => h("li", null, one)));
   return stats.failures
     ? h("p", { class: "headline unknown" }, `${counted(stats.failures, "failure")} on ${counted(stats.failed_nodes, "node")}. No node, kernel or model is a clear outlier.`)
@@ -64,6 +65,9 @@ const nodeTable = ({ nodes }) =>
     ),
   );
 
+/** @param {Group} row */
+const isOneNode = (row) => !row.outlier && row.failures >= 3 && row.worst_node_failures > row.failures / 2;
+
 /** @type {(kind: string, rows: Group[], stats: Stats) => Children} */
 const groupTable = (kind, rows, stats) =>
   table(
@@ -73,11 +77,11 @@ const groupTable = (kind, rows, stats) =>
       h(
         "tr",
         null,
-        nameCell(row.name ?? "unknown", row.outlier),
+        nameCell([row.name ?? "unknown", isOneNode(row) && h("span", { class: "note" }, " mostly one node")], row.outlier),
         cells(
           number(row.failures),
           rate(row, rows),
-          number(row.node_days),
+          nodeDays(row),
           `${number(row.failed_nodes)} of ${number(row.nodes)}`,
           row.worst_node ? [nodeLink(row.worst_node), ` (${number(row.worst_node_failures)})`] : "–",
           row.first_seen_unix_ms > stats.from_unix_ms ? minute(row.first_seen_unix_ms) : "start of period",

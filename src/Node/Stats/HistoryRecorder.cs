@@ -148,7 +148,7 @@ internal sealed class HistoryRecorder(SiteHistory history)
             EntryPayload.Released released => [released.Incident],
             EntryPayload.Attached attached => [attached.Incident],
             EntryPayload.Closed closed => [closed.Incident],
-            EntryPayload.Muted or EntryPayload.Unmuted => [],
+            EntryPayload.Muted or EntryPayload.Unmuted or EntryPayload.AgentsRemoved => [],
             _ => null,
         };
         book = touched is null ? book : book.Apply(entry, Instant.Zero);
@@ -233,6 +233,9 @@ internal sealed class HistoryRecorder(SiteHistory history)
                     mute.IsMaintenance && mute.UntilUnixMs > start && mute.Includes(incident.Victim)
                 );
         var (boot, diagnosis) = (BootOf(incident, start), Diagnosis.Of(incident));
+
+        // A report's age can reach back to just before the boot joined, which may be before the history begins.
+        start = Math.Clamp(boot.StartUnixMs, start, start + TimeSpan.MillisecondsPerMinute);
         history.Put(
             new OutageRow(
                 id,
