@@ -94,13 +94,14 @@ run_mark() {
     mark "$node" "$incident" "${cause//[\"\'\\|]/ }"
 }
 
-# read_cluster [NODE]: prints {index, nodes: {NODE: {...}}}. The index is that of the log; incident numbers are log indexes too.
+# read_cluster [NODE]: sets $cluster to {index, nodes: {NODE: {...}}}. Incident numbers are log indexes too.
 # Without a master there are no nodes, so nothing changes. The nodes are read last, from the same server, so they are at least as new.
 read_cluster() {
-    local status server
-    status=$(rasctl status --json)
-    server=$(jq -r 'select(.agents or .feature_level >= 7) | .node' <<<"$status")
-    { echo "$status" && if [[ -n $server ]]; then rasctl nodes "$@" --limit 100000 --json --node "$server"; fi; } |
+    if [[ $# == 0 || -z $server ]]; then
+        status=$(rasctl status --json)
+        server=$(jq -r 'select(.agents or .feature_level >= 7) | .node' <<<"$status")
+    fi
+    cluster=$({ echo "$status" && if [[ -n $server ]]; then rasctl nodes "$@" --limit 100000 --json --node "$server"; fi; } |
         jq -cs --argjson drains "$drains" '
         def plain: .[:200] | explode | map(if . < 32 or . > 126 then 63 elif . == 34 or . == 39 or . == 92 or . == 124 then 32 else . end) |
             implode | split(" ") - [""] | join(" ");
@@ -109,7 +110,7 @@ read_cluster() {
                 {id: .incident, text: ("\([.type, .subject] - [null, ""] | join(" ")): \(.reason // "")" | plain)}) end;
         {index: .[0].commit_index, nodes: ([select(.[0].master and (length == 1 or .[1].age_ms)) | (.[1].nodes // .[0].members)[] |
             (.state // .health) as $state | {(.name): {open_incident, quarantined, boot: .life.boot, fault: fault,
-                running: (.open_incident == null and ($state == "up" or $state == "degraded"))}}] | add // {})}'
+                running: (.open_incident == null and ($state == "up" or $state == "degraded"))}}] | add // {})}')
 }
 
 # Reads $marks and $cluster, and prints what to do: "drain ...", "release ..." and "capped ...".
@@ -149,7 +150,8 @@ planned() { sed -n "s/^$1 //p" <<<"$plan"; }
 read_state() {
     marks=$(list_marks)
     [[ -n $marks || $drains == true ]] || exit "$result"
-    cluster=$(read_cluster)
+    read_cluster
+    await_heartbeat
     plan=$(make_plan)
 }
 
@@ -171,10 +173,10 @@ passes_check() (
     [[ $3 == false ]] || CLUSTERRAS_POWERED_DOWN=1
     export CLUSTERRAS_NODE CLUSTERRAS_POWERED_DOWN
     timeout --kill-after=2 "$check_seconds" "${check[@]}" "$2" >&2 && exit
-    status=$?
-    case $status in
+    code=$?
+    case $code in
     124 | 137) log "$2 stays out of service: the check did not end within $check_seconds s" ;;
-    *) log "$2 stays out of service: the check exited with $status" ;;
+    *) log "$2 stays out of service: the check exited with $code" ;;
     esac
     exit 1
 )
@@ -186,18 +188,18 @@ release_node() {
         is_concerned "$1" && passes_check "$1" "$2" "$4" || return 0
     fi
     # It may have failed or been quarantined since the plan was made. A check holds only for the boot that it saw.
-    state=$(read_cluster "$1" | jq -r --arg node "$1" '.nodes[$node] | "\(.boot)/\(.running)/\(.fault.id)"')
+    read_cluster "$1"
+    state=$(jq -r --arg node "$1" '.nodes[$node] | "\(.boot)/\(.running)/\(.fault.id)"' <<<"$cluster")
     if [[ $state == "$5" || ${#check[@]} == 0 && ${state#*/} == "${5#*/}" ]]; then unmark "$2" "$3"; fi
 }
 
 # An incident can close just before the node's first heartbeat arrives.
 await_heartbeat() {
-    local running
     [[ -n ${CLUSTERRAS_VICTIM-} && ${CLUSTERRAS_MOMENT-} != opened && ${CLUSTERRAS_KIND-} != condition && ${CLUSTERRAS_INCIDENT-} != 0 ]] || return 0
     for _ in 1 2 3 4; do
-        running=$(read_cluster "$CLUSTERRAS_VICTIM" | jq '.nodes[env.CLUSTERRAS_VICTIM].running')
-        [[ $running != true ]] || return 0
+        jq -e '.nodes[env.CLUSTERRAS_VICTIM].running | not' <<<"$cluster" >/dev/null || return 0
         sleep 0.5
+        read_cluster
     done
 }
 
@@ -215,7 +217,6 @@ run_release() {
     [[ ${CLUSTERRAS_KIND-}/${CLUSTERRAS_MOMENT-} != condition/opened ]] || run_drain
     [[ ${CLUSTERRAS_MOMENT-} != opened || ${CLUSTERRAS_UPDATE-} == escalated ]] || return 0
     read_settings
-    await_heartbeat
     read_state
     # Alongside, because neither a slow check nor a slow BMC may delay the other.
     { review_evictions; exit "$result"; } &

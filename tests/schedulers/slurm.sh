@@ -43,7 +43,8 @@ stop_server() { stop slurmctld TERM; }
 state() { sinfo -h -p all -n "${1/#n1/N1}" -o '%T|%E' | sed -E 's/^unknown/idle/; s/^([a-z]+)\*/\1/'; }
 snapshot() { sinfo -h -p all -n "$1" -o '%H %u %E'; }
 is_free() { equal "$(state "$1")" 'idle|none'; }
-is_marked() { equal "$(state "$1")" "down|ClusterRas incident $2: $3"; }
+# sinfo calls a node that is both down and drained "drained".
+is_marked() { [[ $(scontrol show node "${1/#n1/N1}") == *' State=DOWN'* ]] && equal "$(state "$1" | cut -d'|' -f2-)" "ClusterRas incident $2: $3"; }
 # shellcheck disable=SC2053 # a pattern
 state_matches() { [[ $(state "$1") == $2 ]] || equal "$(state "$1")" "$2"; }
 hold() { scontrol update "NodeName=$1" State=DRAIN 'Reason=bad DIMM'; }

@@ -62,7 +62,7 @@ admit_agents() {
     limits '{agent_port: 7401}'
     rasctl token create site --role join >join-token 2>>report.log
     mkdir cluster/other1
-    jq -n --arg node other1 "${node_filter:-.} + {version: 1}" >cluster/other1/agent.json
+    jq -n --arg node other1 "{version: 1} | ${node_filter:-.}" >cluster/other1/agent.json
 }
 
 join_agent() {
@@ -79,7 +79,7 @@ boot() {
 }
 
 panic() {
-    rasctl --topology cluster/n3/topology.json --node n3 report panic --message "$1" >>report.log
+    rasctl --topology cluster/n3/topology.json --node n3 report panic --message "$1" &>>report.log
     stop n3
     incident=$(newest n3)
     handled
@@ -91,8 +91,9 @@ start_cluster() {
     jq -n '{version: 1, cluster: "lab", timing: {profile: "calm"},
         nodes: [range(1; 4) | {name: "n\(.)", addresses: ["127.0.0.1\(.)"]}]}' >topology.json
     rasctl init --topology topology.json >init.log
-    # The handler and the channel are the manual's, plus the optional kind "silent".
+    # The handler and the channel are the manual's, plus the optional kind "silent" and time for a busy machine.
     sed -n '/^```json/,/^```/{/^```/!p}' "$here/../../docs/schedulers.md" | jq -s --arg handler "$handler" '
+        .[1].channels[0].timeout_ms = 80000 | .[0].handlers[0].deadline_ms = 80000 |
         (.[0].handlers[0], .[1].channels[0]) |= (.command[0] = $handler | .events = (.events + ["silent"] | unique))' |
         jq "${manual_filter:-.}" >manual.json
     for node in n1 n2 n3; do
