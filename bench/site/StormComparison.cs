@@ -96,13 +96,21 @@ internal sealed class StormComparison(SiteCluster cluster, SyntheticAgents agent
 
         var time = acks.Values.Max(ack => ack.After);
         await QuietAsync(master);
+
+        // Another server has the traces that the master lost, and steps in some seconds later.
+        var traces = 0;
+        await new Wait(TimeSpan.FromSeconds(30), 2000).TryAsync(async () =>
+            logKib == 0
+            || (
+                traces = (await cluster.IncidentsAsync(master)).Count(one =>
+                    one is { CloseReason: null, Signature: not "" }
+                )
+            ) == count
+        );
         var (serverMs, etcdMs) = (ServerCpuMs - servers, BackEndCpuMs - backEnd);
         Program.Progress(
             $"storm with {logKib} KiB logs: master {SiteCluster.NameOf(master)}, "
                 + $"CLOCK_MONOTONIC {startedAt:0.000},{startedAt + time.TotalSeconds:0.000}"
-        );
-        var traces = (await cluster.IncidentsAsync(master)).Count(one =>
-            one is { CloseReason: null, Signature: not "" }
         );
         await agents.RebootAsync(victims);
         return new(time.TotalMilliseconds, cpuMsAtAck - servers - backEnd, serverMs + etcdMs, etcdMs, traces);

@@ -20,7 +20,8 @@ internal sealed class AgentMonitor(
     Action changed
 )
 {
-    private const int BatchMax = 256;
+    private const int ReportBatchMax = 8192;
+    private const int TraceBatchMax = 1024;
     private const int HeartbeatBatchMax = 4096;
     private const int ProbesMax = 512;
 
@@ -81,10 +82,10 @@ internal sealed class AgentMonitor(
             var (heartbeats, isBehind, readAt) = (0, false, MonotonicClock.Now);
             foreach (var rail in rails)
             {
-                ReadKernelDatagrams(rail.Reports);
+                ReadKernelDatagrams(rail.Reports, ReportBatchMax);
                 var count = ReadHeartbeats(rail.Heartbeats, table);
                 (heartbeats, isBehind) = (heartbeats + count, isBehind || count == HeartbeatBatchMax);
-                ReadKernelDatagrams(rail.Traces);
+                ReadKernelDatagrams(rail.Traces, TraceBatchMax);
             }
 
             var now = MonotonicClock.Now;
@@ -132,9 +133,9 @@ internal sealed class AgentMonitor(
         }
     }
 
-    private void ReadKernelDatagrams(Socket socket)
+    private void ReadKernelDatagrams(Socket socket, int countMax)
     {
-        for (var count = 0; count < BatchMax; count++)
+        for (var count = 0; count < countMax; count++)
         {
             var sender = new SocketAddress(socket.AddressFamily);
             var length = AgentSockets.Receive(socket, buffer, sender);
@@ -195,6 +196,9 @@ internal sealed class AgentMonitor(
     {
         revision = 0;
         var seen = table.Observe(map.Book, map.Topology, now);
+
+        // Summaries are cached by the identity of the observation.
+        seen = seen == published.Seen ? published.Seen : seen;
         var isNews =
             published.Seen is not { } last
             || last.Covers != seen.Covers

@@ -31,25 +31,29 @@ internal static class AgentProbe
             var target = new IPEndPoint(IPAddress.Parse(address.Host), address.Port);
             using var socket = new Socket(target.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
             socket.LingerState = new LingerOption(true, 0);
-            await socket.ConnectAsync(target, timeout).ConfigureAwait(false);
-            return AgentState.Accepted;
-        }
-        catch (OperationCanceledException)
-        {
-            return AgentState.Unreachable;
+
+            // The overload with a token throws for each dead machine, which costs more than the probe.
+            var done = new TaskCompletionSource<SocketError>(TaskCreationOptions.RunContinuationsAsynchronously);
+            using var connect = new SocketAsyncEventArgs { RemoteEndPoint = target };
+            connect.Completed += (_, ended) => done.TrySetResult(ended.SocketError);
+            using var giveUp = timeout.Register(() => done.TrySetResult(SocketError.TimedOut));
+            return StateOf(socket.ConnectAsync(connect) ? await done.Task.ConfigureAwait(false) : connect.SocketError);
         }
         catch (SocketException error)
         {
-            return error.SocketErrorCode switch
-            {
-                SocketError.ConnectionRefused => AgentState.Refused,
-                SocketError.ConnectionReset => AgentState.Accepted,
-                SocketError.HostUnreachable
-                or SocketError.HostDown
-                or SocketError.NetworkUnreachable
-                or SocketError.TimedOut => AgentState.Unreachable,
-                _ => AgentState.Missed,
-            };
+            return StateOf(error.SocketErrorCode);
         }
     }
+
+    private static AgentState StateOf(SocketError result) =>
+        result switch
+        {
+            SocketError.ConnectionRefused => AgentState.Refused,
+            SocketError.Success or SocketError.ConnectionReset => AgentState.Accepted,
+            SocketError.HostUnreachable
+            or SocketError.HostDown
+            or SocketError.NetworkUnreachable
+            or SocketError.TimedOut => AgentState.Unreachable,
+            _ => AgentState.Missed,
+        };
 }

@@ -16,6 +16,9 @@ internal sealed class AgentTable(
     Instant startedAt
 )
 {
+    // Reports wait while this thread starts probes.
+    private const int ProbesPerLookMax = 128;
+
     private readonly SortedList<NodeId, WatchedAgent> ordered = [];
     private readonly Dictionary<NodeId, WatchedAgent> agents = [];
     private readonly ConcurrentQueue<(WatchedAgent Agent, AgentState Result, Instant StartedAt)> probed = new();
@@ -93,7 +96,7 @@ internal sealed class AgentTable(
 
         foreach (
             var (agent, _) in due.OrderBy(static one => (!one.Agent.IsUnprobed, one.At.Nanoseconds))
-                .Take(probesMax - probing)
+                .Take(Math.Min(ProbesPerLookMax, probesMax - probing))
         )
         {
             (agent.IsBeingProbed, probing) = (true, probing + 1);

@@ -6,9 +6,11 @@ namespace ClusterRas.Protocol;
 internal sealed partial class ReporterMachine
 {
     private const int DoneMax = 1000;
+    private const int StormFrom = 64;
 
     /// <summary>A kernel shows a record each second, and where its wake-up is lost that is read by the next look, a quarter of a second later (D3).</summary>
     public static readonly TimeSpan CopyWithin = TimeSpan.FromMilliseconds(1400);
+    private static readonly TimeSpan StormScanEvery = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan ReleasingEvery = TimeSpan.FromSeconds(1);
 
     private readonly NodeId self;
@@ -22,6 +24,7 @@ internal sealed partial class ReporterMachine
     private readonly OlderRecords older;
     private readonly DeadlineHeap<ReportCase> deadlines;
     private long order;
+    private Instant scannedAt;
 
     public ReporterMachine(
         NodeId self,
@@ -67,6 +70,12 @@ internal sealed partial class ReporterMachine
     {
         get
         {
+            // A site's storm has too many reports to look at them all in every step.
+            if (open.Count > StormFrom && Route.AgentCount > 0)
+            {
+                return Instant.Max(deadlines.Earliest, scannedAt + StormScanEvery);
+            }
+
             if (!pace.IsHolding(outlet.Now))
             {
                 return deadlines.Earliest;
@@ -241,6 +250,7 @@ internal sealed partial class ReporterMachine
             return;
         }
 
+        scannedAt = outlet.Now;
         var words = open.Values.ToArray();
         List<ReportCase>? crowded = null;
         pace.Count(outlet.Now, words);

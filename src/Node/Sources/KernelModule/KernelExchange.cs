@@ -10,7 +10,8 @@ internal sealed class KernelExchange(KernelDatagram first, byte[] bootKey, Repor
     private readonly HashSet<int> sequences = [];
     private readonly Queue<Action<byte[]>> returnPaths = [];
     private byte[]? ack;
-    private bool isConfirmed;
+    private Instant releasedAt;
+    private Instant resendAt;
 
     /// <summary>The event.</summary>
     public KernelEventId Event => first.Event;
@@ -20,6 +21,9 @@ internal sealed class KernelExchange(KernelDatagram first, byte[] bootKey, Repor
 
     /// <summary>The cluster has answered, and the core waits to hear whether the kernel got the ack.</summary>
     public bool IsAcking => ack is not null;
+
+    /// <summary>The kernel has an ack, from any witness.</summary>
+    public bool IsConfirmed { get; private set; }
 
     /// <summary>The witness has forgotten it.</summary>
     public bool IsDropped { get; set; }
@@ -32,7 +36,8 @@ internal sealed class KernelExchange(KernelDatagram first, byte[] bootKey, Repor
             return false;
         }
 
-        isConfirmed |= datagram.Type == DatagramType.Receipt;
+        resendAt = default;
+        IsConfirmed |= datagram.Type == DatagramType.Receipt;
         returnPaths.Enqueue(reply);
         if (returnPaths.Count > ReturnPathsMax)
         {
@@ -43,7 +48,8 @@ internal sealed class KernelExchange(KernelDatagram first, byte[] bootKey, Repor
     }
 
     /// <summary>The cluster lets the kernel continue.</summary>
-    public void Release(IncidentId? incident) => ack = first.ToAck(incident?.Index.Value ?? 0).Sign(bootKey);
+    public void Release(IncidentId? incident, Instant now) =>
+        (ack, releasedAt, resendAt) = (first.ToAck(incident?.Index.Value ?? 0).Sign(bootKey), now, now);
 
     /// <summary>Sends the ack if one is owed. Returns the outcome once, when it is known.</summary>
     public ReleaseOutcome? Advance(Instant now)
@@ -53,12 +59,19 @@ internal sealed class KernelExchange(KernelDatagram first, byte[] bootKey, Repor
             return null;
         }
 
-        if (isConfirmed || now >= report.WindowOverAt)
+        if (IsConfirmed || now >= report.WindowOverAt)
         {
             ack = null;
-            return isConfirmed ? ReleaseOutcome.Acked : ReleaseOutcome.Failed;
+            return IsConfirmed ? ReleaseOutcome.Acked : ReleaseOutcome.Failed;
         }
 
+        // Thousands of agents can be owed an ack. Their intervals double, but each new report is answered at once.
+        if (Event.Node.IsAgent && now < resendAt)
+        {
+            return null;
+        }
+
+        resendAt = now + (now - releasedAt);
         foreach (var reply in returnPaths)
         {
             reply(ack);

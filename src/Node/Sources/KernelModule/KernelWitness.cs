@@ -36,6 +36,7 @@ internal sealed class KernelWitness(
     private readonly Queue<(KernelExchange Exchange, Instant At)> expiring = new();
     private Action<Input> post = static _ => { };
     private Task processing = Task.CompletedTask;
+    private volatile DerivedKey? lastKey;
     private Timer? resend;
     private Timer? admit;
     private bool isResendSet;
@@ -69,7 +70,7 @@ internal sealed class KernelWitness(
         {
             if (byReport.TryGetValue(release.Report, out var exchange))
             {
-                exchange.Release(release.Incident);
+                exchange.Release(release.Incident, MonotonicClock.Now);
                 Advance(exchange);
             }
             else
@@ -108,7 +109,7 @@ internal sealed class KernelWitness(
 
         foreach (var clusterKey in clusterKeys)
         {
-            var key = BootKey.Derive(clusterKey, map.Topology.Cluster, node, boot);
+            var key = KeyOf(clusterKey, node, boot);
             if (!KernelDatagram.IsSigned(bytes, key))
             {
                 continue;
@@ -145,6 +146,14 @@ internal sealed class KernelWitness(
 
         return DatagramResult.BadSignature;
     }
+
+    // The pieces of a log come one after the other.
+    private byte[] KeyOf(ImmutableArray<byte> clusterKey, NodeId node, Life boot) =>
+        lastKey is { } last && last.From == (clusterKey, node, boot)
+            ? last.Key
+            : (
+                lastKey = new((clusterKey, node, boot), BootKey.Derive(clusterKey, map.Topology.Cluster, node, boot))
+            ).Key;
 
     private async Task ProcessAsync(CancellationToken stop)
     {
@@ -324,6 +333,8 @@ internal sealed class KernelWitness(
             isResendSet = isResendSet || (resend?.Change(ResendEvery, Timeout.InfiniteTimeSpan) ?? false);
         }
     }
+
+    private sealed record DerivedKey((ImmutableArray<byte>, NodeId, Life) From, byte[] Key);
 
     private sealed record Verified(KernelDatagram Datagram, byte[] Key, Action<byte[]> Reply, Instant At);
 }
