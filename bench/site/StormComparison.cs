@@ -6,6 +6,7 @@ namespace ClusterRas.SiteBench;
 internal sealed class StormComparison(SiteCluster cluster, SyntheticAgents agents, SiteOptions options)
 {
     private readonly int count = Math.Min(options.Panics, agents.All.Count);
+    private bool hasPanicked;
 
     private double ServerCpuMs => SiteCluster.Servers.Sum(server => new ProcessUsage(cluster[server].Id).CpuMs);
 
@@ -75,6 +76,11 @@ internal sealed class StormComparison(SiteCluster cluster, SyntheticAgents agent
 
     private async Task<Burst> PanicAsync(int logKib)
     {
+        if (hasPanicked)
+        {
+            await agents.RebootAsync([.. agents.All.Take(count)]);
+        }
+
         SyntheticAgent[] victims = [.. agents.All.Take(count)];
         var master = await cluster.MasterAsync();
         await QuietAsync(master);
@@ -112,7 +118,7 @@ internal sealed class StormComparison(SiteCluster cluster, SyntheticAgents agent
             $"storm with {logKib} KiB logs: master {SiteCluster.NameOf(master)}, "
                 + $"CLOCK_MONOTONIC {startedAt:0.000},{startedAt + time.TotalSeconds:0.000}"
         );
-        await agents.RebootAsync(victims);
+        hasPanicked = true;
         return new(time.TotalMilliseconds, cpuMsAtAck - servers - backEnd, serverMs + etcdMs, etcdMs, traces);
     }
 

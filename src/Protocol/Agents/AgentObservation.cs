@@ -87,15 +87,5 @@ public sealed record AgentObservation(LogIndex Covers, EquatableArray<AgentSight
         : sight.HeardAgoMs is { } ms ? TimeSpan.FromMilliseconds(ms)
         : null;
 
-    /// <summary>With the ages that its last heartbeats have after a delay.</summary>
-    internal AgentObservation After(TimeSpan delay) =>
-        this with
-        {
-            Sights =
-            [
-                .. Sights.Select(sight => sight with { HeardAgoMs = sight.HeardAgoMs + (long)delay.TotalMilliseconds }),
-            ],
-        };
-
     internal bool Knows(NodeLives? lives) => lives?.CurrentIndex.Value <= Covers.Value;
 }
