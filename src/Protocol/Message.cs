@@ -147,6 +147,9 @@ public abstract record Message
     /// <summary>A server tells the master which agents it misses. From <see cref="FeatureLevels.Agents"/>.</summary>
     public sealed record AgentsObserved(AgentObservation Seen) : Message
     {
+        /// <summary>By the sender's clock. The codec adds the time since then to <see cref="Held"/>.</summary>
+        public Instant? ObservedAt { get; init; }
+
         /// <summary>How long it was delayed in transit.</summary>
         public TimeSpan Held { get; init; }
     }

@@ -62,7 +62,7 @@ public sealed partial class NodeMachine
             // An observation that waited in this node's queue is as old as one that waited in the network.
             if (outlet.Now - observed.At < PauseTold)
             {
-                outlet.Send(leader, new Message.AgentsObserved(observed.Seen.After(outlet.Now - observed.At)));
+                outlet.Send(leader, new Message.AgentsObserved(observed.Seen) { ObservedAt = observed.At });
             }
         }
     }

@@ -25,6 +25,7 @@ internal sealed class DeathJudge(
     private readonly LifeSignWatch watch = new(liveness, outlet);
     private readonly List<Question> questions = [];
     private ulong number = process;
+    private bool hasNewObservation;
 
     private IEnumerable<NodeId> FailedAgents => state.Committed.Open.Keys.Where(static node => node.IsAgent);
 
@@ -35,6 +36,7 @@ internal sealed class DeathJudge(
     /// <summary>Takes this server's probes of the agents that have panicked.</summary>
     public void Note(AgentObservation seen)
     {
+        hasNewObservation = true;
         foreach (var node in FailedAgents)
         {
             watch.Note(node, seen.Find(node)?.State);
@@ -95,7 +97,9 @@ internal sealed class DeathJudge(
     public void Publish(NodeId? leader)
     {
         var book = state.Committed;
-        foreach (var node in peers.Links.Peers.Concat(FailedAgents))
+        var agents = hasNewObservation ? FailedAgents : [];
+        hasNewObservation = false;
+        foreach (var node in peers.Links.Peers.Concat(agents))
         {
             if (
                 book.OpenFatal(node) is not { } incident

@@ -42,7 +42,10 @@ internal static class MessageReader
                     check.Text(wire.DeathReply.Objection, "objection")
                 );
             case V1.Frame.MessageOneofCase.AgentsObserved:
-                return new Message.AgentsObserved(AgentEntries.Read(wire.AgentsObserved, ref check));
+                return new Message.AgentsObserved(AgentEntries.Read(wire.AgentsObserved, ref check))
+                {
+                    Held = TravelTime.Span(wire.AgentsObserved.AgeUs, ref check),
+                };
             case V1.Frame.MessageOneofCase.SignsQuery:
                 return FencingMessages.Read(wire.SignsQuery, ref check);
             case V1.Frame.MessageOneofCase.SignsReply:

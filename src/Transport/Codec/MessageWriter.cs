@@ -62,6 +62,7 @@ internal static class MessageWriter
                 break;
             case Message.AgentsObserved observed:
                 wire.AgentsObserved = AgentEntries.Write(observed.Seen);
+                wire.AgentsObserved.AgeUs = TravelTime.Between((observed.ObservedAt ?? now) - observed.Held, now);
                 break;
             case Message.SignsQuery query:
                 wire.SignsQuery = FencingMessages.Write(query);

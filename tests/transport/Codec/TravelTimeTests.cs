@@ -9,6 +9,16 @@ public sealed class TravelTimeTests
     // Two nodes' clocks have nothing to do with each other.
     private static readonly Instant Came = new(900_000_000_000_000);
 
+    [Fact]
+    public void AnObservation_AgesInTheSendQueue()
+    {
+        var wait = TimeSpan.FromSeconds(3);
+        var observed = new Message.AgentsObserved(Samples.Observation) { ObservedAt = Sent - wait };
+        var bytes = FrameCodec.Encode(new Frame(1, 0, 0, observed), Sent);
+        FrameCodec.TryDecode(bytes, Came, out var frame, out var reason).ShouldBeTrue(reason);
+        frame.Message.ShouldBe(new Message.AgentsObserved(Samples.Observation) { Held = wait });
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(999)]
