@@ -50,6 +50,10 @@ static bool watch_stack;
 module_param(watch_stack, bool, 0);
 MODULE_PARM_DESC(watch_stack, "Warn if a frame reaches the network stack during a panic");
 
+static int xid;
+module_param(xid, int, 0);
+MODULE_PARM_DESC(xid, "Log this Xid in the format of NVIDIA's driver; there is no GPU");
+
 static int *null_pointer;
 
 static noinline void write_to_null(void)
@@ -211,6 +215,8 @@ static int __init fault_init(void)
 		irq_work_queue(&crash_work);
 		local_irq_enable();
 	}
+	if (xid)
+		pr_err("NVRM: Xid (PCI:0000:5e:00): %d, pid=1, name=e2e, replayed text\n", xid);
 	if (null)
 		write_to_null();
 	if (at)
