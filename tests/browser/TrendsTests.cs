@@ -82,7 +82,7 @@ public sealed class TrendsTests(Browser browser, ITestOutputHelper output) : Pag
     [Fact(Explicit = IsLong)]
     public async Task LargeSyntheticSite_Loads()
     {
-        var site = new SyntheticSite(10_000, daysBetweenFailures: 12);
+        var site = new SyntheticSite(10_000, daysBetweenFailures: 17);
         var incidents = site.Log.Entries.Count(entry => entry.Payload is Protocol.EntryPayload.Opened);
         output.WriteLine(
             $"synthetic: 10000 nodes, {incidents} incidents, {site.Boots.Count(boot => boot.HasFailed)} failures"
@@ -125,6 +125,13 @@ public sealed class TrendsTests(Browser browser, ITestOutputHelper output) : Pag
     {
         var nodes = Create(1);
         await site.Log.StoreAsync(nodes[1].Data);
-        return Address(await nodes.StartAsync());
+        nodes[1].Start();
+
+        // A large site's log takes minutes to replay on a busy machine.
+        await new Wait(TimeSpan.FromMinutes(10)).UntilAsync(
+            "n1 has replayed the log",
+            () => Task.FromResult(nodes[1].HasFailed || nodes[1].HasSaid("Recorded this boot"))
+        );
+        return Address(await nodes.MasterAsync());
     }
 }

@@ -293,18 +293,29 @@ internal sealed class IncidentTables(SqliteConnection connection, int incidentsM
     private void ForgetOldest()
     {
         incidents ??= connection.Number("SELECT count(*) FROM incidents") ?? 0;
-        while (incidents > incidentsMax)
-        {
-            // Open ones stay whatever their age: somebody still has to see how they end.
-            const string closed = "SELECT min(id) FROM incidents WHERE state = 'closed'";
-            if (
-                (connection.Number(closed + " AND (kind <> 'Panic' OR drill)") ?? connection.Number(closed))
-                is not { } oldest
-            )
-            {
-                return;
-            }
+        Forget("kind <> 'Panic' OR drill");
+        Forget("TRUE");
+    }
 
+    private void Forget(string filter)
+    {
+        if (incidents <= incidentsMax)
+        {
+            return;
+        }
+
+        // Open ones stay whatever their age: somebody still has to see how they end.
+        var ids = new List<long>();
+        var rows = connection
+            .Statement($"SELECT id FROM incidents WHERE state = 'closed' AND ({filter}) ORDER BY id LIMIT ?1")
+            .Bind(1, incidents - incidentsMax);
+        while (rows.Step())
+        {
+            ids.Add(rows.Long(0));
+        }
+
+        foreach (var oldest in ids)
+        {
             foreach (
                 var delete in (ReadOnlySpan<string>)
                     [
