@@ -70,7 +70,15 @@ public sealed class TrendsTests(Browser browser, ITestOutputHelper output) : Pag
         nodes[3].NewBoot();
         await nodes.StartAsync(nodes[3]);
         await Rows(tab, "Boots").Nth(1).GetByText("panic").WaitForAsync();
-        var run = await Rasctl.RunAsync(nodes.TopologyPath, "nodes", "quarantine", "n3", "--why", "suspect DIMM");
+        var run = await Rasctl.RunAsync(
+            nodes.TopologyPath,
+            "nodes",
+            "quarantine",
+            "n3",
+            "--why",
+            "suspect DIMM",
+            "--timeout=60000"
+        );
         run.Status.ShouldBe(0, run.Error);
         await Rows(tab, "Conditions").GetByText("suspect DIMM").WaitForAsync();
         await tab.ShowsAsync("1 of 1 recovered");

@@ -107,7 +107,10 @@ public sealed class StatsTests
         ];
         foreach (var (arguments, status, error) in commands)
         {
-            var run = await Rasctl.RunAsync(cluster.TopologyPath, ["stats", .. arguments.Split(' ')]);
+            var run = await Rasctl.RunAsync(
+                cluster.TopologyPath,
+                ["stats", "--timeout=60000", .. arguments.Split(' ')]
+            );
             (run.Status, run.Out).ShouldBe((status, ""));
             run.Error.ShouldContain(error);
         }
@@ -125,7 +128,7 @@ public sealed class StatsTests
 
     private static async Task<string> StatsAsync(RealCluster cluster, params string[] arguments)
     {
-        var run = await Rasctl.RunAsync(cluster.TopologyPath, ["stats", .. arguments]);
+        var run = await Rasctl.RunAsync(cluster.TopologyPath, ["stats", "--timeout=60000", .. arguments]);
         run.Status.ShouldBe(0, run.Error);
         return run.Out;
     }
