@@ -12,6 +12,12 @@ public sealed class ReferenceTests
         var known = new KnownSite(1).Known;
         var link = new LinkId(Known.Node(2), new Die(0), TransportKind.Grpc);
         known.Links.Add(new(link, LinkState.Up, TimeSpan.Zero, TimeSpan.Zero, 0, TimeSpan.Zero, false, ""));
+        known.Log(
+            new EntryPayload.Opened(Known.Node(2), default, 0, EventKind.Condition, null, 0, null, [])
+            {
+                Condition = Condition.OfQuarantine(""),
+            }
+        );
         var none = PanicReportingStatus.None;
         var status = known.Status() with
         {

@@ -18,12 +18,14 @@ public sealed class OptionsTests : IDisposable
     [Fact]
     public void Tuning_OfEachOption_ReachesTheCore()
     {
-        // The master reads these from the topology in force, without a restart; ActionBudgetTests and AgentRegistryTests cover them.
+        // The master reads these from the topology in force, without a restart; ActionBudgetTests, AgentRegistryTests and ConditionTests cover them.
         foreach (
             var option in ClusterOption.All.Except([
                 ClusterOption.SilentNodesMax,
                 ClusterOption.HandlerCallsMax,
                 ClusterOption.AgentPort,
+                ClusterOption.QuarantineFailures,
+                ClusterOption.QuarantineHours,
             ])
         )
         {

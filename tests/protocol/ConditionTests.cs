@@ -61,6 +61,7 @@ public sealed class ConditionTests
 
         Conditions.HistoryOf(node).Select(one => one.IsActive).ShouldBe([false, true]);
         Conditions.SeverityOf(node).ShouldBe(ConditionSeverity.Critical);
+        site.Cluster.Of<Effect.Alarm>().ShouldBeEmpty();
     }
 
     [Fact]

@@ -50,21 +50,26 @@ public sealed record ConditionSummary(IReadOnlyList<ConditionGroup> Groups, IRea
     private static HealthProblem Problem(List<ConditionRecord> records, ConditionGroup all)
     {
         var (latest, nodes) = (all.Latest, all.Count == 1 ? all.Hosts : $"{all.Count} nodes ({all.Hosts})");
-        var types = records.Select(static record => record.Condition.Type).Distinct().Take(TypesNamed);
-        return latest.Type == Condition.Quarantine
-            ? HealthProblem.Warning(
+        if (latest.Type == Condition.Quarantine)
+        {
+            return HealthProblem.Warning(
                 "quarantined",
                 null,
                 all.Count == 1 ? $"{nodes} is quarantined ({latest.Reason})" : $"{nodes} are quarantined",
                 "after the repair: rasctl nodes release NODE"
-            )
-            : HealthProblem.Warning(
-                $"condition_{latest.SeverityName}",
-                null,
-                records.Count == 1
-                    ? $"{nodes} has the condition {latest.Summary}"
-                    : $"{latest.SeverityName} conditions on {nodes}: {string.Join(", ", types)}",
-                "see the reasons, and what clears them: rasctl nodes conditions"
             );
+        }
+
+        const string Fix = "see the reasons, and what clears them: rasctl nodes conditions";
+        var types = records.Select(static record => record.Condition.Type).Distinct().Take(TypesNamed);
+        var message =
+            records.Count == 1
+                ? $"{nodes} has the condition {latest.Summary}"
+                : $"{latest.SeverityName} conditions on {nodes}: {string.Join(", ", types)}";
+
+        // Health is critical only if reports would not be acked.
+        return latest.Severity == ConditionSeverity.Critical
+            ? HealthProblem.Warning("condition_critical", null, message, Fix)
+            : HealthProblem.Warning("condition_warning", null, message, Fix);
     }
 }

@@ -400,7 +400,12 @@ internal sealed partial class MasterMachine : IHandlerContext
         if (incident.OpenedIn == raft.Term)
         {
             desk.Begin(incident, raft.Term, id.Index);
-            outlet.Emit(new Effect.Alarm(id, opened.Victim, opened.Kind, new Decision(raft.Term, outlet.Now)));
+
+            // Sites page on the alarm's log line, and have not asked for conditions.
+            if (opened.Condition is null)
+            {
+                outlet.Emit(new Effect.Alarm(id, opened.Victim, opened.Kind, new Decision(raft.Term, outlet.Now)));
+            }
         }
 
         if (opened.Victim == self)

@@ -264,6 +264,14 @@ public sealed class GoldenBytesTests
             );
 
     [Fact]
+    public void Payload_ConditionChanged_IsTheseBytes()
+    {
+        var condition = new Condition("a", "b", ConditionSeverity.Warning, "c", ConditionClearing.Reboot);
+        Hex(new EntryPayload.ConditionChanged(new(new(7)), condition, true, "d"))
+            .ShouldBe("b20418" + "0807" + "120f" + "0a0161120162180222016328013001" + "1801" + "220164");
+    }
+
+    [Fact]
     public void Payloads_OfAgents_AreTheseBytes()
     {
         var (agent, warrant) = (new NodeId(40), new Warrant("a", "b", 300));
