@@ -9,7 +9,14 @@ report_ready() {
         allocatable: {pods: "10"}, conditions: [{type: "Ready", status: "True", lastHeartbeatTime: (now | todate)}]}}')" >>kubectl.log
 }
 
-kubelet() { while sleep 10; do report_ready "$1"; done; }
+# It also ends its terminating pods: Kubernetes evicts by name, and so at times evicts the replacement too.
+kubelet() {
+    while sleep 10; do
+        report_ready "$1" && kube get pods --field-selector "spec.nodeName=$1" -o jsonpath='{.items[?(@.metadata.deletionTimestamp)].metadata.name}' |
+            xargs -r kubectl --kubeconfig=admin.kubeconfig delete pod --force --wait=false || continue
+    done
+}
+
 start_kubelet() { report_ready "$1" && spawn "kubelet-$1" kubelet "$1"; }
 pod_is() { equal "$(kube get pod "$1-0" -o json | jq -r '.spec.nodeName + if .metadata.deletionTimestamp then " terminating" else "" end')" "$2"; }
 taint_is() { equal "$(kube get node "$1" -o jsonpath='{.spec.taints[?(@.key=="node.kubernetes.io/out-of-service")].value}')" "$2"; }

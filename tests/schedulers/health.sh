@@ -90,13 +90,13 @@ passed "an agent is drained too; a node above the cap waits until another has re
 
 fault n2 0
 eventually is_free n2
-hold n2
-fault n2 2
+hold n3
+fault n3 2
 release
-fault n2 0
+fault n3 0
 release
-is_held n2
-unhold n2
+is_held n3
+unhold n3
 passed "an administrator's drain outlasts a condition"
 
 settings '{check: ["/bin/sh", "\(env.PWD)/site check"], check_timeout_ms: 2000}'
