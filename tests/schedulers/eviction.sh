@@ -12,7 +12,8 @@ report_ready() {
 # It also ends its terminating pods: Kubernetes evicts by name, and so at times evicts the replacement too.
 kubelet() {
     while sleep 10; do
-        report_ready "$1" && kube get pods --field-selector "spec.nodeName=$1" -o jsonpath='{.items[?(@.metadata.deletionTimestamp)].metadata.name}' |
+        report_ready "$1" || continue
+        kube get pods --field-selector "spec.nodeName=$1" -o jsonpath='{.items[?(@.metadata.deletionTimestamp)].metadata.name}' |
             xargs -r kubectl --kubeconfig=admin.kubeconfig delete pod --force --wait=false || continue
     done
 }
