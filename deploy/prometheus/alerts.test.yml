@@ -41,7 +41,7 @@ tests:
         alertname: ClusterRasLinkLossy
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, peer: n02, die: "1" }
-            exp_annotations: { summary: "a is losing heartbeats from n02 on DIE 1" }
+            exp_annotations: { summary: "a is losing heartbeats from n02 on rail 1" }
   - interval: 1m
     input_series:
       - { series: 'clusterras_panic_reporting_state{instance="a",node="n01",state="armed"}', values: "1x10" }
@@ -97,7 +97,7 @@ tests:
         alertname: ClusterRasLinkLossy
         exp_alerts:
           - exp_labels: { severity: warning, cluster_name: east, instance: a, peer: n1, die: "0" }
-            exp_annotations: { summary: "a is losing heartbeats from n1 on DIE 0" }
+            exp_annotations: { summary: "a is losing heartbeats from n1 on rail 0" }
       - eval_time: 6m
         alertname: ClusterRasPanicReportingNotArmed
         exp_alerts:

@@ -105,7 +105,7 @@ groups:
         for: 30s
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} is losing heartbeats from {{ $labels.peer }} on DIE {{ $labels.die }}"
+          summary: "{{ $labels.instance }} is losing heartbeats from {{ $labels.peer }} on rail {{ $labels.die }}"
       # Nodes with the module source disabled, and nodes that are down, do not fire this.
       - alert: ClusterRasPanicReportingNotArmed
         expr: >-

@@ -210,7 +210,7 @@ public sealed record NodeOption(
         new(
             "listen",
             "--listen DIE=HOST:PORT",
-            "the address to listen on for a DIE",
+            "the address to listen on for a rail, given by its number",
             "a list of objects with die and address, each DIE once",
             "the addresses in the topology",
             "[ { \"die\": 0, \"address\": \"10.0.0.1:7400\" } ]",

@@ -165,7 +165,7 @@ public sealed class NodeStartRule
                 addresses.GroupBy(one => (one.Name, one.Address)).SelectMany(same => same.Skip(1)),
                 Option,
                 " twice",
-                "one address per DIE",
+                "one address per rail",
                 "correct listen"
             )
             || Report(

@@ -80,7 +80,7 @@ public sealed record SerialConsoleOptions(
         new(
             "hang_delay",
             "--hang-delay SPAN",
-            "how long a node must be silent before the hang policy starts",
+            "how long a node must be unresponsive before the hang policy starts",
             "a whole number followed by s or m, from 1s to 1440m",
             "2m",
             "\"2m\"",

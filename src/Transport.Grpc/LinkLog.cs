@@ -83,7 +83,7 @@ internal static partial class LinkLog
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "beats.forged",
-        Message = "Dropped {Count} heartbeats with a wrong signature on DIE {Die}; check that all nodes have the same cluster key"
+        Message = "Dropped {Count} heartbeats with a wrong signature on rail {Die}; check that all nodes have the same cluster key"
     )]
     public static partial void HeartbeatForged(this ILogger log, int die, long count);
 }

@@ -297,7 +297,7 @@ public class MapChangeTests : MapChangeBed
     {
         var cluster = Joined(5);
         Apply(cluster, 0, cluster.Topology, new MiniCluster(5, 5, dies: 1).Topology)
-            .ShouldStartWith("the number of DIEs per node cannot change from 2 to 1");
+            .ShouldStartWith("the number of rails per node cannot change from 2 to 1");
     }
 
     [Fact]

@@ -60,7 +60,7 @@ internal static class AgentChecks
                 Seen = $"by the crash-kernel notifier only: {notifier.Seen}",
             }
             : Fail(
-                "nothing reports a panic; it would show as a silent node",
+                "nothing reports a panic; it would show as an unresponsive node",
                 "load the clusterras module and add module to rasd's sources, or run rasctl kdump setup"
             );
     }

@@ -2,7 +2,7 @@ namespace ClusterRas.Node.Agents;
 
 internal static partial class AgentMonitorLog
 {
-    /// <summary group="Agents">This server hears no agent, and abstains from judging their silence.</summary>
+    /// <summary group="Agents">This server hears no agent, and declares none unresponsive.</summary>
     /// <remarks>Stop the program that has the port.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,

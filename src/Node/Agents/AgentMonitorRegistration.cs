@@ -111,7 +111,7 @@ internal static class AgentMonitorRegistration
             yield return HealthProblem.Warning(
                 "agent_heartbeats_lost",
                 node,
-                $"{node} was paused or has dropped agents' heartbeats, and declares no agent silent while that lasts",
+                $"{node} was paused or has dropped agents' heartbeats, and declares no agent unresponsive while that lasts",
                 "look for overload on that node, or raise net.core.rmem_max"
             );
         }

@@ -47,7 +47,7 @@ internal sealed class ListenPlan(IReadOnlyList<string> given, bool isInsecure)
 
         if (listen is [var first, var second] && first == second)
         {
-            problems.Add($"{node.Name} would listen on {first} twice; give each DIE its own address or port");
+            problems.Add($"{node.Name} would listen on {first} twice; give each rail its own address or port");
         }
 
         return [.. listen];

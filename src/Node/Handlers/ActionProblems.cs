@@ -17,7 +17,7 @@ internal static class ActionProblems
             yield return HealthProblem.Warning(
                 "actions_held",
                 null,
-                $"many nodes went silent together, so handlers and the hang policy are held for {string.Join(", ", held.Take(NamesShown))}{more}",
+                $"many nodes became unresponsive together, so handlers and the hang policy are held for {string.Join(", ", held.Take(NamesShown))}{more}",
                 "check the network; if the nodes are really down: rasctl events release --all"
             );
         }

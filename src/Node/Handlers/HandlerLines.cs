@@ -13,13 +13,13 @@ internal static partial class HandlerLines
     )]
     public static partial void HandlerRefused(this ILogger log, string handler, string reason);
 
-    /// <summary group="Operators">More nodes than silent_nodes_max went silent together, so their handlers and the hang
+    /// <summary group="Operators">More nodes than silent_nodes_max became unresponsive together, so their handlers and the hang
     /// policy wait.</summary>
     /// <remarks>Check the network. If the nodes are really down: rasctl events release --all.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "handler.held",
-        Message = "Many nodes went silent together; holding the handlers and the hang policy of incident {Incidents} (entry {Index})"
+        Message = "Many nodes became unresponsive together; holding the handlers and the hang policy of incident {Incidents} (entry {Index})"
     )]
     public static partial void ActionsHeld(this ILogger log, string incidents, long index);
 

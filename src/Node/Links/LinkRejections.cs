@@ -61,7 +61,7 @@ internal sealed partial class LinkRejections(CurrentMap map, ILoggerFactory logs
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "link.rejected",
-        Message = "{Peer} answers on DIE {Die}, but no link can be made: {Reason}"
+        Message = "{Peer} answers on rail {Die}, but no link can be made: {Reason}"
     )]
     private static partial void LogRejected(ILogger log, string peer, int die, string reason);
 }

@@ -5,12 +5,12 @@ namespace ClusterRas.Node;
 /// <summary>Log events of links and peers.</summary>
 internal static partial class PeerLines
 {
-    /// <summary group="Links">A link to a peer is up on one DIE.</summary>
+    /// <summary group="Links">A link to a peer is up on one rail.</summary>
     [LoggerMessage(Level = LogLevel.Debug, EventName = "link.up", Message = "Link to {Peer} die {Die} is up")]
     public static partial void LinkUp(this ILogger log, string peer, int die);
 
     /// <summary group="Links">A link lost its connection. Traffic uses other links or a relay.</summary>
-    /// <remarks>If it stays down, run rasctl topology probe and check that DIE's cable, switch and firewall.</remarks>
+    /// <remarks>If it stays down, run rasctl topology probe and check that rail's cable, switch and firewall.</remarks>
     [LoggerMessage(
         Level = LogLevel.Information,
         EventName = "link.down",
@@ -43,7 +43,7 @@ internal static partial class PeerLines
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "peer.refused",
-        Message = "{Peer} on die {Die} is rejected: {Reason}"
+        Message = "{Peer} on rail {Die} is rejected: {Reason}"
     )]
     public static partial void PeerRefused(this ILogger log, string peer, int die, string reason);
 
@@ -52,7 +52,7 @@ internal static partial class PeerLines
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "peer.refuses",
-        Message = "{Peer} on die {Die} rejected this node: {Reason}"
+        Message = "{Peer} on rail {Die} rejected this node: {Reason}"
     )]
     public static partial void RefusedByPeer(this ILogger log, string peer, int die, string reason);
 

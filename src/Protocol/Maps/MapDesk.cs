@@ -94,7 +94,7 @@ internal sealed class MapDesk(MapInForce map, IReplicatedLog raft, ClusterState 
 
         if (next.DieCount != now.DieCount)
         {
-            return $"the number of DIEs per node cannot change from {now.DieCount} to {next.DieCount} in a running cluster: stop all nodes, then start them with the new file and empty data directories";
+            return $"the number of rails per node cannot change from {now.DieCount} to {next.DieCount} in a running cluster: stop all nodes, then start them with the new file and empty data directories";
         }
 
         return WhyNotTheSame(next) ?? backendRules?.WhyNot(next);

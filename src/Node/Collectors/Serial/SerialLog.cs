@@ -31,7 +31,7 @@ internal static partial class SerialLog
     )]
     public static partial void Sent(ILogger log, string target, string summary, string by);
 
-    /// <summary group="Serial consoles">What the hang policy did about a silent node, or why it did not act.</summary>
+    /// <summary group="Serial consoles">What the hang policy did about an unresponsive node, or why it did not act.</summary>
     /// <remarks>If it waits for a node that will not return, close that node's incident with rasctl events
     /// close.</remarks>
     [LoggerMessage(
