@@ -14,6 +14,17 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
     // One change may take an entry for each of thousands of nodes.
     private static readonly TimeSpan CommitWithin = TimeSpan.FromSeconds(30);
 
+    public static ((string Line, string Says)[] Examples, string Notes) Help { get; } =
+        (
+            [
+                ("rasctl nodes --state panicked --state silent", "the nodes that have failed"),
+                ("rasctl nodes label 'cn[001-040]' rack=r1 spare-", "set one label and remove another"),
+                ("rasctl nodes --label rack=r1 --hostlist", "cn[001-040], for pdsh or rasctl maintenance"),
+                ("rasctl nodes remove 'cn[039-040]'", "stop monitoring two agents that are off"),
+            ],
+            ""
+        );
+
     public Command Create()
     {
         var nodes = new NodesListCommand(asking, surroundings).Create(
