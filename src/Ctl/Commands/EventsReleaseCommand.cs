@@ -15,7 +15,11 @@ internal static class EventsReleaseCommand
         var ids = new Argument<string[]>("ID") { Description = "Incident IDs from rasctl events list" };
         var all = new Option<bool>("--all") { Description = "Every held incident" };
         var signing = new Signing();
-        var command = new Command("release", "Start the actions that were held because many nodes became unresponsive.") { ids, all };
+        var command = new Command("release", "Start the actions that were held because many nodes became unresponsive.")
+        {
+            ids,
+            all,
+        };
         signing.AddTo(command);
         command.SetAction(
             async (parsed, stop) =>

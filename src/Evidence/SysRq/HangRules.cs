@@ -39,7 +39,8 @@ internal static class HangRules
     ) =>
         !incident.IsOpen ? "the incident is closed"
         : incident.Hold.State == HoldState.Held ? "many nodes became unresponsive together, so actions are held"
-        : incident.Hold.State == HoldState.Pending ? "the master is checking whether other nodes became unresponsive too"
+        : incident.Hold.State == HoldState.Pending
+            ? "the master is checking whether other nodes became unresponsive too"
         : incident.IsDrill ? "it is a drill"
         : BmcAttachments.Has(incident, BmcAttachments.Off) ? "the node was found powered off"
         : health == NodeHealth.AgentDown ? "the node's kernel refuses connections, so only rasd is down"
