@@ -14,9 +14,9 @@ usage: ./x build            build everything, Release, warnings are errors
        ./x install [...]    install from this checkout; --prefix DIR (default: /usr/local)
        ./x demo [options]   sixteen real nodes on this machine; --kernel: a real Linux guest panics and is acked
        ./x e2e SUITE [...]  end-to-end tests with QEMU guests (tests/e2e/README.md; --help)
-       ./x chaos [options]  cut links while nodes panic, on 16 real daemons (docs/chaos.md; --help)
-       ./x containers       container tests on a private Docker engine (docs/containers.md; --help)
-       ./x sim [seed|...]   simulate clusters with random faults, or replay one seed (docs/simulator.md)
+       ./x chaos [options]  cut links while nodes panic, on 16 real daemons (tests/chaos/README.md; --help)
+       ./x containers       container tests on a private Docker engine (tests/integration/README.md; --help)
+       ./x sim [seed|...]   simulate clusters with random faults, or replay one seed (tests/simulator/README.md)
        ./x replay FILE...   replay a recording from 'rasd --record' and compare the decisions
        ./x bench [name ...] run the benchmark in bench/NAME with its options; no name: list them
        ./x fuzz [TARGET...] fuzz the parsers, five minutes per target (tests/fuzz/README.md; --help)

@@ -1,6 +1,6 @@
 // Calls over UVB windows, as a program would make them. A kernel driver that offers these, or a library over it, can
 // take this one's place. Today there is none: what is behind them here are windows in shared memory, on one machine
-// (docs/uvb.md).
+// (native/uvb-shim/README.md).
 //
 // All functions answer 0, a count or a negative errno, and none touches errno. A handle may be used by several threads
 // at once; only close wants to be alone.

@@ -9,7 +9,7 @@ namespace ClusterRas.Transport.Uvb;
 /// <remarks>
 /// No program can make UVB calls today, so what is below is a stand-in in shared memory, and this wire says of itself that it is
 /// simulated. Where the library or its windows are missing the links stay closed, one line says why, and it is looked for again;
-/// nothing else waits for it. Rules and what a driver must offer: docs/uvb.md.
+/// nothing else waits for it. Rules and what a driver must offer: native/uvb-shim/README.md.
 /// </remarks>
 public sealed class UvbTransport : INativeWire
 {

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace ClusterRas.Chaos;
 
-/// <summary>What is done in each of its trials, as a text says it (docs/chaos.md has the words).</summary>
+/// <summary>What is done in each of its trials, as a text says it (tests/chaos/README.md has the words).</summary>
 /// <param name="Name">Of its file.</param>
 /// <param name="About">Its first line of comment, for people.</param>
 /// <param name="Trials">How often, unless the user says.</param>
@@ -131,7 +131,7 @@ internal sealed record Scenario(
             ["await", "acks"] => new Step.AwaitAcks(),
             ["await", "master"] => new Step.AwaitMaster(),
             ["mend"] => new Step.Mend(),
-            _ => throw new FormatException("no such step; docs/chaos.md has the words"),
+            _ => throw new FormatException("no such step; tests/chaos/README.md has the words"),
         };
 
     private static Actor Who(string word) =>

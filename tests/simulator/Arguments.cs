@@ -18,7 +18,7 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
         + "       ./x sim SEED --minimise [--nodes 2..32] [--dies 1|2] [--succession | --store] [--own-timing] [--level N]\n"
         + "       ./x sim --detection [--count N] [--nodes 3|5|16] [--from S]\n"
         + "       ./x sim --scenario NAME|FILE\n"
-        + "docs/simulator.md describes the options.";
+        + "tests/simulator/README.md describes the options.";
 
     private const int CountDefault = 3000;
     private const int DeathsDefault = 1000;
