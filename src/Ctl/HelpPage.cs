@@ -83,7 +83,7 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                 ],
                 """
                 HEALTH is up, degraded (a rail is down), agent down (the host refuses connections: rasd is stopped),
-                unheard (no response) or unknown (no contact yet). HEARD AGO is the time since the last message on
+                unreachable (no response) or unknown (no contact yet). HEARD AGO is the time since the last message on
                 each rail. LIFE is the node's boot counter.
                 """
             ),

@@ -15,9 +15,9 @@ public sealed partial class AccessControlTests : IDisposable
     /// <summary>The documented roles. Any other RPC needs admin.</summary>
     private static readonly Dictionary<AccessRole, string> Needs = new()
     {
-        [AccessRole.Node] = "Open Bulk StoreText FindConsole RelayRead RelaySysRq RelayAttach RelayAnalysis",
+        [AccessRole.Node] = "Open Bulk StoreText FindConsole RelayRead RelaySysRq RelayAttach RelayPower RelayAnalysis",
         [AccessRole.Viewer] =
-            "Watch GetStatus GetStats ListIncidents GetIncident ConfirmDeath ListMutes ListNodes ListActs GetText GetTopology GetSettings ReadConsole CheckNode CheckCluster Check List ServerReflectionInfo",
+            "Watch GetStatus GetStats ListIncidents GetIncident ConfirmDeath ListMutes ListNodes ListActs GetText GetTopology GetSettings ReadConsole ReadPower CheckNode CheckCluster Check List ServerReflectionInfo",
         [AccessRole.Join] = "Join",
         [AccessRole.Reporter] = "Report Subscribe Complete",
         [AccessRole.Operator] =
@@ -34,6 +34,7 @@ public sealed partial class AccessControlTests : IDisposable
         "RelayRead",
         "RelaySysRq",
         "RelayAttach",
+        "RelayPower",
         "RelayAnalysis",
     ];
 

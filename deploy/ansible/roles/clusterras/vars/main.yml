@@ -44,5 +44,15 @@ clusterras_fix_command: >-
   {{ words }}
 
 # These warnings do not make a restart less safe, and the role may be their fix.
-clusterras_health_harmless: [panic_reporting, crash_notifier, certificate_expiring, channels_differ, notification_failed, tls_files]
+clusterras_health_harmless:
+  - panic_reporting
+  - crash_notifier
+  - certificate_expiring
+  - channels_differ
+  - notification_failed
+  - tls_files
+  - bmc_unavailable
+  - condition_warning
+  - condition_critical
+  - quarantined
 clusterras_poll_seconds: 3
