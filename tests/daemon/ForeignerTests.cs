@@ -87,7 +87,7 @@ public sealed class ForeignerTests : IDisposable
         node.Log(since)
             .Any(line =>
                 line.Contains("peer.refuse", StringComparison.Ordinal)
-                && line.Contains($" {peer} on die 0 ", StringComparison.Ordinal)
+                && line.Contains($" {peer} on rail 0 ", StringComparison.Ordinal)
                 && line.Contains(reason, StringComparison.Ordinal)
             );
 

@@ -73,6 +73,9 @@ public sealed class QuarantineTests : IDisposable
             "the handler has run",
             async () => await File.ReadAllTextAsync($"{script}.log") == "cn1 critical oops nic_poll\n"
         );
+        var readiness = (await RunAsync("doctor --node n1 --all")).Out;
+        readiness.ShouldContain("CR06");
+        readiness.ShouldNotContain("critical oops");
         await NotifiedAsync("cn1 of real: critical condition oops");
         await cluster.UntilAsync("the alert fires", () => Task.FromResult(receiver.At("/alerts").Any()));
         var alert = receiver.At("/alerts").First().Body[0];

@@ -4,7 +4,11 @@ namespace ClusterRas.Protocol.Tests;
 public class NumberTests
 {
     [Theory]
-    [InlineData(typeof(EventKind), 0, "None Silent PowerOff KernelReboot Panic OutOfMemory MemoryFault LinkChange")]
+    [InlineData(
+        typeof(EventKind),
+        0,
+        "None Silent PowerOff KernelReboot Panic OutOfMemory MemoryFault LinkChange Condition"
+    )]
     [InlineData(typeof(Verdict), 0, "None Recorded Handled Failed Closed UnknownVictim")]
     [InlineData(typeof(ReleaseOutcome), 0, "None Acked Late NoSuchMessage Overtaken Failed NobodyWaits")]
     [InlineData(typeof(CloseReason), 0, "None Rebooted Cancelled Contradicted Operator Noted HeardAgain")]

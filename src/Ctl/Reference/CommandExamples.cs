@@ -42,7 +42,7 @@ internal static class CommandExamples
         ("rasctl pki revoke alice", "all of alice's certificates and tokens"),
         ("rasctl token create prometheus --role viewer", "for scraping /metrics"),
         ("rasctl token create site --role join --names 'cn*'", "let these agents join"),
-        ("rasctl set sentry_reporter --oom=on", "report OOM events"),
+        ("rasctl set --node n03 sentry_reporter --oom=on", "report OOM events on n03"),
         ("rasctl set --reset", "follow the topology again"),
         ("rasctl get", "all drivers of this node"),
         ("rasctl get sentry_reporter --node n03", "one driver of n03"),

@@ -66,7 +66,11 @@ internal sealed class LocalDoctor(NodeOptions options, StatusFeed feed, IHostApp
         )
         {
             HasMaster = status.Master is not null,
-            Problems = HealthPicture.Of(status),
+
+            // One node's bad disk does not make every server unready for a crash.
+            Problems = HealthPicture
+                .Of(status)
+                .FindAll(static one => one.Code is not ("condition_critical" or "condition_warning" or "quarantined")),
             KeyCount = options.ClusterKeys.Length,
             Skip = options.DoctorSkip,
             TakesAgents = topology.Tuning[ClusterOption.AgentPort] != 0,

@@ -176,8 +176,12 @@ internal sealed class RealCluster : IDisposable
             {
                 var shown = await Task.WhenAll(Live.Select(node => node.IncidentAsync(incident.Id)));
 
-                // A listing has no boot details, and a node may or may not have recorded them before it was killed.
-                Array.ForEach(shown, one => one?.BootDetails = null);
+                // A listing has neither boot details nor advice.
+                foreach (var one in shown.OfType<Incident>())
+                {
+                    (one.BootDetails, one.NextStep, one.NextCommand) = (null, "", "");
+                }
+
                 return shown.All(incident.Equals);
             }
         );

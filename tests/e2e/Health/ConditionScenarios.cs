@@ -74,11 +74,8 @@ internal static class ConditionScenarios
         );
         Check.Contains("in write_to_null", oops.Reason, "the reason of the oops");
 
-        var panic = await cluster.PanicAsync();
-        await cluster.RejoinAsync(guest.Spec, panic);
-        await cluster.ExpectConditionsAsync();
+        // The node attaches the trace after the condition, so it must live until then.
         var incidents = await cluster.Rasctl.ConditionIncidentsAsync();
-        Check.Equal(5, incidents.Length, "conditions that were ever set");
         var trace = await cluster.ExpectAttachmentAsync(
             incidents.Single(one => one.Id == oops.Incident),
             "stack-trace",
@@ -90,6 +87,11 @@ internal static class ConditionScenarios
             await cluster.Rasctl.RunAsync("events", "cat", $"{oops.Incident}", "stack-trace"),
             "the trace"
         );
+
+        var panic = await cluster.PanicAsync();
+        await cluster.RejoinAsync(guest.Spec, panic);
+        await cluster.ExpectConditionsAsync();
+        Check.Equal(5, (await cluster.Rasctl.ConditionIncidentsAsync()).Length, "conditions that were ever set");
         return new(panic);
     }
 
