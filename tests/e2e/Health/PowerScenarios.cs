@@ -140,7 +140,10 @@ internal static class PowerScenarios
         await Task.WhenAll(Network.Rails.Select(Network.CutAsync));
         var cut = await cluster.ExpectIncidentAsync("silent", "");
         await cluster.ExpectSoonAsync($"events show {cut.Id} --json", "no crash: the console answers typing");
-        await AllLogAsync(cluster, "is examining the node.*has not found the node hung");
+
+        // The examination can end between two looks of a server, so only its latest decision is certain.
+        await AllLogAsync(cluster, "no crash: the console answers typing");
+        await AllLogAsync(cluster, "has not found the node hung(?!.*Power recovery)");
         await Network.HealAsync();
         await cluster.ExpectSoonAsync($"events show {cut.Id} --json", "heard_again");
         Check.Equal("", BmcOf(cluster).Switches, "power commands");
