@@ -141,6 +141,9 @@ public sealed class ActionTests(Browser browser) : PageBed(browser)
     private static async Task<string> PostAsync(HttpClient http, string url, string form, params string[] headers)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, url);
+
+        // rasd may close a connection after a refusal, and a POST that reuses it is not retried.
+        request.Headers.ConnectionClose = true;
         request.Content = new StringContent(form, Encoding.UTF8, "application/x-www-form-urlencoded");
         foreach (var header in headers.Select(header => header.Split(": ")))
         {
