@@ -53,12 +53,15 @@ internal sealed class AgentNode(
         return (joined.Node, joined.Life.Boot, recorded);
     }
 
-    public async Task<string> RequestAsync(EntryPayload request, CancellationToken stop)
+    public async Task<string> RequestAsync(Func<EntryPayload> create, CancellationToken stop)
     {
         var refusal = "";
+        EntryPayload? request = null;
         try
         {
-            await servers.CallAsync((client, call) => Send(client, request, call), stop).ConfigureAwait(false);
+            await servers
+                .CallAsync((client, call) => Send(client, request = create(), call), stop)
+                .ConfigureAwait(false);
         }
         catch (RpcException error)
         {

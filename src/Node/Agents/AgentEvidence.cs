@@ -9,13 +9,12 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Agents;
 
 /// <summary>Serves the collectors that run on an agent. Each sees and changes only its own node's boots and incidents.</summary>
-internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, WishDesk requests, CoreGateway core)
-    : IDisposable
+internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, ClusterClient cluster) : IDisposable
 {
     private const int OutagesMax = 8;
     private const int CatchUpChecks = 20;
 
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan CatchUpDelay = TimeSpan.FromMilliseconds(50);
 
     // Attachments are large and slow, and have their own queue.
     private readonly ConcurrencyLimiter attachments = AgentCall.Limiter(running: 8, waiting: 64);
@@ -168,7 +167,7 @@ internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, WishDesk
                 throw AgentCall.Denied($"this node has no incident {id}");
             }
 
-            await Task.Delay(RetryDelay / 2, stop).ConfigureAwait(false);
+            await Task.Delay(CatchUpDelay, stop).ConfigureAwait(false);
         }
     }
 
@@ -190,14 +189,6 @@ internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, WishDesk
         }
     }
 
-    private async Task<string> ProposeAsync(EntryPayload request, CancellationToken stop)
-    {
-        string refusal;
-        while ((refusal = await requests.AskAsync(request, core.Post, stop).ConfigureAwait(false)) == AgentRules.Retry)
-        {
-            await Task.Delay(RetryDelay, stop).ConfigureAwait(false);
-        }
-
-        return refusal;
-    }
+    private async Task<string> ProposeAsync(EntryPayload request, CancellationToken stop) =>
+        (await cluster.CommitAsync(request, CommitPolicy.Repeatable, stop).ConfigureAwait(false)).Reason;
 }

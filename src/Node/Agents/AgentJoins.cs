@@ -15,14 +15,11 @@ internal sealed class AgentJoins(
     NodeOptions options,
     CurrentMap map,
     StatusFeed feed,
-    WishDesk requests,
-    CoreGateway core,
+    ClusterClient cluster,
     ILoggerFactory logs
 ) : IDisposable
 {
     private const int VersionBytesMax = 64;
-
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     // The core scans its pending requests at every step.
     private readonly ConcurrencyLimiter joins = AgentCall.Limiter(running: 64, waiting: 512);
@@ -116,29 +113,31 @@ internal sealed class AgentJoins(
 
     private async Task<V1.AgentJoinReply> CommitAsync(EntryPayload.AgentJoinRequested request, CancellationToken stop)
     {
-        while (true)
+        // The reply is built from this server's view, which can lag behind the commit.
+        V1.AgentJoinReply? reply = null;
+        while (reply is null)
+        {
+            var result = await cluster.CommitAsync(PrepareAsync, CommitPolicy.Repeatable, stop).ConfigureAwait(false);
+            if (!result.IsCommitted)
+            {
+                throw Refuse(request, result.Reason);
+            }
+        }
+
+        return reply;
+
+        async Task<Proposal> PrepareAsync(CancellationToken _)
         {
             AgentCall.RequireMaster(map);
-            if (ReplyIfJoined(request) is { } reply)
+            if ((reply = ReplyIfJoined(request)) is not null)
             {
-                return reply;
+                return Proposal.Done;
             }
 
-            var book = map.Book;
-            var lives = book.Agents.Find(request.Name) is { } known
+            var lives = map.Book.Agents.Find(request.Name) is { } known
                 ? await CheckAsync(known).ConfigureAwait(false)
                 : null;
-            var refusal = await requests
-                .AskAsync(request with { After = lives?.CurrentIndex ?? default }, core.Post, stop)
-                .ConfigureAwait(false);
-            if (refusal == AgentRules.Retry)
-            {
-                await Task.Delay(RetryDelay, stop).ConfigureAwait(false);
-            }
-            else if (refusal.Length > 0)
-            {
-                throw Refuse(request, refusal);
-            }
+            return Proposal.Of(request with { After = lives?.CurrentIndex ?? default });
         }
 
         // Returns the boots that were checked: the master refuses the request if another has joined since.

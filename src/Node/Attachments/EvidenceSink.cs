@@ -8,16 +8,13 @@ namespace ClusterRas.Node.Attachments;
 /// <summary>Commits what collectors find.</summary>
 internal sealed class EvidenceSink(
     StatusFeed feed,
-    WishDesk requests,
-    CoreGateway core,
+    ClusterClient cluster,
     AttachmentTexts texts,
     EvidenceCounters counters,
     ILoggerFactory logs
 ) : IEvidenceSink
 {
     private const string Taken = "another node has claimed it";
-
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly ILogger log = logs.CreateLogger("evidence");
 
@@ -80,66 +77,22 @@ internal sealed class EvidenceSink(
             }
         );
         var status = await ReadAsync(stop).ConfigureAwait(false);
-        var refusal =
-            status.Book.FeatureLevel < FeatureLevels.Attachments ? AttachmentRules.NeedsUpgrade : AttachmentRules.Retry;
-        while (refusal == AttachmentRules.Retry)
+        if (status.Book.FeatureLevel < FeatureLevels.Attachments)
         {
-            refusal = await ProposeAsync(entry, stop).ConfigureAwait(false);
+            return AttachmentRules.NeedsUpgrade;
         }
 
-        return refusal;
+        var result = await cluster.CommitAsync(entry, CommitPolicy.Repeatable, stop).ConfigureAwait(false);
+        return result.IsCommitted ? null : result.Reason;
     }
 
     private async Task<string?> CommitAsync(IncidentId id, Attachment attachment, byte[]? text, CancellationToken stop)
     {
         var (isStored, startedAt) = (false, TimeProvider.System.GetTimestamp());
-        while (true)
+        var result = await cluster.CommitAsync(PrepareAsync, CommitPolicy.Repeatable, stop).ConfigureAwait(false);
+        if (!result.IsCommitted)
         {
-            var status = await ReadAsync(stop).ConfigureAwait(false);
-            if (status.Book.FeatureLevel < FeatureLevels.Attachments)
-            {
-                return AttachmentRules.NeedsUpgrade;
-            }
-
-            if (!status.Book.Incidents.TryGetValue(id, out var incident))
-            {
-                return $"no incident {id}";
-            }
-
-            var collector = attachment.Collector.IsAgent ? attachment.Collector : status.Node;
-            attachment = AttachmentBounds.Fit(attachment) with { Collector = collector };
-            var current = AttachmentRules.Current(incident, attachment);
-            if (current is not null && attachment.Claim != 0)
-            {
-                return current.Attachment.Claim == attachment.Claim ? null : Taken;
-            }
-
-            if (current is not null && !AttachmentRules.IsNews(current.Attachment, attachment))
-            {
-                break;
-            }
-
-            // Before the commit, so that an attachment that anybody can see survives the loss of this node.
-            if (
-                text is not null
-                && !isStored
-                && !(isStored = await texts.WriteAsync(status, text, stop).ConfigureAwait(false))
-            )
-            {
-                return "no node could store the text; free space in the data directories";
-            }
-
-            var refusal = await ProposeAsync(new EntryPayload.Attached(id, attachment, current?.Index ?? default), stop)
-                .ConfigureAwait(false);
-            if (refusal is null)
-            {
-                break;
-            }
-
-            if (refusal != AttachmentRules.Retry)
-            {
-                return refusal;
-            }
+            return result.Reason;
         }
 
         // The copies may have expired during a long wait for a master.
@@ -149,24 +102,44 @@ internal sealed class EvidenceSink(
         }
 
         return null;
-    }
 
-    private async Task<string?> ProposeAsync(EntryPayload entry, CancellationToken stop)
-    {
-        try
+        async Task<Proposal> PrepareAsync(CancellationToken limit)
         {
-            var refusal = await requests.AskAsync(entry, core.Post, stop).ConfigureAwait(false);
-            if (refusal != AttachmentRules.Retry)
+            var status = await ReadAsync(limit).ConfigureAwait(false);
+            if (status.Book.FeatureLevel < FeatureLevels.Attachments)
             {
-                return refusal.Length == 0 ? null : refusal;
+                return Proposal.Refused(AttachmentRules.NeedsUpgrade);
             }
-        }
-        catch (CoreRestartedException)
-        {
-            // The next core takes the request.
-        }
 
-        await Task.Delay(RetryDelay, stop).ConfigureAwait(false);
-        return AttachmentRules.Retry;
+            if (!status.Book.Incidents.TryGetValue(id, out var incident))
+            {
+                return Proposal.Refused($"no incident {id}");
+            }
+
+            var collector = attachment.Collector.IsAgent ? attachment.Collector : status.Node;
+            attachment = AttachmentBounds.Fit(attachment) with { Collector = collector };
+            var current = AttachmentRules.Current(incident, attachment);
+            if (current is not null && attachment.Claim != 0)
+            {
+                return current.Attachment.Claim == attachment.Claim ? Proposal.Done : Proposal.Refused(Taken);
+            }
+
+            if (current is not null && !AttachmentRules.IsNews(current.Attachment, attachment))
+            {
+                return Proposal.Done;
+            }
+
+            // Before the commit, so that an attachment that anybody can see survives the loss of this node.
+            if (
+                text is not null
+                && !isStored
+                && !(isStored = await texts.WriteAsync(status, text, limit).ConfigureAwait(false))
+            )
+            {
+                return Proposal.Refused("no node could store the text; free space in the data directories");
+            }
+
+            return Proposal.Of(new EntryPayload.Attached(id, attachment, current?.Index ?? default));
+        }
     }
 }

@@ -7,7 +7,7 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Conditions;
 
 /// <summary>What operators do to conditions. Each action is audited first, and throws an <see cref="RpcException"/> if it is refused.</summary>
-internal sealed class ConditionActions(CurrentMap map, ConditionWriter writer, WishDesk requests, CoreGateway core)
+internal sealed class ConditionActions(CurrentMap map, ConditionWriter writer, ClusterClient cluster)
 {
     private const int NodesAtOnce = 32;
 
@@ -81,9 +81,10 @@ internal sealed class ConditionActions(CurrentMap map, ConditionWriter writer, W
 
         var nodes = changes.Select(static change => change.Node).Distinct().ToList();
         var audit = new EntryPayload.Audited(action, nodes[0], detail, warrant) { MoreNodes = [.. nodes.Skip(1)] };
-        if (await requests.AskAsync(audit, core.Post, stop).ConfigureAwait(false) is { Length: > 0 } unaudited)
+        var audited = await cluster.CommitAsync(audit, CommitPolicy.Once, stop).ConfigureAwait(false);
+        if (!audited.IsCommitted)
         {
-            throw Refused($"{unaudited}. Nothing was changed");
+            throw Refused($"{audited.Reason}. Nothing was changed");
         }
 
         foreach (var batch in changes.Chunk(NodesAtOnce))

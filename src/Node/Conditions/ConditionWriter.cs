@@ -6,10 +6,8 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Node.Conditions;
 
 /// <summary>Commits changes of any node's conditions, waiting through elections. Methods return a refusal, or "".</summary>
-internal sealed class ConditionWriter(StatusFeed feed, WishDesk requests, CoreGateway core, IEvidenceSink evidence)
+internal sealed class ConditionWriter(StatusFeed feed, ClusterClient cluster, IEvidenceSink evidence)
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
-
     /// <param name="by">The operator; empty: the node itself.</param>
     public async Task<string> SetAsync(NodeId node, Condition condition, string by, CancellationToken stop) =>
         Fit(condition) is { IsValid: true } fitted
@@ -78,24 +76,9 @@ internal sealed class ConditionWriter(StatusFeed feed, WishDesk requests, CoreGa
         CancellationToken stop
     )
     {
-        while (create(await ReadAsync(stop).ConfigureAwait(false)) is { } request)
-        {
-            try
-            {
-                var refusal = await requests.AskAsync(request, core.Post, stop).ConfigureAwait(false);
-                if (refusal != AttachmentRules.Retry)
-                {
-                    return refusal;
-                }
-            }
-            catch (CoreRestartedException)
-            {
-                // The next core takes the request.
-            }
+        return (await cluster.CommitAsync(PrepareAsync, CommitPolicy.Repeatable, stop).ConfigureAwait(false)).Reason;
 
-            await Task.Delay(RetryDelay, stop).ConfigureAwait(false);
-        }
-
-        return "";
+        async Task<Proposal> PrepareAsync(CancellationToken limit) =>
+            create(await ReadAsync(limit).ConfigureAwait(false)) is { } request ? Proposal.Of(request) : Proposal.Done;
     }
 }

@@ -25,6 +25,7 @@ internal static class CoreRegistration
             .AddSingleton(provider => new LedgerRpcs(options.DataFolder, provider.GetRequiredService<CoreService>()))
             .AddSingleton<StatusFeed>()
             .AddSingleton<WishDesk>()
+            .AddSingleton<ClusterClient>()
             .AddSingleton<Handover>()
             .AddSingleton<CoreService>()
             .AddHostedService(provider => provider.GetRequiredService<CoreService>());

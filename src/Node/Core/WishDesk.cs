@@ -9,12 +9,8 @@ internal sealed class WishDesk
 {
     private readonly ConcurrentDictionary<ulong, TaskCompletionSource<string>> waiting = new();
 
-    /// <summary>Asks, and waits for the commit.</summary>
-    /// <returns>Why it was refused; empty: committed.</returns>
-    public Task<string> AskAsync(EntryPayload wish, Action<Input> post, CancellationToken stop) =>
-        AskAsync(nonce => new Input.Asked(nonce, wish), post, stop);
-
-    /// <summary>The same with an input of another kind that is answered by <see cref="Effect.Granted"/>.</summary>
+    /// <summary>Posts an input that is answered by <see cref="Effect.Granted"/>. Features use <see cref="ClusterClient"/>.</summary>
+    /// <returns>Why it was refused; empty: granted.</returns>
     public async Task<string> AskAsync(Func<ulong, Input> input, Action<Input> post, CancellationToken stop)
     {
         var nonce = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));

@@ -5,8 +5,6 @@ namespace ClusterRas.Node;
 
 internal static class HandlersRegistration
 {
-    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
-
     /// <summary>The handlers connected to this node, including the configured programs.</summary>
     public static IServiceCollection AddHandlers(this IServiceCollection services, NodeOptions options) =>
         services
@@ -56,38 +54,7 @@ internal static class HandlersRegistration
             HasConditions(status)
             || (reduced.Kinds.Count > 0 && status.Book.Lives.GetValueOrDefault(status.Node)?.Current == status.Life);
 
-        async Task DeclareAsync(HandlerDeclaration declaration)
-        {
-            while (!await TryDeclareAsync(provider, declaration, stop).ConfigureAwait(false))
-            {
-                await Task.Delay(RetryInterval, stop).ConfigureAwait(false);
-            }
-        }
-    }
-
-    private static async Task<bool> TryDeclareAsync(
-        IServiceProvider provider,
-        HandlerDeclaration declaration,
-        CancellationToken stop
-    )
-    {
-        try
-        {
-            var core = provider.GetRequiredService<CoreGateway>();
-            var refusal = await provider
-                .GetRequiredService<WishDesk>()
-                .AskAsync(new EntryPayload.HandlerDeclared(declaration), core.Post, stop)
-                .ConfigureAwait(false);
-            if (refusal.Length > 0)
-            {
-                provider.Logger("rasd").HandlerRefused(declaration.Name, refusal);
-            }
-
-            return refusal.Length == 0;
-        }
-        catch (CoreRestartedException)
-        {
-            return false;
-        }
+        Task DeclareAsync(HandlerDeclaration declaration) =>
+            provider.GetRequiredService<ClusterClient>().DeclareAsync(declaration, provider.Logger("rasd"), stop);
     }
 }

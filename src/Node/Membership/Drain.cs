@@ -4,7 +4,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Node;
 
 /// <summary>Has a node give up its seat before somebody stops it, or keep it after all, and waits until that is so.</summary>
-internal sealed class Drain(StatusFeed feed, WishDesk wishes, Action<Input> post, Func<NodeId, string> nameOf)
+internal sealed class Drain(StatusFeed feed, ClusterClient cluster, Func<NodeId, string> nameOf)
 {
     /// <summary>Asks the master, whoever that is.</summary>
     /// <param name="isOff">The node is not to be stopped after all.</param>
@@ -24,21 +24,10 @@ internal sealed class Drain(StatusFeed feed, WishDesk wishes, Action<Input> post
             return ($"{nameOf(node)} has never joined this cluster, so there is nothing to drain", before);
         }
 
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        over.CancelAfter(within);
-        string? refusal = null;
-        try
-        {
-            var wish = new EntryPayload.StopPlanned(node, lives.Current, isOff, warrant);
-            refusal = await wishes.AskAsync(wish, post, over.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
-        {
-            // Told below, by what is known then.
-        }
-
+        var request = new EntryPayload.StopPlanned(node, lives.Current, isOff, warrant);
+        var result = await cluster.CommitAsync(request, CommitPolicy.Once.Within(within), stop).ConfigureAwait(false);
         var after = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-        return (refusal ?? WhyNotYet(after, node, isOff), after);
+        return (result.IsTimedOut ? WhyNotYet(after, node, isOff) : result.Reason, after);
     }
 
     private string WhyNotYet(NodeStatus now, NodeId node, bool isOff) =>

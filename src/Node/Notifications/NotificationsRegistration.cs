@@ -12,14 +12,14 @@ internal static class NotificationsRegistration
             .AddSingleton<NotificationsService>()
             .AddScoped(provider =>
             {
-                var requests = provider.GetRequiredService<WishDesk>();
-                var core = provider.GetRequiredService<CoreGateway>();
+                var cluster = provider.GetRequiredService<ClusterClient>();
                 var texts = provider.GetRequiredService<AttachmentTexts>();
                 var classifier = provider.GetRequiredService<KernelLogClassifier>();
                 return new Notifier(
                     ChannelsOf(options),
                     provider.GetRequiredService<StatusFeed>().ReadAsync,
-                    (entry, stop) => requests.AskAsync(entry, core.Post, stop),
+                    async (entry, stop) =>
+                        (await cluster.CommitAsync(entry, CommitPolicy.Once, stop).ConfigureAwait(false)).Reason,
                     async (digest, stop) =>
                         await texts.ReadAsync(digest, stop).ConfigureAwait(false) is { } trace
                             ? classifier.Analyze(Encoding.UTF8.GetString(trace)).Frames

@@ -7,8 +7,7 @@ namespace ClusterRas.Node.Security;
 internal sealed class RevocationPublisher(
     CertificateWatcher certificates,
     StatusFeed feed,
-    WishDesk requests,
-    CoreGateway core,
+    ClusterClient cluster,
     ILogger log
 )
 {
@@ -45,15 +44,8 @@ internal sealed class RevocationPublisher(
     {
         foreach (var batch in Obstacle(status) is null ? Missing(status).Chunk(RevocationRecord.BatchMax) : [])
         {
-            try
-            {
-                var request = new EntryPayload.Revoked([.. batch]);
-                if ((await requests.AskAsync(request, core.Post, stop).ConfigureAwait(false)).Length > 0)
-                {
-                    return;
-                }
-            }
-            catch (CoreRestartedException)
+            var request = new EntryPayload.Revoked([.. batch]);
+            if (!(await cluster.CommitAsync(request, CommitPolicy.Repeatable, stop).ConfigureAwait(false)).IsCommitted)
             {
                 return;
             }

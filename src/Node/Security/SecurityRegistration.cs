@@ -27,8 +27,7 @@ internal static class SecurityRegistration
                 .AddSingleton(provider => new RevocationPublisher(
                     provider.GetRequiredService<CertificateWatcher>(),
                     provider.GetRequiredService<StatusFeed>(),
-                    provider.GetRequiredService<WishDesk>(),
-                    provider.GetRequiredService<CoreGateway>(),
+                    provider.GetRequiredService<ClusterClient>(),
                     provider.Logger("tls")
                 ))
                 .AddProblemSource(provider => provider.GetRequiredService<RevocationPublisher>().Problems)

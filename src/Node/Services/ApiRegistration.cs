@@ -26,8 +26,7 @@ internal static class ApiRegistration
             ))
             .AddSingleton(provider => new Drain(
                 provider.GetRequiredService<StatusFeed>(),
-                provider.GetRequiredService<WishDesk>(),
-                provider.GetRequiredService<CoreGateway>().Post,
+                provider.GetRequiredService<ClusterClient>(),
                 provider.GetRequiredService<CurrentMap>().Name
             ))
             .AddSingleton<MapDoor>()
@@ -41,10 +40,9 @@ internal static class ApiRegistration
                 provider.GetRequiredService<CurrentMap>(),
                 provider.GetRequiredService<StatusView>(),
                 provider.GetRequiredService<WordDesk>(),
-                provider.GetRequiredService<WishDesk>(),
+                provider.GetRequiredService<ClusterClient>(),
                 provider.GetRequiredService<HandlerRoster>(),
-                new SubscribedHandlers(TimeProvider.System),
-                provider.GetRequiredService<CoreGateway>().Post
+                new SubscribedHandlers(TimeProvider.System)
             ))
             .AddSingleton<Agents.AgentJoins>()
             .AddSingleton<Agents.AgentReports>()

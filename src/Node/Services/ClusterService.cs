@@ -12,15 +12,14 @@ internal sealed class ClusterService(
     StatusView view,
     CurrentMap map,
     MapDoor maps,
-    WishDesk wishes,
+    ClusterClient cluster,
     Handover handover,
     Drain drain,
     RecoveryDoor recovery,
     MuteDoor mutes,
     DeathQuestions deaths,
     LedgerRpcs ledger,
-    WordDesk words,
-    Action<Input> post
+    WordDesk words
 ) : V1.Cluster.ClusterBase
 {
     private const int IncidentsDefault = 100;
@@ -104,13 +103,12 @@ internal sealed class ClusterService(
     {
         var incident = await FindAsync(request.Id).ConfigureAwait(false);
         var by = By(request.By);
-        var refusal = await wishes
-            .AskAsync(new EntryPayload.Closed(incident.Id, CloseReason.Operator, by), post, context.CancellationToken)
+        await cluster
+            .CommitOrThrowAsync(
+                new EntryPayload.Closed(incident.Id, CloseReason.Operator, by),
+                context.CancellationToken
+            )
             .ConfigureAwait(false);
-        if (refusal.Length > 0)
-        {
-            throw new RpcException(new Status(StatusCode.FailedPrecondition, refusal));
-        }
 
         return new V1.CloseIncidentReply { Incident = view.Of(await FindAsync(request.Id).ConfigureAwait(false)) };
     }
@@ -218,12 +216,7 @@ internal sealed class ClusterService(
     public override Task<V1.ReleaseActionsReply> ReleaseActions(
         V1.ReleaseActionsRequest request,
         ServerCallContext context
-    ) =>
-        new HoldRpcs(feed, wishes, post).ReleaseAsync(
-            request,
-            Signed(request.By, request.Why),
-            context.CancellationToken
-        );
+    ) => new HoldRpcs(feed, cluster).ReleaseAsync(request, Signed(request.By, request.Why), context.CancellationToken);
 
     /// <inheritdoc />
     public override async Task<V1.DropHandlerReply> DropHandler(
@@ -237,13 +230,9 @@ internal sealed class ClusterService(
             throw new RpcException(new Status(StatusCode.NotFound, $"no handler \"{request.Name}\" on this node"));
         }
 
-        var refusal = await wishes
-            .AskAsync(new EntryPayload.HandlerDropped(request.Name), post, context.CancellationToken)
+        await cluster
+            .CommitOrThrowAsync(new EntryPayload.HandlerDropped(request.Name), context.CancellationToken)
             .ConfigureAwait(false);
-        if (refusal.Length > 0)
-        {
-            throw new RpcException(new Status(StatusCode.FailedPrecondition, refusal));
-        }
 
         return new V1.DropHandlerReply();
     }

@@ -5,7 +5,7 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Services;
 
 /// <summary>Serves <c>Cluster.ConfirmDeath</c>. This node's log only picks the incident; a yes comes from the master alone.</summary>
-internal sealed class DeathQuestions(StatusFeed feed, WishDesk requests, CoreGateway core)
+internal sealed class DeathQuestions(StatusFeed feed, ClusterClient cluster)
 {
     // The master gives up after 5 s.
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(6);
@@ -45,17 +45,7 @@ internal sealed class DeathQuestions(StatusFeed feed, WishDesk requests, CoreGat
 
     private async Task<string> AskMasterAsync(IncidentId incident, long maxAgeMs, CancellationToken stop)
     {
-        using var within = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        within.CancelAfter(AnswerWithin);
-        try
-        {
-            return await requests
-                .AskAsync(nonce => new Input.DeathAsked(new(nonce, incident, maxAgeMs)), core.Post, within.Token)
-                .ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
-        {
-            return "the master did not answer";
-        }
+        Input Question(ulong nonce) => new Input.DeathAsked(new(nonce, incident, maxAgeMs));
+        return (await cluster.AskAsync(Question, AnswerWithin, stop).ConfigureAwait(false)).Reason;
     }
 }

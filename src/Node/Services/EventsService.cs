@@ -13,10 +13,9 @@ internal sealed class EventsService(
     CurrentMap map,
     StatusView view,
     WordDesk words,
-    WishDesk wishes,
+    ClusterClient cluster,
     HandlerRoster roster,
-    SubscribedHandlers subscribed,
-    Action<Input> post
+    SubscribedHandlers subscribed
 ) : V1.Events.EventsBase
 {
     private const int KindsMax = 16;
@@ -97,13 +96,9 @@ internal sealed class EventsService(
     )
     {
         var declaration = Declaration(request);
-        var refusal = await wishes
-            .AskAsync(new EntryPayload.HandlerDeclared(declaration), post, context.CancellationToken)
+        await cluster
+            .CommitOrThrowAsync(new EntryPayload.HandlerDeclared(declaration), context.CancellationToken)
             .ConfigureAwait(false);
-        if (refusal.Length > 0)
-        {
-            throw new RpcException(new Status(StatusCode.FailedPrecondition, refusal));
-        }
 
         var handler = new SubscribedHandler(declaration, subscribed);
         using var presence = roster.Add(handler);

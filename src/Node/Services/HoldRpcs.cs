@@ -5,7 +5,7 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Services;
 
 /// <summary>An operator's release of held actions.</summary>
-internal sealed class HoldRpcs(StatusFeed feed, WishDesk requests, Action<Input> post)
+internal sealed class HoldRpcs(StatusFeed feed, ClusterClient cluster)
 {
     public async Task<V1.ReleaseActionsReply> ReleaseAsync(
         V1.ReleaseActionsRequest request,
@@ -30,10 +30,7 @@ internal sealed class HoldRpcs(StatusFeed feed, WishDesk requests, Action<Input>
         foreach (var part in ids.Chunk(EntryPayload.HoldDecided.IncidentsMax))
         {
             var release = new EntryPayload.HoldDecided([.. part], IsHeld: false, warrant);
-            if (await requests.AskAsync(release, post, stop).ConfigureAwait(false) is { Length: > 0 } refusal)
-            {
-                throw Refused(StatusCode.FailedPrecondition, refusal);
-            }
+            await cluster.CommitOrThrowAsync(release, stop).ConfigureAwait(false);
         }
 
         var after = (await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false)).Book;

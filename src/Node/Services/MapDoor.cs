@@ -8,7 +8,7 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Services;
 
 /// <summary>Operators look at the cluster's map, and have another one applied.</summary>
-internal sealed class MapDoor(NodeOptions options, StatusFeed feed, WishDesk wishes, Action<Input> post)
+internal sealed class MapDoor(NodeOptions options, StatusFeed feed, ClusterClient cluster)
 {
     /// <summary>A commit, with an election before it.</summary>
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(8);
@@ -52,14 +52,8 @@ internal sealed class MapDoor(NodeOptions options, StatusFeed feed, WishDesk wis
             throw Refused("version 0.1.0 cannot read rasd_jetty; upgrade every node first (see rasctl status)");
         }
 
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        over.CancelAfter(Within);
-        string refusal;
-        try
-        {
-            refusal = await wishes.AskAsync(wish, post, over.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        var result = await cluster.CommitAsync(wish, CommitPolicy.Once.Within(Within), stop).ConfigureAwait(false);
+        if (result.IsTimedOut)
         {
             var here = await feed.ReadAsync().ConfigureAwait(false);
             throw Refused(
@@ -72,9 +66,9 @@ internal sealed class MapDoor(NodeOptions options, StatusFeed feed, WishDesk wis
             );
         }
 
-        if (refusal.Length > 0)
+        if (!result.IsCommitted)
         {
-            throw Refused(refusal);
+            throw Refused(result.Reason);
         }
 
         var after = (await feed.ReadAsync().ConfigureAwait(false)).Map;

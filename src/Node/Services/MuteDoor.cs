@@ -6,7 +6,7 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Services;
 
 /// <summary>What operators want no notices of: asked for, taken back, listed.</summary>
-internal sealed class MuteDoor(StatusFeed feed, StatusView view, WishDesk wishes, Action<Input> post)
+internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient cluster)
 {
     /// <summary>So much later than now is an error of the caller's clock or of his units.</summary>
     private static readonly TimeSpan LongestMute = TimeSpan.FromDays(366);
@@ -43,7 +43,7 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, WishDesk wishes
         {
             MoreNodes = [.. nodes.Skip(1)],
         };
-        await AskAsync(entry, stop).ConfigureAwait(false);
+        await cluster.CommitOrThrowAsync(entry, stop).ConfigureAwait(false);
         status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
         return status.Book.NoticeRules.IndexOf(entry) is { } index
             ? new V1.MuteReply { Mute = Of(index, entry) }
@@ -59,7 +59,7 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, WishDesk wishes
             throw Refused(StatusCode.NotFound, $"no mute {id} on this node");
         }
 
-        await AskAsync(new EntryPayload.Unmuted(index, warrant), stop).ConfigureAwait(false);
+        await cluster.CommitOrThrowAsync(new EntryPayload.Unmuted(index, warrant), stop).ConfigureAwait(false);
         return new V1.UnmuteReply();
     }
 
@@ -81,15 +81,6 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, WishDesk wishes
         }
 
         return reply;
-    }
-
-    private async Task AskAsync(EntryPayload wish, CancellationToken stop)
-    {
-        var refusal = await wishes.AskAsync(wish, post, stop).ConfigureAwait(false);
-        if (refusal.Length > 0)
-        {
-            throw Refused(StatusCode.FailedPrecondition, refusal);
-        }
     }
 
     private V1.Mute Of(LogIndex index, EntryPayload.Muted muted)

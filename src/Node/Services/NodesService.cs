@@ -7,12 +7,8 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Services;
 
 /// <summary>Lists, labels, quarantines and removes servers and agents.</summary>
-internal sealed class NodesService(
-    StatusFeed feed,
-    WishDesk requests,
-    CoreGateway core,
-    Conditions.ConditionActions conditions
-) : V1.Nodes.NodesBase
+internal sealed class NodesService(StatusFeed feed, ClusterClient cluster, Conditions.ConditionActions conditions)
+    : V1.Nodes.NodesBase
 {
     // Well below the audit log's length, in which a server finds that its request was committed.
     private const int EntriesAtOnce = 32;
@@ -56,7 +52,7 @@ internal sealed class NodesService(
         var entries = Labelling(site, request, ClusterService.Signed(request.By, request.Why));
         foreach (var batch in entries.Chunk(EntriesAtOnce))
         {
-            await Task.WhenAll(batch.Select(entry => CommitAsync(entry, stop))).ConfigureAwait(false);
+            await Task.WhenAll(batch.Select(entry => cluster.CommitOrThrowAsync(entry, stop))).ConfigureAwait(false);
         }
 
         var changed = entries.SelectMany(static entry => entry.Nodes).Select(site.NameOf).ToList();
@@ -71,7 +67,7 @@ internal sealed class NodesService(
         var status = await feed.ReadAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false);
         var agents = Removable(status, request);
         var entry = new EntryPayload.AgentsRemoved(agents, ClusterService.Signed(request.By, request.Why));
-        await CommitAsync(entry, context.CancellationToken).ConfigureAwait(false);
+        await cluster.CommitOrThrowAsync(entry, context.CancellationToken).ConfigureAwait(false);
         return new() { Hosts = HostList.Compress(agents.Select(status.Nodes.NameOf)), Count = (uint)agents.Count };
     }
 
@@ -169,12 +165,4 @@ internal sealed class NodesService(
             };
 
     private static RpcException Refused(StatusCode code, string why) => new(new Status(code, why));
-
-    private async Task CommitAsync(EntryPayload entry, CancellationToken stop)
-    {
-        if (await requests.AskAsync(entry, core.Post, stop).ConfigureAwait(false) is { Length: > 0 } refusal)
-        {
-            throw Refused(StatusCode.FailedPrecondition, refusal);
-        }
-    }
 }

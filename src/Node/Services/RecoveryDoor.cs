@@ -7,13 +7,7 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Services;
 
 /// <summary>The ways out where no majority can help: operators look, and order what they have seen.</summary>
-internal sealed class RecoveryDoor(
-    StatusFeed feed,
-    StatusView view,
-    CurrentMap map,
-    WishDesk wishes,
-    Action<Input> post
-)
+internal sealed class RecoveryDoor(StatusFeed feed, StatusView view, CurrentMap map, ClusterClient cluster)
 {
     /// <summary>One fsync and an election by oneself; a disk that takes longer than this is no basis for a cluster.</summary>
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(10);
@@ -97,16 +91,8 @@ internal sealed class RecoveryDoor(
         CancellationToken stop
     )
     {
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        over.CancelAfter(Within);
-        try
-        {
-            if (await wishes.AskAsync(order, post, over.Token).ConfigureAwait(false) is { Length: > 0 } refusal)
-            {
-                throw Refused(refusal);
-            }
-        }
-        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        var result = await cluster.AskAsync(order, Within, stop).ConfigureAwait(false);
+        if (result.IsTimedOut)
         {
             throw Refused(
                 string.Create(
@@ -116,7 +102,7 @@ internal sealed class RecoveryDoor(
             );
         }
 
-        return await feed.ReadAsync().ConfigureAwait(false);
+        return result.IsCommitted ? await feed.ReadAsync().ConfigureAwait(false) : throw Refused(result.Reason);
     }
 
     private (EquatableArray<SurvivorState> Said, EquatableArray<NodeId> Lost) Read(V1.PlanRecoveryRequest request)

@@ -24,6 +24,7 @@ internal interface ILocalNode
     Task<(NodeId Node, BootId Boot, BootDetails? Recorded)> ReadBootAsync(CancellationToken stop);
 
     /// <summary>Has the master commit a description of this boot, or an <see cref="UncleanEnd"/>.</summary>
+    /// <param name="create">Called for each attempt, because the age in a request is taken as that of its commit.</param>
     /// <returns>Why it was refused; empty: committed.</returns>
-    Task<string> RequestAsync(EntryPayload request, CancellationToken stop);
+    Task<string> RequestAsync(Func<EntryPayload> create, CancellationToken stop);
 }

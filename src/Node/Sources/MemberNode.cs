@@ -13,10 +13,15 @@ internal sealed class MemberNode(
     CurrentMap map,
     PanicReportingTracker tracker,
     ShutdownWait shutdown,
-    WishDesk requests,
-    CoreGateway core
+    ClusterClient cluster
 ) : ILocalNode
 {
+    // Each request states an age, so an old one is replaced.
+    private static readonly CommitPolicy Refreshed = CommitPolicy.Repeatable with
+    {
+        AttemptTimeout = TimeSpan.FromSeconds(5),
+    };
+
     public BlockingTimeouts Windows
     {
         get
@@ -50,8 +55,13 @@ internal sealed class MemberNode(
         return (status.Node, status.Life.Boot, status.Book.Boots.Of(status.Node, status.Life.Boot)?.Details);
     }
 
-    public Task<string> RequestAsync(EntryPayload request, CancellationToken stop) =>
-        requests.AskAsync(request, core.Post, stop);
+    public async Task<string> RequestAsync(Func<EntryPayload> create, CancellationToken stop)
+    {
+        var result = await cluster
+            .CommitAsync(_ => Task.FromResult(Proposal.Of(create())), Refreshed, stop)
+            .ConfigureAwait(false);
+        return result.Reason;
+    }
 
     private static bool CanDescribe(NodeStatus status) =>
         status is { Master: not null, Book.FeatureLevel: >= FeatureLevels.Safeguards }

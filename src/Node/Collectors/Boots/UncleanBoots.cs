@@ -12,7 +12,7 @@ internal sealed partial class UncleanBoots(
     Func<CancellationToken, Task<Life>> readLife,
     bool lostPrevious,
     IEvidenceSink sink,
-    Func<EntryPayload, CancellationToken, Task<string>> ask,
+    Func<Func<EntryPayload>, CancellationToken, Task<string>> ask,
     ILogger log
 )
 {
@@ -21,8 +21,6 @@ internal sealed partial class UncleanBoots(
     /// <summary>For reports that witnesses have kept, which say more about the end.</summary>
     private static readonly TimeSpan LateReportsWait = TimeSpan.FromSeconds(5);
 
-    private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan LastWriteTimeout = TimeSpan.FromSeconds(5);
 
     private readonly TaskCompletionSource recorded = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -134,12 +132,11 @@ internal sealed partial class UncleanBoots(
 
     private async Task RecordAsync(Fabric.NodeId node, UnfinishedBoot boot, Life ended, CancellationToken stop)
     {
-        string refusal;
-        while ((refusal = await AskAsync(node, boot, ended, stop).ConfigureAwait(false)) == AttachmentRules.Retry)
-        {
-            await Task.Delay(RetryDelay, stop).ConfigureAwait(false);
-        }
+        // The wall clock may be behind after a power cut.
+        EntryPayload Request() =>
+            UncleanEnd.Request(node, ended, Math.Max(NowUnixMs - boot.AliveUnixMs, running.ElapsedMilliseconds));
 
+        var refusal = await ask(Request, stop).ConfigureAwait(false);
         var book = (await sink.ViewAsync(stop).ConfigureAwait(false)).Book;
         if (refusal.Length > 0)
         {
@@ -157,24 +154,6 @@ internal sealed partial class UncleanBoots(
                 Name = "end",
             };
             await sink.AttachAsync(incident.Id, attachment, null, stop).ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>Gives up after a while, so that the age in the request stays current.</summary>
-    private async Task<string> AskAsync(Fabric.NodeId node, UnfinishedBoot boot, Life ended, CancellationToken stop)
-    {
-        using var attempt = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        attempt.CancelAfter(AttemptTimeout);
-
-        // The wall clock may be behind after a power cut.
-        var ageMs = Math.Max(NowUnixMs - boot.AliveUnixMs, running.ElapsedMilliseconds);
-        try
-        {
-            return await ask(UncleanEnd.Request(node, ended, ageMs), attempt.Token).ConfigureAwait(false);
-        }
-        catch (Exception error) when (error is OperationCanceledException or CoreRestartedException)
-        {
-            return AttachmentRules.Retry;
         }
     }
 

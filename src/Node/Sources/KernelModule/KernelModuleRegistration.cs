@@ -53,8 +53,7 @@ internal static class KernelModuleRegistration
                 provider.GetRequiredService<CurrentMap>(),
                 provider.GetRequiredService<PanicReportingTracker>(),
                 provider.GetRequiredService<ShutdownWait>(),
-                provider.GetRequiredService<WishDesk>(),
-                provider.GetRequiredService<CoreGateway>()
+                provider.GetRequiredService<ClusterClient>()
             ))
             .AddSingleton(provider => new PanicReportingTracker(
                 options.Node.Id,

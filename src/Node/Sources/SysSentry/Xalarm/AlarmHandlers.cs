@@ -5,20 +5,13 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Node.Sources;
 
 /// <summary>Declares and connects the xalarm handlers as subscribers come and go.</summary>
-internal sealed class AlarmHandlers(
-    AlarmHub hub,
-    HandlerRoster roster,
-    WishDesk requests,
-    CoreGateway core,
-    ILogger log
-)
+internal sealed class AlarmHandlers(AlarmHub hub, HandlerRoster roster, ClusterClient cluster, ILogger log)
 {
     /// <summary>The wait for a client that may only listen, where a long one would do harm.</summary>
     public static readonly TimeSpan ShortPatience = TimeSpan.FromSeconds(2);
 
     public static readonly AlarmOutcome NoAck = new(HandlerOutcome.Done, 0, "no ack from the unregistered clients");
 
-    private static readonly TimeSpan RetryEvery = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan CommitMargin = TimeSpan.FromSeconds(3);
 
     /// <summary>Subscribers get the event's whole window, and already cope with the kernel's repeats.</summary>
@@ -85,11 +78,7 @@ internal sealed class AlarmHandlers(
 
     private async Task DeclareAsync(HandlerDeclaration declaration, CancellationToken stop)
     {
-        while (!await TryDeclareAsync(declaration, stop).ConfigureAwait(false))
-        {
-            await Task.Delay(RetryEvery, stop).ConfigureAwait(false);
-        }
-
+        await cluster.DeclareAsync(declaration, log, stop).ConfigureAwait(false);
         SentryLog.Handler(log, declaration.Name);
     }
 
@@ -98,26 +87,6 @@ internal sealed class AlarmHandlers(
         for (var changed = hub.Changed; !condition(); changed = hub.Changed)
         {
             await changed.WaitAsync(stop).ConfigureAwait(false);
-        }
-    }
-
-    private async Task<bool> TryDeclareAsync(HandlerDeclaration declaration, CancellationToken stop)
-    {
-        try
-        {
-            var refusal = await requests
-                .AskAsync(new EntryPayload.HandlerDeclared(declaration), core.Post, stop)
-                .ConfigureAwait(false);
-            if (refusal.Length > 0)
-            {
-                log.HandlerRefused(declaration.Name, refusal);
-            }
-
-            return refusal.Length == 0;
-        }
-        catch (CoreRestartedException)
-        {
-            return false;
         }
     }
 }

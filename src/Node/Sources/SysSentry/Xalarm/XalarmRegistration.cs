@@ -39,8 +39,7 @@ internal static class XalarmRegistration
                     return new AlarmHandlers(
                         hub,
                         provider.GetRequiredService<HandlerRoster>(),
-                        provider.GetRequiredService<WishDesk>(),
-                        provider.GetRequiredService<CoreGateway>(),
+                        provider.GetRequiredService<ClusterClient>(),
                         provider.Logger("source")
                     ).RunAsync(
                         new LocalAlarmHandler(node, options.Boot, hub),
