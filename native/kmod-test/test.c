@@ -94,6 +94,7 @@ static void test_datagrams(void)
 	u8 expected[CRAS_DATAGRAM_MAX], bytes[CRAS_DATAGRAM_MAX], scratch[CRAS_HMAC_SCRATCH(CRAS_LOG_DATAGRAM_MAX)];
 	struct cras_ack ack;
 	bool taken = false;
+	u32 sequence;
 	size_t len;
 
 	from_hex(key_hex, config.key);
@@ -108,6 +109,12 @@ static void test_datagrams(void)
 	from_hex(log_hex, expected);
 	len = cras_wire_write_log(bytes, &event, 1, expected + CRAS_HEADER_LEN, 33, 0, scratch);
 	check(len == strlen(log_hex) / 2 && !memcmp(bytes, expected, len), "a piece of the log has the documented bytes");
+
+	len = cras_wire_write(bytes, &event, CRAS_PROBE, 1);
+	check(!cras_wire_read_probe_answer(bytes, len, &event, &sequence), "a reflected probe is no answer");
+	len = cras_wire_write(bytes, &event, CRAS_PROBE_ANSWER, 1);
+	check(cras_wire_read_probe_answer(bytes, len, &event, &sequence) && sequence == 5, "a probe's answer is read");
+	check(!cras_wire_read_ack(bytes, len, &event, &ack), "a probe's answer is no ack");
 
 	len = from_hex(ack_hex, bytes);
 	check(cras_wire_read_ack(bytes, len, &event, &ack) && ack.witness == 1 && ack.incident == 17, "an ack is read");

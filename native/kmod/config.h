@@ -3,7 +3,8 @@
  * The interface of /dev/clusterras, in host byte order. One write() of a
  * struct cras_config replaces the configuration; read() returns a struct
  * cras_status. rasd's side is ModuleConfig.cs. The module also takes a
- * configuration of version 1, which ends after the targets.
+ * configuration of version 1, which ends after the targets. Writing a u32,
+ * a bitmap of targets, starts a self-test of these.
  */
 #ifndef CRAS_CONFIG_H
 #define CRAS_CONFIG_H
@@ -86,16 +87,34 @@ enum cras_link_state {
 	CRAS_LINK_NO_NETPOLL,
 };
 
+enum cras_test_outcome {
+	CRAS_TEST_NONE,
+	CRAS_TEST_PASSED,
+	CRAS_TEST_UNANSWERED,
+	CRAS_TEST_NOT_POLLED, /* the answer came on an interface that cannot receive in a panic */
+};
+
+/* The last self-test of one target. It is kept while the target and the key stay the same. */
+struct cras_test {
+	u32 outcome; /* enum cras_test_outcome */
+	u32 ifindex; /* on which the answer came */
+	u32 age_s; /* all ones if there was no test, or a NIC has changed since */
+};
+
 struct cras_status {
 	u32 abi;
 	u32 target_count;
 	u64 cookie;
 	u8 links[CRAS_TARGETS_MAX]; /* enum cras_link_state, by target */
 	u32 config_abi; /* the newest that the module takes; a status of 32 bytes means 1 */
-	u32 reserved;
+	u32 is_testing;
+
+	/* A module without the self-test ends here. */
+	u64 passed_at; /* when a self-test last passed, in seconds since 1970; 0: never */
+	struct cras_test tests[CRAS_TARGETS_MAX];
 };
 
 _Static_assert(sizeof(struct cras_config) == 88 + 120 * CRAS_TARGETS_MAX, "ABI");
-_Static_assert(sizeof(struct cras_status) == 40, "ABI");
+_Static_assert(sizeof(struct cras_status) == 48 + 12 * CRAS_TARGETS_MAX, "ABI");
 
 #endif

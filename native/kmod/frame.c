@@ -73,21 +73,39 @@ size_t cras_frame_udp(u8 *out, const u8 *mac, const struct cras_target *target, 
 	return (size_t)(udp - out) + total;
 }
 
+static const u8 arp_request[] = { 0, 1, 8, 0, 6, 4, 0, 1 };
+
+/* A request, up to the sender's addresses. */
+static u8 *put_arp(u8 *out, const u8 *from, const u8 *to, const u8 *ip)
+{
+	u8 *arp = put_ethernet(out, from, to, TYPE_ARP);
+
+	memcpy(arp, arp_request, sizeof(arp_request));
+	memcpy(arp + 8, from, 6);
+	memcpy(arp + 14, ip, 4);
+	return arp;
+}
+
+size_t cras_frame_announcement(u8 *out, const u8 *mac, const struct cras_target *target)
+{
+	u8 *arp = put_arp(out, mac, target->next_hop, target->local_ip);
+
+	memset(arp + 18, 0, 6);
+	memcpy(arp + 24, target->local_ip, 4);
+	return ETHER_LEN + ARP_LEN;
+}
+
 static size_t arp_reply(u8 *out, const u8 *mac, const u8 *ip, const struct cras_packet *packet)
 {
-	static const u8 request[] = { 0, 1, 8, 0, 6, 4, 0, 1 };
 	const u8 *in = packet->data;
 	u8 *arp;
 
-	if (packet->ethertype != TYPE_ARP || packet->len < ARP_LEN || memcmp(in, request, sizeof(request)) ||
+	if (packet->ethertype != TYPE_ARP || packet->len < ARP_LEN || memcmp(in, arp_request, sizeof(arp_request)) ||
 	    memcmp(in + 24, ip, 4))
 		return 0;
 
-	arp = put_ethernet(out, mac, packet->source_mac, TYPE_ARP);
-	memcpy(arp, request, sizeof(request));
+	arp = put_arp(out, mac, packet->source_mac, ip);
 	arp[7] = 2; /* reply */
-	memcpy(arp + 8, mac, 6);
-	memcpy(arp + 14, ip, 4);
 	memcpy(arp + 18, in + 8, 10); /* the requester's MAC and IP addresses */
 	return ETHER_LEN + ARP_LEN;
 }

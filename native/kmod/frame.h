@@ -30,4 +30,7 @@ size_t cras_frame_udp(u8 *out, const u8 *mac, const struct cras_target *target, 
 size_t cras_frame_neighbour_reply(u8 *out, const u8 *mac, const struct cras_target *target,
 				  const struct cras_packet *packet);
 
+/* A gratuitous ARP for the target's local IPv4 address, sent only to its next hop. */
+size_t cras_frame_announcement(u8 *out, const u8 *mac, const struct cras_target *target);
+
 #endif

@@ -18,7 +18,10 @@
 #define HEADROOM 128
 
 /* The old and the new configuration are attached together for a moment. */
-static struct netpoll __rcu *links[2 * CRAS_TARGETS_MAX];
+static struct netpoll __rcu *links[2 * CRAS_TARGETS_MAX + CRAS_RETURN_PORTS_MAX];
+/* Interface indices. They outlast a configuration, so that a panic right after a change still finds them. */
+static int return_ports[CRAS_RETURN_PORTS_MAX];
+static unsigned int generation;
 
 struct pool {
 	size_t frame_max;
@@ -272,9 +275,17 @@ void cras_links_attach(const struct cras_config *config)
 	}
 }
 
+static bool is_return_port(const struct net_device *port)
+{
+	for (size_t i = 0; i < CRAS_RETURN_PORTS_MAX; i++)
+		if (return_ports[i] == port->ifindex)
+			return true;
+	return false;
+}
+
 static bool is_used(struct net_device *port, const struct cras_config *config)
 {
-	bool used = false;
+	bool used = is_return_port(port);
 
 	rcu_read_lock();
 	for (u32 i = 0; i < config->target_count; i++) {
@@ -288,6 +299,8 @@ static bool is_used(struct net_device *port, const struct cras_config *config)
 
 void cras_links_detach_unused(const struct cras_config *config)
 {
+	if (!config->target_count)
+		memset(return_ports, 0, sizeof(return_ports));
 	for (size_t i = 0; i < ARRAY_SIZE(links); i++) {
 		struct netpoll *link = rtnl_dereference(links[i]);
 
@@ -317,6 +330,53 @@ enum cras_link_state cras_link_state(const struct cras_target *target)
 	return any_device(port, is_pollable) && CRAS_CAN_RECEIVE ? CRAS_LINK_READY : CRAS_LINK_SEND_ONLY;
 }
 
+/* A bond stands for its slaves, since the answers can move between them. */
+static struct net_device *port_of(struct net_device *nic)
+{
+	return (netif_is_lag_port(nic) ? netdev_master_upper_dev_get(nic) : NULL) ?: nic;
+}
+
+static bool is_outgoing_port(const struct net_device *port, const struct cras_target *target)
+{
+	struct cras_route route;
+	bool same;
+
+	rcu_read_lock();
+	same = cras_link_route(target, &route) && route.link->dev == port;
+	rcu_read_unlock();
+	return same;
+}
+
+void cras_link_add_return_port(const struct cras_target *target, int ifindex)
+{
+	static unsigned int added;
+	struct net_device *nic = __dev_get_by_index(&init_net, ifindex), *port = nic ? port_of(nic) : NULL;
+
+	if (!port || !is_port(port, NULL) || is_outgoing_port(port, target))
+		return;
+	attach_ports(port);
+	if (!is_return_port(port))
+		WRITE_ONCE(return_ports[added++ % CRAS_RETURN_PORTS_MAX], port->ifindex);
+}
+
+bool cras_link_is_polled(const struct cras_target *target, int ifindex)
+{
+	struct net_device *nic = __dev_get_by_index(&init_net, ifindex), *port = nic ? port_of(nic) : NULL;
+
+	return CRAS_CAN_RECEIVE && port && find(port) && is_pollable(nic, NULL) &&
+	       (is_return_port(port) || is_outgoing_port(port, target));
+}
+
+unsigned int cras_links_generation(void)
+{
+	return generation;
+}
+
+struct netpoll *cras_link_return_port(size_t slot)
+{
+	return find(dev_get_by_index_rcu(&init_net, READ_ONCE(return_ports[slot])));
+}
+
 bool cras_link_route(const struct cras_target *target, struct cras_route *route)
 {
 	struct net_device *dev = dev_get_by_index_rcu(&init_net, target->ifindex);
@@ -334,11 +394,9 @@ bool cras_link_is_port(const struct net_device *dev)
 }
 
 /* netpoll_send_udp() allocates, so frames are built here. Each buffer is used once and freed by the driver. */
-bool cras_link_send(const struct cras_route *route, const u8 *frame, size_t len)
+static bool send_buffer(const struct cras_route *route, struct sk_buff *skb, unsigned int number, const u8 *frame,
+			size_t len)
 {
-	struct pool *pool = &pools[len > CRAS_FRAME_MAX];
-	unsigned int number = atomic_fetch_add_unless(&pool->used, 1, pool->count);
-	struct sk_buff *skb = number < pool->count ? xchg(&pool->buffers[number], NULL) : NULL;
 	u32 hash = hash_32(number + 1, 32);
 
 	if (!skb)
@@ -367,6 +425,22 @@ bool cras_link_send(const struct cras_route *route, const u8 *frame, size_t len)
 	return netpoll_send_skb(route->link, skb) == NETDEV_TX_OK && !any_device(route->link->dev, has_backlog);
 }
 
+bool cras_link_send(const struct cras_route *route, const u8 *frame, size_t len)
+{
+	struct pool *pool = &pools[len > CRAS_FRAME_MAX];
+	unsigned int number = atomic_fetch_add_unless(&pool->used, 1, pool->count);
+
+	return send_buffer(route, number < pool->count ? xchg(&pool->buffers[number], NULL) : NULL, number, frame, len);
+}
+
+void cras_link_send_probe(const struct cras_route *route, const u8 *frame, size_t len)
+{
+	static unsigned int number;
+
+	send_buffer(route, alloc_skb(HEADROOM + NET_IP_ALIGN + CRAS_FRAME_MAX, GFP_ATOMIC | __GFP_NOWARN), number++, frame,
+		    len);
+}
+
 int cras_links_refill(void)
 {
 	for (struct pool *pool = pools; pool < pools + ARRAY_SIZE(pools); pool++) {
@@ -390,8 +464,21 @@ static void free_buffers(void)
 
 static int on_netdev_event(struct notifier_block *block, unsigned long event, void *info)
 {
-	if (event == NETDEV_UNREGISTER)
-		detach(netdev_notifier_info_to_dev(info));
+	struct net_device *dev = netdev_notifier_info_to_dev(info);
+
+	switch (event) {
+	case NETDEV_UNREGISTER:
+		detach(dev);
+		break;
+	case NETDEV_UP:
+	case NETDEV_DOWN:
+	case NETDEV_CHANGE:
+	case NETDEV_CHANGEADDR:
+	case NETDEV_CHANGEUPPER:
+	case NETDEV_BONDING_FAILOVER:
+		generation += net_eq(dev_net(dev), &init_net) && any_device(dev, is_hardware);
+		break;
+	}
 	return NOTIFY_DONE;
 }
 

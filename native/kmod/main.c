@@ -14,14 +14,10 @@
 #include "link.h"
 #include "log.h"
 #include "report.h"
+#include "selftest.h"
 
-static DEFINE_MUTEX(config_lock);
+/* Written under the RTNL lock. */
 static struct cras_config __rcu *active;
-
-static struct cras_config *locked_config(void)
-{
-	return rcu_dereference_protected(active, lockdep_is_held(&config_lock));
-}
 
 static bool reports(const struct cras_config *config, u16 event)
 {
@@ -74,16 +70,26 @@ static int on_panic(struct notifier_block *block, unsigned long event, void *dat
 	return NOTIFY_DONE;
 }
 
+/* Shares no lock with the writers of the configuration, who may be stuck behind the RTNL lock. */
 static int on_reboot(struct notifier_block *block, unsigned long event, void *command)
 {
+	static DEFINE_MUTEX(reboot_lock);
+	static struct cras_config copy;
+	const struct cras_config *config;
 	const char *message = event == SYS_POWER_OFF ? "kernel: poweroff" :
 			      event == SYS_HALT	     ? "kernel: halt" :
 						       "kernel: restart";
 
-	mutex_lock(&config_lock);
-	if (reports(locked_config(), CRAS_ON_REBOOT))
-		cras_report_reboot(locked_config(), message);
-	mutex_unlock(&config_lock);
+	mutex_lock(&reboot_lock);
+	rcu_read_lock();
+	config = rcu_dereference(active);
+	if (config)
+		copy = *config;
+	rcu_read_unlock();
+	if (reports(&copy, CRAS_ON_REBOOT))
+		cras_report_reboot(&copy, message);
+	memzero_explicit(&copy, sizeof(copy));
+	mutex_unlock(&reboot_lock);
 	return NOTIFY_DONE;
 }
 
@@ -112,10 +118,25 @@ static int device_open(struct inode *inode, struct file *file)
 	return nonseekable_open(inode, file);
 }
 
+static int start_self_test(const char __user *data)
+{
+	u32 targets;
+	int error;
+
+	if (copy_from_user(&targets, data, sizeof(targets)))
+		return -EFAULT;
+	rtnl_lock();
+	error = cras_self_test_start(targets);
+	rtnl_unlock();
+	return error;
+}
+
 static ssize_t device_write(struct file *file, const char __user *data, size_t len, loff_t *position)
 {
 	struct cras_config *config, *old;
 
+	if (len == sizeof(u32))
+		return start_self_test(data) ?: (ssize_t)len;
 	if (len != sizeof(*config) && len != offsetofend(struct cras_config, targets))
 		return -EINVAL;
 	config = kzalloc(sizeof(*config), GFP_KERNEL);
@@ -127,14 +148,13 @@ static ssize_t device_write(struct file *file, const char __user *data, size_t l
 	}
 
 	/* In this order, a panic at any moment finds a configuration and its interfaces. */
-	mutex_lock(&config_lock);
 	rtnl_lock();
 	cras_links_attach(config);
-	old = locked_config();
+	old = rtnl_dereference(active);
 	rcu_assign_pointer(active, config);
 	cras_links_detach_unused(config);
+	cras_self_test_configure(config);
 	rtnl_unlock();
-	mutex_unlock(&config_lock);
 
 	synchronize_rcu();
 	kfree_sensitive(old);
@@ -154,6 +174,7 @@ static ssize_t device_read(struct file *file, char __user *data, size_t len, lof
 		for (u32 i = 0; i < config->target_count; i++)
 			status.links[i] = cras_link_state(&config->targets[i]);
 	}
+	cras_self_test_read(&status);
 	rtnl_unlock();
 	return simple_read_from_buffer(data, len, position, &status, sizeof(status));
 }
@@ -201,6 +222,7 @@ static void __exit clusterras_exit(void)
 	atomic_notifier_chain_unregister(&panic_notifier_list, &panic_notifier);
 	unregister_die_notifier(&die_notifier);
 	misc_deregister(&device);
+	cras_self_test_exit();
 	cras_links_exit();
 	kfree_sensitive(rcu_dereference_protected(active, true));
 }

@@ -9,6 +9,7 @@
  * safe; the tests here only rule out NICs on which it is sure to fail.
  */
 #include <linux/filter.h>
+#include <linux/iommu.h>
 #include <linux/irq.h>
 #include <linux/kexec.h>
 #include <linux/mmzone.h>
@@ -52,12 +53,22 @@ static bool allocator_is_locked(void)
 	return false;
 }
 
+/* With iommu=pt, a device is in an identity domain, which has no page tables to extend. */
+static bool mapping_may_allocate(struct device *device)
+{
+	struct iommu_domain *domain;
+
+	if (!device_iommu_mapped(device))
+		return false;
+	domain = iommu_get_domain_for_dev(device);
+	return !domain || domain->type != IOMMU_DOMAIN_IDENTITY;
+}
+
 static bool transmit_may_hang(struct net_device *dev)
 {
 	struct napi_struct *napi;
 
-	/* Mapping a frame can allocate page tables. */
-	if (device_iommu_mapped(dev->dev.parent) && allocator_is_locked())
+	if (allocator_is_locked() && mapping_may_allocate(dev->dev.parent))
 		return true;
 	/* This driver's poll function takes a private lock that transmitting needs too. */
 	if (!strcmp(dev_driver_string(dev->dev.parent), "vmxnet3"))
@@ -232,11 +243,15 @@ static int inspect(struct net_device *dev, struct netdev_nested_priv *context)
 bool cras_poll_inspect(const struct cras_config *config)
 {
 	struct cras_route route;
+	struct netpoll *link;
 	bool receives = false;
 
 	for (u32 i = 0; i < config->target_count; i++)
 		if (cras_link_route(&config->targets[i], &route))
 			cras_link_walk(route.link->dev, inspect);
+	for (size_t i = 0; i < CRAS_RETURN_PORTS_MAX; i++)
+		if ((link = cras_link_return_port(i)))
+			cras_link_walk(link->dev, inspect);
 	for_each_nic(nic)
 		receives |= nic->receives;
 	return receives;

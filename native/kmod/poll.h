@@ -5,7 +5,7 @@
 
 #include "link.h"
 
-/* Call once. Finds the NICs below the targets; false if none can receive. */
+/* Call once. Finds the NICs below the targets and the return ports; false if none can receive. */
 bool cras_poll_inspect(const struct cras_config *config);
 
 /* Between these, netpoll does not poll and softirqs do not run. Afterwards netconsole has the NICs back. */

@@ -12,6 +12,7 @@
 #include "log.h"
 #include "poll.h"
 #include "report.h"
+#include "tap.h"
 
 /* Three peers on two rails. Each round continues down the list of targets. */
 #define TARGETS_PER_ROUND 6
@@ -32,8 +33,6 @@
 #define LOG_AFTER_MS 50
 /* No ack can come if the NICs have taken no report for so long. */
 #define BLOCKED_MS 1000
-/* An ack with VLAN tags and IP options is shorter. */
-#define INSPECTED_MAX 192
 
 static_assert(RAMP_ROUNDS_MAX * TARGETS_PER_ROUND + STEADY_ROUNDS * TARGETS_PER_STEADY_ROUND +
 	      RECEIPT_COPIES * CRAS_TARGETS_MAX + NEIGHBOUR_REPLIES_MAX + CRAS_LOG_COPIES <= CRAS_BUFFERS);
@@ -59,6 +58,7 @@ struct report {
 	/* Bitmaps of targets. */
 	unsigned long routed; /* an interface was up */
 	unsigned long contacted; /* a driver took the report */
+	unsigned long announced;
 	unsigned long log_tried;
 	unsigned long log_sent;
 	bool polls;
@@ -80,6 +80,9 @@ static bool in_panic(const struct report *report)
 {
 	return report == &panic_report;
 }
+
+/* A reboot that goes as planned is no emergency, which syslog would write to every terminal. */
+#define pr_done(report, ...) (in_panic(report) ? pr_emerg(__VA_ARGS__) : pr_notice(__VA_ARGS__))
 
 /* Timekeeping stops in a panic; the scheduler's clock reads the hardware counter. */
 static u64 read_clock(const struct report *report)
@@ -142,6 +145,17 @@ static void send_to(struct report *report, u32 index, enum cras_type type)
 		__set_bit(index, &report->contacted);
 }
 
+/* Linux answers ARP for any of its addresses on every NIC, so the next hop may have the MAC address of one that is not polled. */
+static void announce(struct report *report, u32 index)
+{
+	const struct cras_target *target = &report->event.config->targets[index];
+	struct cras_route route;
+
+	if (target->ip_version == 4 && !__test_and_set_bit(index, &report->announced) &&
+	    cras_link_route(target, &route) && atomic_add_unless(&report->neighbour_replies, 1, NEIGHBOUR_REPLIES_MAX))
+		transmit(report, &route, report->frame, cras_frame_announcement(report->frame, route.source_mac, target));
+}
+
 static void send_round(struct report *report, u32 targets)
 {
 	u32 count = report->event.config->target_count;
@@ -149,6 +163,8 @@ static void send_round(struct report *report, u32 targets)
 	for (u32 tried = 0; tried < count && targets; tried++) {
 		u32 index = report->next_target++ % count;
 
+		if (report->polls)
+			announce(report, index);
 		send_to(report, index, CRAS_REPORT);
 		targets -= test_bit(index, &report->routed);
 	}
@@ -264,22 +280,19 @@ static void answer_neighbour(struct report *report, const struct cras_packet *pa
 
 static void receive(struct report *report, const struct sk_buff *skb)
 {
-	u8 bytes[INSPECTED_MAX];
-	struct cras_packet packet = { .data = bytes, .len = min_t(size_t, skb->len, sizeof(bytes)) };
+	u8 bytes[CRAS_INSPECTED_MAX];
+	struct cras_packet packet;
 	struct cras_ack ack;
 	const u8 *payload;
 	size_t len;
 
-	if (skb->pkt_type == PACKET_OUTGOING || !skb_mac_header_was_set(skb) ||
-	    skb->data - skb_mac_header(skb) < ETH_HLEN || skb_copy_bits(skb, 0, bytes, packet.len))
+	if (!cras_tap_read(skb, bytes, &packet) || !packet.source_mac)
 		return;
 
-	packet.source_mac = eth_hdr(skb)->h_source;
-	packet.ethertype = ntohs(skb->protocol);
-	cras_packet_untag(&packet);
 	payload = cras_packet_udp(&packet, &len);
 	if (!payload) {
-		answer_neighbour(report, &packet);
+		if (in_panic(report) || cras_link_is_port(skb->dev))
+			answer_neighbour(report, &packet);
 	} else if (cras_wire_read_ack(payload, len, &report->event, &ack) && !atomic_xchg(&report->acks, 1)) {
 		report->ack = ack;
 		memcpy(report->ack_source, packet.source_mac, ETH_ALEN);
@@ -339,8 +352,8 @@ static void wait_for_ack(struct report *report)
 	send_log_to_witness(report);
 	send_log_copies(report, CRAS_LOG_COPIES - 1);
 	flush(report, report->log_sent ? LOG_FLUSH_MS : 0);
-	pr_emerg("%s acked by %s after %u.%03u ms (incident %llu)\n", report->name, witness_name(report),
-		 took_us / 1000, took_us % 1000, report->ack.incident);
+	pr_done(report, "%s acked by %s after %u.%03u ms (incident %llu)\n", report->name, witness_name(report),
+		took_us / 1000, took_us % 1000, report->ack.incident);
 }
 
 static void send_without_waiting(struct report *report)
@@ -352,7 +365,7 @@ static void send_without_waiting(struct report *report)
 	send_log_copies(report, CRAS_LOG_COPIES);
 	flush(report, report->log_sent ? LOG_FLUSH_MS : FLUSH_MS);
 	if (check_sent(report))
-		pr_emerg("%s sent without waiting for an ack: %s\n", report->name, reasons[report->event.reason]);
+		pr_done(report, "%s sent without waiting for an ack: %s\n", report->name, reasons[report->event.reason]);
 }
 
 /* Sends the first round. */
@@ -428,7 +441,7 @@ void cras_report_finish_panic(void)
 static int receive_in_reboot(struct sk_buff *skb, struct net_device *dev, struct packet_type *type,
 			     struct net_device *original)
 {
-	if (net_eq(dev_net(dev), &init_net) && cras_link_is_port(dev))
+	if (net_eq(dev_net(dev), &init_net))
 		receive(&reboot_report, skb);
 	consume_skb(skb);
 	return NET_RX_SUCCESS;
@@ -437,11 +450,11 @@ static int receive_in_reboot(struct sk_buff *skb, struct net_device *dev, struct
 void cras_report_reboot(const struct cras_config *config, const char *message)
 {
 	/* A tap needs no address or firewall rule, which the shutdown may have removed. */
-	static struct packet_type tap = { .type = cpu_to_be16(ETH_P_ALL), .func = receive_in_reboot };
+	static struct packet_type tap = { .func = receive_in_reboot };
 	enum cras_reason reason = configured_reason(config->reboot_window_ms, config->reboot_reason);
 
 	reboot_report.event.config = config; /* before the tap can see a frame */
-	dev_add_pack(&tap);
+	cras_tap_add(&tap);
 	begin(&reboot_report, config, config->reboot_window_ms, reason, message);
 	if (reason)
 		send_without_waiting(&reboot_report);

@@ -92,14 +92,14 @@ size_t cras_wire_write_log(u8 *out, const struct cras_event *event, u32 witness,
 	return CRAS_HEADER_LEN + len + CRAS_MAC_LEN;
 }
 
-bool cras_wire_read_ack(const u8 *data, size_t len, const struct cras_event *event, struct cras_ack *ack)
+static bool is_reply(const u8 *data, size_t len, const struct cras_event *event, enum cras_type type)
 {
 	const struct cras_config *config = event->config;
 	u8 mac[CRAS_MAC_LEN];
 	volatile u8 difference = 0; /* volatile: compare in constant time */
 
 	if (len != CRAS_HEADER_LEN + CRAS_MAC_LEN || memcmp(data, magic_and_version, sizeof(magic_and_version)) ||
-	    data[AT_TYPE] != CRAS_ACK || data[AT_KIND] != event->kind || cras_get(data + AT_NODE, 4) != config->node ||
+	    data[AT_TYPE] != type || data[AT_KIND] != event->kind || cras_get(data + AT_NODE, 4) != config->node ||
 	    memcmp(data + AT_BOOT, config->boot_id, sizeof(config->boot_id)) ||
 	    memcmp(data + AT_EVENT, event->id, sizeof(event->id)))
 		return false;
@@ -107,10 +107,24 @@ bool cras_wire_read_ack(const u8 *data, size_t len, const struct cras_event *eve
 	sign(config->key, data, CRAS_HEADER_LEN, mac);
 	for (size_t i = 0; i < CRAS_MAC_LEN; i++)
 		difference |= mac[i] ^ data[CRAS_HEADER_LEN + i];
-	if (difference)
+	return !difference;
+}
+
+bool cras_wire_read_ack(const u8 *data, size_t len, const struct cras_event *event, struct cras_ack *ack)
+{
+	if (!is_reply(data, len, event, CRAS_ACK))
 		return false;
 
 	ack->witness = (u32)cras_get(data + AT_WITNESS, 4);
 	ack->incident = cras_get(data + AT_INCIDENT, 8);
+	return true;
+}
+
+bool cras_wire_read_probe_answer(const u8 *data, size_t len, const struct cras_event *event, u32 *sequence)
+{
+	if (!is_reply(data, len, event, CRAS_PROBE_ANSWER))
+		return false;
+
+	*sequence = (u32)cras_get(data + AT_SEQUENCE, 4);
 	return true;
 }

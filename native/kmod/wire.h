@@ -14,7 +14,7 @@
 #define CRAS_LOG_DATAGRAM_MAX (CRAS_HEADER_LEN + CRAS_PIECE_LEN + CRAS_MAC_LEN)
 #define CRAS_HMAC_SCRATCH(len) (64 + (len))
 
-enum cras_type { CRAS_REPORT = 1, CRAS_ACK = 2, CRAS_RECEIPT = 3, CRAS_LOG = 4 };
+enum cras_type { CRAS_REPORT = 1, CRAS_ACK = 2, CRAS_RECEIPT = 3, CRAS_LOG = 4, CRAS_PROBE = 5, CRAS_PROBE_ANSWER = 6 };
 enum cras_kind { CRAS_REBOOT = 3, CRAS_PANIC = 4 };
 
 struct cras_event {
@@ -47,5 +47,8 @@ void cras_hmac(const u8 *key, const void *data, size_t len, u8 *mac, u8 *scratch
 
 /* True only for a correctly signed ack of this node, boot and event. */
 bool cras_wire_read_ack(const u8 *data, size_t len, const struct cras_event *event, struct cras_ack *ack);
+
+/* The same for the answer to a probe, which repeats the probe's sequence number. */
+bool cras_wire_read_probe_answer(const u8 *data, size_t len, const struct cras_event *event, u32 *sequence);
 
 #endif

@@ -6,6 +6,9 @@ namespace ClusterRas.E2e.Panic;
 /// <summary>A guest command that ends the boot, and the incident that it must cause.</summary>
 internal sealed record Trigger(string Command, string Kind, string Message)
 {
+    /// <summary>The result of a reboot is a notice, which a quiet console does not show.</summary>
+    public const string ShowNotices = "echo 6 >/proc/sys/kernel/printk";
+
     private const string NullDereference = "BUG: kernel NULL pointer dereference, address: 0000000000000000";
 
     public static readonly Trigger Sysrq = new("echo c > /proc/sysrq-trigger", "panic", "sysrq triggered crash");
@@ -21,7 +24,7 @@ internal sealed record Trigger(string Command, string Kind, string Message)
     {
         Cause = $"{NullDereference} in write_to_null",
     };
-    public static readonly Trigger Reboot = new("reboot -f", "reboot", "kernel: restart");
+    public static readonly Trigger Reboot = new($"{ShowNotices}; reboot -f", "reboot", "kernel: restart");
 
     public string[] Origins { get; init; } = ["kernel_module"];
 

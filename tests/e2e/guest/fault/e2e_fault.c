@@ -18,6 +18,14 @@ static bool no_netpoll;
 module_param(no_netpoll, bool, 0);
 MODULE_PARM_DESC(no_netpoll, "Mark all interfaces as not supporting netpoll, until unloaded");
 
+static char *no_netpoll_on;
+module_param(no_netpoll_on, charp, 0);
+MODULE_PARM_DESC(no_netpoll_on, "The same for one interface");
+
+static bool hold_rtnl;
+module_param(hold_rtnl, bool, 0);
+MODULE_PARM_DESC(hold_rtnl, "Take the RTNL lock for good");
+
 static bool halt_cpu;
 module_param(halt_cpu, bool, 0);
 MODULE_PARM_DESC(halt_cpu, "Halt this CPU for good, with interrupts off");
@@ -129,7 +137,13 @@ static int warn_in_panic(struct sk_buff *skb, struct net_device *dev, struct pac
 	return NET_RX_SUCCESS;
 }
 
-static struct packet_type watcher = { .type = cpu_to_be16(ETH_P_ALL), .func = warn_in_panic };
+static struct packet_type watcher = {
+	.type = cpu_to_be16(ETH_P_ALL),
+	.func = warn_in_panic,
+#ifdef HAVE_TAP_NET
+	.af_packet_net = &init_net,
+#endif
+};
 
 static int panic_in_poll(struct sk_buff *skb, struct net_device *dev, struct packet_type *type,
 			 struct net_device *original)
@@ -179,12 +193,25 @@ static void disable_netpoll(bool disable)
 
 	rtnl_lock();
 	for_each_netdev(&init_net, dev) {
+		if (no_netpoll_on && strcmp(dev->name, no_netpoll_on))
+			continue;
 		if (disable)
 			dev->priv_flags |= IFF_DISABLE_NETPOLL;
 		else
 			dev->priv_flags &= ~IFF_DISABLE_NETPOLL;
 	}
 	rtnl_unlock();
+}
+
+static DECLARE_COMPLETION(rtnl_taken);
+
+static void take_rtnl(struct work_struct *work)
+{
+	static DECLARE_COMPLETION(never);
+
+	rtnl_lock();
+	complete(&rtnl_taken);
+	wait_for_completion(&never);
 }
 
 static int __init fault_init(void)
@@ -206,8 +233,14 @@ static int __init fault_init(void)
 		dev_add_pack(&watcher);
 	if (in_poll)
 		dev_add_pack(&tap);
-	if (no_netpoll)
+	if (no_netpoll || no_netpoll_on)
 		disable_netpoll(true);
+	if (hold_rtnl) {
+		static DECLARE_WORK(holder, take_rtnl);
+
+		schedule_work(&holder);
+		wait_for_completion(&rtnl_taken);
+	}
 	if (oops) {
 		/* The interrupt then arrives with preemption on, which shows that no spinlock is held. */
 		init_irq_work(&crash_work, crash);
@@ -232,7 +265,7 @@ static void __exit fault_exit(void)
 		dev_remove_pack(&watcher);
 	if (in_poll)
 		dev_remove_pack(&tap);
-	if (no_netpoll)
+	if (no_netpoll || no_netpoll_on)
 		disable_netpoll(false);
 }
 
