@@ -48,6 +48,7 @@ tests:
       - { series: 'clusterras_panic_reporting_state{instance="a",node="n02",state="module_missing"}', values: "1x10" }
       - { series: 'clusterras_panic_reporting_state{instance="b",node="n02",state="module_missing"}', values: "1x10" }
       - { series: 'clusterras_panic_reporting_state{instance="a",node="n03",state="disabled"}', values: "1x10" }
+      - { series: 'clusterras_panic_reporting_state{instance="a",node="n05",state="unverified"}', values: "1x10" }
       - { series: 'clusterras_panic_reporting_state{instance="a",node="n04",state="no_peers"}', values: "1x10" }
       - { series: 'clusterras_node_state{instance="a",node="n04",state="silent"}', values: "1x10" }
     alert_rule_test:

@@ -73,7 +73,7 @@ groups:
         annotations:
           summary: "Agents in the state {{ $labels.state }}: {{ $value }}; run rasctl nodes --state {{ $labels.state }}"
       - alert: ClusterRasAgentsNotArmed
-        expr: state:clusterras_agents_panic_reporting:max{state!~"armed|degraded|send_only|disabled|unknown"} > 0
+        expr: state:clusterras_agents_panic_reporting:max{state!~"armed|unverified|degraded|send_only|disabled|unknown"} > 0
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -110,7 +110,7 @@ groups:
       - alert: ClusterRasPanicReportingNotArmed
         expr: >-
           max by (job, cluster, cluster_name, node, state)
-          (instance:clusterras_panic_reporting_state:named{state!~"armed|degraded|send_only|disabled|unknown"}) == 1
+          (instance:clusterras_panic_reporting_state:named{state!~"armed|unverified|degraded|send_only|disabled|unknown"}) == 1
           unless on (job, cluster, cluster_name, node) instance:clusterras_node_state:named{state=~"told|silent"} == 1
           unless on (job, cluster, cluster_name, node) node:clusterras_node_maintenance:max
         for: 5m

@@ -137,6 +137,7 @@ internal static class Words
             PanicReportingState.NoPeers => "no_peers",
             PanicReportingState.CrashKernelFirst => "crash_kernel_first",
             PanicReportingState.Failed => "failed",
+            PanicReportingState.Unverified => "unverified",
             _ => Number((int)state),
         };
 

@@ -70,6 +70,12 @@ public abstract record Message
         /// <summary>The 32-bit ids of up to two cluster keys that the sender accepts; set outside the core. 0: none.</summary>
         public ulong KeyIds { get; init; }
 
+        /// <summary>The sender answers the kernel module's self-test; set outside the core.</summary>
+        public bool AnswersProbes { get; init; }
+
+        /// <summary>When the sender's own self-test last passed, for display; set outside the core. 0: never.</summary>
+        public uint SelfTestUnixSeconds { get; init; }
+
         /// <summary>The sender's own health problems; set outside the core.</summary>
         public EquatableArray<ProblemCode> Problems { get; init; } = [];
 

@@ -12,7 +12,7 @@ public enum PanicReportingState
     /// <summary>The kernel reports on every rail and waits for the ack.</summary>
     Armed = 1,
 
-    /// <summary>The kernel reports and waits for the ack, but not on every rail.</summary>
+    /// <summary>The kernel reports and waits for the ack, but a rail is unusable or has failed the self-test.</summary>
     Degraded = 2,
 
     /// <summary>The kernel reports but cannot receive the ack, so it does not wait for handlers.</summary>
@@ -35,6 +35,9 @@ public enum PanicReportingState
 
     /// <summary>Arming failed for another reason, which the node logs.</summary>
     Failed = 9,
+
+    /// <summary>The kernel is set up to report and wait, but no self-test has shown that the ack would arrive.</summary>
+    Unverified = 10,
 }
 
 /// <summary>Panic reporting across the cluster, as one node sees it. For display; the core neither sets nor reads it.</summary>
@@ -53,6 +56,9 @@ public sealed record PanicReportingStatus(
 
     /// <summary>The last state heard from each agent.</summary>
     public ImmutableDictionary<NodeId, PanicReportingState> Agents { get; init; } = [];
+
+    /// <summary>When each member's self-test last passed, in ms since 1970 by its own clock; absent: never.</summary>
+    public ImmutableDictionary<NodeId, long> SelfTestUnixMs { get; init; } = [];
 
     /// <summary>The state of one node.</summary>
     public PanicReportingState Of(NodeId node) => (node.IsAgent ? Agents : Nodes).GetValueOrDefault(node);

@@ -53,6 +53,7 @@ public sealed class MetricsTests
     [InlineData(PanicReportingState.Armed, "armed", 1)]
     [InlineData(PanicReportingState.Degraded, "degraded", 1)]
     [InlineData(PanicReportingState.SendOnly, "send_only", 1)]
+    [InlineData(PanicReportingState.Unverified, "unverified", 1)]
     [InlineData(PanicReportingState.Disabled, "disabled", 0)]
     [InlineData(PanicReportingState.ModuleMissing, "module_missing", 0)]
     [InlineData(PanicReportingState.NoNetpoll, "no_netpoll", 0)]

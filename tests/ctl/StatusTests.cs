@@ -60,6 +60,25 @@ public sealed class StatusTests
     }
 
     [Fact]
+    public async Task Status_ShowsTheOldestSelfTestOfEachGroup()
+    {
+        var status = Samples.Status("n01");
+        foreach (var (index, member) in status.Members.Index())
+        {
+            member.PanicReporting = new() { State = PanicReportingState.Armed };
+            member.SelfTestUnixMs = index == 1 ? 60_000ul : 120_000;
+        }
+
+        await using var node = await FakeNode.StartAsync(status);
+
+        var text = await Run.OfAsync("status", "--address", $"{node.Address}");
+        var json = await Run.OfAsync("status", "--json", "--address", $"{node.Address}");
+
+        text.Out.ShouldMatch("armed\n +self-test last passed 1970-01-01.00:01:00Z on n02, the longest ago\n");
+        json.Out.ShouldContain("\"self_test_unix_ms\":60000");
+    }
+
+    [Fact]
     public async Task Status_WhereAHeardNodeRunsAnotherVersion_NamesItWithBoth()
     {
         var status = Samples.Status("n01");

@@ -56,6 +56,26 @@ public sealed class KernelWitnessTests : IDisposable
     }
 
     [Fact]
+    public async Task Probe_IsAnsweredOnlyIfAReportWouldBeTaken_AndOpensNoIncident()
+    {
+        var boot = await StartAsync();
+        using var kernel = Module(key, boot);
+        using var otherBoot = Module(key, new LifeView { Boot = new string('7', 32), Tag = boot.Tag });
+        using var otherCluster = Module(RandomNumberGenerator.GetBytes(32), boot);
+
+        otherBoot.Send(Witness, otherBoot.Probe(Witness));
+        otherCluster.Send(Witness, otherCluster.Probe(Witness));
+        kernel.Send(Witness, kernel.Probe(Witness));
+
+        (await kernel.AckAsync(type: 6)).ShouldBe(0ul);
+        await CountedAsync("stale", 1);
+        await CountedAsync("bad_signature", 1);
+        await CountedAsync("probe", 1);
+        await CountedAsync("accepted", 0);
+        (await Witness.IncidentsAsync()).ShouldNotBeNull().ShouldBeEmpty();
+    }
+
+    [Fact]
     public async Task ForgedTruncatedAndMisaddressedDatagrams_ChangeOnlyACounter()
     {
         var boot = await StartAsync();

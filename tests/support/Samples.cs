@@ -297,7 +297,13 @@ public static class Samples
             SupportedFeatureLevel = FeatureLevels.Supported + 1,
             VotePreference = VotePreference.Fallback,
         },
-        new Message.Heartbeat(Life, []) { PanicReporting = PanicReportingState.Failed, KeyIds = ulong.MaxValue },
+        new Message.Heartbeat(Life, [])
+        {
+            PanicReporting = PanicReportingState.Unverified,
+            KeyIds = ulong.MaxValue,
+            AnswersProbes = true,
+            SelfTestUnixSeconds = uint.MaxValue,
+        },
         new Message.Heartbeat(Life, [])
         {
             Problems = [new("storage_stalled", true), new("x", false)],

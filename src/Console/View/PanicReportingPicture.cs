@@ -55,8 +55,15 @@ public static class PanicReportingPicture
                 "degraded",
                 Armed: true,
                 Level.Weak,
-                "the kernel reports, but not on every rail",
-                "check the link, route and netpoll support of each rail; the node's rasd log has details"
+                "a rail is unusable or has failed the self-test",
+                "check the link, routes and netpoll support of each rail; the node's rasd log has details"
+            ),
+            PanicReportingState.Unverified => new(
+                "unverified",
+                Armed: true,
+                Level.Weak,
+                "no self-test has shown that the ack would arrive",
+                "if this lasts, finish upgrading rasd and reload the module: rmmod clusterras; modprobe clusterras"
             ),
             PanicReportingState.SendOnly => new(
                 "send_only",

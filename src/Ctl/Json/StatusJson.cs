@@ -116,6 +116,7 @@ internal static class StatusJson
         json.Word("state", Words.Of(member.PanicReporting?.State ?? PanicReportingState.Unknown));
         json.Word("reason", member.PanicReporting?.Reason);
         json.Word("fix", member.PanicReporting?.Fix);
+        json.Number("self_test_unix_ms", member.HasSelfTestUnixMs ? member.SelfTestUnixMs : null);
         json.WriteEndObject();
     }
 

@@ -38,6 +38,15 @@ internal static class PanicReportingText
                 Printable.Of($"kernel   panic reporting on {nodes}: {Words.Plain(Words.Of(view.State))}{reason}"),
                 ToneOf(view.State)
             );
+            if (group.Where(member => member.HasSelfTestUnixMs).MinBy(member => member.SelfTestUnixMs) is { } oldest)
+            {
+                var which = group.Count() > 1 ? $" on {names.Of(oldest.Node, oldest.NodeName)}, the longest ago" : "";
+                page.Line(
+                    Printable.Of($"         self-test last passed {Spans.Second(oldest.SelfTestUnixMs)}{which}"),
+                    Tone.Quiet
+                );
+            }
+
             if (view.Fix.Length > 0)
             {
                 page.Line($"         fix: {Printable.Of(view.Fix)}");
@@ -49,7 +58,8 @@ internal static class PanicReportingText
         state switch
         {
             PanicReportingState.Armed => Tone.Good,
-            PanicReportingState.Degraded or PanicReportingState.SendOnly => Tone.Uneasy,
+            PanicReportingState.Degraded or PanicReportingState.SendOnly or PanicReportingState.Unverified =>
+                Tone.Uneasy,
             PanicReportingState.Unknown or PanicReportingState.Disabled => Tone.Quiet,
             _ => Tone.Bad,
         };

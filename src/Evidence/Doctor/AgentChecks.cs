@@ -8,12 +8,6 @@ namespace ClusterRas.Evidence.Doctor;
 /// <summary>Whether ClusterRas itself would report a crash of this machine.</summary>
 internal static class AgentChecks
 {
-    // struct cras_status and enum cras_link_state of native/kmod.
-    private const int ModuleAbi = 1;
-    private const int LinksOffset = 16;
-    private const byte LinkReady = 1;
-    private const byte LinkSendOnly = 2;
-
     private static readonly Finding NoSettings = Skip("no rasd configuration (CR01)");
 
     public static Finding Daemon(Machine machine)
@@ -223,16 +217,31 @@ internal static class AgentChecks
             return Machine.NeedsLive("reading the module's state");
         }
 
-        var status = machine.Files.Bytes("/dev/clusterras") ?? throw HostFiles.Missing("/dev/clusterras");
-        if (status.Length < LinksOffset || BitConverter.ToInt32(status) != ModuleAbi)
+        var bytes = machine.Files.Bytes("/dev/clusterras") ?? throw HostFiles.Missing("/dev/clusterras");
+        return ModuleStatus.Parse(bytes) is { } status
+            ? Targets(status)
+            : Fail("the loaded module is from another release", "rebuild and reload it");
+    }
+
+    private static Finding Targets(ModuleStatus status)
+    {
+        const string fix = "check that rasd runs; rasctl status names the interface or peer at fault";
+        var (links, tests) = (status.Links, status.Tests ?? []);
+        var ready = links.Count(link => link == ModuleLinkState.Ready);
+        var sendOnly = links.Count(link => link == ModuleLinkState.SendOnly);
+        var passed = links.Zip(tests).Count(one => one is (ModuleLinkState.Ready, { Outcome: SelfTestOutcome.Passed }));
+        var failed = tests.Count(test => test.HasFailed);
+        var seen =
+            $"the module has {links.Length} targets: {ready} ready, {sendOnly} send-only; "
+            + (passed + failed == 0 ? "unverified by the self-test" : $"{passed} passed the self-test, {failed} failed")
+            + SelfTest.DescribeLastPass(status.SelfTestUnixMs);
+        if (ready + sendOnly == 0 || (passed == 0 && failed > 0))
         {
-            return Fail("the loaded module is from another release", "rebuild and reload it");
+            return Fail(seen, fix);
         }
 
-        var links = status.Skip(LinksOffset).Take(BitConverter.ToInt32(status, 4)).ToList();
-        var (ready, sendOnly) = (links.Count(link => link == LinkReady), links.Count(link => link == LinkSendOnly));
-        var seen = $"the module has {links.Count} targets: {ready} ready, {sendOnly} send-only";
-        const string fix = "check that rasd runs; rasctl status names the interface or peer at fault";
-        return ready + sendOnly == 0 ? Fail(seen, fix) : WarnIf(ready < links.Count, seen, fix);
+        return status.Tests is null
+            ? Warn(seen, "the loaded module is of an older release; run rmmod clusterras, then modprobe clusterras")
+            : WarnIf(ready < links.Length || passed == 0 || failed > 0, seen, fix);
     }
 }

@@ -58,7 +58,8 @@ internal sealed class AgentDoctor(
 
     private AgentSettings SettingsOf(AgentSession joined)
     {
-        var (state, detail) = heartbeats.PanicReporting;
+        var result = heartbeats.PanicReporting;
+        var (state, detail) = result;
         var arming = PanicReportingPicture.OfAgents(state);
         return new(
             joined.Reply.Cluster,
@@ -73,7 +74,7 @@ internal sealed class AgentDoctor(
             HasMaster = contact.CanAck,
             Skip = options.DoctorSkip,
             Arming = LocalDoctor.ArmingOf(
-                state,
+                result,
                 detail.Length > 0 ? arming with { Reason = $"{arming.Reason} ({detail})" } : arming
             ),
         };

@@ -23,7 +23,11 @@ internal sealed class AgentStatus(
     {
         var state = heartbeats.PanicReporting.State;
         var isArmed =
-            state is PanicReportingState.Armed or PanicReportingState.Degraded or PanicReportingState.SendOnly;
+            state
+            is PanicReportingState.Armed
+                or PanicReportingState.Degraded
+                or PanicReportingState.SendOnly
+                or PanicReportingState.Unverified;
         return Gauge(
                 "joined",
                 "1 if the agent has joined in this boot and has not been refused since.",

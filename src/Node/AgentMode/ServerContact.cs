@@ -17,6 +17,7 @@ internal sealed class ServerContact
 
     private readonly Lock gate = new();
     private readonly long[] heardAt = [.. Enumerable.Repeat(Never, Limits.NodeCountMax * Limits.DieCountMax)];
+    private readonly bool[] answersProbes = new bool[Limits.NodeCountMax];
     private readonly Channel<(NodeId, long)> readinessRequests = Channel.CreateBounded<(NodeId, long)>(
         Limits.NodeCountMax
     );
@@ -74,6 +75,8 @@ internal sealed class ServerContact
     public bool IsHeard(NodeId server, Die rail) =>
         NowMs - Volatile.Read(ref heardAt[IndexOf(server, rail)]) < HeardWithinMs;
 
+    public bool AnswersProbes(NodeId server) => Volatile.Read(ref answersProbes[server.Value]);
+
     /// <summary>A reply is dated by the heartbeat that it answers, so a replayed one says nothing new.</summary>
     public void Note(AgentHeartbeatReply reply)
     {
@@ -85,7 +88,8 @@ internal sealed class ServerContact
                 return;
             }
 
-            heardAt[index] = at;
+            answersProbes[reply.Server.Value] = reply.AnswersProbes;
+            Volatile.Write(ref heardAt[index], at);
             master = reply.Master is not null && at >= master.At ? (reply.Master, at) : master;
             revision = reply.Master == reply.Server ? reply.Revision : revision;
         }

@@ -171,6 +171,7 @@ internal sealed class AgentMonitor(
                 new AgentHeartbeatReply(options.Node.Id, beat.Rail, beat.Sequence, map.Master, revision)
                 {
                     WantsReadiness = wantsReadiness,
+                    AnswersProbes = true,
                 }.Write(reply, key);
                 AgentSockets.Send(socket, reply, sender);
             }

@@ -1,13 +1,19 @@
 using ClusterRas.Console.View;
 using ClusterRas.Evidence.Doctor;
 using ClusterRas.Fabric;
+using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Protocol;
 using Microsoft.Extensions.Hosting;
 
 namespace ClusterRas.Node;
 
 /// <summary>Runs the read-only checks on this node, with the settings that rasd is running with.</summary>
-internal sealed class LocalDoctor(NodeOptions options, StatusFeed feed, IHostApplicationLifetime lifetime)
+internal sealed class LocalDoctor(
+    NodeOptions options,
+    StatusFeed feed,
+    PanicReportingTracker tracker,
+    IHostApplicationLifetime lifetime
+)
 {
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
@@ -16,15 +22,16 @@ internal sealed class LocalDoctor(NodeOptions options, StatusFeed feed, IHostApp
 
     public Task<IReadOnlyList<CheckResult>> CheckAsync(CancellationToken stop) => _results.GetAsync(RunAsync, stop);
 
-    public static Finding ArmingOf(PanicReportingState state, PanicReportingView view) =>
+    public static Finding ArmingOf(ArmingResult arming, PanicReportingView view) =>
         new(
-            state switch
+            arming.State switch
             {
+                _ when arming.HasFailedSelfTest => CheckStatus.Fail,
                 PanicReportingState.Armed => CheckStatus.Ok,
                 PanicReportingState.Unknown => CheckStatus.Unknown,
                 _ => view.Armed ? CheckStatus.Warn : CheckStatus.Fail,
             },
-            view.Reason,
+            view.Reason + SelfTest.DescribeLastPass(arming.SelfTestUnixMs),
             view.Fix
         );
 
@@ -77,7 +84,7 @@ internal sealed class LocalDoctor(NodeOptions options, StatusFeed feed, IHostApp
             AgentAddresses = status.Book.Agents.Active.Values.Sum(one => one.Addresses.Count),
             UsesIPv6 = options.Listen[0].Host.Contains(':', StringComparison.Ordinal),
             HasNetAdmin = HasNetAdmin(),
-            Arming = ArmingOf(status.PanicReporting.Of(status.Node), arming),
+            Arming = ArmingOf(tracker.Local, arming),
         };
         return await _runner.RunAsync(OptionsOf(options, agent), lifetime.ApplicationStopping).ConfigureAwait(false);
     }

@@ -198,6 +198,11 @@ internal sealed class StatusView(CurrentMap map, string version, Func<LinkId, st
                 Fix = reporting.Fix,
             },
         };
+        if (status.PanicReporting.SelfTestUnixMs.TryGetValue(node.Id, out var selfTestUnixMs))
+        {
+            member.SelfTestUnixMs = (ulong)selfTestUnixMs;
+        }
+
         if (node.Id == status.Node)
         {
             member.MapVersion = (ulong)status.Map.Version;

@@ -42,7 +42,7 @@ public readonly record struct AgentHeartbeat(
                 new NodeId(bytes[4]),
                 new Die(bytes[5]),
                 ReadUInt64BigEndian(bytes[28..]),
-                bytes[6] <= (byte)PanicReportingState.Failed ? (PanicReportingState)bytes[6] : default,
+                bytes[6] <= (byte)PanicReportingState.Unverified ? (PanicReportingState)bytes[6] : default,
                 (bytes[7] & 1) != 0
             )
             : null;

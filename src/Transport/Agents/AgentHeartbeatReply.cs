@@ -22,6 +22,9 @@ public readonly record struct AgentHeartbeatReply(
     /// <summary>The server asks the agent to run the doctor and send it the results.</summary>
     public bool WantsReadiness { get; init; }
 
+    /// <summary>The server answers the kernel module's self-test.</summary>
+    public bool AnswersProbes { get; init; }
+
     /// <summary>Null: it is malformed, or not signed with this key.</summary>
     public static AgentHeartbeatReply? Read(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> key) =>
         bytes.Length == AgentHeartbeat.Length && bytes.StartsWith(Magic) && AgentHeartbeat.IsSigned(bytes, key)
@@ -34,6 +37,7 @@ public readonly record struct AgentHeartbeatReply(
             )
             {
                 WantsReadiness = (bytes[7] & 1) != 0,
+                AnswersProbes = (bytes[7] & 2) != 0,
             }
             : null;
 
@@ -43,7 +47,7 @@ public readonly record struct AgentHeartbeatReply(
         bytes[..AgentHeartbeat.SignedLength].Clear();
         Magic.CopyTo(bytes);
         (bytes[4], bytes[5], bytes[6]) = ((byte)Server.Value, (byte)Rail.Value, (byte?)Master?.Value ?? NoMaster);
-        bytes[7] = WantsReadiness ? (byte)1 : (byte)0;
+        bytes[7] = (byte)((WantsReadiness ? 1 : 0) | (AnswersProbes ? 2 : 0));
         WriteUInt32BigEndian(bytes[8..], Revision);
         WriteUInt64BigEndian(bytes[28..], Sequence);
         AgentHeartbeat.Sign(bytes, key);

@@ -232,10 +232,12 @@ internal static class MessageReader
             TakesTurns = wire.TakesTurns,
             // A state from a newer release must not cost the heartbeat.
             PanicReporting =
-                wire.PanicReporting <= (uint)PanicReportingState.Failed
+                wire.PanicReporting <= (uint)PanicReportingState.Unverified
                     ? (PanicReportingState)wire.PanicReporting
                     : PanicReportingState.Unknown,
             KeyIds = wire.KeyIds,
+            AnswersProbes = wire.AnswersProbes,
+            SelfTestUnixSeconds = wire.SelfTestUnixSeconds,
             ChannelsDigest = wire.ChannelsDigest,
             Problems =
                 wire.Problems.Count == 0

@@ -229,6 +229,8 @@ internal static class MessageWriter
             TakesTurns = heartbeat.TakesTurns,
             PanicReporting = (uint)heartbeat.PanicReporting,
             KeyIds = heartbeat.KeyIds,
+            AnswersProbes = heartbeat.AnswersProbes,
+            SelfTestUnixSeconds = heartbeat.SelfTestUnixSeconds,
             ChannelsDigest = heartbeat.ChannelsDigest,
         };
         foreach (var problem in heartbeat.Problems)

@@ -27,6 +27,8 @@ internal sealed class SimulatedModule(byte[] clusterKey, string cluster, RealNod
 
     public byte[] Receipt(RealNode witness) => Datagram(3, witness, "");
 
+    public byte[] Probe(RealNode witness) => Datagram(5, witness, "");
+
     public byte[][] Log(RealNode witness, string text)
     {
         var log = Encoding.UTF8.GetBytes(text);
@@ -46,11 +48,11 @@ internal sealed class SimulatedModule(byte[] clusterKey, string cluster, RealNod
 
     public void Send(RealNode witness, byte[] datagram) => socket.Send(datagram, Address(witness));
 
-    /// <summary>Waits for a signed ack of this event and returns its incident.</summary>
-    public async Task<ulong> AckAsync()
+    /// <summary>Waits for a signed ack of this event, or another type of reply, and returns its incident.</summary>
+    public async Task<ulong> AckAsync(byte type = 2)
     {
         var ack = (await socket.ReceiveAsync().WaitAsync(RealCluster.Patience)).Buffer;
-        ack[5].ShouldBe((byte)2);
+        ack[5].ShouldBe(type);
         ack[32..48].ShouldBe(eventId);
         ack[72..].ShouldBe(HMACSHA256.HashData(key, ack[..72]));
         return BinaryPrimitives.ReadUInt64BigEndian(ack.AsSpan(64));

@@ -65,6 +65,19 @@ internal sealed class Network(string directory)
             """
         );
 
+    /// <summary>Drops the probes of the module's self-test, whose type is in byte 5 of the UDP payload.</summary>
+    public static Task DropProbesAsync() =>
+        OnSwitchAsync(
+            $$"""
+            nft 'add table bridge faults
+            add chain bridge faults frames { type filter hook forward priority 0; }
+            add rule bridge faults frames udp dport {{Port}} @th,64,48 0x005241530105 drop'
+            """
+        );
+
+    /// <summary>Connects a further tap of the guest to a rail.</summary>
+    public static Task ConnectAsync(string port, int rail) => OnSwitchAsync($"ip link set {port} master rail{rail} up");
+
     /// <summary>Undoes all cuts and drops.</summary>
     public static Task HealAsync() =>
         OnSwitchAsync(

@@ -64,7 +64,7 @@ internal sealed record Member(string Name, string Health, Boot? Life, PanicRepor
 
 internal sealed record Boot([property: JsonPropertyName("boot")] string? Id);
 
-internal sealed record PanicReporting(string? State);
+internal sealed record PanicReporting(string? State, long? SelfTestUnixMs);
 
 internal sealed record Attachment(
     string Type,

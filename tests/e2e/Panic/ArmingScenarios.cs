@@ -79,10 +79,29 @@ internal static class ArmingScenarios
 
     public static async Task<Outcome> ReleasedModuleAsync(Cluster cluster)
     {
-        await ChangeAsync(cluster, "insmod /e2e/clusterras-0.2.0.ko", "armed");
+        await ChangeAsync(cluster, "insmod /e2e/clusterras-0.2.0.ko", "unverified");
         await cluster.Guest.WaitAsync(cluster.Guest.Log, @"module\.state.*release 0\.2\.0");
-        await PanicSuite.ReadyAsync(cluster);
+        await cluster.MakeMasterAsync("n1");
         return await (Trigger.Sysrq with { Cause = null }).RunAsync(cluster);
+    }
+
+    /// <summary>The reboot must not wait for a writer of the configuration, and its ack is no emergency.</summary>
+    public static async Task<Outcome> RtnlStuckAsync(Cluster cluster)
+    {
+        var guest = cluster.Guest;
+        await PanicSuite.ReadyAsync(cluster);
+        await guest.RunAsync(
+            """
+            { printf '\002'; head -c 2007 /dev/zero; } >/tmp/disarm
+            modprobe e2e_fault hold_rtnl=1
+            dd if=/tmp/disarm of=/dev/clusterras bs=2008 >/dev/null 2>&1 &
+            echo $! >/tmp/writer
+            """
+        );
+        await Check.EventuallyAsync(() => guest.RunAsync("grep device_write /proc/$(cat /tmp/writer)/stack"));
+        var outcome = await Trigger.Reboot.RunAsync(cluster);
+        await guest.WaitAsync(guest.Console, "<5>.*clusterras: reboot acked");
+        return outcome;
     }
 
     private static async Task ChangeAsync(Cluster cluster, string command, string state)

@@ -31,10 +31,7 @@ internal static class ContextCampaign
         ("interrupt", guest => guest.SendAsync(Trigger.Oops.Command)),
         ("timer lock", guest => guest.SendAsync(NicScenarios.TimerLock.Command)),
         ("scheduler lock", guest => guest.SendAsync("modprobe e2e_fault at=sched_switch")),
-        (
-            "allocator",
-            guest => guest.SendAsync("modprobe e2e_fault at=mm_page_alloc_zone_locked; cat /dev/zero >/tmp/full")
-        ),
+        ("allocator", guest => guest.SendAsync(NicScenarios.ZoneLock.Command)),
         ("NMI", NicScenarios.InjectNmiAsync),
         (
             "machine check",
@@ -46,7 +43,7 @@ internal static class ContextCampaign
         ),
     ];
 
-    /// <summary>The cycles have different lengths, so 28 panics cover each context on each NIC.</summary>
+    /// <summary>The cycles have different lengths, so 28 panics cover each context on each NIC. Every other 28 have iommu=pt.</summary>
     public static IReadOnlyList<Scenario> Scenarios(int count) => [.. Enumerable.Range(0, count).Select(Scenario)];
 
     public static IEnumerable<string> Summarize(IReadOnlyList<Delivery> all) =>
@@ -59,10 +56,11 @@ internal static class ContextCampaign
     {
         var (name, crashAsync) = Contexts[number % Contexts.Length];
         var (isLoaded, dumps) = (number / 4 % 2 == 1, number / 8 % 3 == 1);
+        var passesThrough = number / (Contexts.Length * Nics.Length) % 2 == 1;
         var guest = new GuestSpec(number / 5 % 2 == 0 ? "6.1" : "6.12", Nics[number % Nics.Length], Cpus: 2)
         {
             CrashMemory = dumps ? "192M" : null,
-            KernelOptions = dumps ? "crash_kexec_post_notifiers" : "",
+            KernelOptions = (dumps ? "crash_kexec_post_notifiers" : "") + (passesThrough ? " iommu=pt" : ""),
             SetupAsync = dumps ? cluster => cluster.Guest.RunAsync(LoadCrashKernel) : null,
         };
         string[] groups = [name, guest.Nic, isLoaded ? "TCP load" : "idle", dumps ? "kdump" : "no kdump"];

@@ -7,6 +7,11 @@ internal static class NicScenarios
 {
     public static readonly Trigger Nmi = new("", "panic", "NMI: Not continuing") { Cause = "NMI" };
     public static readonly Trigger TimerLock = new("modprobe e2e_fault at=timer_start", "panic", "in timer_start");
+    public static readonly Trigger ZoneLock = new(
+        "modprobe e2e_fault at=mm_page_alloc_zone_locked; cat /dev/zero >/tmp/full",
+        "panic",
+        "in mm_page_alloc_zone_locked"
+    );
 
     public static GuestSpec WithIommu(GuestSpec guest) =>
         guest with
@@ -66,6 +71,15 @@ internal static class NicScenarios
         await cluster.Guest.RunAsync("test -e /sys/class/net/eth0/device/iommu");
         await cluster.Guest.SendAsync(TimerLock.Command);
         return await TimerLock.ExpectNoWaitAsync(cluster, "the failing CPU may have held a spinlock");
+    }
+
+    /// <summary>In an identity domain, sending allocates no page table, and so needs no zone lock.</summary>
+    public static async Task<Outcome> PassthroughAsync(Cluster cluster)
+    {
+        await PanicSuite.ReadyAsync(cluster);
+        await cluster.Guest.RunAsync("grep identity /sys/class/net/eth0/device/iommu_group/type");
+        await cluster.Guest.SendAsync(ZoneLock.Command);
+        return await ZoneLock.ExpectNoWaitAsync(cluster, "the failing CPU may have held a spinlock");
     }
 
     /// <summary>Runs a command in the guest, then crashes it with only rail 0 connected.</summary>

@@ -56,6 +56,16 @@ internal static class PanicSuite
                 Guest = NicScenarios.WithIommu(new("6.1", "e1000")),
                 Quick = true,
             },
+            new("iommu-pt", "panic holding a zone lock, with iommu=pt", NicScenarios.PassthroughAsync)
+            {
+                Guest = NicScenarios.WithIommu(new("6.12", "e1000e") { KernelOptions = "iommu=pt" }),
+                Quick = true,
+            },
+            new("rtnl-stuck", "reboot -f while a configuration waits for the RTNL lock", ArmingScenarios.RtnlStuckAsync)
+            {
+                Guest = new() { KernelOptions = "console_msg_format=syslog" },
+                Quick = true,
+            },
             new(
                 "nic-discards",
                 "a NIC that drops frames when polled with no budget",
@@ -82,6 +92,10 @@ internal static class PanicSuite
             },
             new("linux-5.10", "the oldest kernel, with RPS", KernelScenarios.RpsAsync) { Guest = new("5.10", Cpus: 2) },
             new("linux-7.3", "the newest kernel, with RPS", KernelScenarios.RpsAsync) { Guest = new("7.3", Cpus: 2) },
+            new("reboot-7.3", "reboot -f on the newest kernel", c => PlainAsync(c, Trigger.Reboot))
+            {
+                Guest = new("7.3"),
+            },
             new("arm64", "an arm64 guest, with RPS", KernelScenarios.RpsAsync) { Guest = new("6.1-arm64", Cpus: 2) },
             new("wait-never", "panic_wait never, and no log", WaitScenarios.NeverAsync)
             {
@@ -159,6 +173,17 @@ internal static class PanicSuite
             new("systemd-module", "logind and the module report one reboot", SystemdScenarios.BothSourcesAsync)
             {
                 Guest = new() { Systemd = true, Sources = "all" },
+            },
+            new("two-nics", "the self-test finds that acks arrive on a second NIC", SelfTestScenarios.ReturnPortAsync)
+            {
+                Guest = SelfTestScenarios.TwoNics,
+                EndsCluster = true,
+                Quick = true,
+            },
+            new("arp-flux", "the peers move to that NIC after the self-test", SelfTestScenarios.ArpFluxAsync)
+            {
+                Guest = SelfTestScenarios.TwoNics,
+                EndsCluster = true,
             },
             new(
                 "cluster-poweroff",

@@ -252,6 +252,22 @@ public sealed class DoctorTests : IDisposable
     }
 
     [Theory]
+    [InlineData("Passed None", Ok, "last passed at 1970-01-01 00:01:00Z")]
+    [InlineData("Passed NotPolled", Warn, "1 passed the self-test, 1 failed")]
+    [InlineData("Unanswered NotPolled", Fail, "0 passed the self-test, 2 failed")]
+    [InlineData("None None", Warn, "unverified")]
+    [InlineData("", Warn, "older release")]
+    public async Task The_module_is_ready_only_after_a_self_test(string outcomes, CheckStatus status, string text)
+    {
+        _tree.WriteModuleStatus([
+            .. outcomes.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Enum.Parse<SelfTestOutcome>),
+        ]);
+        var result = await _tree.CheckAsync("CR02");
+        result.Status.ShouldBe(status, result.Seen);
+        $"{result.Seen} {result.Fix}".ShouldContain(text);
+    }
+
+    [Theory]
     [InlineData("n1", 10, Warn, "until")]
     [InlineData("n1", 0, Fail, "expired")]
     [InlineData("n2", 365, Fail, "not for node n1")]

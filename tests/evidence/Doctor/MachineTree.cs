@@ -46,7 +46,7 @@ internal sealed class MachineTree : IDisposable
         }
 
         Edit("dev/clusterras=");
-        File.WriteAllBytes(In("dev/clusterras"), [1, 0, 0, 0, 2, 0, 0, 0, .. new byte[8], 1, 1, .. new byte[14]]);
+        WriteModuleStatus(SelfTestOutcome.Passed, SelfTestOutcome.Passed);
         Write("etc/clusterras/cluster.key", ClusterKeyFile.Generate());
         IssueCertificate("n1", days: 365);
     }
@@ -72,6 +72,20 @@ internal sealed class MachineTree : IDisposable
                 _ => path,
             }
         );
+
+    /// <summary>A module with two ready targets. Without outcomes, it is too old to have a self-test.</summary>
+    internal void WriteModuleStatus(params SelfTestOutcome[] outcomes)
+    {
+        var bytes = new byte[outcomes.Length > 0 ? ModuleStatus.Length : 40];
+        (bytes[0], bytes[4], bytes[16], bytes[17], bytes[32]) = (1, 2, 1, 1, 2);
+        foreach (var (index, outcome) in outcomes.Index())
+        {
+            bytes[48 + (12 * index)] = (byte)outcome;
+            bytes[40] |= outcome == SelfTestOutcome.Passed ? (byte)60 : (byte)0;
+        }
+
+        File.WriteAllBytes(In("dev/clusterras"), bytes);
+    }
 
     /// <summary>PATH=TEXT writes, PATH>TARGET links, PATH! removes and PATH^ touches. Files in bin are shell scripts.</summary>
     public void Edit(string edits)

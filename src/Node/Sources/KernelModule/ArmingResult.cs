@@ -1,14 +1,45 @@
+using ClusterRas.Evidence.Doctor;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Sources.KernelModule;
+
+/// <summary>What the self-test says about one target.</summary>
+/// <param name="Reason">Why it has not passed.</param>
+internal sealed record SelfTestVerdict(PanicReportingState State, string Reason)
+{
+    /// <param name="test">Null: the module has no self-test.</param>
+    /// <param name="nameOf">The name of an interface.</param>
+    public static SelfTestVerdict Of(SelfTest? test, string peer, bool answersProbes, Func<int, string> nameOf) =>
+        test switch
+        {
+            null => new(PanicReportingState.Unverified, "the loaded module has no self-test"),
+            _ when !answersProbes => new(
+                PanicReportingState.Unverified,
+                $"{peer} runs an older release, which does not answer the self-test"
+            ),
+            { Outcome: SelfTestOutcome.Passed } => new(PanicReportingState.Armed, ""),
+            { Outcome: SelfTestOutcome.None } => new(PanicReportingState.Unverified, "the self-test is running"),
+            { Outcome: SelfTestOutcome.NotPolled, Interface: var nic } => new(
+                PanicReportingState.Degraded,
+                $"the ack from {peer} would arrive on {nameOf(nic)}, which cannot receive in a panic"
+            ),
+            _ => new(PanicReportingState.Degraded, $"no answer from {peer} to the self-test"),
+        };
+}
 
 /// <summary>What the kernel can do towards one peer on one rail.</summary>
 internal sealed record RailResult(Die Rail, PanicReportingState State, string Reason)
 {
     /// <summary>The result for a target that the module has.</summary>
     /// <param name="peerProblem">Why the peer would not answer; null: it would.</param>
-    public static RailResult Of(Die rail, string nic, ModuleLinkState link, string? peerProblem) =>
+    public static RailResult Of(
+        Die rail,
+        string nic,
+        ModuleLinkState link,
+        string? peerProblem,
+        SelfTestVerdict test
+    ) =>
         link switch
         {
             ModuleLinkState.NoNetpoll => new(rail, PanicReportingState.NoNetpoll, $"{nic} does not support netpoll"),
@@ -16,20 +47,35 @@ internal sealed record RailResult(Die Rail, PanicReportingState State, string Re
             ModuleLinkState.Down => new(rail, PanicReportingState.NoPeers, $"{nic} is down"),
             _ when peerProblem is not null => new(rail, PanicReportingState.NoPeers, peerProblem),
             ModuleLinkState.SendOnly => new(rail, PanicReportingState.SendOnly, $"{nic} cannot receive in a panic"),
-            _ => new(rail, PanicReportingState.Armed, ""),
+            _ => new(rail, test.State, test.Reason),
         };
 }
 
 /// <summary>This node's panic reporting state, and what limits it.</summary>
 internal sealed record ArmingResult(PanicReportingState State, string Detail)
 {
+    private static readonly PanicReportingState[] BestFirst =
+    [
+        PanicReportingState.Armed,
+        PanicReportingState.Unverified,
+        PanicReportingState.Degraded,
+        PanicReportingState.SendOnly,
+        PanicReportingState.NoNetpoll,
+        PanicReportingState.NoPeers,
+    ];
+
+    /// <summary>When the module's self-test last passed; 0: never.</summary>
+    public long SelfTestUnixMs { get; init; }
+
+    /// <summary>The self-test has failed on every rail that could pass it, so no ack would arrive.</summary>
+    public bool HasFailedSelfTest { get; init; }
+
     /// <summary>A rail is as good as its best peer, and the node as good as its best rail.</summary>
     public static ArmingResult Of(IEnumerable<RailResult> results)
     {
-        // The states that a rail can have are declared from best to worst.
         var rails = results
             .OrderBy(result => result.Rail.Value)
-            .ThenBy(result => result.State)
+            .ThenBy(result => Rank(result.State))
             .DistinctBy(result => result.Rail)
             .ToList();
         if (rails.Count == 0)
@@ -37,20 +83,27 @@ internal sealed record ArmingResult(PanicReportingState State, string Detail)
             return new(PanicReportingState.NoPeers, "the topology has no other node");
         }
 
-        var best = rails.Min(rail => rail.State);
+        var (best, worst) = (rails.Min(rail => Rank(rail.State)), rails.Max(rail => Rank(rail.State)));
+        var degraded = Rank(PanicReportingState.Degraded);
         var limits = rails.FindAll(rail => rail.State != PanicReportingState.Armed);
+
+        // A bad rail makes a node that has a usable one no worse than degraded.
         return new(
-            best == PanicReportingState.Armed && limits.Count > 0 ? PanicReportingState.Degraded : best,
+            BestFirst[Math.Max(best, Math.Min(worst, degraded))],
             string.Join("; ", limits.Select(rail => $"rail {rail.Rail.Value}: {rail.Reason}"))
-        );
+        )
+        {
+            HasFailedSelfTest = best == degraded,
+        };
     }
 
     /// <summary>Adds what limits the kernel's wait, whatever the rails can do.</summary>
     public ArmingResult With(string note, bool waits) =>
-        new(
-            !waits && State is PanicReportingState.Armed or PanicReportingState.Degraded
-                ? PanicReportingState.SendOnly
-                : State,
-            Detail.Length > 0 && note.Length > 0 ? $"{Detail}; {note}" : Detail + note
-        );
+        this with
+        {
+            State = !waits && Rank(State) < Rank(PanicReportingState.SendOnly) ? PanicReportingState.SendOnly : State,
+            Detail = Detail.Length > 0 && note.Length > 0 ? $"{Detail}; {note}" : Detail + note,
+        };
+
+    private static int Rank(PanicReportingState state) => Array.IndexOf(BestFirst, state);
 }

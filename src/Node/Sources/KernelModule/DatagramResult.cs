@@ -6,6 +6,9 @@ internal static class DatagramResult
     /// <summary>A report, a resend of it, or a receipt.</summary>
     public const string Accepted = "accepted";
 
+    /// <summary>A probe of a self-test, which was answered.</summary>
+    public const string Probe = "probe";
+
     /// <summary>Truncated, of an unknown version, or with a field out of range.</summary>
     public const string Malformed = "malformed";
 
@@ -26,5 +29,5 @@ internal static class DatagramResult
 
     /// <summary>Every value.</summary>
     public static IReadOnlyList<string> All { get; } =
-    [Accepted, Malformed, BadSignature, Misaddressed, Replayed, Stale, Overflow];
+    [Accepted, Probe, Malformed, BadSignature, Misaddressed, Replayed, Stale, Overflow];
 }

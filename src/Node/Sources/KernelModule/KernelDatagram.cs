@@ -6,7 +6,7 @@ using static System.Buffers.Binary.BinaryPrimitives;
 
 namespace ClusterRas.Node.Sources.KernelModule;
 
-/// <summary>The three steps of the exchange between a kernel and a witness.</summary>
+/// <summary>What a kernel and a witness exchange. Type 4 is a <see cref="LogPiece"/>.</summary>
 internal enum DatagramType
 {
     /// <summary>The kernel reports an event.</summary>
@@ -17,6 +17,12 @@ internal enum DatagramType
 
     /// <summary>The kernel confirms that it has an ack and continues.</summary>
     Receipt = 3,
+
+    /// <summary>The kernel tests the path of a report.</summary>
+    Probe = 5,
+
+    /// <summary>The witness would have taken that report.</summary>
+    ProbeAnswer = 6,
 }
 
 /// <summary>Identifies a panic or reboot across all its datagrams and witnesses.</summary>

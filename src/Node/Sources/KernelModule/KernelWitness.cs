@@ -115,8 +115,14 @@ internal sealed class KernelWitness(
                 continue;
             }
 
+            // This node's module has read it on the way here.
+            if (datagram?.Type == DatagramType.ProbeAnswer && node == self.Node)
+            {
+                return null;
+            }
+
             if (
-                datagram?.Type == DatagramType.Ack
+                datagram?.Type is DatagramType.Ack or DatagramType.ProbeAnswer
                 || KernelDatagram.ReadWitness(bytes) != self.Node
                 || (node.IsAgent ? !map.Book.Agents.Active.ContainsKey(node) : map.Topology.FindNode(node) is null)
             )
@@ -176,6 +182,11 @@ internal sealed class KernelWitness(
     private string Take(Verified arrival, IncidentBook book, Func<KernelEventId, bool> isStale)
     {
         var datagram = arrival.Datagram;
+        if (datagram.Type == DatagramType.Probe)
+        {
+            return isStale(datagram.Event) ? DatagramResult.Stale : AnswerProbe(arrival);
+        }
+
         var exchange = byNode.GetValueOrDefault(datagram.Event.Node)?.Find(known => known.Event == datagram.Event);
         if (exchange is null)
         {
@@ -205,6 +216,12 @@ internal sealed class KernelWitness(
 
         Advance(exchange);
         return DatagramResult.Accepted;
+    }
+
+    private static string AnswerProbe(Verified probe)
+    {
+        probe.Reply((probe.Datagram with { Type = DatagramType.ProbeAnswer, Message = "" }).Sign(probe.Key));
+        return DatagramResult.Probe;
     }
 
     private KernelExchange Open(Verified arrival, int featureLevel)

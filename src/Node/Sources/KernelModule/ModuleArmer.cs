@@ -8,9 +8,12 @@ namespace ClusterRas.Node.Sources.KernelModule;
 internal sealed partial class ModuleArmer(LocalOptions options, ILocalNode node, ShutdownWait shutdown, ILogger log)
 {
     private static readonly TimeSpan CheckEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CheckTestEvery = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan SafeguardsEvery = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan AbsenceEvery = TimeSpan.FromSeconds(15);
 
+    private readonly SelfTestSchedule schedule = SelfTestSchedule.WithRandomInterval();
+    private bool isTesting;
     private (ModuleAbsence? Why, Instant At)? absence;
     private (PanicSafeguards Found, Instant At)? safeguards;
     private (IArmingView View, List<ModuleTarget> Targets)? last;
@@ -27,6 +30,7 @@ internal sealed partial class ModuleArmer(LocalOptions options, ILocalNode node,
                 var view = await node.ReadArmingAsync(stop).ConfigureAwait(false);
                 try
                 {
+                    isTesting = false;
                     Publish(Arm(view, planner ??= new TargetPlanner()));
                 }
                 catch (Exception error) when (error is not OutOfMemoryException)
@@ -34,6 +38,8 @@ internal sealed partial class ModuleArmer(LocalOptions options, ILocalNode node,
                     // Whatever went wrong, the last state must not stay on display.
                     Publish(new ArmingResult(PanicReportingState.Failed, error.Message));
                 }
+
+                timer.Period = isTesting ? CheckTestEvery : CheckEvery;
             } while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
         }
         finally
@@ -96,17 +102,18 @@ internal sealed partial class ModuleArmer(LocalOptions options, ILocalNode node,
         }
 
         var (targets, results) = planner.Plan(view);
-        var (note, waits) = ("", true);
+        var (note, waits, selfTestUnixMs) = ("", true, 0L);
 
         // With no path at the moment, the targets that the module already has are better than none.
         if ((targets.Count > 0 ? targets : last?.Targets) is { } kept)
         {
             last = (view, kept);
             var config = Configure(view, kept);
-            var (links, isNew, abi) = ModuleDevice.Apply(config);
+            var (status, isNew) = ModuleDevice.Apply(config);
+            selfTestUnixMs = status.SelfTestUnixMs;
             waits = config.Wait.Panic is not { Ms: 0, Reason: NoWaitReason.Watchdog };
             note =
-                abi < ModuleConfig.Abi
+                status.Abi < ModuleConfig.Abi
                     ? "the loaded module is of release 0.2.0, which sends no stack trace and can hang a panic; reload it"
                     : config.Wait.Summary;
             if (isNew)
@@ -114,39 +121,77 @@ internal sealed partial class ModuleArmer(LocalOptions options, ILocalNode node,
                 LogArmed(log, kept.Count, string.Join(", ", kept.Select(target => target.InterfaceName).Distinct()));
             }
 
-            results.InsertRange(
-                0,
-                targets.Zip(
-                    links,
-                    (target, link) =>
-                        RailResult.Of(
-                            target.Rail,
-                            target.InterfaceName,
-                            link,
-                            view.WhyNoWitness(target.Peer, target.Rail)
-                        )
-                )
-            );
+            results.InsertRange(0, targets.Select((target, index) => Judge(view, target, index, status, planner)));
+            TestIfDue(view, targets, status);
         }
 
         return !options.HostEvents.Contains(EventKind.Panic)
                 ? new(PanicReportingState.Disabled, "the events option omits panic")
             : ModuleDevice.CrashKernelRunsFirst ? new(PanicReportingState.CrashKernelFirst, "")
-            : ArmingResult.Of(results).With(note, waits);
+            : ArmingResult.Of(results).With(note, waits) with { SelfTestUnixMs = selfTestUnixMs };
+    }
+
+    private static RailResult Judge(
+        IArmingView view,
+        ModuleTarget target,
+        int index,
+        ModuleStatus status,
+        TargetPlanner planner
+    ) =>
+        RailResult.Of(
+            target.Rail,
+            target.InterfaceName,
+            status.Links[index],
+            view.WhyNoWitness(target.Peer, target.Rail),
+            SelfTestVerdict.Of(
+                status.Tests?[index],
+                target.Peer.Name,
+                view.AnswersProbes(target.Peer.Id),
+                planner.NameOf
+            )
+        );
+
+    private void TestIfDue(IArmingView view, List<ModuleTarget> targets, ModuleStatus status)
+    {
+        isTesting = status.IsTesting;
+        if (isTesting || status.Tests is not { } tests)
+        {
+            return;
+        }
+
+        var testable =
+            from target in targets.Index()
+            where status.Links[target.Index] == ModuleLinkState.Ready
+            where view.WhyNoWitness(target.Item.Peer, target.Item.Rail) is null
+            where view.AnswersProbes(target.Item.Peer.Id)
+            select (target.Index, tests[target.Index]);
+        if (schedule.Next([.. testable], view.At) is var due and not 0)
+        {
+            ModuleDevice.StartSelfTest(due);
+            isTesting = true;
+        }
     }
 
     private void Publish(ArmingResult result)
     {
-        if (result == node.PanicReporting)
+        var before = node.PanicReporting;
+        if (result == before)
         {
             return;
         }
 
         node.PanicReporting = result;
+        if ((result.State, result.Detail) == (before.State, before.Detail))
+        {
+            return;
+        }
+
+        var isExpected =
+            result.State == PanicReportingState.Armed || (result.State == PanicReportingState.Unverified && isTesting);
         var state = JsonNamingPolicy.SnakeCaseLower.ConvertName(result.State.ToString());
         LogState(
             log,
-            result.State == PanicReportingState.Armed ? LogLevel.Information : LogLevel.Warning,
+            isExpected ? LogLevel.Information : LogLevel.Warning,
             result.Detail.Length > 0 ? $"{state} ({result.Detail})" : state
         );
     }

@@ -4,6 +4,7 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
+using ClusterRas.Evidence.Doctor;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
@@ -35,7 +36,7 @@ internal sealed record ModuleConfig(
     public const int Abi = 2;
 
     /// <summary>The size of the module's target table.</summary>
-    public const int TargetsMax = 16;
+    public const int TargetsMax = ModuleStatus.TargetsMax;
 
     private const int HeaderLength = 80;
     private const int TargetLength = 120;

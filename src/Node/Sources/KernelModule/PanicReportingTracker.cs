@@ -42,7 +42,15 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
     {
         var own = local;
         var nodes = peers.ToImmutableDictionary(peer => peer.Key, peer => peer.Value.State);
-        return new PanicReportingStatus(nodes.SetItem(self, own.State), own.Detail, datagrams) { Agents = agents };
+        var selfTests = peers
+            .Select(peer => (peer.Key, UnixMs: peer.Value.SelfTestUnixSeconds * 1000L))
+            .Append((Key: self, UnixMs: own.SelfTestUnixMs))
+            .Where(test => test.UnixMs > 0);
+        return new PanicReportingStatus(nodes.SetItem(self, own.State), own.Detail, datagrams)
+        {
+            Agents = agents,
+            SelfTestUnixMs = selfTests.ToImmutableDictionary(test => test.Key, test => test.UnixMs),
+        };
     }
 
     /// <summary>Counts a datagram under one of <see cref="DatagramResult"/>.</summary>
@@ -53,6 +61,9 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
     public bool CanVerifyUs(NodeId node) =>
         peers.TryGetValue(node, out var peer)
         && ((uint)peer.KeyIds == (uint)keyIds || peer.KeyIds >> 32 == (uint)keyIds);
+
+    /// <summary>The peer is new enough to answer the module's self-test.</summary>
+    public bool AnswersProbes(NodeId node) => peers.TryGetValue(node, out var peer) && peer.AnswersProbes;
 
     /// <summary>The ids of a node's cluster keys; null: not heard, or too old to say.</summary>
     public ulong? KeyIdsOf(NodeId node) =>
@@ -68,7 +79,13 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
         frame.Message is Message.Heartbeat beat
             ? frame with
             {
-                Message = beat with { PanicReporting = local.State, KeyIds = keyIds },
+                Message = beat with
+                {
+                    PanicReporting = local.State,
+                    KeyIds = keyIds,
+                    AnswersProbes = true,
+                    SelfTestUnixSeconds = (uint)(local.SelfTestUnixMs / 1000),
+                },
             }
             : frame;
 
@@ -80,7 +97,13 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
             return;
         }
 
-        var heard = new Peer(beat.PanicReporting, beat.KeyIds, beat.Life.Boot);
+        var heard = new Peer(
+            beat.PanicReporting,
+            beat.KeyIds,
+            beat.Life.Boot,
+            beat.AnswersProbes,
+            beat.SelfTestUnixSeconds
+        );
         if (!peers.TryGetValue(node, out var known) || known != heard)
         {
             peers[node] = heard;
@@ -88,5 +111,11 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
         }
     }
 
-    private readonly record struct Peer(PanicReportingState State, ulong KeyIds, BootId Boot);
+    private readonly record struct Peer(
+        PanicReportingState State,
+        ulong KeyIds,
+        BootId Boot,
+        bool AnswersProbes,
+        uint SelfTestUnixSeconds
+    );
 }

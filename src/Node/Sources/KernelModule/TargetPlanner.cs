@@ -42,6 +42,9 @@ internal sealed class TargetPlanner : IDisposable
         return (targets, problems);
     }
 
+    /// <summary>The name of an interface, or its index if it is gone.</summary>
+    public string NameOf(int nic) => routes.FindInterface(nic)?.Name ?? $"interface {nic}";
+
     /// <inheritdoc />
     public void Dispose() => routes.Dispose();
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using ClusterRas.Evidence.Doctor;
 using ClusterRas.Fabric;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Protocol;
@@ -36,7 +37,8 @@ public sealed class ArmingTests
                 new Die(rail.Index),
                 $"eth{rail.Index}",
                 Enum.Parse<ModuleLinkState>(rail.Item),
-                problem
+                problem,
+                new SelfTestVerdict(PanicReportingState.Armed, "")
             )
         );
 

@@ -46,6 +46,7 @@ clusterras_fix_command: >-
 # These warnings do not make a restart less safe, and the role may be their fix.
 clusterras_health_harmless:
   - panic_reporting
+  - agents_panic_reporting
   - crash_notifier
   - certificate_expiring
   - channels_differ

@@ -1,0 +1,109 @@
+namespace ClusterRas.Evidence.Doctor;
+
+/// <summary>What the module can do with a target's interface: <c>enum cras_link_state</c>.</summary>
+internal enum ModuleLinkState
+{
+    /// <summary>netpoll is not set up; writing the configuration tries again.</summary>
+    Detached,
+
+    /// <summary>It can send and receive.</summary>
+    Ready,
+
+    /// <summary>It cannot receive in a panic.</summary>
+    SendOnly,
+
+    /// <summary>It is down, or has no carrier.</summary>
+    Down,
+
+    /// <summary>It cannot send in a panic.</summary>
+    NoNetpoll,
+}
+
+/// <summary><c>enum cras_test_outcome</c>.</summary>
+internal enum SelfTestOutcome
+{
+    /// <summary>The target has not been tested.</summary>
+    None,
+
+    /// <summary>The answer came on a NIC that a panic polls.</summary>
+    Passed,
+
+    /// <summary>No answer came.</summary>
+    Unanswered,
+
+    /// <summary>The answer came on an interface that cannot receive in a panic.</summary>
+    NotPolled,
+}
+
+/// <summary>The last self-test of one target: <c>struct cras_test</c>.</summary>
+/// <param name="Interface">On which the answer came.</param>
+/// <param name="Age">Longer than any interval if a NIC has changed since.</param>
+internal readonly record struct SelfTest(SelfTestOutcome Outcome, int Interface, TimeSpan Age)
+{
+    public bool HasFailed => Outcome is not (SelfTestOutcome.None or SelfTestOutcome.Passed);
+
+    /// <summary>A clause to append to a finding; empty: it has never passed.</summary>
+    public static string DescribeLastPass(long unixMs) =>
+        unixMs > 0 ? $"; the self-test last passed at {DateTimeOffset.FromUnixTimeMilliseconds(unixMs):u}" : "";
+}
+
+/// <summary><c>struct cras_status</c> in native/kmod/config.h.</summary>
+/// <param name="Cookie">Identifies the configuration that the module has.</param>
+/// <param name="Abi">The newest version of the configuration that it takes.</param>
+/// <param name="Links">By target.</param>
+internal sealed record ModuleStatus(ulong Cookie, int Abi, ModuleLinkState[] Links)
+{
+    /// <summary>The size of the module's target table.</summary>
+    public const int TargetsMax = 16;
+
+    public const int Length = TestsOffset + (TestLength * TargetsMax);
+
+    private const int Version = 1;
+    private const int LinksOffset = 16;
+    private const int Version1Length = LinksOffset + TargetsMax;
+    private const int TestsOffset = 48;
+    private const int TestLength = 12;
+
+    /// <summary>By target; null: the module is too old to have a self-test.</summary>
+    public SelfTest[]? Tests { get; private init; }
+
+    public bool IsTesting { get; private init; }
+
+    /// <summary>When a self-test last passed; 0: never.</summary>
+    public long SelfTestUnixMs { get; private init; }
+
+    /// <summary>Null: the format is unknown. Modules of earlier releases write a shorter status.</summary>
+    public static ModuleStatus? Parse(byte[] bytes)
+    {
+        if (bytes.Length < Version1Length || BitConverter.ToInt32(bytes) != Version)
+        {
+            return null;
+        }
+
+        var count = Math.Clamp(BitConverter.ToInt32(bytes, 4), 0, TargetsMax);
+        var abi = bytes.Length > Version1Length ? BitConverter.ToInt32(bytes, Version1Length) : 1;
+        var status = new ModuleStatus(
+            BitConverter.ToUInt64(bytes, 8),
+            Math.Max(abi, 1),
+            [.. bytes.Skip(LinksOffset).Take(count).Select(state => (ModuleLinkState)state)]
+        );
+        if (bytes.Length < Length)
+        {
+            return status;
+        }
+
+        return status with
+        {
+            IsTesting = BitConverter.ToInt32(bytes, 36) != 0,
+            SelfTestUnixMs = 1000 * BitConverter.ToInt64(bytes, 40),
+            Tests = [.. bytes.Skip(TestsOffset).Chunk(TestLength).Take(count).Select(ReadTest)],
+        };
+    }
+
+    private static SelfTest ReadTest(byte[] bytes) =>
+        new(
+            (SelfTestOutcome)BitConverter.ToInt32(bytes),
+            BitConverter.ToInt32(bytes, 4),
+            TimeSpan.FromSeconds((long)BitConverter.ToUInt32(bytes, 8))
+        );
+}

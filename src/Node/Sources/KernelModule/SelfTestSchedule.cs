@@ -1,0 +1,45 @@
+using ClusterRas.Evidence.Doctor;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Sources.KernelModule;
+
+/// <summary>Decides when the module tests which targets. Not thread-safe.</summary>
+/// <param name="interval">How long a result holds if nothing changes.</param>
+internal sealed class SelfTestSchedule(TimeSpan interval)
+{
+    // A NIC that flaps outdates the results each time.
+    private static readonly TimeSpan RepeatGap = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan RetryMax = TimeSpan.FromMinutes(1);
+
+    private Instant? startedAt;
+    private TimeSpan retry = FirstRetry;
+
+    /// <summary>About hourly, so that nodes that booted together do not test together.</summary>
+    public static SelfTestSchedule WithRandomInterval() =>
+        new(TimeSpan.FromMinutes(45 + (30 * Random.Shared.NextDouble())));
+
+    /// <summary>The bitmap of the targets to test now; 0: none. The caller must start that test.</summary>
+    /// <param name="tests">The targets that would answer, by their index.</param>
+    public uint Next(IReadOnlyList<(int Index, SelfTest Last)> tests, Instant now)
+    {
+        var idle = now - startedAt ?? TimeSpan.MaxValue;
+        var due = tests.Where(test => IsDue(test.Last, idle)).ToList();
+        if (!tests.Any(test => test.Last.HasFailed))
+        {
+            retry = FirstRetry;
+        }
+        else if (due.Exists(test => test.Last.HasFailed))
+        {
+            retry = 2 * retry < RetryMax ? 2 * retry : RetryMax;
+        }
+
+        startedAt = due.Count > 0 ? now : startedAt;
+        return due.Aggregate(0u, (bitmap, test) => bitmap | (1u << test.Index));
+    }
+
+    private bool IsDue(SelfTest test, TimeSpan idle) =>
+        test.Outcome == SelfTestOutcome.None
+        || (test.Age >= interval && idle >= RepeatGap)
+        || (test.HasFailed && idle >= retry);
+}

@@ -1,0 +1,100 @@
+using ClusterRas.Evidence.Doctor;
+using ClusterRas.Fabric;
+using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Tests;
+
+public sealed class SelfTestTests
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromHours(1);
+
+    [Theory]
+    [InlineData("Passed", "Unanswered Passed", PanicReportingState.Armed, "", false)]
+    [InlineData("Passed", "None", PanicReportingState.Unverified, "rail 1: the self-test is running", false)]
+    [InlineData("OldModule", "OldModule", PanicReportingState.Unverified, "has no self-test", false)]
+    [InlineData("OldPeer", "Unanswered OldPeer", PanicReportingState.Unverified, "n2 runs an older release", false)]
+    [InlineData(
+        "Passed",
+        "NotPolled",
+        PanicReportingState.Degraded,
+        "rail 1: the ack from n2 would arrive on eth7",
+        false
+    )]
+    [InlineData("OldPeer", "Unanswered", PanicReportingState.Degraded, "rail 1: no answer from n2", false)]
+    [InlineData("NotPolled", "Unanswered", PanicReportingState.Degraded, "rail 0: the ack", true)]
+    public void Armed_NeedsAPassedTestOnEveryRail(
+        string rail0,
+        string rail1,
+        PanicReportingState state,
+        string detail,
+        bool hasFailed
+    )
+    {
+        string[] rails = [rail0, rail1];
+
+        var result = ArmingResult.Of(
+            from rail in rails.Index()
+            from peer in rail.Item.Split(' ')
+            select RailResult.Of(new Die(rail.Index), "eth0", ModuleLinkState.Ready, null, Verdict(peer))
+        );
+
+        (result.State, result.HasFailedSelfTest).ShouldBe((state, hasFailed));
+        result.Detail.ShouldContain(detail);
+
+        static SelfTestVerdict Verdict(string word)
+        {
+            var outcome = Enum.TryParse<SelfTestOutcome>(word, out var parsed) ? parsed : SelfTestOutcome.Passed;
+            SelfTest? test = word == "OldModule" ? null : new SelfTest(outcome, 7, TimeSpan.Zero);
+            return SelfTestVerdict.Of(test, "n2", answersProbes: word != "OldPeer", nic => $"eth{nic}");
+        }
+    }
+
+    [Fact]
+    public void NewTarget_IsTestedAtOnce_AndAPassedOneOnlyWhenItsResultIsOld()
+    {
+        var schedule = new SelfTestSchedule(Interval);
+        var (fresh, old) = (Test(SelfTestOutcome.Passed, TimeSpan.Zero), Test(SelfTestOutcome.Passed, Interval));
+
+        schedule.Next([(0, fresh), (3, default)], At(0)).ShouldBe(0b1000u);
+        schedule.Next([(0, fresh), (3, fresh)], At(3000)).ShouldBe(0u);
+        schedule.Next([(0, old), (3, fresh)], At(3600)).ShouldBe(0b1u);
+    }
+
+    [Theory]
+    [InlineData("Passed", 9999, new[] { 0, 10, 20, 30 })]
+    [InlineData("Unanswered", 0, new[] { 0, 6, 18, 42, 90, 150, 210 })]
+    public void FlappingNicOrFailingTarget_IsTestedAtALimitedRate(string outcome, int ageSeconds, int[] expected)
+    {
+        var schedule = new SelfTestSchedule(Interval);
+        var last = Test(Enum.Parse<SelfTestOutcome>(outcome), TimeSpan.FromSeconds(ageSeconds));
+
+        var starts = Enumerable.Range(0, expected[^1] + 1).Where(second => schedule.Next([(0, last)], At(second)) != 0);
+
+        starts.ToArray().ShouldBe(expected);
+    }
+
+    [Theory]
+    [InlineData(32, 1, false)]
+    [InlineData(40, 2, false)]
+    [InlineData(ModuleStatus.Length, 2, true)]
+    public void StatusOfEachRelease_IsRead(int length, int abi, bool hasSelfTest)
+    {
+        var bytes = new byte[length];
+        (bytes[0], bytes[4], bytes[16]) = (1, 1, 1);
+        if (length > 32)
+        {
+            bytes[32] = 2;
+        }
+
+        var status = ModuleStatus.Parse(bytes).ShouldNotBeNull();
+
+        (status.Abi, status.Links.Single(), status.Tests is not null).ShouldBe(
+            (abi, ModuleLinkState.Ready, hasSelfTest)
+        );
+    }
+
+    private static SelfTest Test(SelfTestOutcome outcome, TimeSpan age) => new(outcome, 2, age);
+
+    private static Instant At(int seconds) => new Instant(0) + TimeSpan.FromSeconds(seconds);
+}
