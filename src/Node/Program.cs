@@ -18,7 +18,7 @@ root.Add(check);
 root.Add(AgentCommand.Create());
 root.SetAction(async parsed =>
 {
-    var (options, problems) = NodeOptionsReader.Read(commandLine.Read(parsed));
+    var (options, problems) = NodeOptionsReader.Read(commandLine.Read(parsed), parsed.GetValue(check));
     if (options is null)
     {
         foreach (var problem in problems)

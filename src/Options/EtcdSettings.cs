@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ClusterRas.Fabric;
+using static ClusterRas.Options.EtcdOptions;
 
 namespace ClusterRas.Options;
 
@@ -11,15 +12,6 @@ public sealed record EtcdSettings(ImmutableArray<Uri> Endpoints)
     public const string PrefixDefault = "/clusterras";
 
     private const int PrefixLengthMax = 200;
-
-    private static readonly (string Option, string Needs)[] Dependencies =
-    [
-        ("etcd_cert", "etcd_key"),
-        ("etcd_key", "etcd_cert"),
-        ("etcd_user", "etcd_password_file"),
-        ("etcd_password_file", "etcd_user"),
-        .. EtcdOptions.All.Select(option => (option.Name, "etcd")),
-    ];
 
     /// <summary>The key prefix, without a trailing slash.</summary>
     public string Prefix { get; init; } = PrefixDefault;
@@ -43,78 +35,75 @@ public sealed record EtcdSettings(ImmutableArray<Uri> Endpoints)
     /// <param name="values">An option's values by its name; empty: not set.</param>
     /// <param name="refuse">Receives an option's name, what is wrong with it, and what was expected.</param>
     /// <returns>Null: no valid endpoint is configured.</returns>
-    public static EtcdSettings? Read(Func<string, IEnumerable<string>> values, Action<string, string, string> refuse)
+    public static EtcdSettings? Read(Func<string, IEnumerable<string>> values, Action<string, string, string> refuse) =>
+        Read(OptionValues.Of([.. EtcdOptions.All, CoreOptions.Record], values, refuse));
+
+    internal static EtcdSettings? Read(OptionValues values)
     {
-        string? Value(string name) => values(name).FirstOrDefault();
-        void Invalid(string name, string fault) => refuse(name, fault, NodeOption.Of(name).Expected);
-
-        foreach (var (option, needs) in Dependencies)
+        values.Require(EtcdCert, EtcdKey);
+        values.Require(EtcdKey, EtcdCert);
+        values.Require(EtcdUser, EtcdPasswordFile);
+        values.Require(EtcdPasswordFile, EtcdUser);
+        foreach (var option in EtcdOptions.All)
         {
-            if (Value(option) is not null && Value(needs) is null)
-            {
-                refuse(option, $"is set without {needs}", $"{needs} ({NodeOption.Of(needs).CommandLine}) too");
-            }
+            values.Require(option, EtcdUrls);
         }
 
-        var endpoints = new List<Uri>();
-        foreach (var text in values("etcd").SelectMany(list => list.Split(',', StringSplitOptions.TrimEntries)))
+        ImmutableArray<Uri> endpoints = [.. values.Get(EtcdUrls).SelectMany(urls => urls).Distinct()];
+        if (endpoints.IsEmpty)
         {
-            if (text.Contains('@', StringComparison.Ordinal))
-            {
-                refuse("etcd", "has credentials in a URL", "them in etcd_user and etcd_password_file");
-            }
-            else if (
-                Uri.TryCreate(text, UriKind.Absolute, out var url)
-                && url is { Scheme: "http" or "https", PathAndQuery: "/", Fragment: "", Port: > 0 }
-                && text.TrimEnd('/').EndsWith($":{url.Port}", StringComparison.Ordinal)
-            )
-            {
-                endpoints.Add(url);
-            }
-            else
-            {
-                Invalid("etcd", $"has {Spelling.Shown(text)}");
-            }
+            return null;
         }
 
-        if (endpoints.Exists(url => url.Scheme != endpoints[0].Scheme))
+        if (endpoints.Any(url => url.Scheme != endpoints[0].Scheme))
         {
-            Invalid("etcd", "mixes http and https");
+            values.Refuse(EtcdUrls, "mixes http and https");
         }
-        else if (endpoints is [{ Scheme: "http" }, ..] && (Value("etcd_ca") ?? Value("etcd_cert")) is not null)
+        else if (endpoints[0].Scheme == "http" && (values.IsSet(EtcdCa) || values.IsSet(EtcdCert)))
         {
-            refuse("etcd", "uses http although certificates are set", "https URLs");
-        }
-
-        if (endpoints.Count > 0 && Value("record") is not null)
-        {
-            refuse("record", "is set together with etcd", "one of the two: only the embedded Raft can be recorded");
+            values.Refuse(EtcdUrls, "uses http although certificates are set", "https URLs");
         }
 
-        var prefix = Value("etcd_prefix") ?? PrefixDefault;
-        if (
-            prefix.Length is 0 or > PrefixLengthMax
-            || !prefix.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '/' or '.' or '_' or '-')
-        )
+        if (values.IsSet(CoreOptions.Record))
         {
-            Invalid("etcd_prefix", $"is {Spelling.Shown(prefix)}");
+            values.Refuse(
+                CoreOptions.Record,
+                "is set together with etcd",
+                "one of the two: only the embedded Raft can be recorded"
+            );
         }
 
-        if (Value("etcd_user") is { } user && (user.Length == 0 || user.Contains(':', StringComparison.Ordinal)))
+        return new(endpoints)
         {
-            Invalid("etcd_user", "is empty or contains a colon");
-        }
-
-        return endpoints.Count == 0
-            ? null
-            : new([.. endpoints.Distinct()])
-            {
-                Prefix = prefix.TrimEnd('/'),
-                CaFile = Value("etcd_ca"),
-                CertificateFile = Value("etcd_cert"),
-                KeyFile = Value("etcd_key"),
-                User = Value("etcd_user"),
-                PasswordFile = Value("etcd_password_file"),
-            };
+            Prefix = values.Get(EtcdPrefix).TrimEnd('/'),
+            CaFile = values.Get(EtcdCa),
+            CertificateFile = values.Get(EtcdCert),
+            KeyFile = values.Get(EtcdKey),
+            User = values.Get(EtcdUser),
+            PasswordFile = values.Get(EtcdPasswordFile),
+        };
     }
+
+    internal static Uri[] ParseEndpoints(string list) =>
+        list.Contains('@', StringComparison.Ordinal)
+            ? throw new BadValueException("has credentials in a URL", "them in etcd_user and etcd_password_file")
+            : Array.ConvertAll(list.Split(',', StringSplitOptions.TrimEntries), ParseEndpoint);
+
+    internal static string ParsePrefix(string text) =>
+        text.Length is > 0 and <= PrefixLengthMax
+        && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '/' or '.' or '_' or '-')
+            ? text
+            : throw new BadValueException();
+
+    internal static string ParseUser(string text) =>
+        text.Length == 0 || text.Contains(':', StringComparison.Ordinal)
+            ? throw new BadValueException("is empty or contains a colon")
+            : text;
+
+    private static Uri ParseEndpoint(string text) =>
+        Uri.TryCreate(text, UriKind.Absolute, out var url)
+        && url is { Scheme: "http" or "https", PathAndQuery: "/", Fragment: "", Port: > 0 }
+        && text.TrimEnd('/').EndsWith($":{url.Port}", StringComparison.Ordinal)
+            ? url
+            : throw new BadValueException($"has {Spelling.Shown(text)}");
 }

@@ -15,48 +15,47 @@ public sealed record MachineOptions(
     private const int FenceKdumpPort = 7410;
     private const int MaxSocketPathBytes = 107;
 
+    internal static readonly ListOption<(string Node, string Path)> QmpOption = new NodeOption(
+        "qmp",
+        "--qmp NODE=SOCKET",
+        "the QEMU monitor of a node that is a guest of this machine",
+        "a list of NODE=SOCKET, with absolute paths of Unix sockets",
+        "none",
+        "[\"n01=/run/qemu/n01-ras.qmp\"]",
+        "rasd retries every second while it cannot connect"
+    ).AsList(NodeOptionKind.Texts, ParseMonitor);
+
+    internal static readonly ListOption<IPEndPoint> FenceKdumpOption = new NodeOption(
+        "fence_kdump",
+        "--fence-kdump IP[:PORT]",
+        "a local address on which to receive fence_kdump_send packets, which are unauthenticated",
+        "a list of IP addresses, each with an optional port (7410); :: is every address",
+        "none",
+        "[\"10.0.0.1\"]",
+        "rasd and the fence_kdump agent cannot share a port"
+    ).AsList(
+        NodeOptionKind.Texts,
+        text => ParseAddress(text) ?? throw new BadValueException(expected: "IP, IP:PORT or [IPv6]:PORT"),
+        distinctBy: address => address
+    );
+
+    internal static readonly ValueOption<string> WatchdogSysfsOption = new NodeOption(
+        "watchdog_sysfs",
+        "--watchdog-sysfs DIR",
+        "the directory where watchdog drivers report that they reset this machine",
+        "the path of a directory",
+        "/sys/class/watchdog",
+        "\"/host/sys/class/watchdog\"",
+        "a watchdog reset is not recognized after the reboot"
+    ).AsPath();
+
     /// <summary>Collects nothing.</summary>
     public static MachineOptions None { get; } = new([], [], "");
 
     /// <summary>Their entries in <see cref="NodeOption.All"/>.</summary>
-    public static ImmutableArray<NodeOption> Declarations =>
-        [
-            new(
-                "qmp",
-                "--qmp NODE=SOCKET",
-                "the QEMU monitor of a node that is a guest of this machine",
-                "a list of NODE=SOCKET, with absolute paths of Unix sockets",
-                "none",
-                "[\"n01=/run/qemu/n01-ras.qmp\"]",
-                "rasd retries every second while it cannot connect"
-            )
-            {
-                Kind = NodeOptionKind.Texts,
-            },
-            new(
-                "fence_kdump",
-                "--fence-kdump IP[:PORT]",
-                "a local address on which to receive fence_kdump_send packets, which are unauthenticated",
-                "a list of IP addresses, each with an optional port (7410); :: is every address",
-                "none",
-                "[\"10.0.0.1\"]",
-                "rasd and the fence_kdump agent cannot share a port"
-            )
-            {
-                Kind = NodeOptionKind.Texts,
-            },
-            new(
-                "watchdog_sysfs",
-                "--watchdog-sysfs DIR",
-                "the directory where watchdog drivers report that they reset this machine",
-                "the path of a directory",
-                "/sys/class/watchdog",
-                "\"/host/sys/class/watchdog\"",
-                "a watchdog reset is not recognized after the reboot"
-            ),
-        ];
+    public static ImmutableArray<NodeOption> Declarations => [QmpOption, FenceKdumpOption, WatchdogSysfsOption];
 
-    /// <summary>Parses the options, for rasd and rasctl config check alike.</summary>
+    /// <summary>Parses the options.</summary>
     /// <param name="values">The values of an option, by name.</param>
     /// <param name="topology">Null: node names are not checked.</param>
     /// <param name="refuse">Gets the option, its bad value, and what was expected.</param>
@@ -64,20 +63,18 @@ public sealed record MachineOptions(
         Func<string, IEnumerable<string>> values,
         Topology? topology,
         Action<string, string, string> refuse
-    )
+    ) =>
+        Read(
+            OptionValues.Of(Declarations, values, (name, value, _, expected) => refuse(name, value, expected)),
+            topology
+        );
+
+    internal static MachineOptions Read(OptionValues values, Topology? topology)
     {
         var monitors = new List<(TopologyNode Node, string Path)>();
-        foreach (var value in values("qmp"))
+        foreach (var ((name, path), text) in values.Items(QmpOption))
         {
             if (
-                value.Split('=', 2) is not [{ Length: > 0 } name, ['/', ..] path]
-                || Encoding.UTF8.GetByteCount(path) > MaxSocketPathBytes
-                || path.Any(char.IsControl)
-            )
-            {
-                refuse("qmp", value, $"NODE=SOCKET, with an absolute path of at most {MaxSocketPathBytes} bytes");
-            }
-            else if (
                 topology?.FindHost(name) is { } node
                 && !monitors.Exists(other => other.Node == node || other.Path == path)
             )
@@ -86,29 +83,26 @@ public sealed record MachineOptions(
             }
             else if (topology is not null)
             {
-                refuse("qmp", value, "a node of the topology, and each node and socket once");
+                values.Refuse(
+                    QmpOption,
+                    $"has {Spelling.Shown(text.Value)}",
+                    "a node of the topology, and each node and socket once",
+                    text
+                );
             }
         }
 
-        var addresses = new List<IPEndPoint>();
-        foreach (var value in values("fence_kdump"))
-        {
-            if (ParseAddress(value) is { } address && !addresses.Contains(address))
-            {
-                addresses.Add(address);
-            }
-            else
-            {
-                refuse("fence_kdump", value, "IP, IP:PORT or [IPv6]:PORT, each once");
-            }
-        }
-
-        return new(
-            [.. monitors],
-            [.. addresses],
-            values("watchdog_sysfs").FirstOrDefault() ?? NodeOption.Of("watchdog_sysfs").Default
-        );
+        return new([.. monitors], values.Get(FenceKdumpOption), values.Get(WatchdogSysfsOption));
     }
+
+    private static (string Node, string Path) ParseMonitor(string text) =>
+        text.Split('=', 2) is [{ Length: > 0 } name, ['/', ..] path]
+        && Encoding.UTF8.GetByteCount(path) <= MaxSocketPathBytes
+        && !path.Any(char.IsControl)
+            ? (name, path)
+            : throw new BadValueException(
+                expected: $"NODE=SOCKET, with an absolute path of at most {MaxSocketPathBytes} bytes"
+            );
 
     private static IPEndPoint? ParseAddress(string text) =>
         // .NET would read a lone port number as an IPv4 address.

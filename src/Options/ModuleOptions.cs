@@ -11,35 +11,23 @@ public static class ModuleOptions
     /// <summary>The most that the module can send.</summary>
     public const int LogKibMax = 64;
 
+    internal static readonly ValueOption<string> PanicWait = Declare.Choice(
+        "panic_wait",
+        "--panic-wait WHEN",
+        "when the kernel module waits for the ack of a panic; auto waits where that cannot cost the dump or the reboot",
+        ["auto", "always", "never"],
+        "with always, a panic can hang; with never, handlers do not hold the kernel"
+    );
+
+    internal static readonly ValueOption<int> PanicLogKib = Declare.Number(
+        "panic_log_kib",
+        "--panic-log-kib N",
+        "how many KiB of the kernel log the module sends, encrypted, after a panic; 0 sends none",
+        (0, LogKibMax),
+        LogKibDefault,
+        "a short log may lack the stack trace"
+    );
+
     /// <summary>Their entries in <see cref="NodeOption.All"/>.</summary>
-    public static ImmutableArray<NodeOption> All =>
-        [
-            new(
-                "panic_wait",
-                "--panic-wait WHEN",
-                "when the kernel module waits for the ack of a panic; auto waits where that cannot cost the dump or the reboot",
-                "auto, always or never",
-                "auto",
-                "\"never\"",
-                "with always, a panic can hang; with never, handlers do not hold the kernel"
-            )
-            {
-                Kind = NodeOptionKind.Choice,
-                Choices = ["auto", "always", "never"],
-            },
-            new(
-                "panic_log_kib",
-                "--panic-log-kib N",
-                "how many KiB of the kernel log the module sends, encrypted, after a panic; 0 sends none",
-                $"a whole number, 0 to {LogKibMax}",
-                $"{LogKibDefault}",
-                $"{LogKibMax}",
-                "a short log may lack the stack trace"
-            )
-            {
-                Kind = NodeOptionKind.Number,
-                Minimum = 0,
-                Maximum = LogKibMax,
-            },
-        ];
+    public static ImmutableArray<NodeOption> All { get; } = [PanicWait, PanicLogKib];
 }

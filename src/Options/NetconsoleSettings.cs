@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Net;
-using ClusterRas.Fabric;
+using static ClusterRas.Options.KernelLogOptions;
 
 namespace ClusterRas.Options;
 
@@ -26,53 +26,40 @@ public sealed record NetconsoleSettings(
     public static NetconsoleSettings? Read(
         Func<string, IEnumerable<string>> values,
         Action<string, string, string> refuse
-    )
+    ) => Read(OptionValues.Of([NetconsoleReceivers, NetconsoleSend, NetconsoleAddresses], values, refuse));
+
+    internal static NetconsoleSettings? Read(OptionValues values)
     {
-        void Invalid(string name, string text) =>
-            refuse(name, $"has {Spelling.Shown(text)}", NodeOption.Of(name).Expected);
-
-        var receivers = new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase);
-        foreach (var text in values("netconsole_receivers"))
-        {
-            var parts = text.Split(':', 2, StringSplitOptions.TrimEntries);
-            var port =
-                parts.Length == 1 ? PortDefault
-                : ushort.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number
-                : 0;
-            if (!IsName(parts[0]) || port == 0 || receivers.Count == MaxReceivers || !receivers.TryAdd(parts[0], port))
-            {
-                Invalid("netconsole_receivers", text);
-            }
-        }
-
-        var addresses = new Dictionary<IPAddress, string>();
-        foreach (var text in values("netconsole_addresses"))
-        {
-            // IPAddress also reads "10.1" and octal numbers.
-            if (
-                text.Split('=', StringSplitOptions.TrimEntries) is not [var name, var host]
-                || !IsName(name)
-                || !IPAddress.TryParse(host, out var address)
-                || !(host.Contains(':', StringComparison.Ordinal) || address.ToString() == host)
-                || !addresses.TryAdd(address, name)
-            )
-            {
-                Invalid("netconsole_addresses", text);
-            }
-        }
-
-        var sends = values("netconsole_send").Contains(bool.TrueString);
-        if ((sends || addresses.Count > 0) && !values("netconsole_receivers").Any())
-        {
-            refuse(
-                sends ? "netconsole_send" : "netconsole_addresses",
-                "is set without a receiver",
-                "netconsole_receivers (--netconsole-receiver NODE) too"
+        values.Require(NetconsoleSend, NetconsoleReceivers);
+        values.Require(NetconsoleAddresses, NetconsoleReceivers);
+        return values.Get(NetconsoleReceivers).IsEmpty
+            ? null
+            : new(
+                values.Get(NetconsoleReceivers).ToDictionary(StringComparer.OrdinalIgnoreCase),
+                values.Get(NetconsoleAddresses).ToDictionary(source => source.Address, source => source.Node),
+                values.Get(NetconsoleSend)
             );
-        }
-
-        return receivers.Count == 0 ? null : new(receivers, addresses, sends);
     }
+
+    internal static (string Node, int Port) ParseReceiver(string text) =>
+        text.Split(':', 2, StringSplitOptions.TrimEntries) switch
+        {
+            [var name] when IsName(name) => (name, PortDefault),
+            [var name, var digits]
+                when IsName(name)
+                    && ushort.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var port)
+                    && port > 0 => (name, port),
+            _ => throw new BadValueException(),
+        };
+
+    // IPAddress also reads "10.1" and octal numbers.
+    internal static (string Node, IPAddress Address) ParseAddress(string text) =>
+        text.Split('=', StringSplitOptions.TrimEntries) is [var name, var host]
+        && IsName(name)
+        && IPAddress.TryParse(host, out var address)
+        && (host.Contains(':', StringComparison.Ordinal) || address.ToString() == host)
+            ? (name, address)
+            : throw new BadValueException();
 
     private static bool IsName(string text) =>
         text.Length > 0 && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '-');

@@ -132,7 +132,6 @@ public sealed class NodeFileReader
 
         var checks = Once(CheckReader.Read(file, Form("checks"), problems), NameOf, "check");
         values["checks"] = [.. checks.Select(NameOf)];
-        CheckProcesses(values[ConditionOptions.Processes.Name]);
         if (isAgent)
         {
             return new NodeFile { Values = values.ToImmutable(), Checks = checks };
@@ -161,20 +160,6 @@ public sealed class NodeFileReader
         Said<bool>? Switch(string name) => First(name) is { } text ? new(bool.Parse(text.Value), text.At) : null;
 
         static Said<string> NameOf(Said<CheckSetting> check) => new(check.Value.Name, check.At);
-    }
-
-    private void CheckProcesses(ImmutableArray<Said<string>> names)
-    {
-        var option = ConditionOptions.Processes;
-        foreach (var name in names.Where(name => WatchedProcess.Parse(name.Value) is null))
-        {
-            Refuse(
-                name.At.Offset,
-                $"{option.Name} has {Spelling.Shown(name.Value)}",
-                option.Expected,
-                $"for example: {option.Example}"
-            );
-        }
     }
 
     private IEnumerable<Said<string>>? ReadValues(
@@ -510,7 +495,7 @@ public sealed class NodeFileReader
         var at = file.Get<JsonTree.Number>(form)!.Offset;
         if (value < option.Minimum)
         {
-            Refuse(at, $"file: {form.Name} is 0", form.Expected, "remove it to get the default");
+            Refuse(at, $"file: {form.Name} is {value}", form.Expected, "remove it to get the default");
             return null;
         }
 

@@ -197,7 +197,7 @@ public static class Schemas
             NodeOptionKind.Handlers => ListOf("", Handler(), 0, null),
             NodeOptionKind.Checks => ListOf("", Check(), 0, CheckSetting.CountMax),
             NodeOptionKind.Number => Number("", option.Minimum, option.Maximum),
-            NodeOptionKind.Choice => WordOf([.. option.Choices]),
+            NodeOptionKind.Choice or NodeOptionKind.Text when !option.Choices.IsEmpty => WordOf([.. option.Choices]),
             NodeOptionKind.Switch => new JsonObject { ["type"] = "boolean", ["default"] = false },
             _ => TextOf("", "."),
         };

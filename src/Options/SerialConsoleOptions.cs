@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Options;
@@ -17,78 +16,75 @@ public sealed record SerialConsoleOptions(
 {
     private const int ConmanPort = 7890;
 
-    /// <summary>The declarations.</summary>
-    public static ImmutableArray<NodeOption> All { get; } =
-    [
-        new(
-            "conman",
-            "--conman HOST[:PORT]",
-            "a conmand with serial consoles of nodes; the port defaults to 7890",
-            "a list of host names or IPv4 addresses, each with an optional port",
-            "none",
-            "[\"localhost\"]",
-            "rasd logs serial.unavailable and retries"
-        )
-        {
-            Kind = NodeOptionKind.Texts,
-        },
-        new(
-            "conman_logs",
-            "--conman-logs PATH",
-            "read console output from log files instead of conmand: a directory of NODE.log files, or a path with %N for the node",
-            "a list of paths",
-            "none",
-            "[\"/var/log/conman\"]",
-            "rasd logs serial.unavailable until a log appears"
-        )
-        {
-            Kind = NodeOptionKind.Paths,
-        },
-        new(
-            "sol_consoles",
-            "--sol-consoles FILE",
-            "a file in conman.conf format that names the nodes' BMCs, for their power state, event log and SysRq",
-            "a list of paths",
-            "none",
-            "[\"/etc/conman.conf\"]",
-            "SysRq through IPMI fails and names the file"
-        )
-        {
-            Kind = NodeOptionKind.Paths,
-        },
-        new(
-            "sol_passwords",
-            "--sol-passwords FILE",
-            "the passwords of BMCs that have none in sol_consoles",
-            "the path of a file in conman.pswd format",
-            "/etc/conman.pswd",
-            "\"/etc/conman.pswd\"",
-            "SysRq through IPMI fails and names the file"
-        ),
-        new(
+    internal static readonly ListOption<HostPort> ConmanOption = new NodeOption(
+        "conman",
+        "--conman HOST[:PORT]",
+        "a conmand with serial consoles of nodes; the port defaults to 7890",
+        "a list of host names or IPv4 addresses, each with an optional port",
+        "none",
+        "[\"localhost\"]",
+        "rasd logs serial.unavailable and retries"
+    ).AsList(NodeOptionKind.Texts, ParseServer);
+
+    internal static readonly ListOption<string> ConmanLogsOption = new NodeOption(
+        "conman_logs",
+        "--conman-logs PATH",
+        "read console output from log files instead of conmand: a directory of NODE.log files, or a path with %N for the node",
+        "a list of paths",
+        "none",
+        "[\"/var/log/conman\"]",
+        "rasd logs serial.unavailable until a log appears"
+    ).AsList(NodeOptionKind.Paths);
+
+    internal static readonly ListOption<string> SolConsolesOption = new NodeOption(
+        "sol_consoles",
+        "--sol-consoles FILE",
+        "a file in conman.conf format that names the nodes' BMCs, for their power state, event log and SysRq",
+        "a list of paths",
+        "none",
+        "[\"/etc/conman.conf\"]",
+        "SysRq through IPMI fails and names the file"
+    ).AsList(NodeOptionKind.Paths);
+
+    internal static readonly ValueOption<string> SolPasswordsOption = new NodeOption(
+        "sol_passwords",
+        "--sol-passwords FILE",
+        "the passwords of BMCs that have none in sol_consoles",
+        "the path of a file in conman.pswd format",
+        "/etc/conman.pswd",
+        "\"/etc/conman.pswd\"",
+        "SysRq through IPMI fails and names the file"
+    ).AsPath();
+
+    internal static readonly ValueOption<string> HangPolicyOption = Declare
+        .Choice(
             "hang_policy",
             "--hang-policy POLICY",
             "for a hung node: collect (tasks and memory, by SysRq), crash (collect, then force a dump) or off",
-            "off, collect or crash",
-            "off",
-            "\"off\"",
+            ["off", "collect", "crash"],
             "crash can hit a healthy node that is cut off and has no login prompt on its serial console"
         )
-        {
-            Kind = NodeOptionKind.Text,
-        },
-        new(
-            "hang_delay",
-            "--hang-delay SPAN",
-            "how long a node must be unresponsive before the hang policy starts",
-            "a whole number followed by s or m, from 1s to 1440m",
-            "2m",
-            "\"2m\"",
-            "a short delay acts on stalls that would have ended"
-        )
-        {
-            Kind = NodeOptionKind.Text,
-        },
+        .CheckedAfterFlags();
+
+    internal static readonly ValueOption<TimeSpan> HangDelayOption = new NodeOption(
+        "hang_delay",
+        "--hang-delay SPAN",
+        "how long a node must be unresponsive before the hang policy starts",
+        "a whole number followed by s or m, from 1s to 1440m",
+        "2m",
+        "\"2m\"",
+        "a short delay acts on stalls that would have ended"
+    ).As(NodeOptionKind.Text, Declare.ParseDelay);
+
+    /// <summary>The declarations.</summary>
+    public static ImmutableArray<NodeOption> All { get; } =
+    [
+        ConmanOption,
+        ConmanLogsOption,
+        SolConsolesOption,
+        SolPasswordsOption,
+        HangPolicyOption,
+        HangDelayOption,
         .. PowerOptions.All,
     ];
 
@@ -98,69 +94,36 @@ public sealed record SerialConsoleOptions(
     /// <summary>What is read from the BMCs, and power recovery.</summary>
     public PowerOptions Power { get; init; } = PowerOptions.None;
 
-    /// <summary>Validates the options, for rasd and for <c>rasctl config check</c>.</summary>
+    /// <summary>Validates the options.</summary>
     /// <param name="values">The values of an option.</param>
     /// <param name="problem">Takes an option that is set, its fault and what was expected.</param>
     public static SerialConsoleOptions Read(
         Func<string, IEnumerable<string>> values,
         Action<string, string, string> problem
-    )
+    ) => Read(OptionValues.Of(All, values, problem));
+
+    internal static SerialConsoleOptions Read(OptionValues values)
     {
-        List<HostPort> servers = [];
-        foreach (var text in values("conman"))
+        if (values.Get(HangPolicyOption) != "off" && !values.IsSet(ConmanOption) && !values.IsSet(SolConsolesOption))
         {
-            if (
-                HostPort.TryParse(text, ConmanPort, out var server)
-                && !server.Host.Contains(':', StringComparison.Ordinal)
-            )
-            {
-                servers.Add(server);
-            }
-            else
-            {
-                Invalid("conman", text);
-            }
-        }
-
-        var policy = One("hang_policy");
-        if (policy is not ("off" or "collect" or "crash"))
-        {
-            Invalid("hang_policy", policy);
-        }
-        else if (policy != "off" && !values("conman").Concat(values("sol_consoles")).Any())
-        {
-            problem("hang_policy", "has no console to type on", "conman or sol_consoles on this node");
-        }
-
-        var delay = ParseDelay(One("hang_delay"));
-        if (delay is null)
-        {
-            Invalid("hang_delay", One("hang_delay"));
+            values.Refuse(HangPolicyOption, "has no console to type on", "conman or sol_consoles on this node");
         }
 
         return new(
-            [.. servers.Distinct()],
-            [.. values("conman_logs").Distinct()],
-            [.. values("sol_consoles")],
-            One("sol_passwords"),
-            policy,
-            delay ?? default
+            [.. values.Get(ConmanOption).Distinct()],
+            [.. values.Get(ConmanLogsOption).Distinct()],
+            values.Get(SolConsolesOption),
+            values.Get(SolPasswordsOption),
+            values.Get(HangPolicyOption),
+            values.Get(HangDelayOption)
         )
         {
-            Power = PowerOptions.Read(values, problem),
+            Power = PowerOptions.Read(values),
         };
-
-        string One(string name) => values(name).LastOrDefault() ?? NodeOption.Of(name).Default;
-
-        void Invalid(string name, string value) =>
-            problem(name, $"has {Spelling.Shown(value)}", NodeOption.Of(name).Expected);
     }
 
-    /// <summary>Null: not a number of seconds or minutes between one second and one day.</summary>
-    internal static TimeSpan? ParseDelay(string text) =>
-        text is [.. var digits, ('s' or 'm') and var unit]
-        && int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-        && number * (unit == 'm' ? 60L : 1) is >= 1 and <= TimeSpan.SecondsPerDay and var seconds
-            ? TimeSpan.FromSeconds(seconds)
-            : null;
+    private static HostPort ParseServer(string text) =>
+        HostPort.TryParse(text, ConmanPort, out var server) && !server.Host.Contains(':', StringComparison.Ordinal)
+            ? server
+            : throw new BadValueException();
 }

@@ -157,7 +157,7 @@ public sealed class ClassifyTests : IDisposable
     }
 
     [Theory]
-    [InlineData("\"netconsole_send\": true", "is set without a receiver")]
+    [InlineData("\"netconsole_send\": true", "is set without netconsole_receivers")]
     [InlineData("\"netconsole_receivers\": [\"n1:70000\"]", "optional :PORT")]
     [InlineData("\"netconsole_addresses\": [\"n1=10.1\"]", "NODE=ADDRESS")]
     public async Task BadNetconsoleOptions_AreRefused(string member, string error) =>

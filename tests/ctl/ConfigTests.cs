@@ -72,7 +72,7 @@ public sealed class ConfigTests : IDisposable
 
     [Theory]
     [InlineData("localhost", "'data': 'd', 'node': 'N1.lab.'", 0, null)]
-    [InlineData("localhost", "'node': 'n1'", 1, "data is not set")]
+    [InlineData("localhost", "'node': 'n1'", 1, "data is missing")]
     [InlineData("localhost", "'dta': 'd'", 1, "did you mean")]
     [InlineData("10.0.0.1", "'data': 'd'", 1, "without TLS")]
     [InlineData("10.0.0.1", "'data': 'd', 'insecure': true", 0, null)]
@@ -81,7 +81,7 @@ public sealed class ConfigTests : IDisposable
     [InlineData("n1.lab", "'data': 'd', 'insecure': true", 0, "resolves to the node itself")]
     [InlineData("::1", "'data': 'd', 'wires': ['urma', 'grpc']", 1, "no jetty")]
     [InlineData("::1", "'data': 'd', 'wires': ['uvb', 'grpc']", 1, "n1 has no CNA")]
-    [InlineData("::1", "'data': 'd', 'cluster_key': 'k'", 0, "not found on this machine")]
+    [InlineData("::1", "'data': 'd', 'cluster_key': 'k'", 0, "there is no such file")]
     [InlineData("::1", "'data': 'd', 'notifications': 'channels.json'", 1, "channels.json:1:1: error")]
     public async Task Check_PredictsWhetherRasdStarts(string address, string members, int exitCode, string? cause)
     {
@@ -99,6 +99,24 @@ public sealed class ConfigTests : IDisposable
         run.ExitCode.ShouldBe(exitCode, run.Out);
         run.Out.Split("why: ").Length.ShouldBe(cause is null ? 1 : 2, run.Out);
         run.Out.ShouldContain(cause ?? ": clean (");
+    }
+
+    // OptionCaseTests gives the same cases to rasd --check.
+    [Fact]
+    public async Task Check_RefusesWhatRasdRefusesOnEveryMachine()
+    {
+        OptionCase.Prepare(folder);
+        List<string> wrong = [];
+        foreach (var one in OptionCase.All.Where(one => one.Flags == ""))
+        {
+            var run = await Run.OfAsync("config", "check", one.Write(folder));
+            if (run.ExitCode != (one.Verdict == "bad" ? 1 : 0) || run.Out.Contains("secret", StringComparison.Ordinal))
+            {
+                wrong.Add($"{one.Line}: {run.Out}");
+            }
+        }
+
+        wrong.ShouldBeEmpty();
     }
 
     private static string Naming(string map) =>

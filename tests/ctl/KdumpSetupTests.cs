@@ -49,7 +49,7 @@ public sealed class KdumpSetupTests : IDisposable
         Write(Tools, ToolsText);
         (await SetupAsync("--nfs", "nas:/d")).ShouldContain($" {directory}/crash-notify.conf");
         (await Run.OfAsync(["config", "check", $"{root}/etc/clusterras/agent.json"])).Out.ShouldContain(
-            "servers \"s1:0\" is not valid"
+            "servers has \"s1:0\""
         );
     }
 

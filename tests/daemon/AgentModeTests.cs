@@ -175,7 +175,7 @@ public sealed class AgentModeTests
         );
         status.ShouldBe(2);
         said.Select(line => line.Split(' ')[1].TrimEnd(':'))
-            .ShouldBe(["--token-file", "--server", "--name", "--listen", "--ca"]);
+            .ShouldBe(["--server", "--token-file", "--name", "--listen", "--ca"]);
         (await Rasd.RunAsync("--verbose", "agent", "--check"))
             .Said.ShouldHaveSingleItem()
             .ShouldContain("--verbose comes before");

@@ -32,7 +32,7 @@ public sealed class BadOptionsTests : IDisposable
         said.ShouldContain(line => line.Contains("sometimes", StringComparison.Ordinal));
         said.ShouldContain(line => line.Contains("deadline \"0\"", StringComparison.Ordinal));
         said.ShouldContain(line => line.Contains("/no/such/program", StringComparison.Ordinal));
-        said.ShouldContain(line => line.Contains("--handler half", StringComparison.Ordinal));
+        said.ShouldContain(line => line.Contains("--handler has \"half\"", StringComparison.Ordinal));
         said.ShouldContain(line => line.Contains("no-boot-id", StringComparison.Ordinal));
         said.ShouldContain(line => line.Contains("--data is missing", StringComparison.Ordinal));
     }

@@ -52,7 +52,9 @@ public sealed class RecordingTests
 
         status.ShouldBe(2);
         said.ShouldHaveSingleItem()
-            .ShouldBe($"rasd: --record {cluster.TopologyPath}: the file already exists; name a new one");
+            .ShouldBe(
+                $"rasd: --record \"{cluster.TopologyPath}\" already exists; expected the path of a file that does not exist"
+            );
         Directory.Exists(node.Data).ShouldBeFalse();
     }
 

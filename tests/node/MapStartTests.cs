@@ -1,4 +1,5 @@
 using ClusterRas.Fabric;
+using ClusterRas.Options;
 using ClusterRas.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;
 

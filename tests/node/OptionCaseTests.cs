@@ -9,7 +9,7 @@ using ClusterRas.Security;
 
 namespace ClusterRas.Node.Tests;
 
-/// <summary>What <c>rasd --check</c> says about each of the option cases.</summary>
+/// <summary>What <c>rasd --check</c> says about each of the option cases. ConfigTests gives the same cases to rasctl.</summary>
 public sealed class OptionCaseTests : IDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("options").FullName;
@@ -79,7 +79,7 @@ public sealed class OptionCaseTests : IDisposable
         }
         else
         {
-            problems.AddRange(NodeOptionsReader.Read(commandLine.Read(parsed)).Problems);
+            problems.AddRange(NodeOptionsReader.Read(commandLine.Read(parsed), isCheck: true).Problems);
         }
 
         return problems;

@@ -40,11 +40,11 @@ public sealed class OptionsTests : IDisposable
 
     [Theory]
     [InlineData("", "urma,grpc", "the topology has no jetty")]
-    [InlineData("\"jetty\": 20, ", "urma", "expected grpc, or urma,grpc")]
-    [InlineData("\"jetty\": 20, ", "grpc,uvb", "expected grpc, or urma,grpc")]
-    [InlineData("\"jetty\": 20, ", "urma,urma,grpc", "expected grpc, or urma,grpc")]
-    [InlineData("\"jetty\": 20, ", "tcp,grpc", "expected grpc, or urma,grpc")]
-    [InlineData("\"jetty\": 20, ", "uvb,grpc", "the topology has no CNA for n2")]
+    [InlineData("\"jetty\": 20, ", "urma", "that ends with grpc")]
+    [InlineData("\"jetty\": 20, ", "grpc,uvb", "that ends with grpc")]
+    [InlineData("\"jetty\": 20, ", "urma,urma,grpc", "that ends with grpc")]
+    [InlineData("\"jetty\": 20, ", "tcp,grpc", "that ends with grpc")]
+    [InlineData("\"jetty\": 20, ", "uvb,grpc", "n2 has no CNA")]
     public void Wires_ThatCannotBe_AreOneProblem(string said, string wires, string problem)
     {
         var map = Written("map.json", Map(said));
@@ -168,20 +168,13 @@ public sealed class OptionsTests : IDisposable
             .Problems.ShouldBe(["--config \"\" cannot be read: its name is empty; expected a node configuration file"]);
         NodeOptionsReader
             .Read(Raw(("--topology", "")))
-            .Problems.ShouldContain(
-                "the topology \"\" cannot be read: its name is empty; expected the cluster's topology file"
+            .Problems.ShouldContain(problem =>
+                problem.Contains("its name is empty; expected the cluster's topology file")
             );
         NodeOptionsReader
             .Read(Raw(("--topology", folder), ("--boot-id-file", "/dev/zero"), ("--data", folder)))
             .Problems.Count(problem => problem.Contains("cannot be read: it ", StringComparison.Ordinal))
             .ShouldBe(2);
-        foreach (var data in new[] { "", file })
-        {
-            NodeOptionsReader
-                .Read(Raw(("--data", data)))
-                .Problems.ShouldContain(problem => problem.StartsWith($"--data \"{data}\" is "));
-        }
-
         NodeOptionsReader
             .Read(Raw(("--config", file)))
             .Problems.Count(problem => problem.Contains(" has a NUL in it", StringComparison.Ordinal))
@@ -208,8 +201,7 @@ public sealed class OptionsTests : IDisposable
         problems.ShouldContain(
             $"{file}:2: handler f: no program /no/such/program; expected the path of an executable file"
         );
-        problems.ShouldContain(problem => problem.StartsWith("--data is missing", StringComparison.Ordinal));
-        problems.ShouldContain(problem => problem.StartsWith($"--record {map}", StringComparison.Ordinal));
+        problems.ShouldContain(problem => problem.StartsWith($"--record \"{map}\"", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -253,7 +245,7 @@ public sealed class OptionsTests : IDisposable
 
     [Theory]
     [InlineData("module", "module needs a cluster key")]
-    [InlineData("kmsg,dmesg", "dmesg: no such kind; expected all, or some of module,kdump,logind,kmsg,pstore")]
+    [InlineData("kmsg,dmesg", "has \"dmesg\"; expected all, or some of module,kdump,logind,kmsg,pstore")]
     public void HostSources_ThatCannotWork_AreRefused(string sources, string error) =>
         Read("", ("--sources", sources)).Problems.ShouldHaveSingleItem().ShouldContain(error);
 
@@ -302,14 +294,15 @@ public sealed class OptionsTests : IDisposable
     [Fact]
     public void EveryOption_IsReadFromTheFile_AndOverriddenByItsFlag()
     {
-        foreach (var option in NodeOption.All.Where(option => option.Kind != NodeOptionKind.Handlers))
+        foreach (var option in NodeOption.All)
         {
             var file = Written("rasd.json", $$"""{ "version": 1, "{{option.Name}}": {{option.Example}} }""");
-            List<string> problems = [];
+            var fromFile = new OptionValues([option], Raw(("--config", file)));
+            var overridden = new OptionValues([option], Raw(("--config", file), (option.Flag, "True")));
 
-            Raw(("--config", file)).WithFile(problems).List(option.Name).ShouldNotBeEmpty(option.Name);
-            Raw(("--config", file), (option.Flag, "True")).WithFile(problems).Text(option.Name).ShouldBe("True");
-            problems.ShouldBeEmpty();
+            fromFile.Problems.ShouldBeEmpty();
+            fromFile.TextOf(option).ShouldNotBeNull(option.Name).At.Text.Path.ShouldBe(file);
+            overridden.TextOf(option).ShouldNotBeNull(option.Name).Value.ShouldBe("True");
         }
     }
 
@@ -334,7 +327,7 @@ public sealed class OptionsTests : IDisposable
         return NodeOptionsReader.Read(Raw([("--config", file), .. flags]));
     }
 
-    private static RawOptions Raw(params (string Name, string? Value)[] flags)
+    private static OptionInput Raw(params (string Name, string? Value)[] flags)
     {
         var root = new System.CommandLine.RootCommand();
         var commandLine = new NodeCommandLine(root);

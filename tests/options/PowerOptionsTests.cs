@@ -6,10 +6,10 @@ public sealed class PowerOptionsTests
     [InlineData("power_recovery:on sol_consoles:f hang_policy:collect power_agent_options:ssl_insecure=1", "")]
     [InlineData("power_recovery:on", "power_recovery has no BMCs")]
     [InlineData("power_recovery:dry-run sol_consoles:f", "power_recovery cannot tell that a node is hung")]
-    [InlineData("power_recovery:yes", "power_recovery has \"yes\"")]
-    [InlineData("power_delay:0s", "power_delay has \"0s\"")]
-    [InlineData("power_cycles_per_hour:0", "power_cycles_per_hour has \"0\"")]
-    [InlineData("power_agent:fence_idrac", "power_agent has \"fence_idrac\"")]
+    [InlineData("power_recovery:yes", "power_recovery is \"yes\"")]
+    [InlineData("power_delay:0s", "power_delay is \"0s\"")]
+    [InlineData("power_cycles_per_hour:0", "power_cycles_per_hour is \"0\"")]
+    [InlineData("power_agent:fence_idrac", "power_agent is \"fence_idrac\"")]
     [InlineData("power_agent_options:password=secret", "power_agent_options has an unsupported entry at position 1")]
     [InlineData(
         "power_agent_options:power_wait=1\ndelay=9",

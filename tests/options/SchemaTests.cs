@@ -164,6 +164,14 @@ public class SchemaTests
             );
     }
 
+    [Theory]
+    [InlineData("power_recovery", "off dry-run on")]
+    [InlineData("bmc_evidence", "all power off")]
+    [InlineData("hang_policy", "off collect crash")]
+    public void Choices_AreListed(string name, string choices) =>
+        string.Join(' ', NodeSchema.GetProperty("properties").GetProperty(name).GetProperty("enum").EnumerateArray())
+            .ShouldBe(choices);
+
     [Fact]
     public void Members_OfANodesFile_AreThoseOfTheReader() =>
         NodeFileReader

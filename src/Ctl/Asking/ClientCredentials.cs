@@ -62,12 +62,7 @@ internal sealed class ClientCredentials
         }
 
         var path = Path.Combine(directory, Path.GetFileName(NodeFile.PathDefault));
-        return
-            File.Exists(path)
-            && InputFile.Refusal(path, out var bytes) is null
-            && NodeFileReader.Read(bytes, path).File.Values.TryGetValue("tls", out var tls)
-            ? Path.Combine(directory, tls[0].Value)
-            : null;
+        return new OptionValues([CoreOptions.Tls], new(IsAgent: false, path)).Get(CoreOptions.Tls);
     }
 
     /// <summary>Makes a handler use TLS and these credentials. It never falls back to plaintext.</summary>

@@ -1,7 +1,7 @@
+using System.Collections.Immutable;
 using System.CommandLine;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Etcd;
-using ClusterRas.Fabric;
 using ClusterRas.Options;
 
 namespace ClusterRas.Ctl.Commands;
@@ -38,43 +38,24 @@ internal sealed class EtcdFlags
     /// <exception cref="RefusedException">No endpoint is configured, or an option or file is unusable.</exception>
     public EtcdSettings Read(ParseResult parsed)
     {
-        string[] Given(string name) => flags.TryGetValue(name, out var flag) ? parsed.GetValue(flag) ?? [] : [];
-
-        var path =
-            parsed.GetValue(config)
-            ?? (Given("etcd").Length == 0 && File.Exists(NodeFile.PathDefault) ? NodeFile.PathDefault : null);
-        var file = path is null ? null : ReadFile(path);
-        IEnumerable<string> Values(string name) =>
-            Given(name).Length > 0 || file is null
-                ? Given(name)
-                : file
-                    .Values.GetValueOrDefault(name, [])
-                    .Select(one =>
-                        NodeOption.Of(name).Kind == NodeOptionKind.Path
-                            ? Path.Combine(Path.GetDirectoryName(path) ?? "", one.Value)
-                            : one.Value
-                    );
-
-        var settings =
-            EtcdSettings.Read(
-                Values,
-                (name, fault, expected) =>
-                    throw Usage(
-                        $"{(Given(name).Length > 0 ? flags[name].Name : $"{path}: {name}")} {fault}; expected {expected}"
-                    )
-            ) ?? throw Usage("no etcd endpoint: pass --etcd URL, or --config with a node file that sets etcd");
-        return EtcdCredentials.Problem(settings) is { } problem ? throw Usage(problem) : settings;
-    }
-
-    private static NodeFile ReadFile(string path)
-    {
-        if (InputFile.Refusal(path, out var bytes) is { } refusal)
+        var given = flags.ToImmutableDictionary(
+            flag => flag.Key,
+            flag => (parsed.GetValue(flag.Value) ?? []).ToImmutableArray()
+        );
+        var usesDefault = given[EtcdOptions.EtcdUrls.Declaration.Name].IsEmpty && File.Exists(NodeFile.PathDefault);
+        var path = parsed.GetValue(config) ?? (usesDefault ? NodeFile.PathDefault : null);
+        var values = new OptionValues(
+            [.. EtcdOptions.All, CoreOptions.Record],
+            new(IsAgent: false, path) { Flags = given }
+        );
+        var settings = EtcdSettings.Read(values);
+        if (values.Problems is [var first, ..])
         {
-            throw Usage($"cannot read \"{path}\": {refusal}");
+            throw Usage(RasdSettings.Describe(first));
         }
 
-        var (file, problems) = NodeFileReader.Read(bytes, path);
-        return problems is [var first, ..] ? throw Usage(first.ToString()) : file;
+        _ = settings ?? throw Usage("no etcd endpoint: pass --etcd URL, or --config with a node file that sets etcd");
+        return EtcdCredentials.Problem(settings) is { } problem ? throw Usage(problem) : settings;
     }
 
     private static RefusedException Usage(string message) => RefusedException.Usage(Printable.Of(message));

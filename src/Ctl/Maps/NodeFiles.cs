@@ -48,7 +48,7 @@ internal static class NodeFiles
                 .Select(node =>
                     Check(node.Path, node.Bytes, mapPath, mapPath is null ? null : given[0].Topology, paths)
                 ),
-            .. isAgent[true].Select(agent => CheckAgent(agent.Path, agent.Bytes)),
+            .. isAgent[true].Select(agent => CheckAgent(agent.Path, agent.Bytes, paths)),
             .. isChannels[true].Select(channels => Check(channels.Path, channels.Bytes)),
             .. isRules[true]
                 .Select(rules => new CheckedFile(
@@ -59,26 +59,12 @@ internal static class NodeFiles
         ];
     }
 
-    private static CheckedFile CheckAgent(string path, byte[] bytes)
-    {
-        var (file, problems) = NodeFileReader.ReadAgent(bytes, path);
-        var source = new SourceText(path, bytes);
-        var found =
-            from problem in AgentFile.Problems(name =>
-                [.. file.Values.GetValueOrDefault(name, []).Select(one => one.Value)]
-            )
-            let given = file.Values.GetValueOrDefault(problem.Name, [])
-            select source.Problem(
-                given.IsEmpty ? 0 : given[0].At.Offset,
-                given.IsEmpty ? TopologyProblemCode.NeedsFlag : TopologyProblemCode.Option,
-                $"{problem.Name} {problem.Fault}",
-                problem.Expected,
-                "see rasd agent --help"
-            );
-
-        // An option that could not be read would be reported again as missing.
-        return new CheckedFile(path, "agent file", problems.IsEmpty ? [.. found] : problems);
-    }
+    private static CheckedFile CheckAgent(string path, byte[] bytes, IReadOnlyList<string> given) =>
+        new(
+            path,
+            "agent file",
+            ProblemsOf(RasdSettings.Read(new(IsAgent: true, path) { Content = bytes }), path, given)
+        );
 
     private static CheckedFile Check(string path, byte[] bytes)
     {
@@ -99,75 +85,65 @@ internal static class NodeFiles
         IReadOnlyList<string> given
     )
     {
-        var (file, problems) = NodeFileReader.Read(bytes, path);
-        var isWhole = problems.IsEmpty;
+        var input = new OptionInput(IsAgent: false, path) { Content = bytes };
+        var settings = RasdSettings.Read(map is null ? input : input with { Topology = (map, mapPath!) });
         var description = "node file, not checked against a topology";
         var what = "a node's file, held against no map";
-        if (map is null && file.Topology is { } named)
-        {
-            mapPath = Path.Combine(Path.GetDirectoryName(path) ?? "", named.Value);
-            if (Path.Exists(mapPath))
-            {
-                var reading = MapFiles.TryReadBytes(mapPath, out var content, out var unreadable)
-                    ? TopologyFile.Read(content, mapPath, new TopologyReadOptions { Limit = Limits.NodeCountMax })
-                    : new TopologyReading.Refused([unreadable]);
-                map = (reading as TopologyReading.Accepted)?.Topology;
-                problems =
-                    map is null && !IsAmong(given, mapPath)
-                        ? [.. problems, OfWrongMap(named, mapPath, reading)]
-                        : problems;
-            }
-            else
-            {
-                what += $": {Printable.Of(mapPath)} is not here";
-                description += $": {mapPath} not found";
-            }
-        }
-
-        if (map is not null)
+        mapPath = settings.TopologyPath;
+        if (settings.Topology is not null)
         {
             what = $"a node's file, held against {mapPath}";
             description = $"node file, checked against {mapPath}";
-            problems = [.. problems, .. NodeFileRule.Check(file, map, mapPath!)];
+        }
+        else if (mapPath is not null && !Path.Exists(mapPath))
+        {
+            what += $": {Printable.Of(mapPath)} is not here";
+            description += $": {mapPath} not found";
+        }
+        else if (mapPath is not null && !IsAmong(given, mapPath))
+        {
+            settings.Values.Problems.Add(
+                OfWrongMap(settings.Values.PlaceOf(CoreOptions.Topology), mapPath, settings.TopologyProblems)
+            );
         }
 
-        // An option that could not be read would be reported again as missing.
-        if (isWhole)
+        return new CheckedFile(path, what, ProblemsOf(settings, path, given)) { Description = description };
+    }
+
+    /// <summary>Without those of other files that are checked anyway.</summary>
+    private static ImmutableArray<TopologyProblem> ProblemsOf(
+        RasdSettings settings,
+        string path,
+        IReadOnlyList<string> given
+    )
+    {
+        if (settings.Values.IsFileIntact)
         {
-            problems = [.. problems, .. NodeStartRule.Check(file, new SourceText(path, bytes), map)];
+            MachineChecks.Preview(settings);
         }
 
-        if (
-            file.Notifications is { } channels
-            && Path.Combine(Path.GetDirectoryName(path) ?? "", channels.Value) is var channelsPath
-            && !IsAmong(given, channelsPath)
-            && InputFile.Refusal(channelsPath, out var channelBytes) is null
-        )
-        {
-            problems = [.. problems, .. Check(channelsPath, channelBytes).Problems];
-        }
-
-        return new CheckedFile(
-            path,
-            what,
-            [.. problems.OrderBy(one => one.Path != path).ThenBy(one => one.Line).ThenBy(one => one.Column)]
-        )
-        {
-            Description = description,
-        };
+        return
+        [
+            .. settings
+                .Values.Problems.Concat(settings.Warnings)
+                .Where(one => one.Path == path || !IsAmong(given, one.Path))
+                .OrderBy(one => one.Path != path)
+                .ThenBy(one => one.Line)
+                .ThenBy(one => one.Column),
+        ];
     }
 
     private static bool IsAmong(IReadOnlyList<string> paths, string path) =>
         paths.Any(other => Path.Exists(other) && Path.GetFullPath(other) == Path.GetFullPath(path));
 
     // Its own problems are told by a check of it: here it is one.
-    private static TopologyProblem OfWrongMap(Said<string> named, string mapPath, TopologyReading reading) =>
-        named.At.Text.Problem(
-            named.At.Offset,
-            reading.All[0].Code == TopologyProblemCode.Unreadable
+    private static TopologyProblem OfWrongMap(Place at, string mapPath, ImmutableArray<TopologyProblem> problems) =>
+        at.Text.Problem(
+            at.Offset,
+            problems[0].Code == TopologyProblemCode.Unreadable
                 ? TopologyProblemCode.Unreadable
                 : TopologyProblemCode.Option,
-            $"topology {Spelling.Shown(named.Value)}: {ProblemText.Counted(reading.All)}, the first: {reading.All[0].Found}",
+            $"topology {Spelling.Shown(Path.GetFileName(mapPath))}: {ProblemText.Counted(problems)}, the first: {problems[0].Found}",
             "a valid topology",
             $"for details run: rasctl topology check {mapPath}"
         );

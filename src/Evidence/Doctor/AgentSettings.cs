@@ -61,30 +61,48 @@ public sealed record AgentSettings(
             return null;
         }
 
-        var (file, problems) = isAgent
-            ? NodeFileReader.ReadAgent(bytes, filePath)
-            : NodeFileReader.Read(bytes, filePath);
-        if (problems.FirstOrDefault(problem => problem.Severity >= TopologySeverity.Error) is { } invalid)
+        var input = new OptionInput(isAgent, filePath)
         {
-            throw new InvalidDataException(invalid.ToString());
+            Content = bytes,
+            HostName = machine.HostName,
+            ReadFile = ReadFile,
+        };
+        var settings = RasdSettings.Read(input);
+        var values = settings.Values;
+
+        // A server may get what its file lacks from flags.
+        if (
+            values.Problems.Find(problem =>
+                problem.Severity >= (isAgent ? TopologySeverity.Warning : TopologySeverity.Error)
+            ) is
+            { } invalid
+        )
+        {
+            throw new InvalidDataException(RasdSettings.Describe(invalid));
         }
 
-        string[] Values(string name) =>
-            file.Values.TryGetValue(name, out var values) ? [.. values.Select(said => said.Value)] : [];
-        string? PathOf(string name) =>
-            Values(name) is [var path] ? Path.Combine(Path.GetDirectoryName(filePath)!, path) : null;
-        bool Has(string name, string word) => Values(name).Any(value => value == word || value == "all");
         bool Reports(string source, string kind) =>
-            Has("sources", source) && (!file.Values.ContainsKey("events") || Has("events", kind));
+            values.Get(CoreOptions.Sources)?.Contains(source) == true
+            && values.Get(CoreOptions.Events)?.Contains(kind) != false;
+
+        string? ReadFile(string path, out byte[] content)
+        {
+            content = [];
+            try
+            {
+                var found = files.Bytes(path);
+                content = found ?? [];
+                return found is null ? "there is no such file" : null;
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                return error.Message;
+            }
+        }
 
         if (isAgent)
         {
-            if (AgentFile.Problems(Values).FirstOrDefault() is { Name: not null } wrong)
-            {
-                throw new InvalidDataException($"{filePath}: {wrong.Name} {wrong.Fault}; expected {wrong.Expected}");
-            }
-
-            var status = ReadStatus(files, PathOf("data") ?? AgentFile.DataDefault);
+            var status = ReadStatus(files, settings.DataFolder!);
             return new(
                 status?.Cluster ?? "",
                 status?.Name ?? machine.HostName,
@@ -96,38 +114,36 @@ public sealed record AgentSettings(
             {
                 IsAgent = true,
                 AgentStatus = status,
-                Skip = Values("doctor_skip"),
+                Skip = values.Get(CoreOptions.DoctorSkip),
             };
         }
 
-        if (PathOf("topology") is not { } topologyPath)
+        if (settings.TopologyPath is not { } topologyPath)
         {
             return null;
         }
 
-        var reading = TopologyFile.Read(
-            files.Bytes(topologyPath) ?? throw new InvalidDataException($"{topologyPath} is missing"),
-            topologyPath,
-            new() { NodeCountMax = Limits.NodeCountMax }
-        );
-        if (reading is not TopologyReading.Accepted { Topology: var topology })
-        {
-            throw new InvalidDataException(reading.All[0].ToString());
-        }
-
-        var name = Values("node").FirstOrDefault() ?? machine.HostName;
-        var node = topology.FindHost(name) ?? throw new InvalidDataException($"{topologyPath} has no node \"{name}\"");
+        // Bytes throws if the doctor may not read it, which says nothing about rasd.
+        var topology =
+            settings.Topology
+            ?? throw new InvalidDataException(
+                files.Bytes(topologyPath) is null
+                    ? $"{topologyPath} is missing"
+                    : settings.TopologyProblems[0].ToString()
+            );
+        var node =
+            settings.Node ?? throw new InvalidDataException($"{topologyPath} has no node \"{machine.HostName}\"");
         return new(
             topology.Cluster,
             node.Name,
             topology.TimeoutsOf(node),
             Reports("module", "panic"),
             Reports("logind", "reboot"),
-            PathOf("tls") is { } tls ? files.Resolve(tls) : null
+            values.Get(CoreOptions.Tls) is { } tls ? files.Resolve(tls) : null
         )
         {
-            KeyPath = PathOf("cluster_key") ?? ClusterKeyFile.PathDefault,
-            Skip = Values("doctor_skip"),
+            KeyPath = values.Get(CoreOptions.ClusterKey) ?? ClusterKeyFile.PathDefault,
+            Skip = values.Get(CoreOptions.DoctorSkip),
             TakesAgents = topology.Tuning[ClusterOption.AgentPort] != 0,
             UsesIPv6 = node.Dies[0].Grpc.Host.Contains(':', StringComparison.Ordinal),
         };

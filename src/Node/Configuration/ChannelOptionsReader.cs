@@ -6,35 +6,16 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Node;
 
-/// <summary>Reads the file of <c>--notifications</c>, and looks whether what it names is on this machine.</summary>
+/// <summary>Looks whether what the file of <c>--notifications</c> names is on this machine.</summary>
 internal static class ChannelOptionsReader
 {
     /// <summary>Adds every mistake to <paramref name="problems"/>.</summary>
-    /// <param name="option">How messages call the option.</param>
-    public static ImmutableArray<ChannelOptions> Read(string? path, string option, List<string> problems)
+    public static ImmutableArray<ChannelOptions> Read(NotificationFile file, List<string> problems) =>
+        [.. file.Channels.Select(channel => Of(channel, problems) with { Policy = PolicyOf(file, channel) })];
+
+    private static ChannelOptions Of(ChannelSetting channel, List<string> problems)
     {
-        if (path is null)
-        {
-            return [];
-        }
-
-        if (InputFile.Refusal(path, out var bytes) is { } refusal)
-        {
-            problems.Add($"{option} \"{path}\" cannot be read: {refusal}; expected a file of channels");
-            return [];
-        }
-
-        var (file, found) = NotificationFileReader.Read(bytes, path);
-        problems.AddRange(found.Select(problem => problem.ToString()));
-        var folder = Path.GetDirectoryName(Path.GetFullPath(path)) ?? "/";
-        return
-        [
-            .. file.Channels.Select(channel => Of(channel, folder, problems) with { Policy = PolicyOf(file, channel) }),
-        ];
-    }
-
-    private static ChannelOptions Of(ChannelSetting channel, string folder, List<string> problems)
-    {
+        var folder = Path.GetDirectoryName(Path.GetFullPath(channel.Name.At.Text.Path)) ?? "/";
         string[] command = [.. channel.Command.Select(word => word.Value)];
         if (command.Length > 0)
         {
@@ -83,7 +64,7 @@ internal static class ChannelOptionsReader
 
     private static TimeSpan? Span(int? ms) => ms is { } value ? TimeSpan.FromMilliseconds(value) : null;
 
-    private static EventKind KindOf(string word) =>
+    public static EventKind KindOf(string word) =>
         EventWords.TryParseIncidentKind(word, out var kind)
             ? kind
             : throw new System.Diagnostics.UnreachableException();

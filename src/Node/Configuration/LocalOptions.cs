@@ -1,6 +1,6 @@
+using System.Buffers.Binary;
 using System.Collections.Immutable;
-using System.Text;
-using ClusterRas.Fabric;
+using ClusterRas.Options;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node;
@@ -8,8 +8,32 @@ namespace ClusterRas.Node;
 /// <summary>The options of the local sources and collectors, which members and agents share.</summary>
 internal abstract record LocalOptions
 {
+    protected LocalOptions() { }
+
+    /// <param name="settings">Without problems.</param>
+    protected LocalOptions(RasdSettings settings, Guid bootId)
+    {
+        var values = settings.Values;
+        DataFolder = settings.DataFolder!;
+        VolatileStorage = Node.VolatileStorage.Of(DataFolder);
+        Sources =
+        [
+            .. (values.Get(CoreOptions.Sources) ?? []).Select(name => Enum.Parse<HostSource>(name, ignoreCase: true)),
+        ];
+        HostEvents = KindsOf(values.Get(CoreOptions.Events) ?? NodeOption.EventWords);
+        PanicWait = Enum.Parse<Sources.KernelModule.PanicWait>(values.Get(ModuleOptions.PanicWait), ignoreCase: true);
+        PanicLogKib = values.Get(ModuleOptions.PanicLogKib);
+        KmsgPath = values.Get(CoreOptions.KmsgFile);
+        KernelLogs = settings.KernelLogs;
+        Conditions = new(values.Get(ConditionOptions.ChecksOption), values.Get(ConditionOptions.WatchProcessesOption));
+        DoctorSkip = values.Get(CoreOptions.DoctorSkip);
+        DoctorRoot = values.Get(CoreOptions.DoctorRoot);
+        Boot = new(BinaryPrimitives.ReadUInt128BigEndian(bootId.ToByteArray(bigEndian: true)));
+        IsVerbose = values.Get(CoreOptions.Verbose);
+    }
+
     /// <summary>The data directory; created if missing.</summary>
-    public required string DataFolder { get; init; }
+    public string DataFolder { get; init; } = "";
 
     /// <summary>The memory storage that holds <see cref="DataFolder"/>, such as "tmpfs"; null: it survives a reboot.</summary>
     public string? VolatileStorage { get; init; }
@@ -30,7 +54,7 @@ internal abstract record LocalOptions
     public string KmsgPath { get; init; } = "";
 
     /// <summary>Site rules, netconsole and pstore.</summary>
-    public Collectors.KernelLogs.KernelLogSettings KernelLogs { get; init; } = new([], null, []);
+    public KernelLogSettings KernelLogs { get; init; } = new([], null, []);
 
     /// <summary>Checks and watched processes.</summary>
     public Conditions.ConditionSettings Conditions { get; init; } = new([], []);
@@ -42,34 +66,11 @@ internal abstract record LocalOptions
     public string DoctorRoot { get; init; } = "/";
 
     /// <summary>This boot.</summary>
-    public required BootId Boot { get; init; }
+    public BootId Boot { get; init; }
 
     /// <summary>True: what is ordinary is logged, too.</summary>
     public bool IsVerbose { get; init; }
 
-    public static ImmutableHashSet<HostSource> ReadSources(RawOptions raw, List<string> problems) =>
-        [.. (raw.Set("sources", problems) ?? []).Select(name => Enum.Parse<HostSource>(name, ignoreCase: true))];
-
     public static ImmutableHashSet<EventKind> KindsOf(ImmutableArray<string> names) =>
         [.. EventWords.All.Where(known => names.Contains(known.Word)).Select(known => known.Kind)];
-
-    public static BootId ReadBootId(string path, List<string> problems)
-    {
-        if (InputFile.Refusal(path, out var content) is { } refusal)
-        {
-            problems.Add($"{Spelling.Plain(path, int.MaxValue)}: cannot be read: {refusal}; expected this boot's id");
-            return default;
-        }
-
-        var text = Encoding.ASCII.GetString(content).Trim();
-        if (Guid.TryParseExact(text, "D", out var id))
-        {
-            Span<byte> bytes = stackalloc byte[16];
-            id.TryWriteBytes(bytes, bigEndian: true, out _);
-            return new BootId(System.Buffers.Binary.BinaryPrimitives.ReadUInt128BigEndian(bytes));
-        }
-
-        problems.Add($"{path}: found {Spelling.Shown(text)}; expected a boot id, 8-4-4-4-12 hex digits");
-        return default;
-    }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.CommandLine;
+using System.Net;
 using ClusterRas.Options;
 
 namespace ClusterRas.Node;
@@ -15,8 +16,7 @@ internal sealed class NodeCommandLine
     public NodeCommandLine(Command command, bool isAgent = false)
     {
         this.isAgent = isAgent;
-        config.Description =
-            $"The configuration file; flags override it. Default: {(isAgent ? AgentFile.PathDefault : NodeFile.PathDefault)}, if it exists.";
+        config.Description = $"The configuration file; flags override it. Default: {PathDefault}, if it exists.";
         command.Add(config);
         foreach (var option in isAgent ? AgentFile.Options : NodeOption.All)
         {
@@ -24,17 +24,14 @@ internal sealed class NodeCommandLine
         }
     }
 
-    /// <summary>The values that were given.</summary>
-    public RawOptions Read(ParseResult parsed) =>
-        new(
-            parsed.GetValue(config),
-            flags
-                .Select(flag => KeyValuePair.Create(flag.Key, ValuesOf(flag.Value, parsed)))
-                .Where(given => !given.Value.IsEmpty)
-                .ToImmutableDictionary()
-        )
+    private string PathDefault => isAgent ? AgentFile.PathDefault : NodeFile.PathDefault;
+
+    /// <summary>The values that were given, on this machine.</summary>
+    public OptionInput Read(ParseResult parsed) =>
+        new(isAgent, parsed.GetValue(config) ?? (File.Exists(PathDefault) ? PathDefault : null))
         {
-            IsAgent = isAgent,
+            Flags = flags.ToImmutableDictionary(flag => flag.Key, flag => ValuesOf(flag.Value, parsed)),
+            HostName = Dns.GetHostName(),
         };
 
     private static ImmutableArray<string> ValuesOf(Option flag, ParseResult parsed) =>
@@ -55,14 +52,9 @@ internal sealed class NodeCommandLine
             return new Option<bool>(option.Flag, aliases) { Description = $"{help}." };
         }
 
-        var repeats =
-            option.Kind
-            is NodeOptionKind.Paths
-                or NodeOptionKind.Texts
-                or NodeOptionKind.Listen
-                or NodeOptionKind.Checks
-                or NodeOptionKind.Handlers;
-        Option flag = repeats ? new Option<string[]>(option.Flag, aliases) : new Option<string?>(option.Flag, aliases);
+        Option flag = option.IsList
+            ? new Option<string[]>(option.Flag, aliases)
+            : new Option<string?>(option.Flag, aliases);
         var syntax = option.CommandLine[(option.Flag.Length + 1)..];
         (flag.HelpName, var values) = option.Kind switch
         {
@@ -76,7 +68,7 @@ internal sealed class NodeCommandLine
             ),
             _ => (syntax, ""),
         };
-        flag.Description = $"{help}{values}.{(repeats ? " May be repeated." : "")} Default: {option.Default}.";
+        flag.Description = $"{help}{values}.{(option.IsList ? " May be repeated." : "")} Default: {option.Default}.";
         return flag;
     }
 }

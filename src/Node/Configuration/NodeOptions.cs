@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using ClusterRas.Fabric;
 using ClusterRas.Master.Notifications;
+using ClusterRas.Options;
 using ClusterRas.Protocol;
 using ClusterRas.Security;
 
@@ -9,6 +10,11 @@ namespace ClusterRas.Node;
 /// <summary>What one <c>rasd</c> is told at its start; checked, with every mistake at once, by <see cref="NodeOptionsReader"/>.</summary>
 internal sealed record NodeOptions : LocalOptions
 {
+    public NodeOptions() { }
+
+    public NodeOptions(RasdSettings settings, Guid bootId)
+        : base(settings, bootId) { }
+
     /// <summary>The map; the same on every node.</summary>
     public required Topology Topology { get; init; }
 
@@ -67,7 +73,7 @@ internal sealed record NodeOptions : LocalOptions
     public ImmutableArray<ChannelOptions> Channels { get; init; } = [];
 
     /// <summary>QMP, fence_kdump and the watchdog's boot status.</summary>
-    public Options.MachineOptions Machines { get; init; } = Options.MachineOptions.None;
+    public MachineOptions Machines { get; init; } = MachineOptions.None;
 
     /// <summary>The file that keeps this boot's tag, whatever becomes of the data folder.</summary>
     public required string TagPath { get; init; }
@@ -79,13 +85,13 @@ internal sealed record NodeOptions : LocalOptions
     public ImmutableArray<TransportKind> Wires { get; init; } = [TransportKind.Grpc];
 
     /// <summary>Null: the embedded Raft.</summary>
-    public ClusterRas.Options.EtcdSettings? Etcd { get; init; }
+    public EtcdSettings? Etcd { get; init; }
 
     /// <summary>The file of liburma; null: as distributions install it.</summary>
     public string? UrmaLibrary { get; init; }
 
     /// <summary>Serial consoles and the hang policy.</summary>
-    public ClusterRas.Options.SerialConsoleOptions Serial { get; init; } = ClusterRas.Options.SerialConsoleOptions.None;
+    public SerialConsoleOptions Serial { get; init; } = SerialConsoleOptions.None;
 
     /// <summary>The file of libcras_uvb; null: where the loader looks.</summary>
     public string? UvbLibrary { get; init; }

@@ -17,7 +17,7 @@ internal static partial class BootTag
     public static string PathOf(string bootIdPath, string cluster, string node)
     {
         var named = Path.GetFullPath(bootIdPath);
-        var folder = named == NodeOption.Of("boot_id_file").Default ? null : Path.GetDirectoryName(named);
+        var folder = named == CoreOptions.BootIdFile.Default ? null : Path.GetDirectoryName(named);
         return Path.Combine(folder ?? FolderDefault, $"{cluster}.{node}.tag");
     }
 

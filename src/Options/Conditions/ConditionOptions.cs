@@ -3,33 +3,29 @@ namespace ClusterRas.Options;
 /// <summary>The node options of checks and process crashes.</summary>
 public static class ConditionOptions
 {
+    internal static readonly ListOption<CheckSetting> ChecksOption = new NodeOption(
+        "checks",
+        "--health-check NAME=PROGRAM",
+        "programs that test this node at an interval; a failure is a condition",
+        $"a list of up to {CheckSetting.CountMax} objects with name and command",
+        "none",
+        """[ { "name": "scratch", "command": ["/usr/local/bin/check-scratch"] } ]""",
+        "a check that cannot be run sets a warning"
+    ).AsList(NodeOptionKind.Checks, FlagSyntax.Check, distinctBy: check => check.Name, CheckSetting.CountMax);
+
+    internal static readonly ListOption<WatchedProcess> WatchProcessesOption = new NodeOption(
+        "watch_processes",
+        "--watch-process NAME[:UID]",
+        "a process whose crash is a condition; needs systemd-coredump",
+        "a list of process names without a directory, each with :UID if its user id is 1000 or more",
+        "none",
+        """["slurmd", "kubelet"]""",
+        "crashes of other processes and users are ignored"
+    ).AsList(NodeOptionKind.Texts, text => WatchedProcess.Parse(text) ?? throw new BadValueException());
+
     /// <summary>See <see cref="CheckSetting"/>.</summary>
-    public static NodeOption Checks { get; } =
-        new(
-            "checks",
-            "--health-check NAME=PROGRAM",
-            "programs that test this node at an interval; a failure is a condition",
-            $"a list of up to {CheckSetting.CountMax} objects with name and command",
-            "none",
-            """[ { "name": "scratch", "command": ["/usr/local/bin/check-scratch"] } ]""",
-            "a check that cannot be run sets a warning"
-        )
-        {
-            Kind = NodeOptionKind.Checks,
-        };
+    public static NodeOption Checks => ChecksOption;
 
     /// <summary>See <see cref="WatchedProcess"/>.</summary>
-    public static NodeOption Processes { get; } =
-        new(
-            "watch_processes",
-            "--watch-process NAME[:UID]",
-            "a process whose crash is a condition; needs systemd-coredump",
-            "a list of process names without a directory, each with :UID if its user id is 1000 or more",
-            "none",
-            """["slurmd", "kubelet"]""",
-            "crashes of other processes and users are ignored"
-        )
-        {
-            Kind = NodeOptionKind.Texts,
-        };
+    public static NodeOption Processes => WatchProcessesOption;
 }

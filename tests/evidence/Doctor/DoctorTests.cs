@@ -73,6 +73,7 @@ public sealed class DoctorTests : IDisposable
     [InlineData("CR01", Fail, "rasd.json:", "etc/clusterras/rasd.json={")]
     [InlineData("CR01", Fail, "has no node", "K/hostname=n9")]
     [InlineData("CR01", Warn, "KD99", Skips)]
+    [InlineData("CR01", Fail, "without dump_dirs", """etc/clusterras/rasd.json={"version":1,"dump_analysis":true}""")]
     [InlineData("CR01", Ok, "joined cluster lab as agent c1", Joined + "true}")]
     [InlineData("CR01", Fail, "no server with a master", Joined + "false}")]
     [InlineData("CR01", Unknown, "in this boot", Joined + "true} & K/random/boot_id=ef")]

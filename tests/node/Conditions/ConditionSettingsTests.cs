@@ -62,14 +62,12 @@ public sealed class ConditionSettingsTests : IDisposable
     private ConditionSettings Read(string members, bool isAgent, params string[] checkFlags)
     {
         File.WriteAllText(scratch.Path("config"), $$"""{ "version": 1, {{members}} }""");
-        var flags = ImmutableDictionary<string, ImmutableArray<string>>.Empty;
-        var raw = new RawOptions(
-            scratch.Path("config"),
-            checkFlags is [] ? flags : flags.Add("checks", [.. checkFlags])
-        )
-        {
-            IsAgent = isAgent,
-        };
-        return ConditionSettings.Read(raw.WithFile(problems), problems);
+        var flags = ImmutableDictionary<string, ImmutableArray<string>>.Empty.Add("checks", [.. checkFlags]);
+        var values = new OptionValues(
+            [ConditionOptions.Checks, ConditionOptions.Processes],
+            new(isAgent, scratch.Path("config")) { Flags = flags }
+        );
+        problems.AddRange(values.Problems.Select(RasdSettings.Describe));
+        return new(values.Get(ConditionOptions.ChecksOption), values.Get(ConditionOptions.WatchProcessesOption));
     }
 }

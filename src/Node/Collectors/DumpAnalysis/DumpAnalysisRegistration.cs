@@ -1,4 +1,3 @@
-using System.Globalization;
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.DumpAnalysis;
 using ClusterRas.Options;
@@ -9,37 +8,16 @@ namespace ClusterRas.Node.Collectors.DumpAnalysis;
 internal static partial class DumpAnalysisRegistration
 {
     /// <returns>Null: this node does not analyze vmcores.</returns>
-    public static AnalysisSettings? ReadOptions(RawOptions raw, List<string> problems)
-    {
-        string[] texts = ["dump_analysis_python", "dump_analysis_user", "dump_symbol_dirs"];
-        var empty = texts.Where(name => raw.List(name).Contains("")).ToList();
-        problems.AddRange(
-            empty.Select(name => $"{raw.NameOf(name)} is empty; expected {NodeOption.Of(name).Expected}")
-        );
-        var (seconds, memory) = (Number("dump_analysis_seconds"), Number("dump_analysis_memory_mib"));
-        if (!raw.IsOn("dump_analysis") || empty.Count > 0)
-        {
-            return null;
-        }
-
-        if (raw.List("dump_dirs").IsEmpty)
-        {
-            problems.Add($"{raw.NameOf("dump_analysis")} needs a directory with vmcores; set dump_dirs (--dump-dir)");
-        }
-
-        return new(
-            Path.GetFullPath(Text("dump_analysis_python")),
-            Text("dump_analysis_user"),
-            [.. raw.List("dump_symbol_dirs").Select(path => Path.GetFullPath(path))],
-            seconds,
-            memory
-        );
-
-        string Text(string name) => raw.Text(name) ?? NodeOption.Of(name).Default;
-
-        int Number(string name) =>
-            raw.Number(name, problems) ?? int.Parse(NodeOption.Of(name).Default, CultureInfo.InvariantCulture);
-    }
+    public static AnalysisSettings? ReadOptions(OptionValues values) =>
+        values.Get(DumpAnalysisOptions.DumpAnalysis)
+            ? new(
+                Path.GetFullPath(values.Get(DumpAnalysisOptions.DumpAnalysisPython)),
+                values.Get(DumpAnalysisOptions.DumpAnalysisUser),
+                [.. values.Get(DumpAnalysisOptions.DumpSymbolDirs).Select(path => Path.GetFullPath(path))],
+                values.Get(DumpAnalysisOptions.DumpAnalysisSeconds),
+                values.Get(DumpAnalysisOptions.DumpAnalysisMemoryMib)
+            )
+            : null;
 
     /// <summary>The API on every node; analyses where they are enabled.</summary>
     public static IServiceCollection AddDumpAnalysis(this IServiceCollection services, AnalysisSettings? settings) =>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using System.Text.Json;
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.DumpAnalysis;
@@ -14,24 +13,12 @@ namespace ClusterRas.Node.Collectors.Dumps;
 
 internal static partial class DumpRegistration
 {
-    public static ImmutableArray<DumpStoreOptions> ReadOptions(RawOptions raw, List<string> problems)
+    // Whether they exist is not checked, because a mount may hang.
+    public static ImmutableArray<DumpStoreOptions> ReadOptions(OptionValues values)
     {
-        var stall =
-            raw.Number("dump_stall_seconds", problems)
-            ?? int.Parse(NodeOption.Of("dump_stall_seconds").Default, CultureInfo.InvariantCulture);
-        var keep = raw.Number("dump_keep", problems);
-        if (raw.List("dump_dirs").Contains(""))
-        {
-            problems.Add($"{raw.NameOf("dump_dirs")} is empty; expected a directory");
-        }
-
-        // Whether they exist is not checked here, because a mount may hang.
-        return
-        [
-            .. raw.List("dump_dirs")
-                .Distinct()
-                .Select(path => new DumpStoreOptions(path, TimeSpan.FromSeconds(stall), keep)),
-        ];
+        var stall = TimeSpan.FromSeconds(values.Get(CoreOptions.DumpStallSeconds));
+        var keep = values.Get(CoreOptions.DumpKeep);
+        return [.. values.Get(CoreOptions.DumpDirs).Distinct().Select(path => new DumpStoreOptions(path, stall, keep))];
     }
 
     /// <summary>One watcher for each dump directory, so that a hung mount does not hold up the others.</summary>

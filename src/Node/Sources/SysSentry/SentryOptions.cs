@@ -1,4 +1,5 @@
 using ClusterRas.Fabric;
+using ClusterRas.Options;
 
 namespace ClusterRas.Node.Sources;
 
@@ -14,39 +15,15 @@ internal sealed record SentryOptions(
     bool IsXalarmClient = false
 )
 {
-    // A socket path has at most 107 bytes.
-    private const int DirectoryBytesMax = 90;
-
     public string DevicePath => Under("dev/sentry_msg_helper");
 
-    public static SentryOptions Read(RawOptions raw, List<string> problems)
-    {
-        var isClient = raw.Text("xalarm_client") is not null;
-        if (isClient && raw.Text("xalarm") is not null)
-        {
-            problems.Add(
-                $"{raw.NameOf("xalarm")} and {raw.NameOf("xalarm_client")} exclude each other; keep the first to replace xalarmd, or the second to use it"
-            );
-        }
-
-        var name = isClient ? "xalarm_client" : "xalarm";
-        var directory = raw.Text(name);
-        if (directory is not null && System.Text.Encoding.UTF8.GetByteCount(directory) is 0 or > DirectoryBytesMax)
-        {
-            problems.Add(
-                $"{raw.NameOf(name)}: expected a directory path of 1 to {DirectoryBytesMax} bytes, such as /run/xalarm"
-            );
-        }
-
-        var root = raw.Text("sentry_root") ?? "/";
-        if (!Directory.Exists(root))
-        {
-            problems.Add($"{raw.NameOf("sentry_root")}: {Spelling.Shown(root)} is not a directory");
-            return new();
-        }
-
-        return new(raw.IsOn("sentry"), Path.GetFullPath(root), directory, isClient);
-    }
+    public static SentryOptions Read(OptionValues values) =>
+        new(
+            values.Get(CoreOptions.Sentry),
+            Path.GetFullPath(values.Get(CoreOptions.SentryRoot)),
+            values.Get(CoreOptions.XalarmClient) ?? values.Get(CoreOptions.Xalarm),
+            values.IsSet(CoreOptions.XalarmClient)
+        );
 
     /// <summary>The jetty that rasd opens on a node with these options.</summary>
     public static JettyId? JettyOf(NodeOptions node, Topology topology) =>

@@ -1,0 +1,10 @@
+using System.Collections.Immutable;
+
+namespace ClusterRas.Options;
+
+/// <summary>The validated values of <see cref="KernelLogOptions"/>.</summary>
+internal sealed record KernelLogSettings(
+    ImmutableArray<SiteRule> Rules,
+    NetconsoleSettings? Netconsole,
+    ImmutableArray<string> PstoreDirectories
+);

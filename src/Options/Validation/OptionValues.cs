@@ -1,0 +1,230 @@
+using System.Collections.Immutable;
+using ClusterRas.Fabric;
+using static ClusterRas.Fabric.TopologyProblemCode;
+
+namespace ClusterRas.Options;
+
+/// <summary>The values of a file and flags, parsed by their declarations. An invalid value is a problem, and reads as not set.</summary>
+internal sealed class OptionValues
+{
+    // Problems of flags have an empty path.
+    private static readonly Place CommandLine = new SourceText("", []).At(0);
+
+    private readonly Dictionary<NodeOption, Entry> entries = new(ReferenceEqualityComparer.Instance);
+    private readonly Action<string, string, string, string>? onRefused;
+    private readonly Place start = CommandLine;
+    private readonly string folder = "";
+    private readonly NodeFile file = new();
+
+    /// <param name="onRefused">Also gets each problem, as the option's name, its value, the fault and what was expected.</param>
+    public OptionValues(
+        IEnumerable<NodeOption> declared,
+        OptionInput input,
+        Action<string, string, string, string>? onRefused = null
+    )
+    {
+        this.onRefused = onRefused;
+        if (input.FilePath is { } path)
+        {
+            var bytes = input.Content;
+            if (bytes is null && input.ReadFile(path, out bytes) is { } refusal)
+            {
+                Add(
+                    CommandLine,
+                    Unreadable,
+                    $"--config \"{path}\" cannot be read: {refusal}",
+                    "a node configuration file"
+                );
+                IsFileIntact = false;
+                return;
+            }
+
+            (file, var found) = input.IsAgent
+                ? NodeFileReader.ReadAgent(bytes, path)
+                : NodeFileReader.Read(bytes, path);
+            Problems.AddRange(found);
+            IsFileIntact = found.IsEmpty;
+            start = new SourceText(path, bytes).At(0);
+            folder = Path.GetDirectoryName(input.HostName is null ? path : Path.GetFullPath(path)) ?? "";
+        }
+
+        foreach (var option in declared)
+        {
+            Read(option, input.Flags.GetValueOrDefault(option.Name, []));
+        }
+    }
+
+    /// <summary>False: some of the file could not be read, so options may only seem to be missing.</summary>
+    public bool IsFileIntact { get; } = true;
+
+    /// <summary>Each of them keeps rasd from starting here, whatever its severity on another machine or with other flags.</summary>
+    public List<TopologyProblem> Problems { get; } = [];
+
+    public static Said<T> FromFlag<T>(T value) => new(value, CommandLine);
+
+    /// <summary>For the public methods that take values by option name.</summary>
+    public static OptionValues Of(
+        IReadOnlyList<NodeOption> declared,
+        Func<string, IEnumerable<string>> values,
+        Action<string, string, string, string> refuse
+    )
+    {
+        var flags = declared.ToImmutableDictionary(
+            option => option.Name,
+            option => values(option.Name).ToImmutableArray()
+        );
+        return new(declared, new(IsAgent: false, FilePath: null) { Flags = flags }, refuse);
+    }
+
+    public static OptionValues Of(
+        IReadOnlyList<NodeOption> declared,
+        Func<string, IEnumerable<string>> values,
+        Action<string, string, string> refuse
+    ) => Of(declared, values, (name, _, fault, expected) => refuse(name, fault, expected));
+
+    public T Get<T>(ValueOption<T> option) =>
+        entries.GetValueOrDefault(option.Declaration)?.Valid is [.., var last] ? (T)last.Value : option.Default;
+
+    public ImmutableArray<T> Get<T>(ListOption<T> option) => [.. Items(option).Select(item => item.Value)];
+
+    public IEnumerable<(T Value, Said<string> Text)> Items<T>(ListOption<T> option) =>
+        (entries.GetValueOrDefault(option.Declaration)?.Valid ?? []).Select(item => ((T)item.Value, item.Text));
+
+    /// <summary>The first value as it was written, valid or not, with a relative path resolved; null: there is none.</summary>
+    public Said<string>? TextOf(NodeOption option) => entries.GetValueOrDefault(option)?.First;
+
+    /// <summary>A switch that is false is not set.</summary>
+    public bool IsSet(NodeOption option) =>
+        TextOf(option) is { } text && (option.Kind != NodeOptionKind.Switch || text.Value == bool.TrueString);
+
+    public bool IsFlag(NodeOption option) => PlaceOf(option) == CommandLine;
+
+    /// <summary>Where the option is set; otherwise the start of the file, or the command line if there is no file.</summary>
+    public Place PlaceOf(NodeOption option) => TextOf(option)?.At ?? start;
+
+    /// <summary>How a message refers to an option that is set: by its flag, or by its line in the file.</summary>
+    public string NameOf(NodeOption option) =>
+        IsFlag(option) ? option.Flag : $"{start.Text.Path}:{PlaceOf(option).Line}: {option.Name}";
+
+    public void Require(NodeOption option, NodeOption needs)
+    {
+        if (IsSet(option) && !IsSet(needs))
+        {
+            Refuse(option, $"is set without {needs.Name}", $"{needs.Name} ({needs.CommandLine}) too");
+        }
+    }
+
+    /// <param name="fault">Follows the option's name or flag.</param>
+    /// <param name="expected">Null: that of the declaration.</param>
+    /// <param name="value">Null: the option's first.</param>
+    public void Refuse(
+        NodeOption option,
+        string fault,
+        string? expected = null,
+        Said<string>? value = null,
+        TopologyProblemCode code = Option
+    )
+    {
+        var at = value?.At ?? PlaceOf(option);
+        var advice =
+            code == NeedsFlag ? $"add \"{option.Name}\": {option.Example} to the file, or pass {option.Flag}" : null;
+        Add(
+            at,
+            code,
+            $"{(at == CommandLine ? option.Flag : option.Name)} {fault}",
+            expected ?? option.Expected,
+            advice
+        );
+        onRefused?.Invoke(option.Name, value?.Value ?? "", fault, expected ?? option.Expected);
+    }
+
+    /// <summary>Refuses for a reason that may not hold on another machine.</summary>
+    public void RefuseHere(NodeOption option, string fault, string? expected = null, Said<string>? value = null) =>
+        Refuse(option, fault, expected, value, CheckOnNode);
+
+    public void Add(Place at, TopologyProblemCode code, string found, string expected, string? advice = null)
+    {
+        var usual = code == CheckOnNode ? "run rasd --check on the node" : "correct or remove it";
+        if (code != NeedsFlag || IsFileIntact)
+        {
+            Problems.Add(at.Text.Problem(at.Offset, code, found, expected, advice ?? (at == CommandLine ? "" : usual)));
+        }
+    }
+
+    private void Read(NodeOption option, ImmutableArray<string> flags)
+    {
+        List<(object? Parsed, Said<string> Text)> given = flags.IsEmpty
+            ? [.. InFile(option)]
+            : [.. flags.Select(text => ((object?)null, FromFlag(text)))];
+        if (given is [])
+        {
+            if (option.Default == NodeOption.Required)
+            {
+                Refuse(option, "is missing", code: NeedsFlag);
+            }
+
+            return;
+        }
+
+        var valid = (entries[option] = new(given[0].Text, [])).Valid;
+        HashSet<object> keys = [];
+        foreach (var (index, (parsed, text)) in given.Index())
+        {
+            var shown = $"{(option.IsList ? "has" : "is")} {Spelling.Shown(text.Value)}";
+            try
+            {
+                var value = parsed ?? option.Parse(text.Value);
+                if (option.DistinctBy is { } keyOf && !keys.Add(keyOf(value)))
+                {
+                    Refuse(option, $"{shown}, which repeats an earlier entry", "each once", text);
+                }
+                else if (valid.Count == option.CountMax)
+                {
+                    Refuse(option, $"has more than {option.CountMax} entries", value: text);
+                }
+                else
+                {
+                    valid.Add((value, text));
+                }
+            }
+            catch (BadValueException error)
+            {
+                var fault = error.MayBeSecret ? $"has an unsupported entry at position {index + 1}" : error.Fault;
+                Refuse(option, fault ?? shown, error.Expected, text);
+            }
+        }
+    }
+
+    /// <summary>The file's values in the form of flags. Those that are objects come parsed.</summary>
+    private IEnumerable<(object? Parsed, Said<string> Text)> InFile(NodeOption option)
+    {
+        var isPresent = file.Values.TryGetValue(option.Name, out var texts);
+        return option.Kind switch
+        {
+            NodeOptionKind.Handlers => file.Handlers.Select(FromFile),
+            _ when !isPresent => [],
+            NodeOptionKind.Checks => file.Checks.Select(FromFile),
+            NodeOptionKind.Listen => file.Listen.Cast<object?>().Zip(texts),
+            NodeOptionKind.Set or NodeOptionKind.Preference =>
+            [
+                (null, new(string.Join(',', texts.Select(text => text.Value)), texts.FirstOrDefault()?.At ?? start)),
+            ],
+            NodeOptionKind.Path or NodeOptionKind.Paths => texts.Select(text => ((object?)null, Resolve(text))),
+            _ => texts.Select(text => ((object?)null, text)),
+        };
+    }
+
+    private (object?, Said<string>) FromFile(HandlerSetting handler) =>
+        (handler with { Command = handler.Command.SetItem(0, Resolve(handler.Command[0])) }, handler.Name);
+
+    private (object?, Said<string>) FromFile(Said<CheckSetting> said)
+    {
+        var (check, at) = said;
+        var program = Path.GetFullPath(Path.Combine(folder, check.Command[0]));
+        return (check with { Command = check.Command.SetItem(0, program) }, new(check.Name, at));
+    }
+
+    private Said<string> Resolve(Said<string> path) => path with { Value = Path.Combine(folder, path.Value) };
+
+    private sealed record Entry(Said<string> First, List<(object Value, Said<string> Text)> Valid);
+}

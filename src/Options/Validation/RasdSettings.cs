@@ -1,0 +1,195 @@
+using System.Collections.Immutable;
+using ClusterRas.Fabric;
+using static ClusterRas.Fabric.TopologyProblemCode;
+
+namespace ClusterRas.Options;
+
+/// <summary>The first stage of validation: all that follows from the configuration files and flags. <see cref="MachineChecks"/> is the second.</summary>
+/// <remarks>For an agent, the options that only servers have are not set.</remarks>
+internal sealed class RasdSettings
+{
+    private readonly OptionInput input;
+
+    private RasdSettings(OptionInput input)
+    {
+        this.input = input;
+        Values = new(input.IsAgent ? AgentFile.Options : NodeOption.All, input);
+        TopologyPath = input.Topology?.Path ?? Values.Get(CoreOptions.Topology);
+        Topology = input.Topology?.Topology ?? ReadTopology();
+        Listening = new(
+            Values.Get(CoreOptions.Listen),
+            Values.Get(CoreOptions.Insecure) || Values.IsSet(CoreOptions.Tls)
+        )
+        {
+            Topology = Topology,
+        };
+        Node = (Values.Get(CoreOptions.Node) ?? input.HostName) is { } name ? Topology?.FindHost(name) : null;
+        Etcd = EtcdSettings.Read(Values);
+        Serial = SerialConsoleOptions.Read(Values);
+        Machines = MachineOptions.Read(Values, Topology);
+        Notifications = ReadNamedFile(
+            CoreOptions.Notifications,
+            (bytes, path) => NotificationFileReader.Read(bytes, path),
+            new([])
+        );
+        KernelLogs = new(
+            ReadNamedFile(KernelLogOptions.KernelLogRules, (bytes, path) => SiteRuleFile.Read(bytes, path), []),
+            NetconsoleSettings.Read(Values),
+            Values.Get(KernelLogOptions.PstoreDirs) is { IsEmpty: false } given ? given : KernelLogOptions.PstoreDefault
+        );
+        Values.Require(DumpAnalysisOptions.DumpAnalysis, CoreOptions.DumpDirs);
+        if (Values.IsSet(CoreOptions.Xalarm) && Values.IsSet(CoreOptions.XalarmClient))
+        {
+            Values.Refuse(
+                CoreOptions.XalarmClient,
+                "is set together with xalarm",
+                "xalarm to replace xalarmd, or xalarm_client to use it"
+            );
+        }
+
+        if (Topology is not null)
+        {
+            CheckAgainst(Topology);
+        }
+    }
+
+    public OptionValues Values { get; }
+
+    public bool IsAgent => input.IsAgent;
+
+    public string? HostName => input.HostName;
+
+    public string? DataFolder => IsAgent ? Values.Get(AgentFile.Data) : Values.Get(CoreOptions.Data);
+
+    public string? TopologyPath { get; }
+
+    /// <summary>Null: none is named, or <see cref="TopologyProblems"/> says why it is refused.</summary>
+    public Topology? Topology { get; }
+
+    /// <summary>Those of the topology file itself; only warnings if there is a <see cref="Topology"/>.</summary>
+    public ImmutableArray<TopologyProblem> TopologyProblems { get; private set; } = [];
+
+    /// <summary>Problems between the options and the topology that do not keep rasd from starting.</summary>
+    public ImmutableArray<TopologyProblem> Warnings { get; private set; } = [];
+
+    public TopologyNode? Node { get; }
+
+    public ListenPlan Listening { get; }
+
+    public EtcdSettings? Etcd { get; }
+
+    public SerialConsoleOptions Serial { get; }
+
+    public MachineOptions Machines { get; }
+
+    public NotificationFile Notifications { get; }
+
+    public KernelLogSettings KernelLogs { get; }
+
+    /// <summary>Used by rasd, rasd agent, rasctl config check and the doctor. The settings are valid if there are no problems.</summary>
+    public static RasdSettings Read(OptionInput input) => new(input);
+
+    /// <summary>Why rasd does not start, one line each.</summary>
+    public List<string> Errors() =>
+        [
+            .. (Topology is null ? TopologyProblems : [])
+                .Concat(Values.Problems)
+                .Select(Describe)
+                .Select(line => line.Any(char.IsControl) ? Spelling.Plain(line, int.MaxValue) : line),
+        ];
+
+    /// <summary>A problem as rasd states it: on the node itself, a missing flag or file is no mere warning or note.</summary>
+    public static string Describe(TopologyProblem problem)
+    {
+        var advice = problem.Code == CheckOnNode || problem.Advice is "" ? "" : $"; {problem.Advice}";
+        var text = $"{problem.Found}; expected {problem.Expected}{advice}";
+        return problem switch
+        {
+            { Path: "" } => text,
+            { Code: NeedsFlag or CheckOnNode } => $"{problem.Path}:{problem.Line}: {text}",
+            _ => problem.ToString(),
+        };
+    }
+
+    private Topology? ReadTopology()
+    {
+        if (TopologyPath is not { } path)
+        {
+            return null;
+        }
+
+        if (input.ReadFile(path, out var bytes) is { } refusal)
+        {
+            TopologyProblems =
+            [
+                new(
+                    path,
+                    1,
+                    1,
+                    Unreadable,
+                    $"the file cannot be read: {refusal}",
+                    "the cluster's topology file",
+                    "check the path and its permissions"
+                ),
+            ];
+            return null;
+        }
+
+        var reading = TopologyFile.Read(bytes, path, new() { Limit = Limits.NodeCountMax });
+        TopologyProblems = reading.All;
+        return (reading as TopologyReading.Accepted)?.Topology;
+    }
+
+    private T ReadNamedFile<T>(
+        ValueOption<string?> option,
+        Func<byte[], string, (T, ImmutableArray<TopologyProblem>)> parse,
+        T none
+    )
+    {
+        if (Values.Get(option) is not { } path)
+        {
+            return none;
+        }
+
+        if (input.ReadFile(path, out var bytes) is { } refusal)
+        {
+            Values.RefuseHere(option, $"\"{path}\" cannot be read: {refusal}");
+            return none;
+        }
+
+        var (content, problems) = parse(bytes, path);
+        Values.Problems.AddRange(problems);
+        return content;
+    }
+
+    private void CheckAgainst(Topology topology)
+    {
+        var effective = new NodeFile
+        {
+            Node = Values.TextOf(CoreOptions.Node),
+            Listen = Values.Get(CoreOptions.Listen),
+            Handlers = Values.IsFlag(CoreOptions.Handlers) ? [] : Values.Get(CoreOptions.Handlers),
+        };
+        var found = NodeFileRule.Check(effective, topology, TopologyPath!);
+        Warnings = found.RemoveAll(problem => problem.Severity >= TopologySeverity.Error);
+        Values.Problems.AddRange(found.Except(Warnings));
+
+        var isForEveryNode = effective.Node is null && HostName is null;
+        List<TopologyNode> nodes = [.. topology.Nodes.Where(node => isForEveryNode || node == Node)];
+        Listening.Check(Values, nodes, canResolve: HostName is not null);
+        var transports = Values.Get(CoreOptions.Wires);
+        if (transports.Contains("urma") && topology.Ub.Jetty is null)
+        {
+            Values.Refuse(CoreOptions.Wires, "has urma, but the topology has no jetty", "\"jetty\" in the topology");
+        }
+
+        if (transports.Contains("uvb") && nodes.Find(node => node.Cna is null) is { } lacking)
+        {
+            Values.Refuse(
+                CoreOptions.Wires,
+                $"has uvb, but {lacking.Name} has no CNA",
+                "\"cna\" on each node of the topology"
+            );
+        }
+    }
+}
