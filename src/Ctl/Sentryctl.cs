@@ -16,12 +16,13 @@ internal static class Sentryctl
         {
             ["set" or "get", ..] => args,
             ["reload", "sentry_msg_monitor", .. var rest] => ["set", "--reload", .. rest],
+            ["status", "sentry_msg_monitor", .. var rest] => ["get", "--monitor", .. rest],
             _ => null,
         };
         if (translated is null)
         {
             surroundings.Note(
-                "as sentryctl, the commands are: set MODULE --OPTION=VALUE..., get [MODULE], reload sentry_msg_monitor. Other tasks need sysSentry's own sentryctl."
+                "as sentryctl, the commands are: set MODULE --OPTION=VALUE..., get [MODULE], status sentry_msg_monitor, reload sentry_msg_monitor. Other tasks need sysSentry's own sentryctl."
             );
             return args is ["-h" or "--help"] ? ExitCode.Done : Failed;
         }

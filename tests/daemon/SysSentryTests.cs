@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using System.Text.RegularExpressions;
 using ClusterRas.Sentry;
 using ClusterRas.Sentry.Settings;
 
@@ -51,6 +52,60 @@ public sealed class SysSentryTests : IDisposable
     }
 
     [Fact]
+    public async Task Subscriber_GetsOneAlarmWithoutAQuorum_AndItsAckWaitsForTheCommit()
+    {
+        foreach (var node in cluster.Nodes)
+        {
+            node.Options.AddRange(["--xalarm", SocketsOf(node)]);
+        }
+
+        var master = await cluster.StartAsync();
+        var others = cluster.Nodes.Where(node => node != master).ToList();
+        var (witness, victim) = (others[0], others[1]);
+        using var silent = await SubscribeAsync(master);
+        using var subscriber = await SubscribeAsync(witness);
+        master.Freeze();
+        victim.Kill();
+
+        // Over URMA and UVB, one panic has two msgids.
+        var panic = RealCluster.Panic(victim.Number, 120_000);
+        Telling[] rails = [witness.Kernel.Tell(panic), witness.Kernel.Tell(panic)];
+        var alarm = await NextAsync(subscriber, AlarmId.Panic);
+        alarm.Text.ShouldEndWith($"eid:{ClusterMap.EidOf(victim.Number, 0)}}}");
+        Ack(witness, alarm, 0);
+        await RepeatedWithoutAnAckAsync(rails);
+
+        master.Thaw();
+        await cluster.AckedAsync(rails);
+        await cluster.SameOnAllAsync("handled", list => list is [{ Verdict: Verdict.Handled }]);
+        while (subscriber.Available > 0)
+        {
+            var next = await NextAsync(subscriber);
+            (next.Id != AlarmId.Panic || next == alarm).ShouldBeTrue($"a second alarm: {next}");
+        }
+    }
+
+    [Fact]
+    public async Task Neighbour_IsAckedOnlyByASubscriber_WithOrWithoutAQuorum()
+    {
+        var (witness, plain) = (cluster[1], cluster[2]);
+        witness.Options.AddRange(["--xalarm", SocketsOf(witness)]);
+        await cluster.StartAsync();
+        var panic = witness.Kernel.Tell(RealCluster.Panic(77, 120_000));
+        await RepeatedWithoutAnAckAsync(panic, plain.Kernel.Tell(RealCluster.Reboot(77, 120_000)));
+
+        using var subscriber = await SubscribeAsync(witness);
+        var alarm = await NextAsync(subscriber, AlarmId.Panic);
+        alarm.Text.ShouldBe($"{panic.Record.Msgid}_{{cna:{ClusterMap.CnaOf(77)},eid:{ClusterMap.EidOf(77, 0)}}}");
+        plain.Kill();
+        cluster[3].Kill();
+        panic.IsAcked.ShouldBeFalse();
+        Ack(witness, alarm, 0);
+        await cluster.AckedAsync(panic);
+        await cluster.SaidAsync(witness, "xalarm.relayed");
+    }
+
+    [Fact]
     public async Task UnregisteredClient_CanVetoLate_AndIsNotMissedOnceItHasLeft()
     {
         var node = cluster[1];
@@ -81,7 +136,7 @@ public sealed class SysSentryTests : IDisposable
     }
 
     [Fact]
-    public async Task Sentryctl_SetsAndReloads_WithItsOwnExitCodes()
+    public async Task Sentryctl_SetsReloadsAndGivesTheStatus_WithItsOwnExitCodes()
     {
         var root = Path.Combine(cluster.Folder, "root");
         foreach (var file in DriverFile.All)
@@ -90,7 +145,7 @@ public sealed class SysSentryTests : IDisposable
             File.WriteAllText($"{root}/proc/{file.Path}", file.Default);
         }
 
-        cluster[1].Options.AddRange(["--sentry", "--sentry-root", root]);
+        cluster[1].Options.AddRange(["--sentry", "--sentry-root", root, "--xalarm", SocketsOf(cluster[1])]);
         cluster[1].Start();
         await cluster.SaidAsync(cluster[1], "sentry.state");
         await cluster.UntilAsync("n1 answers", cluster[1].StatusAsync);
@@ -106,7 +161,27 @@ public sealed class SysSentryTests : IDisposable
         var refused = await RunAsync("set", "sentry_remote_reporter", "--cna=16777216");
         refused.Status.ShouldBe(255);
         refused.Out.ShouldMatch("^failed\n.*above 16777215");
+
+        File.WriteAllText($"{root}/file", "");
+        File.Move($"{root}/file", cluster[1].Kernel.Path, overwrite: true);
+        await StatusIsAsync(255, "^status: FAILED\n.*cannot read .*nor a FIFO");
+        File.Delete(cluster[1].Kernel.Path);
+        await StatusIsAsync(0, "^status: RUNNING\n$");
+        File.WriteAllText($"{root}/file", "");
+        File.Move($"{root}/file", $"{SocketsOf(cluster[1])}/alarm", overwrite: true);
+        await StatusIsAsync(255, "^status: FAILED\n.*xalarm sockets");
         (await cluster[1].StopAsync()).ShouldBe(0);
+        await StatusIsAsync(255, "^failed\n.*no node answers");
+
+        Task StatusIsAsync(int exitCode, string pattern) =>
+            cluster.UntilAsync(
+                $"the status matches {pattern}",
+                async () =>
+                {
+                    var (status, output) = await RunAsync("status", "sentry_msg_monitor");
+                    return status == exitCode && Regex.IsMatch(output, pattern, RegexOptions.Singleline);
+                }
+            );
 
         async Task<(int Status, string Out)> RunAsync(params string[] words)
         {
@@ -125,11 +200,23 @@ public sealed class SysSentryTests : IDisposable
 
     public void Dispose() => cluster.Dispose();
 
-    private static async Task<AlarmText> NextAsync(Socket socket, AlarmId id)
+    private static async Task<AlarmText> NextAsync(Socket socket, AlarmId? id = null)
     {
         var frame = new byte[AlarmFrame.Length];
         (await socket.ReceiveAsync(frame).WaitAsync(RealCluster.Patience)).ShouldBe(frame.Length);
-        return AlarmFrame.Read(frame) is { } alarm && alarm.Id == id ? alarm : await NextAsync(socket, id);
+        return AlarmFrame.Read(frame) is { } alarm && alarm.Id == (id ?? alarm.Id)
+            ? alarm
+            : await NextAsync(socket, id);
+    }
+
+    private async Task RepeatedWithoutAnAckAsync(params Telling[] records)
+    {
+        var copies = records.Max(record => record.Copies) + 2;
+        await cluster.UntilAsync(
+            "the kernel repeats its records",
+            () => Task.FromResult(records.All(record => record.IsAcked || record.Copies >= copies))
+        );
+        records.ShouldAllBe(record => !record.IsAcked);
     }
 
     private string SocketsOf(RealNode node) => Path.Combine(cluster.Folder, $"xalarm-{node.Name}");

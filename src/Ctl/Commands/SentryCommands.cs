@@ -86,15 +86,31 @@ internal static class SentryCommands
             Arity = ArgumentArity.ZeroOrOne,
         };
         module.AcceptOnlyFromAmong([.. DriverFile.All.Select(file => file.Module).Distinct()]);
+        var monitor = new Option<bool>("--monitor")
+        {
+            Description = "Only check that rasd reads the device and can reach subscribers; exit 1 if not",
+        };
         var command = new Command("get", "Show the sysSentry drivers' state and settings on this node, or on --node.")
         {
             module,
+            monitor,
         };
         command.SetAction(
             async (parsed, stop) =>
             {
+                if (parsed.GetValue(monitor) && parsed.GetValue(module) is not null)
+                {
+                    throw RefusedException.Usage("give either MODULE or --monitor.");
+                }
+
                 using var node = await ReachAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
+                if (parsed.GetValue(monitor))
+                {
+                    return await CheckMonitorAsync(node, asking.IsJson(parsed), surroundings, stop)
+                        .ConfigureAwait(false);
+                }
+
                 var reply = await node.CallAsync(
                         (_, options) => node.Sentry.GetSettingsAsync(new GetSentrySettingsRequest(), options),
                         Longer,
@@ -118,6 +134,33 @@ internal static class SentryCommands
             }
         );
         return command;
+    }
+
+    private static async Task<int> CheckMonitorAsync(
+        ReachedNode node,
+        bool isJson,
+        Surroundings surroundings,
+        CancellationToken stop
+    )
+    {
+        var reply = await node.CallAsync(
+                (_, options) => node.Sentry.GetMonitorStatusAsync(new GetSentryMonitorStatusRequest(), options),
+                TimeSpan.Zero,
+                "if rasd is older than rasctl, restart it",
+                stop
+            )
+            .ConfigureAwait(false);
+
+        // The text is sysSentry's, which its users search for RUNNING.
+        var text = reply.Running ? "status: RUNNING" : "status: FAILED";
+        var line = JsonLine.Of(json =>
+        {
+            json.Word("node", node.Name);
+            json.WriteBoolean("running", reply.Running);
+            json.Word("problem", reply.Problem);
+        });
+        await surroundings.Out.WriteLineAsync(isJson ? line : text).ConfigureAwait(false);
+        return reply.Running ? ExitCode.Done : throw RefusedException.No(Printable.Of(reply.Problem));
     }
 
     // Settings belong to one machine, so this never fails over.

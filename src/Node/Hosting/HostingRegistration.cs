@@ -64,13 +64,17 @@ internal static class HostingRegistration
     /// <summary>Runs a task until the daemon stops, across restarts of the core. If it throws, the daemon exits with code 3.</summary>
     public static IServiceCollection AddWorker(
         this IServiceCollection services,
-        Func<IServiceProvider, CancellationToken, Task> run
+        Func<IServiceProvider, CancellationToken, Task> run,
+        bool startsBeforeReady = false
     ) =>
         services.AddSingleton<IHostedService>(provider => new Worker(
             stop => run(provider, stop),
             provider.GetRequiredService<IHostApplicationLifetime>(),
             provider.GetRequiredService<ProcessExit>()
-        ));
+        )
+        {
+            StartsBeforeReady = startsBeforeReady,
+        });
 
     public static ILogger Logger(this IServiceProvider provider, string category) =>
         provider.GetRequiredService<ILoggerFactory>().CreateLogger(category);

@@ -9,9 +9,20 @@ internal sealed class Worker(Func<CancellationToken, Task> run, IHostApplication
     private readonly CancellationTokenSource stopping = new();
     private Task running = Task.CompletedTask;
 
+    /// <summary>Runs up to its first wait before systemd is told that the daemon is ready, whether or not the listeners are bound.</summary>
+    public bool StartsBeforeReady { get; init; }
+
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        lifetime.ApplicationStarted.Register(() => running = Task.Run(RunAsync, CancellationToken.None));
+        if (StartsBeforeReady)
+        {
+            running = RunAsync();
+        }
+        else
+        {
+            lifetime.ApplicationStarted.Register(() => running = Task.Run(RunAsync, CancellationToken.None));
+        }
+
         return Task.CompletedTask;
     }
 

@@ -34,7 +34,7 @@ internal static partial class IncidentLines
     public static partial void WordReceived(this ILogger log, EventKind kind, string witness, ReportId report);
 
     /// <summary group="Reports and acks">A report names an address that is not in the topology. It opens no
-    /// incident.</summary>
+    /// incident, and a sysSentry kernel gets an ack only from an xalarm subscriber.</summary>
     /// <remarks>Check whether the topology lacks a node: rasctl topology get.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -39,7 +39,7 @@ internal static class AccessRules
             ["clusterras.v1.Events", "Report" or "Subscribe" or "Complete"] => AccessRole.Reporter,
             ["clusterras.v1.Readiness", "CheckNode" or "CheckCluster"] => AccessRole.Viewer,
             ["clusterras.v1.Statistics", "GetStats"] => AccessRole.Viewer,
-            ["clusterras.v1.SentryDrivers", "GetSettings"] => AccessRole.Viewer,
+            ["clusterras.v1.SentryDrivers", "GetSettings" or "GetMonitorStatus"] => AccessRole.Viewer,
             ["clusterras.v1.SentryDrivers", "SetSettings"] => AccessRole.Admin,
             ["clusterras.v1.SerialConsoles", "ReadConsole" or "ReadPower"] => AccessRole.Viewer,
             ["clusterras.v1.SerialConsoles", "SendSysRq"] => AccessRole.Operator,

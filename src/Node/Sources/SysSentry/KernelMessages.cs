@@ -46,6 +46,9 @@ internal sealed class KernelMessages(
     /// <inheritdoc />
     public int Number => number;
 
+    /// <summary>Called with each copy of a report that goes to the core; must not block.</summary>
+    public Action<Report>? Heard { get; init; }
+
     private DeviceRef Device => new(number, 1, KeepsCopies: false);
 
     /// <inheritdoc />
@@ -89,6 +92,7 @@ internal sealed class KernelMessages(
             }
             else if (known.HeldBack is null)
             {
+                Heard?.Invoke(known.Report);
                 into(new Input.Raised(known.Report, Device));
             }
         }
@@ -131,6 +135,12 @@ internal sealed class KernelMessages(
 
     private ReleaseOutcome Answer(Effect.Release release, out string reason)
     {
+        if (release.Verdict == Verdict.UnknownVictim)
+        {
+            reason = "its victim has left the topology";
+            return ReleaseOutcome.Failed;
+        }
+
         var at = held.Values.ToList().FindIndex(one => one.Report.Id == release.Report);
         if (at < 0)
         {
@@ -179,6 +189,7 @@ internal sealed class KernelMessages(
         {
             timer.Dispose();
             held[key] = known with { HeldBack = null };
+            Heard?.Invoke(known.Report);
             into(new Input.Raised(known.Report, Device));
         }
     }

@@ -102,9 +102,13 @@ internal sealed class ReleaseDesk(
         Finish(release, new AckResult(ReleaseOutcome.Failed, $"{options.ReleasesMax} acks are already queued"));
     }
 
-    /// <summary>Acks a record with result 0 at once, without involving the core.</summary>
-    public void LetGo(ReportId report, DeviceRef from) =>
-        Count(report, Write(new Effect.Release(report, from, null, Verdict.None, 0, default)));
+    /// <summary>Acks a record at once, without involving the core.</summary>
+    public ReleaseOutcome LetGo(ReportId report, DeviceRef from, ulong result = 0)
+    {
+        var written = Write(new Effect.Release(report, from, null, Verdict.None, result, default));
+        Count(report, written);
+        return written.Outcome;
+    }
 
     private void WriteAlways()
     {
@@ -148,6 +152,12 @@ internal sealed class ReleaseDesk(
             if (held.Find(release.Report) is not { } record)
             {
                 return new AckResult(ReleaseOutcome.Overtaken, "its msgid now belongs to another record");
+            }
+
+            // Nothing was committed, and this ack would release the victim before its own handlers have run.
+            if (release.Verdict == Verdict.UnknownVictim && record.Report.Words.Waiter == Waiter.StockRemote)
+            {
+                return new AckResult(ReleaseOutcome.Failed, "its victim has left the topology");
             }
 
             return clock() > record.Report.WindowEnds

@@ -30,6 +30,8 @@ internal sealed class SentryDevice : IEventSource
     private readonly string kinds;
     private Action<Input> into = static _ => { };
     private volatile string refusedBefore = "";
+    private volatile bool isOpen;
+    private volatile bool isSecond;
     private bool isStarted;
     private volatile bool isSilent;
 
@@ -52,6 +54,16 @@ internal sealed class SentryDevice : IEventSource
 
     /// <summary>Why the device cannot be opened; empty: it is open.</summary>
     public string Refusal => refusedBefore;
+
+    /// <summary>Why no records are being read; empty: they are.</summary>
+    public string WhyNotReading =>
+        (isOpen, isSecond, refusedBefore) switch
+        {
+            (true, false, _) => "",
+            (true, true, _) => "another process reads it",
+            (false, _, "") => "it is not open",
+            (false, _, var refusal) => refusal,
+        };
 
     /// <summary>What was read and answered so far.</summary>
     public SentryTally Tally => counters.Tally;
@@ -143,6 +155,7 @@ internal sealed class SentryDevice : IEventSource
         refusedBefore = "";
         var device = new DeviceRef(Number, counters.Opened(), channel.KeepsCopies);
         desk.Open(channel, device);
+        (isSecond, isOpen) = (false, true);
         SourceLog.Opened(log, Name, channel.Kind, device.Epoch, kinds);
         if (device.Epoch > 1)
         {
@@ -159,6 +172,7 @@ internal sealed class SentryDevice : IEventSource
         }
         finally
         {
+            isOpen = false;
             desk.Close();
         }
     }
@@ -167,7 +181,6 @@ internal sealed class SentryDevice : IEventSource
     private string ReadUntilGone(SentryChannel channel, DeviceRef device)
     {
         var emptyReads = 0;
-        var isSecond = false;
         var wasKicked = false;
         kick.Restart(options.KickEvery);
         while (!stop.IsSet)
@@ -260,7 +273,12 @@ internal sealed class SentryDevice : IEventSource
         if (options.Kinds.Contains(kind))
         {
             counters.Raised();
-            Tell(new Input.Raised(report, device));
+            if (options.Neighbours?.TryTake(report, result => desk.LetGo(report.Id, device, result)) != true)
+            {
+                options.Heard?.Invoke(report);
+                Tell(new Input.Raised(report, device));
+            }
+
             return;
         }
 

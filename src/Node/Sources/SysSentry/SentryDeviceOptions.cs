@@ -24,6 +24,12 @@ internal sealed record SentryDeviceOptions
     /// <summary>Called with every record, whether or not its kind is on; must not block.</summary>
     public Action<DeviceRecord>? RecordRead { get; init; }
 
+    /// <summary>Takes the reports about machines outside the topology, in place of the core.</summary>
+    public NeighbourRelay? Neighbours { get; init; }
+
+    /// <summary>Called with each copy of a report that goes to the core; must not block.</summary>
+    public Action<Report>? Heard { get; init; }
+
     /// <summary>Called with the outcome of each ack that the cluster decided; must not block.</summary>
     public Action<Effect.Release, ReleaseOutcome>? Released { get; init; }
 

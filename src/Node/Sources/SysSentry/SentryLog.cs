@@ -81,6 +81,25 @@ internal static partial class SentryLog
     )]
     public static partial void Handler(ILogger log, string handler);
 
+    /// <summary group="sysSentry">A subscriber acked the failure of a machine outside the topology, and rasd passed
+    /// the ack to the kernel.</summary>
+    [LoggerMessage(
+        EventName = "xalarm.relayed",
+        Level = LogLevel.Information,
+        Message = "{Kind} of {Address}, which is not in the topology, was {Ack}"
+    )]
+    public static partial void Relayed(ILogger log, Protocol.EventKind kind, string address, string ack);
+
+    /// <summary group="sysSentry">A new xalarm socket did not get the owner, group, mode or ACL of the one that it
+    /// replaced, so a subscriber may be locked out.</summary>
+    /// <remarks>Set them again, or restart the subscriber that does.</remarks>
+    [LoggerMessage(
+        EventName = "xalarm.access_lost",
+        Level = LogLevel.Warning,
+        Message = "The permissions of {Path} were not kept: {Reason}"
+    )]
+    public static partial void AccessLost(ILogger log, string path, string reason);
+
     /// <summary group="sysSentry">A client's report, ack or connection was refused.</summary>
     /// <remarks>The line names the process and the reason.</remarks>
     [LoggerMessage(

@@ -11,6 +11,11 @@ internal static class SysSentryRegistration
     public static IServiceCollection AddSysSentry(this IServiceCollection services, NodeOptions options)
     {
         services.AddDriverArming(options).AddXalarm(options).AddMonitorDuties(options);
+        services.AddSingleton(provider => new MonitorStatus(
+            DevicesOf(provider).FirstOrDefault(device => device.Name == options.Sentry.DevicePath)
+                ?? DevicesOf(provider).FirstOrDefault(),
+            provider.GetService<AlarmEndpoint>()
+        ));
         foreach (var path in options.Devices)
         {
             services.AddEventSource(
@@ -22,6 +27,8 @@ internal static class SysSentryRegistration
                             Number = number,
                             Kinds = options.EventsOn,
                             RecordRead = NewRecordObserver(provider, options),
+                            Neighbours = NewNeighbourRelay(provider),
+                            Heard = NewReportObserver(provider),
                             Released = provider.GetService<BmcReporter>() is { } bmc ? bmc.Note : null,
                         },
                         provider.GetRequiredService<Witness>(),
@@ -35,8 +42,11 @@ internal static class SysSentryRegistration
         return options.Wires.Contains(TransportKind.Urma) ? services.AddEventSource(NewUrmaSource) : services;
     }
 
+    private static IEnumerable<SentryDevice> DevicesOf(IServiceProvider provider) =>
+        provider.GetServices<RegisteredSource>().Select(one => one.Source).OfType<SentryDevice>();
+
     private static IEnumerable<HealthProblem> UnreadableDevices(IServiceProvider provider, string node) =>
-        from device in provider.GetServices<RegisteredSource>().Select(one => one.Source).OfType<SentryDevice>()
+        from device in DevicesOf(provider)
         let refusal = device.Refusal
         where refusal.Length > 0
         select HealthProblem.Warning(
@@ -90,6 +100,24 @@ internal static class SysSentryRegistration
         };
     }
 
+    /// <summary>So do the panics and reboots of members, although their ack waits for the commit.</summary>
+    private static Action<Report> NewReportObserver(IServiceProvider provider)
+    {
+        var handlers = provider.GetService<List<RemoteAlarmHandler>>() ?? [];
+        return report => handlers.ForEach(handler => handler.Hear(report));
+    }
+
+    private static NeighbourRelay NewNeighbourRelay(IServiceProvider provider)
+    {
+        var map = provider.GetRequiredService<CurrentMap>();
+        return new(
+            () => map.Nodes,
+            provider.GetService<AlarmHub>(),
+            () => MonotonicClock.Now,
+            provider.Logger("source")
+        );
+    }
+
     private static KernelMessages NewUrmaSource(IServiceProvider provider, int number)
     {
         var links = provider.GetRequiredService<NodeLinks>();
@@ -101,7 +129,10 @@ internal static class SysSentryRegistration
             TimeProvider.System,
             (die, to, message) => links.Current.Urma!.Answer(die, to, message),
             provider.Logger("source")
-        );
+        )
+        {
+            Heard = NewReportObserver(provider),
+        };
         links.UrmaMessages = source.Hear;
         return source;
     }

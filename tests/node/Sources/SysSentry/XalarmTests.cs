@@ -138,6 +138,135 @@ public sealed class XalarmTests : IAsyncDisposable
         Eventually.True(() => LibC.Identify($"{directory}/{name}", out _) != before, "the stale socket stays");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Permissions_SurviveARestart(bool hasAcl)
+    {
+        // user::rw- user:4321:rw- group::--- mask::rw- other::---
+        var acl = Convert.FromHexString(
+            "02000000" + "01000600ffffffff02000600e110000004000000ffffffff10000600ffffffff20000000ffffffff"
+        );
+        string[] paths = [scratch.Path("x/alarm"), scratch.Path("x/report")];
+        using var first = new CancellationTokenSource();
+        var before = new AlarmServer(scratch.Path("x"), NewHub(), NullLogger.Instance).RunAsync(first.Token);
+        var usual = SocketAccess.Read(paths[0]);
+        usual.Mode.ShouldBe(0b110_110_000U);
+        var set = Environment.IsPrivilegedProcess ? usual with { Owner = 4322, Group = 4323 } : usual;
+        set = hasAcl ? set with { Acl = acl } : set with { Mode = 0b110_000_110 };
+        Array.ForEach(paths, set.Apply);
+        var old = LibC.Identify(paths[0], out _);
+        await first.CancelAsync();
+        await Should.ThrowAsync<OperationCanceledException>(before);
+
+        Serve(NewHub(), "x");
+        Eventually.True(() => LibC.Identify(paths[0], out _) != old, "no new socket");
+        foreach (var found in paths.Select(SocketAccess.Read))
+        {
+            found.Acl.ShouldBe(set.Acl);
+            (found with { Acl = set.Acl }).ShouldBe(set);
+        }
+    }
+
+    [Fact]
+    public void Permissions_AreNotChangedThroughASymbolicLink()
+    {
+        var link = File.CreateSymbolicLink(scratch.Path("link"), scratch.Path("alarm")).FullName;
+        var access = SocketAccess.Read(scratch.Path("alarm"));
+        Should.Throw<IOException>(() => (access with { Mode = 0b110_110_110 }).Apply(link));
+        SocketAccess.Read(scratch.Path("alarm")).Mode.ShouldBe(access.Mode);
+    }
+
+    [Fact]
+    public void Neighbours_InAFlood_AllReachASubscriber_AndDisplaceNoOtherAlarm()
+    {
+        const int records = 2048;
+        using var subscriber = Connect();
+        var relay = NewRelay(hub, () => Records.Now);
+        var acks = new System.Collections.Concurrent.ConcurrentQueue<(ulong Msgid, ulong Result)>();
+        for (var count = 1UL; count <= records; count++)
+        {
+            var msgid = count;
+            relay.TryTake(NeighbourPanic(msgid), result => Acked(() => acks.Enqueue((msgid, result)))).ShouldBeTrue();
+            if (count % 100 == 0)
+            {
+                hub.Publish(new AlarmText(AlarmId.BmcRas, $"{count}"));
+            }
+        }
+
+        var seen = new HashSet<AlarmText>();
+        while (seen.Count < records + (records / 100))
+        {
+            stop.Token.ThrowIfCancellationRequested();
+            seen.Add(Receive(subscriber));
+        }
+
+        acks.ShouldBeEmpty();
+        Report(AlarmId.PanicAck, $"{AlarmText.OfEvent(Records.Panic(records))!.Text}_9");
+        Eventually.True(() => !acks.IsEmpty, "the ack was not passed on");
+        acks.ShouldHaveSingleItem().ShouldBe(((ulong)records, 9UL));
+    }
+
+    [Fact]
+    public void Neighbour_ThroughXalarmd_NeedsAnotherAckForALaterCopy()
+    {
+        using var subscriber = Connect();
+        var ours = NewHub();
+        running.Add(new AlarmClient(scratch.Path(""), ours, NullLogger.Instance).RunAsync(stop.Token));
+        Eventually.True(() => hub.Peers.Count == 2 && !ours.Peers.IsEmpty, "not connected");
+        var (now, acks) = (Records.Now, 0);
+        var relay = NewRelay(ours, () => now);
+        for (var round = 1; round <= 2; round++)
+        {
+            // Copies come until the subscriber is asked, which must be before each ack.
+            Eventually.True(() => Copy() && subscriber.Available > 0, "no alarm");
+            Volatile.Read(ref acks).ShouldBe(round - 1);
+            var alarm = Receive(subscriber);
+            alarm.ShouldBe(AlarmText.OfEvent(Records.Panic(1)));
+            Report(AlarmId.PanicAck, $"{alarm.Text}_0");
+            while (Receive(subscriber).Id != AlarmId.PanicAck) { }
+
+            Eventually.True(() => Volatile.Read(ref acks) == round, "the ack was not passed on");
+        }
+
+        bool Copy()
+        {
+            now += TimeSpan.FromMilliseconds(100);
+            return relay.TryTake(NeighbourPanic(1), _ => Acked(() => Interlocked.Increment(ref acks)));
+        }
+    }
+
+    [Fact]
+    public async Task Member_ThatHasLeftTheTopology_GetsNoAckFromTheCluster()
+    {
+        await using var device = new SourceUnderTest();
+        device.SetClock(Records.Now);
+        using var kernel = device.Writer();
+        using var acks = new PipeReader(device.AcksPath);
+        kernel.Write(Records.Panic().Bytes());
+        var release = SourceUnderTest.ReleaseOf(device.Next<Input.Raised>());
+        device.Source.Release(release with { Verdict = Verdict.UnknownVictim });
+        device.Next<Input.Released>().Outcome.ShouldBe(ReleaseOutcome.Failed);
+        acks.IsEmpty.ShouldBeTrue();
+    }
+
+    [Fact]
+    public async Task EarlyAck_IsRepeatedToTheMaster_UntilTheIncidentIsAnswered()
+    {
+        using var subscriber = Connect();
+        var alarm = new FailureAlarm(default, Records.Panic(), hub);
+        var asked = alarm.AskAsync(Eventually.Patience, hasSubscriber: true);
+        Report(AlarmId.PanicAck, $"{Receive(subscriber).Text}_0");
+        (await asked).Outcome.ShouldBe(HandlerOutcome.Done);
+        alarm.AskAsync(Eventually.Patience, hasSubscriber: true).ShouldBeSameAs(asked);
+
+        var sent = 0;
+        var forwarding = alarm.ForwardAckAsync(TimeSpan.FromHours(1), _ => Interlocked.Increment(ref sent));
+        Eventually.True(() => Volatile.Read(ref sent) >= 2, "not repeated");
+        alarm.End();
+        await forwarding.WaitAsync(stop.Token);
+    }
+
     public async ValueTask DisposeAsync()
     {
         await stop.CancelAsync();
@@ -147,6 +276,26 @@ public sealed class XalarmTests : IAsyncDisposable
     }
 
     private static AlarmHub NewHub() => new(TimeProvider.System, NullLogger.Instance);
+
+    private static NeighbourRelay NewRelay(AlarmHub with, Func<Instant> clock)
+    {
+        var text =
+            """{"version":1,"cluster":"c","nodes":[{"id":0,"name":"n1","dies":[{"grpc":"127.0.0.1:7400"}]}]}"""u8;
+        var members = Fabric
+            .TopologyFile.Read(text.ToArray(), "t.json", new())
+            .ShouldBeOfType<Fabric.TopologyReading.Accepted>()
+            .Topology;
+        return new(() => members, with, clock, NullLogger.Instance);
+    }
+
+    private static Report NeighbourPanic(ulong msgid) =>
+        Records.Here.Report(Records.Panic(msgid, timeoutMs: 600_000), Records.Now);
+
+    private static ReleaseOutcome Acked(Action note)
+    {
+        note();
+        return ReleaseOutcome.Acked;
+    }
 
     private static AlarmText Receive(Socket socket)
     {

@@ -23,7 +23,10 @@ internal static class ArmingRegistration
             services.AddWorker((provider, stop) => host.WatchAsync(provider.Logger("source"), stop));
         }
 
-        return services.AddSingleton(provider => new SentryDriversService(provider.GetService<DriverArmer>()));
+        return services.AddSingleton(provider => new SentryDriversService(
+            provider.GetService<DriverArmer>(),
+            provider.GetRequiredService<MonitorStatus>()
+        ));
     }
 
     private static DriverArmer NewArmer(IServiceProvider provider, NodeOptions options, DriverHost host)

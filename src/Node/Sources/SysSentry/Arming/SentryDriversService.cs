@@ -6,7 +6,9 @@ namespace ClusterRas.Node.Sources;
 
 /// <summary>Serves <c>rasctl get</c> and <c>rasctl set</c>.</summary>
 /// <param name="armer">Null if this node does not manage the drivers.</param>
-internal sealed class SentryDriversService(DriverArmer? armer) : V1.SentryDrivers.SentryDriversBase, IDisposable
+internal sealed class SentryDriversService(DriverArmer? armer, MonitorStatus monitor)
+    : V1.SentryDrivers.SentryDriversBase,
+        IDisposable
 {
     private const int ArgumentCharsMax = 16_384;
 
@@ -37,6 +39,15 @@ internal sealed class SentryDriversService(DriverArmer? armer) : V1.SentryDriver
                 : drivers.Check(reload: true),
             context.CancellationToken
         );
+    }
+
+    public override Task<V1.SentryMonitorStatus> GetMonitorStatus(
+        V1.GetSentryMonitorStatusRequest request,
+        ServerCallContext context
+    )
+    {
+        var problem = monitor.Problem;
+        return Task.FromResult(new V1.SentryMonitorStatus { Running = problem.Length == 0, Problem = problem });
     }
 
     public void Dispose() => turn.Dispose();

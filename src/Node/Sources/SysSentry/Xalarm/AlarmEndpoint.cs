@@ -5,7 +5,10 @@ namespace ClusterRas.Node.Sources;
 /// <summary>One side of the two xalarm sockets. Starts over whenever they fail.</summary>
 internal abstract class AlarmEndpoint(string directory, ILogger log)
 {
-    private string? failure;
+    private volatile string? failure = "they are not open yet";
+
+    /// <summary>Why the sockets cannot be used; null: they work.</summary>
+    public string? Failure => failure;
 
     public TimeSpan RetryEvery { get; init; } = TimeSpan.FromSeconds(2);
 
@@ -27,7 +30,7 @@ internal abstract class AlarmEndpoint(string directory, ILogger log)
                 if (failure != error.Message && !stop.IsCancellationRequested)
                 {
                     failure = error.Message;
-                    SentryLog.Unavailable(log, directory, failure);
+                    SentryLog.Unavailable(log, directory, error.Message);
                 }
             }
 

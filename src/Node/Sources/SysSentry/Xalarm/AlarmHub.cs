@@ -47,7 +47,12 @@ internal sealed class AlarmHub(TimeProvider time, ILogger log)
     public void Publish(AlarmText alarm) => Broadcast(AlarmFrame.Write(alarm, time.GetUtcNow()));
 
     /// <summary>Sends an event now and once a second, until the first ack, until no peer may ack, or until cancelled.</summary>
-    public async Task<AlarmOutcome> AskAsync(DeviceRecord record, CancellationToken stop)
+    public Task<AlarmOutcome> AskAsync(DeviceRecord record, CancellationToken stop) =>
+        AskAsync(record, yields: false, stop);
+
+    /// <inheritdoc cref="AskAsync(DeviceRecord, CancellationToken)"/>
+    /// <param name="yields">It may be one of thousands, so a peer that is behind gets it in a later round and loses no other alarm.</param>
+    public async Task<AlarmOutcome> AskAsync(DeviceRecord record, bool yields, CancellationToken stop)
     {
         var alarm = AlarmText.OfEvent(record)!;
         var frame = AlarmFrame.Write(alarm, time.GetUtcNow());
@@ -73,10 +78,11 @@ internal sealed class AlarmHub(TimeProvider time, ILogger log)
 
                 lock (gate)
                 {
-                    request.Recipients.UnionWith(present.Select(peer => peer.Identity));
+                    var ready = yields ? present.FindAll(request.HasRoomAt) : present;
+                    request.Recipients.UnionWith(ready.Select(peer => peer.Identity));
+                    ready.ForEach(peer => peer.Send(frame));
                 }
 
-                present.ForEach(peer => peer.Send(frame));
                 if (!hadSubscriber && !mayAck)
                 {
                     break;
@@ -108,7 +114,7 @@ internal sealed class AlarmHub(TimeProvider time, ILogger log)
         }
     }
 
-    /// <summary>Waits for the outcome of <see cref="AskAsync"/>.</summary>
+    /// <summary>Waits for the outcome of <see cref="AskAsync(DeviceRecord, CancellationToken)"/>.</summary>
     /// <param name="patience">How long to wait if the only peers are unregistered and have never acked: they may only listen.</param>
     /// <returns>Null if that time ran out.</returns>
     public async Task<AlarmOutcome?> WaitAsync(
@@ -192,5 +198,9 @@ internal sealed class AlarmHub(TimeProvider time, ILogger log)
         public HashSet<PeerIdentity> Recipients { get; } = [];
         public TaskCompletionSource<AlarmOutcome> Ack { get; } =
             new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        // Repeats get less room than first copies, or they could keep those out for good.
+        public bool HasRoomAt(AlarmPeer peer) =>
+            peer.Queued < AlarmPeer.QueueFramesMax / (Recipients.Contains(peer.Identity) ? 8 : 2);
     }
 }

@@ -40,6 +40,9 @@ internal sealed class AlarmPeer
 
     public PeerIdentity Identity { get; }
 
+    /// <summary>Frames that wait to be written to it.</summary>
+    public int Queued => queue.Reader.Count;
+
     /// <summary>It has had time to register. The Python client never does.</summary>
     public bool IsSettled { get; set; }
 

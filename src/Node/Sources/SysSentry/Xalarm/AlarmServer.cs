@@ -13,7 +13,7 @@ internal sealed class AlarmServer(string directory, AlarmHub hub, ILogger log) :
     {
         if (!Directory.Exists(SocketDirectory))
         {
-            SetMode(Directory.CreateDirectory(SocketDirectory).FullName, "755");
+            CreateDirectory();
         }
 
         // The datagram socket first: its owner does not notice the probe.
@@ -58,16 +58,31 @@ internal sealed class AlarmServer(string directory, AlarmHub hub, ILogger log) :
             return;
         }
 
-        throw new IOException("another process serves them; stop xalarmd.socket and xalarmd, or use --xalarm-client");
+        throw new IOException(
+            "another process serves them; stop and mask xalarmd.socket and xalarmd, or use --xalarm-client"
+        );
     }
 
-    // Bound under another name, because disposing a socket unlinks its path, which may be xalarmd's by then.
-    private static void Bind(Socket socket, string path)
+    // Bound under another name, because disposing a socket unlinks its path. That may be xalarmd's by then, and otherwise the file
+    // must stay, to keep the permissions for the next process.
+    private void Bind(Socket socket, string path)
     {
         var temporary = path + ".rasd";
         File.Delete(temporary);
         socket.Bind(new UnixDomainSocketEndPoint(temporary));
-        SetMode(temporary, "660");
+        SocketAccess.SetDefault(temporary);
+        try
+        {
+            if (File.Exists(path))
+            {
+                SocketAccess.Read(path).Apply(temporary);
+            }
+        }
+        catch (IOException error)
+        {
+            SentryLog.AccessLost(Log, path, error.Message);
+        }
+
         if (socket.SocketType == SocketType.Stream)
         {
             socket.Listen(ClientsMax);
@@ -76,11 +91,12 @@ internal sealed class AlarmServer(string directory, AlarmHub hub, ILogger log) :
         File.Move(temporary, path, overwrite: true);
     }
 
-    private static void SetMode(string path, string octal)
+    private void CreateDirectory()
     {
+        Directory.CreateDirectory(SocketDirectory);
         if (!OperatingSystem.IsWindows())
         {
-            File.SetUnixFileMode(path, (UnixFileMode)Convert.ToInt32(octal, 8));
+            File.SetUnixFileMode(SocketDirectory, (UnixFileMode)Convert.ToInt32("755", 8));
         }
     }
 

@@ -6,10 +6,11 @@ using ClusterRas.Transport;
 
 namespace ClusterRas.Node.Sources;
 
-/// <summary>Asks this node's subscribers about committed panics, or reboots, of other nodes.</summary>
+/// <summary>Asks this node's subscribers about the panics, or reboots, of other members.</summary>
 /// <remarks>
 /// The master starts a handler on one node only. Under sysSentry every witness alerts its subscribers, and any of them may be the one
-/// that acks. So witnesses also ask unbidden, and send the master their ack as the handler's result.
+/// that acks. So a witness asks as soon as it hears the victim, with or without a quorum. After the commit it sends the master the
+/// ack as the handler's result.
 /// </remarks>
 internal sealed class RemoteAlarmHandler(
     EventKind kind,
@@ -26,8 +27,7 @@ internal sealed class RemoteAlarmHandler(
     private const ulong MsgidBase = 1UL << 48;
 
     private readonly Lock gate = new();
-    private readonly OrderedDictionary<IncidentId, (Task<AlarmOutcome> Outcome, CancellationTokenSource End)> asked =
-    [];
+    private readonly List<FailureAlarm> alarms = [];
 
     public HandlerDeclaration Declaration { get; } =
         AlarmHandlers.Declare(kind == EventKind.Panic ? XalarmHandlers.Panic : XalarmHandlers.Reboot, kind);
@@ -37,6 +37,10 @@ internal sealed class RemoteAlarmHandler(
     public bool HasRegisteredSubscriber => hub.Peers.Exists(peer => peer.IsRegistered && peer.Acks(Id) == true);
 
     private AlarmId Id => kind == EventKind.Panic ? AlarmId.Panic : AlarmId.KernelReboot;
+
+    /// <summary>The record that a kernel's report was made of, as far as an alarm shows it.</summary>
+    public static DeviceRecord RecordOf(Words report) =>
+        RecordOf(report.Kind, report.Id.High, report.VictimCna, report.VictimEid);
 
     /// <summary>Whether a registered subscriber on some node has had it declared.</summary>
     public async Task<bool> IsRequiredAsync(CancellationToken stop) =>
@@ -67,14 +71,7 @@ internal sealed class RemoteAlarmHandler(
             );
         }
 
-        var victim = map.Topology.FindNode(call.Victim);
-        var request = AskAsync(
-            call.Incident,
-            MsgidBase + (ulong)call.Incident.Index.Value,
-            call.Words?.VictimCna ?? victim?.Cna,
-            call.Words?.VictimEid ?? victim?.Dies[0].Eid,
-            AlarmHandlers.WindowOf(call.Words)
-        );
+        var request = AskAsync(call);
 
         // Absent makes the master try another node, so it must come early if a registered subscriber may be there.
         var isRequired = await IsRequiredAsync(stop).ConfigureAwait(false);
@@ -88,16 +85,31 @@ internal sealed class RemoteAlarmHandler(
         return new(call.Handler, outcome, result, message);
     }
 
+    /// <summary>Called with each copy of a report that this node has read, before any commit; never blocks.</summary>
+    public void Hear(Report report)
+    {
+        var words = report.Words;
+        var left = report.WindowEnds - MonotonicClock.Now ?? AlarmHandlers.WindowOf(words);
+        if (IsOwn(words.Id) && left > TimeSpan.Zero && FailureOf(words, report.RaisedAt) is { } failure)
+        {
+            lock (gate)
+            {
+                var alarm = alarms.FindLast(known => IsAbout(known, failure)) ?? Add(failure, RecordOf(words));
+                _ = alarm.AskAsync(left, HasSubscriber);
+            }
+        }
+    }
+
     /// <summary>Follows the committed log, on the core's thread.</summary>
     public void Note(Fact fact)
     {
         switch ((fact as Fact.EntryCommitted)?.Entry)
         {
             case { Payload: EntryPayload.Opened { Words: { } report } } entry when IsOwn(report.Id):
-                _ = WitnessAsync(new IncidentId(entry.Index), report);
+                OnCommitted(new IncidentId(entry.Index), report);
                 break;
             case { Payload: EntryPayload.Reported reported } when IsOwn(reported.Words.Id):
-                _ = WitnessAsync(reported.Incident, reported.Words);
+                OnCommitted(reported.Incident, reported.Words);
                 break;
             case { Payload: EntryPayload.Answered answered }:
                 End(answered.Incident);
@@ -111,62 +123,104 @@ internal sealed class RemoteAlarmHandler(
         }
     }
 
+    private static DeviceRecord RecordOf(EventKind kind, ulong msgid, Cna? cna, Eid? eid) =>
+        kind == EventKind.Panic
+            ? new DeviceRecord.Panic(msgid, 0, null, cna ?? new Cna(uint.MaxValue), eid ?? Eid.None)
+            : new DeviceRecord.KernelReboot(msgid, 0, null, cna ?? new Cna(uint.MaxValue), eid ?? Eid.None);
+
     private bool IsOwn(ReportId id) =>
         id.Kind == kind && id.Door == ReportDoor.Device && id.Witness == self.Node && id.Boot == self.Boot;
 
-    private async Task WitnessAsync(IncidentId incident, Words report)
+    private MemberFailure? FailureOf(Words report, Instant at) =>
+        NeighbourRelay.VictimOf(report, map.Nodes) is { } victim ? new MemberFailure(victim, report.Tag, at) : null;
+
+    // A guess, for want of an incident. If the master opens another one, the subscribers are asked again.
+    private bool IsAbout(FailureAlarm alarm, MemberFailure failure)
     {
-        // The log is replayed after a restart, so only an open window makes this news.
-        var age = MonotonicClock.Now - new Instant((long)report.Id.Low);
-        var left = AlarmHandlers.WindowOf(report) - age.Duration();
-        if (
-            left > TimeSpan.Zero
-            && await AskAsync(incident, report.Id.High, report.VictimCna, report.VictimEid, left)
-                .ConfigureAwait(ConfigureAwaitOptions.ForceYielding)
-                is { Outcome: HandlerOutcome.Done } ack
-        )
+        var isOpen = alarm.Incident is not { } id || map.Book.Incidents.GetValueOrDefault(id) is { IsOpen: true };
+        return alarm.Failure.IsCloseTo(failure) || (isOpen && alarm.Failure.IsOfSameBoot(failure));
+    }
+
+    private Task<AlarmOutcome> AskAsync(HandlerCall call)
+    {
+        var incident = map.Book.Incidents.GetValueOrDefault(call.Incident);
+        var victim = map.Topology.FindNode(call.Victim);
+        var failure = new MemberFailure(
+            call.Victim,
+            incident?.Life.Tag ?? call.Words?.Tag ?? 0,
+            incident?.ClaimedAt ?? MonotonicClock.Now
+        );
+        var record = RecordOf(
+            kind,
+            MsgidBase + (ulong)call.Incident.Index.Value,
+            call.Words?.VictimCna ?? victim?.Cna,
+            call.Words?.VictimEid ?? victim?.Dies[0].Eid
+        );
+        lock (gate)
         {
-            post(new Input.HandlerAnswered(incident, new(Declaration.Name, ack.Outcome, ack.Result, ack.Message)));
+            var alarm = Assign(call.Incident, failure) ?? Add(failure, record, call.Incident);
+            return alarm.AskAsync(AlarmHandlers.WindowOf(call.Words), HasSubscriber);
         }
     }
 
-    /// <summary>One request per incident, however many rails and masters bring it.</summary>
-    private Task<AlarmOutcome> AskAsync(IncidentId incident, ulong msgid, Cna? cna, Eid? eid, TimeSpan window)
+    private void OnCommitted(IncidentId incident, Words report)
     {
+        var raisedAt = report.Id.Low == 0 ? MonotonicClock.Now : new Instant((long)report.Id.Low);
+        if (FailureOf(report, raisedAt) is not { } failure)
+        {
+            return;
+        }
+
+        var left = AlarmHandlers.WindowOf(report) - (MonotonicClock.Now - raisedAt).Duration();
         lock (gate)
         {
-            if (
-                asked.TryGetValue(incident, out var known)
-                && !(
-                    known.Outcome is { IsCompletedSuccessfully: true, Result.Outcome: HandlerOutcome.Absent }
-                    && HasSubscriber
-                )
-            )
+            // The log is replayed after a restart, so only an open window makes this news.
+            var alarm = Assign(incident, failure);
+            if (left > TimeSpan.Zero && (alarm is not null || report.Id.Low != 0))
             {
-                return known.Outcome;
+                alarm ??= Add(failure, RecordOf(report), incident);
+                _ = alarm.AskAsync(left, HasSubscriber);
+                _ = alarm.ForwardAckAsync(
+                    left,
+                    ack =>
+                        post(
+                            new Input.HandlerAnswered(
+                                incident,
+                                new(Declaration.Name, ack.Outcome, ack.Result, ack.Message)
+                            )
+                        )
+                );
             }
-
-            if (asked.Count >= RememberedMax)
-            {
-                asked.RemoveAt(0);
-            }
-
-            DeviceRecord record =
-                kind == EventKind.Panic
-                    ? new DeviceRecord.Panic(msgid, 0, null, cna ?? new Cna(uint.MaxValue), eid ?? Eid.None)
-                    : new DeviceRecord.KernelReboot(msgid, 0, null, cna ?? new Cna(uint.MaxValue), eid ?? Eid.None);
-            var end = new CancellationTokenSource(window);
-            var outcome = hub.AskAsync(record, end.Token);
-            asked[incident] = (outcome, end);
-            return outcome;
         }
+    }
+
+    /// <summary>Finds the incident's alarm, which may have been sent before the commit.</summary>
+    private FailureAlarm? Assign(IncidentId incident, MemberFailure failure)
+    {
+        var alarm =
+            alarms.FindLast(known => known.Incident is null && IsAbout(known, failure))
+            ?? alarms.FindLast(known => known.Incident == incident);
+        alarm?.Incident = incident;
+        return alarm;
+    }
+
+    private FailureAlarm Add(MemberFailure failure, DeviceRecord record, IncidentId? incident = null)
+    {
+        if (alarms.Count >= RememberedMax)
+        {
+            alarms[0].End();
+            alarms.RemoveAt(0);
+        }
+
+        alarms.Add(new FailureAlarm(failure, record, hub) { Incident = incident });
+        return alarms[^1];
     }
 
     private void End(IncidentId incident)
     {
         lock (gate)
         {
-            _ = asked.GetValueOrDefault(incident).End?.CancelAsync();
+            alarms.FindAll(alarm => alarm.Incident == incident).ForEach(alarm => alarm.End());
         }
     }
 }

@@ -20,15 +20,17 @@ internal static class XalarmRegistration
             )
             .AddSingleton(provider => new CoreObserver(provider.GetRequiredService<List<RemoteAlarmHandler>>()[0].Note))
             .AddSingleton(provider => new CoreObserver(provider.GetRequiredService<List<RemoteAlarmHandler>>()[1].Note))
+            .AddSingleton<AlarmEndpoint>(provider =>
+            {
+                var (hub, log) = (provider.GetRequiredService<AlarmHub>(), provider.Logger("source"));
+                return options.Sentry.IsXalarmClient
+                    ? new AlarmClient(directory, hub, log)
+                    : new AlarmServer(directory, hub, log);
+            })
+            // A unit that is ordered after rasd may set ACLs on the sockets as it starts.
             .AddWorker(
-                (provider, stop) =>
-                {
-                    var (hub, log) = (provider.GetRequiredService<AlarmHub>(), provider.Logger("source"));
-                    AlarmEndpoint endpoint = options.Sentry.IsXalarmClient
-                        ? new AlarmClient(directory, hub, log)
-                        : new AlarmServer(directory, hub, log);
-                    return endpoint.RunAsync(stop);
-                }
+                (provider, stop) => provider.GetRequiredService<AlarmEndpoint>().RunAsync(stop),
+                startsBeforeReady: true
             )
             .AddWorker(
                 (provider, stop) =>
