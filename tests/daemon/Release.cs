@@ -4,7 +4,9 @@ namespace ClusterRas.Daemon.Tests;
 internal sealed class Release(string folder)
 {
     /// <summary>As <see cref="RealNode.Around"/>, runs this release's rasd in place of the current one.</summary>
-    public string[] Rasd => ["sh", "-c", "shift; exec \"$0\" \"$@\"", Path.Combine(folder, "rasd")];
+    public string[] Rasd => ["sh", "-c", "shift; exec \"$0\" \"$@\"", RasdPath];
+
+    public string RasdPath => Path.Combine(folder, "rasd");
 
     public static async Task<Release> GetAsync(string version)
     {

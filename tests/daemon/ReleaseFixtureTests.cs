@@ -189,7 +189,7 @@ public abstract class ReleaseFixtureTests : IDisposable
         );
     }
 
-    private async Task CompareAsync(string file, string command, params string[] members)
+    protected async Task CompareAsync(string file, string command, params string[] members)
     {
         var run = await Rasctl.RunAsync(First.TopologyPath, $"{command} --node n1 --json --timeout 30000".Split(' '));
         run.Status.ShouldBe(0, run.Error);
@@ -214,5 +214,5 @@ public abstract class ReleaseFixtureTests : IDisposable
         }
     }
 
-    private string At(string name) => Path.Combine(folder, name);
+    protected string At(string name) => Path.Combine(folder, name);
 }

@@ -75,6 +75,25 @@ public sealed class RollingUpgradeTests : IDisposable
         (await last.StatusAsync())!.FeatureLevel.Level.ShouldBe((uint)Current);
     }
 
+    [Fact(Explicit = true)]
+    public async Task MixedWithTheLastRelease_AcksThroughFailoversInBothDirections()
+    {
+        var previous = (await Release.GetAsync("0.3.0")).Rasd;
+        cluster.Nodes.ToList().ForEach(node => node.Around = previous);
+        await cluster.StartAsync();
+        await StatusShowsAsync("features level 7\n");
+        await ReportEverywhereAsync();
+
+        await UpgradeAsync(cluster[1]);
+        await FailOverFromAsync(cluster[1]);
+        await UpgradeAsync(cluster[2]);
+        await FailOverFromAsync(cluster[3]);
+        await UpgradeAsync(cluster[3]);
+
+        await StatusShowsAsync($"features level {Current}\n");
+        await ReportEverywhereAsync();
+    }
+
     private async Task UpgradeAsync(RealNode node)
     {
         (await node.StopAsync()).ShouldBe(0);

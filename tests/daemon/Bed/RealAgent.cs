@@ -36,21 +36,27 @@ internal sealed class RealAgent : IDisposable
 
     public string TokenPath => In("token");
 
+    /// <summary>The rasd of the next start; null: this build's.</summary>
+    public string? Program { get; set; }
+
     /// <summary>Of the last process.</summary>
     public IEnumerable<string> Log => lines;
 
     public void NewBoot()
     {
         Rasd.NewBootId(In("boot"));
-        File.WriteAllText(In("kmsg"), "");
+        ClearKernelLog();
     }
+
+    public void ClearKernelLog() => File.WriteAllText(In("kmsg"), "");
 
     public void Start(FakeLogind logind, params string[] more)
     {
         lines = [];
         process = Rasd.Start(
             [.. arguments, .. more],
-            new Launch { OnLine = lines.Enqueue }.With("DBUS_SYSTEM_BUS_ADDRESS", logind.Address)
+            new Launch { OnLine = lines.Enqueue }.With("DBUS_SYSTEM_BUS_ADDRESS", logind.Address),
+            Program
         );
     }
 

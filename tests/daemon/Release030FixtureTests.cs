@@ -1,0 +1,72 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
+
+namespace ClusterRas.Daemon.Tests;
+
+/// <summary>The ledgers are at feature level 7; see tests/fixtures/README.md.</summary>
+public sealed class Release030FixtureTests() : ReleaseFixtureTests("0.3.0")
+{
+    private static readonly string Fixture = Path.Combine(Tests, "fixtures/0.3.0");
+
+    [Fact]
+    public async Task ConditionsAndLabels_AreThoseThatTheReleaseShowed()
+    {
+        await StartAndCompareAsync();
+
+        await CompareNodesAsync("conditions.json", "nodes conditions");
+        await CompareNodesAsync("labels.json", "nodes --label rack=r9");
+
+        Task CompareNodesAsync(string file, string command)
+        {
+            var shown = JsonNode.Parse(File.ReadAllText(At(file)))!;
+            foreach (var node in shown["nodes"]!.AsArray())
+            {
+                // These come from heartbeats.
+                node!.AsObject().Remove("state");
+                node.AsObject().Remove("panic_reporting");
+            }
+
+            File.WriteAllText(At(file), shown.ToJsonString());
+            return CompareAsync(file, command, "nodes");
+        }
+    }
+
+    [Fact]
+    public async Task Agent_ResumesFromItsFiles_WithoutTokenOrServers()
+    {
+        await Command.OutputOfAsync(["cp", "-r", Path.Combine(Fixture, "written/."), At("")]);
+        await File.WriteAllTextAsync(At("c1/kmsg"), "");
+
+        // The cursor has the report too, and would hide the loss of the spool.
+        File.Delete(At("c1/data/kmsg-cursor.json"));
+        var lines = new ConcurrentQueue<string>();
+
+        using var agent = Rasd.Start(["agent", "--config", At("agent.json")], new() { OnLine = lines.Enqueue });
+
+        await new Wait(RealCluster.Patience).TryAsync(() => Task.FromResult(agent.HasExited || lines.Any(IsResumed)));
+        lines.Any(IsResumed).ShouldBeTrue(string.Join('\n', lines));
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        var metrics = await http.GetStringAsync("http://127.4.254.101:17400/metrics");
+        metrics.ShouldContain("\nclusterras_agent_joined 1\n");
+        metrics.ShouldContain("\nclusterras_agent_servers 3\n");
+        metrics.ShouldContain("\nclusterras_agent_spooled_reports 1\n");
+
+        static bool IsResumed(string line) => line.Contains("agent.resumed", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task SchedulerSettings_AreAllRead()
+    {
+        var shown = await Command.OutputOfAsync([
+            "env",
+            $"CLUSTERRAS_SCHEDULER_CONFIG={At("schedulers.json")}",
+            $"PATH={Path.GetDirectoryName(Programs.Rasctl)}:{Environment.GetEnvironmentVariable("PATH")}",
+            "bash",
+            "-c",
+            """. "$0" && read_settings && echo "$drains $percent ${check[*]} $check_seconds $max_age" """,
+            Path.Combine(Programs.Root, "deploy/schedulers/scheduler.sh"),
+        ]);
+
+        shown.Trim().ShouldBe("true 25 /usr/local/sbin/check-node --quick 30 90");
+    }
+}
