@@ -102,6 +102,7 @@ internal static class CoreOptions
         "delete all but the newest N complete vmcores of each node in each dump directory",
         (1, 1000),
         "none (nothing is deleted)",
+        example: 3,
         "a vmcore may be deleted before anyone has examined it"
     );
 

@@ -54,6 +54,10 @@ public sealed record NodeFile
 
     /// <summary>True: what is ordinary is logged, too.</summary>
     public Said<bool>? Verbose { get; init; }
+
+    /// <summary>An option's values as they are written, for programs that edit the file.</summary>
+    internal IEnumerable<string> TextsOf(NodeOption option) =>
+        Values.GetValueOrDefault(option.Name, []).Select(one => one.Value);
 }
 
 /// <summary>Where one DIE listens.</summary>

@@ -32,7 +32,7 @@ public sealed record PowerOptions(
         .Choice(
             "bmc_evidence",
             "--bmc-evidence WHAT",
-            "what to attach from the BMCs in sol_consoles: all (power state and event log), power or off",
+            "what to attach from the BMCs in sol_consoles (all is the power state and the event log)",
             ["all", "power", "off"],
             "rasctl health shows bmc_unavailable"
         )
@@ -42,7 +42,7 @@ public sealed record PowerOptions(
         .Choice(
             "power_recovery",
             "--power-recovery MODE",
-            "power cycle a hung or crashed node that does not come back: on, dry-run (only record it) or off",
+            "power cycle a hung or crashed node that does not come back (dry-run only records it)",
             ["off", "dry-run", "on"],
             "on can hit a healthy node that is cut off and has no login prompt on its serial console"
         )

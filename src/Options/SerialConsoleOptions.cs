@@ -60,7 +60,7 @@ public sealed record SerialConsoleOptions(
         .Choice(
             "hang_policy",
             "--hang-policy POLICY",
-            "for a hung node: collect (tasks and memory, by SysRq), crash (collect, then force a dump) or off",
+            "what to do about a hung node (collect gets its tasks and memory by SysRq; crash then forces a dump)",
             ["off", "collect", "crash"],
             "crash can hit a healthy node that is cut off and has no login prompt on its serial console"
         )

@@ -59,10 +59,10 @@ internal sealed partial class FixOptions
         SetupFiles.Run(() =>
         {
             var machine = KdumpMachine.At(image);
-            var accepted = machine.ReadNodeFile()?.Values.GetValueOrDefault("doctor_skip", []) ?? [];
+            var accepted = machine.ReadNodeFile()?.TextsOf(ClusterRas.Options.CoreOptions.DoctorSkip) ?? [];
             var request = new FixRequest(
                 kdump.Read(parsed),
-                skip.Concat(accepted.Select(id => id.Value)).ToHashSet(),
+                skip.Concat(accepted).ToHashSet(),
                 ReadSize(parsed.GetValue(crashKernel)),
                 ReadConsole(parsed.GetValue(console)),
                 KdumpOptions.Read(parsed, dumpDirectory),

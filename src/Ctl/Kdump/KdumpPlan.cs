@@ -137,7 +137,7 @@ internal sealed class KdumpPlan
     {
         var directory =
             request.Data
-            ?? machine.ReadNodeFile()?.Values.GetValueOrDefault("data", []).Select(data => data.Value).FirstOrDefault()
+            ?? machine.ReadNodeFile()?.TextsOf(CoreOptions.Data).FirstOrDefault()
             ?? (machine.IsAgent ? AgentFile.DataDefault : null)
             ?? throw new IOException(
                 $"found no \"data\" in {machine.Resolve(NodeFile.PathDefault)}; name rasd's data directory with --data"

@@ -60,7 +60,10 @@ internal sealed class NodeCommandLine
         {
             // Too long for the column of flags.
             NodeOptionKind.Handlers => ("SPEC", $": {syntax} [ARG...]"),
-            NodeOptionKind.Choice => (syntax, $"; one of {string.Join(", ", option.Choices)}"),
+            NodeOptionKind.Choice or NodeOptionKind.Text when !option.Choices.IsEmpty => (
+                syntax,
+                $"; one of {string.Join(", ", option.Choices)}"
+            ),
             NodeOptionKind.Set => (syntax, $": all, or some of {string.Join(',', option.Choices)}"),
             NodeOptionKind.Preference => (
                 syntax,

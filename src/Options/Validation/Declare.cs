@@ -20,14 +20,7 @@ internal static class Declare
         (int Min, int Max) range,
         int fallback,
         string outside
-    ) =>
-        new(
-            OptionalNumber(name, flag, what, range, $"{fallback}", outside).Declaration with
-            {
-                Example = $"{fallback}",
-            },
-            fallback
-        );
+    ) => new(OptionalNumber(name, flag, what, range, $"{fallback}", fallback, outside).Declaration, fallback);
 
     public static ValueOption<int?> OptionalNumber(
         string name,
@@ -35,11 +28,12 @@ internal static class Declare
         string what,
         (int Min, int Max) range,
         string unset,
+        int example,
         string outside
     )
     {
         var (min, max) = range;
-        var option = new NodeOption(name, flag, what, $"a whole number, {min} to {max}", unset, $"{min}", outside);
+        var option = new NodeOption(name, flag, what, $"a whole number, {min} to {max}", unset, $"{example}", outside);
         return new(option with { Kind = NodeOptionKind.Number, Minimum = min, Maximum = max, Parse = Parse }, null);
 
         object Parse(string text) =>
