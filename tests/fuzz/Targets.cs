@@ -98,7 +98,10 @@ internal static class Targets
         var text = Encoding.UTF8.GetString(bytes);
         _ = AlarmAck.Parse(new AlarmText((AlarmId)(1003 + bytes.Length % 8), text));
         _ = Eid.TryParse(text, out _);
-        _ = HandlerOptionsReader.Read([text], []);
+
+        // A command line cannot hold a NUL.
+        string[] flag = [text.Replace('\0', ' ')];
+        _ = OptionValues.Of(NodeOption.All, _ => flag, (_, _, _) => { });
         if (HostPort.TryParse(text, out var address))
         {
             Require(HostPort.TryParse(address.ToString(), out var again) && again == address);
