@@ -65,6 +65,40 @@ public sealed class DoctorFixTests : IDisposable
     }
 
     [Fact]
+    public async Task NodeFixedBy030_GetsOnlyTheNetwork_AndUndoRestoresEverything()
+    {
+        const string dropIns = "/etc/systemd/system/kdump-tools-dump.service.d";
+        Debian("");
+        image.Write("/etc/systemd/network/eth0.network", "[Network]");
+        image.Write("/etc/systemd/system/multi-user.target.wants/systemd-networkd.service", "");
+        var before = image.Snapshot();
+
+        // Without KD39, it writes what 0.3.0 wrote.
+        await FixAsync("--nfs", "192.0.2.9:/d", "--skip", "KD39", "--apply");
+        Directory.GetFiles(image.Root + dropIns).ShouldBe([image.Root + CrashNotifierFiles.ToolsHook]);
+        (await Run.OfAsync("doctor", "--root", image.Root)).Out.ShouldMatch("fail +KD39 .*systemd-networkd");
+
+        (await FixAsync("--apply"))["files"]!
+            .AsArray()
+            .Select(path => $"{path}"[image.Root.Length..])
+            .ShouldBe([$"{dropIns}/40-clusterras-network.conf", $"{dropIns}/60-clusterras-network.conf"]);
+        (await Run.OfAsync("doctor", "--root", image.Root, "--all")).Out.ShouldMatch("ok +KD39");
+        (await FixAsync())["files"]!.AsArray().ShouldBeEmpty();
+        (await FixAsync("--skip", "KD39"))["files"]!.AsArray().ShouldBeEmpty();
+        (await FixAsync("--no-notifier", "--local", "/a"))["diff"]!.ToString().ShouldContain("-Wants=systemd-networkd");
+
+        await FixAsync("--undo", "--skip", "KD39", "--apply");
+        image.Snapshot().ShouldBe(before);
+    }
+
+    [Fact]
+    public async Task UnknownNetworkManager_IsNamed()
+    {
+        Debian("");
+        $"{(await FixAsync())["notes"]}".ShouldContain("systemctl add-wants kdump-tools-dump.service");
+    }
+
+    [Fact]
     public async Task LaterRuns_KeepEarlierChoices_AndALargerReservationOfTheSite()
     {
         Debian("crashkernel=2G-4G:320M,4G-32G:512M,32G-:1G");

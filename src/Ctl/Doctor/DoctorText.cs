@@ -20,6 +20,7 @@ internal static class DoctorText
         "KD25",
         "KD26",
         "KD30",
+        "KD39",
     ];
 
     public static void Write(Page page, IReadOnlyList<NodeReport> reports, bool showAll)

@@ -52,7 +52,15 @@ internal sealed class FixPlanner
 
     private SetupPlan Fix()
     {
-        var kdump = new KdumpPlan(machine, request.Kdump with { FiltersPages = Wants("KD20"), NeedsNetwork = true });
+        var kdump = new KdumpPlan(
+            machine,
+            request.Kdump with
+            {
+                FiltersPages = Wants("KD20"),
+                NeedsNetwork = true,
+                KeepsNetworkFiles = !Wants("KD39"),
+            }
+        );
         plan.Add(kdump, starts: true);
         SetBootParameters();
         if (Wants("KD23", "KD24", "KD25", "KD26"))

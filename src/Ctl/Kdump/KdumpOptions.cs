@@ -15,6 +15,9 @@ internal sealed record KdumpRequest(KdumpTarget? Target, string? SshKey, string?
 
     /// <summary>Leave the notifier out where the crash kernel will have no network.</summary>
     public bool NeedsNetwork { get; init; }
+
+    /// <summary>Leave the files that start the crash kernel's network as they are.</summary>
+    public bool KeepsNetworkFiles { get; init; }
 }
 
 /// <summary>The options that <c>kdump setup</c> and <c>doctor --fix</c> share. One instance per command.</summary>

@@ -1,4 +1,5 @@
 using ClusterRas.Ctl.Text;
+using ClusterRas.Evidence.Doctor;
 using ClusterRas.Evidence.Kdump;
 using ClusterRas.Options;
 
@@ -11,6 +12,7 @@ internal sealed class KdumpPlan
 
     private readonly KdumpMachine machine;
     private readonly KdumpRequest request;
+    private readonly SetupFacts facts;
     private readonly KdumpScripts scripts;
     private readonly FileChange file;
     private readonly string? notifier;
@@ -19,6 +21,7 @@ internal sealed class KdumpPlan
     public KdumpPlan(KdumpMachine machine, KdumpRequest request)
     {
         (this.machine, this.request) = (machine, request);
+        facts = new(machine.Resolve("/"), null);
         scripts = machine.HasTools ? KdumpScripts.Upstream : KdumpScripts.Read(machine.ReadText);
         file = FileChange.Of(machine.Resolve(machine.ConfigPath), null);
         var plain = Edit(null);
@@ -44,6 +47,12 @@ internal sealed class KdumpPlan
 
     private bool IsChained => notifier is not null && !scripts.RunsHookDirectories;
 
+    // With kdump.conf, kdump itself puts the network into its initramfs.
+    private bool SetsNetworkFiles => machine.HasTools && !request.KeepsNetworkFiles;
+
+    private bool StartsNetwork =>
+        SetsNetworkFiles && !request.IsUndo && (HasNotifier || Config.Target.Host is not null);
+
     public IEnumerable<string> Notes()
     {
         if (request.IsUndo)
@@ -65,6 +74,11 @@ internal sealed class KdumpPlan
         if (Config.Target.Kind == KdumpTargetKind.Ssh && !machine.Exists(Config.SshKey))
         {
             yield return $"{Config.SshKey} does not exist. Create it with ssh-keygen and install it with ssh-copy-id.";
+        }
+
+        if (StartsNetwork && facts.CrashNetworkObstacle(Config) is { } obstacle)
+        {
+            yield return $"Cannot start the crash kernel's network: {obstacle.Seen}. To correct it, {obstacle.Fix}";
         }
 
         if (Config.IsNeverRebuilt)
@@ -107,6 +121,11 @@ internal sealed class KdumpPlan
         foreach (var (path, text) in files)
         {
             yield return machine.Change(path, notifier is null ? null : text);
+        }
+
+        foreach (var (path, text) in SetsNetworkFiles ? facts.CrashNetworkFiles(StartsNetwork ? Config : null) : [])
+        {
+            yield return machine.Change(path, text);
         }
 
         var wrapper = IsChained ? CrashNotifierFiles.PreHookText(Config["kdump_pre"]) : null;

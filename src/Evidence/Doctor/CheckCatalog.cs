@@ -56,6 +56,7 @@ public static class CheckCatalog
         new("KD36", "Process ids", KernelChecks.Pids),
         new("KD37", "Last complete dump", TargetChecks.LastDump),
         new("KD38", "Time budget", WatchdogChecks.Budget),
+        new("KD39", "Crash kernel network", CrashNetworkCheck.Run),
         new("WD01", "Watchdog device", WatchdogChecks.Armed),
         new("WD02", "Watchdog feeder", WatchdogChecks.Feeder),
     ];

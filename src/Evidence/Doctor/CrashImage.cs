@@ -55,6 +55,13 @@ internal sealed class CrashImage(Machine machine)
 
     public Finding CheckFile(string path) => Check(path, path.TrimStart('/'), Rebuild);
 
+    public Finding CheckNetwork() =>
+        Check(
+            "dracut's network module",
+            "lib/net-lib.sh",
+            $"install dracut-network and remove it from omit_dracutmodules, then: {Rebuild}"
+        );
+
     /// <summary>Checks the driver of a sysfs class device, such as /sys/class/net/eth0.</summary>
     public Finding CheckDriver(string device) =>
         Path.GetFileName(machine.Files.Link($"{device}/device/driver/module")) is { } module ? CheckModule(module)

@@ -14,18 +14,7 @@ internal static class NotifierCheck
         var (config, files) = (machine.Kdump, machine.Files);
         if (machine.IsDebian)
         {
-            return
-                config["KDUMP_CMDLINE_APPEND"] is { } appended
-                && !appended.Contains('$', StringComparison.Ordinal)
-                && !$"{appended} {config["KDUMP_CMDLINE"]}".Contains(
-                    "kdump-tools-dump.service",
-                    StringComparison.Ordinal
-                )
-                ? Fail(
-                    "KDUMP_CMDLINE_APPEND does not start kdump-tools-dump.service",
-                    $"add systemd.unit=kdump-tools-dump.service to it in {config.FilePath}"
-                )
-                : null;
+            return DumpUnitNetwork.OtherBootUnit(config) ?? NetworkObstacle(machine);
         }
 
         var isChained = hook == CrashNotifierFiles.ChainedHook;
@@ -66,11 +55,10 @@ internal static class NotifierCheck
             );
         }
 
-        const string addNetwork =
-            "use a remote target, or install fence-agents-kdump and name a peer in fence_kdump_nodes; or run rasctl kdump setup --no-notifier --apply";
-        return config.HasNetwork ? null
-            : files.Exists("/etc/corosync/corosync.conf")
-                ? Unknown("the crash kernel has a network only if Pacemaker uses fence_kdump", addNetwork)
-            : Fail("with a local target, the crash kernel has no network", addNetwork);
+        return NetworkObstacle(machine);
     }
+
+    // A network that only starts late is no obstacle: the notifier retries for its whole window.
+    private static Finding? NetworkObstacle(Machine machine) =>
+        CrashNetworkCheck.Configured(machine) is { Status: > CheckStatus.Warn } finding ? finding : null;
 }

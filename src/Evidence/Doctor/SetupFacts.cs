@@ -1,3 +1,5 @@
+using ClusterRas.Evidence.Kdump;
+
 namespace ClusterRas.Evidence.Doctor;
 
 /// <summary>The values that the checks ask for, for a command that sets them. Changes nothing.</summary>
@@ -42,6 +44,16 @@ public sealed class SetupFacts(string root, string? profile)
     /// <summary>Where an NFS export is mounted now; null if it is not.</summary>
     public string? MountPointOf(string source) =>
         _machine.Mounts.FirstOrDefault(mount => mount.Source.TrimEnd('/') == source.TrimEnd('/')).Point;
+
+    /// <summary>The files that give kdump-tools' crash kernel a network; the text is null for those to remove.</summary>
+    /// <param name="config">The planned configuration; null if its crash kernel needs no network.</param>
+    public (string Path, string? Text)[] CrashNetworkFiles(KdumpConfig? config) =>
+        config is null
+            ? [.. DumpUnitNetwork.DropInPaths.Select(path => (path, (string?)null))]
+            : new DumpUnitNetwork(_machine.Files, config).DropIns();
+
+    /// <summary>Why those files cannot give it a network; null if they can.</summary>
+    public Finding? CrashNetworkObstacle(KdumpConfig config) => new DumpUnitNetwork(_machine.Files, config).Obstacle();
 
     /// <summary>The RuntimeWatchdogSec that outlasts the ack and the crash kernel's start; null if the setting already does.</summary>
     /// <exception cref="IOException">systemd cannot feed the watchdog safely.</exception>

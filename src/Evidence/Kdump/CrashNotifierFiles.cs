@@ -27,8 +27,9 @@ public static class CrashNotifierFiles
     /// <summary>The name of the path and service units that write <see cref="ConfHook"/>.</summary>
     public const string RefreshUnit = "clusterras-kdump";
 
+    internal const string Header = "# Written by rasctl kdump setup.";
+
     private const string Units = "/etc/systemd/system";
-    private const string Header = "# Written by rasctl kdump setup.";
 
     /// <summary>The text of <see cref="PreHook"/>. As with pre.d, the site's hook runs first and decides about the dump.</summary>
     /// <param name="siteHook">The site's own kdump_pre; null: none.</param>

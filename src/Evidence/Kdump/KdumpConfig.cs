@@ -101,9 +101,12 @@ public sealed record KdumpConfig(
         Flavor == KdumpFlavor.KdumpTools
         || Target.Host is not null
         || this["fence_kdump_nodes"] is not null
-        || Settings.Any(setting =>
-            setting.Name == "dracut_args" && setting.Value.Contains("rd.neednet", StringComparison.Ordinal)
-        );
+        || Settings
+            .Where(setting => setting.Name == "dracut_args")
+            .SelectMany(setting => setting.Value.Split([' ', '\t', '"', '\'']))
+            .LastOrDefault(word => word.Contains("rd.neednet", StringComparison.Ordinal))
+            ?.Split('=')
+            is [.., not ("0" or "no" or "off")];
 
     /// <summary>The programs of all extra_bins directives.</summary>
     public IEnumerable<string> ExtraPrograms =>

@@ -111,7 +111,7 @@ internal sealed class Network(string directory)
 
     private static Task<string> OnSwitchAsync(string script) => Child.RunAsync("sh", "-ec", script);
 
-    private static int PrefixLength(int rail) => rail == 0 ? 24 : 64;
+    public static int PrefixLength(int rail) => rail == 0 ? 24 : 64;
 
     private static string Prefix(int node, int rail)
     {

@@ -58,6 +58,11 @@ internal static class DumpScenarios
             {
                 Guest = Debian with { HostPackages = [.. Debian.HostPackages, "dropbear-bin", "openssh-sftp-server"] },
             },
+            Define(
+                "dump-networkd",
+                "systemd-networkd without wait-online, and one link down: ack and dump after doctor --fix",
+                NetworkdAsync
+            ),
             Define("dump-interrupted", "the NFS server is lost during the dump", InterruptedAsync) with
             {
                 Cluster = WatchedBy([1], "--dump-stall-seconds=10"),
@@ -148,6 +153,50 @@ internal static class DumpScenarios
         ExpectCheck((await RunDoctorAsync(guest, exitCode: 3))["KD14"], "ok", "logged in");
 
         var outcome = await CrashAsync(cluster, target, Trigger.Sysrq);
+        await ExpectVmcoreAsync(cluster, outcome.Incident);
+        return outcome;
+    }
+
+    private static async Task<Outcome> NetworkdAsync(Cluster cluster)
+    {
+        var (guest, target) = (cluster.Guest, $"--nfs {NfsServer.Export}");
+        await guest.RunAsync($"SYSTEMCTL_SKIP_SYSV=1 rasctl doctor --fix {target} --apply");
+        ExpectCheck((await RunDoctorAsync(guest, exitCode: 3))["CR03"], "ok", "this boot's key");
+
+        // systemd-networkd replaces the fixture's own unit. It needs udev.
+        foreach (var rail in Network.Rails)
+        {
+            await guest.RunAsync(
+                $@"printf '[Match]\nName=eth{rail}\n[Network]\nAddress={Network.Address(Guest.Node, rail)}/{Network.PrefixLength(rail)}\n' >/etc/systemd/network/eth{rail}.network"
+            );
+        }
+
+        await guest.RunAsync(
+            """
+            cd /etc/systemd/system
+            rm -r kdump-tools-dump.service.wants systemd-udev*
+            printf '[Service]\nExecStartPre=mount /dev/vda /var/lib/clusterras\n' >kdump-tools-dump.service.d/10-data.conf
+            systemctl -q enable systemd-networkd
+            systemctl -q disable systemd-networkd-wait-online
+            """
+        );
+        var checks = await RunDoctorAsync(guest);
+        ExpectCheck(checks["CR03"], "fail", "nothing starts systemd-networkd");
+        ExpectCheck(checks["KD39"], "fail", "nothing starts systemd-networkd");
+
+        await guest.RunAsync("SYSTEMCTL_SKIP_SYSV=1 rasctl doctor --fix --apply");
+        checks = await RunDoctorAsync(guest, exitCode: 3);
+        ExpectCheck(checks["CR03"], "ok", "this boot's key");
+        ExpectCheck(checks["KD39"], "ok", "starts systemd-networkd");
+        Check.Equal(
+            "disabled",
+            await guest.RunAsync("systemctl is-enabled systemd-networkd-wait-online || true"),
+            "the wait-online unit"
+        );
+
+        await guest.QmpAsync("set_link", new { name = "nic1", up = false });
+        var outcome = await CrashAsync(cluster, target, Trigger.Sysrq);
+        await guest.WaitAsync(guest.Console, "Timeout occurred while waiting for network connectivity");
         await ExpectVmcoreAsync(cluster, outcome.Incident);
         return outcome;
     }

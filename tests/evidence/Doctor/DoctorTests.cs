@@ -39,6 +39,8 @@ public sealed class DoctorTests : IDisposable
     private const string Chained =
         $@"{OpenEuler} & {Chain}\nkdump_pre /etc/kdump/clusterras/pre{Key}"
         + " & etc/kdump/clusterras/notify>/bin/key & etc/kdump/clusterras/pre>/bin/sh";
+    private const string CopiesProfiles =
+        "usr/lib/dracut/modules.d/99kdumpbase/module-setup.sh=kdump_install_nmconnections";
     private const string NoModule = "sys/module/clusterras!";
     private const string Source = $"{NoModule} & usr/src/clusterras-1/kernel-hook=";
     private const string Headers = $"{Source} & lib/modules/6.1.0/build/include/config=";
@@ -124,6 +126,18 @@ public sealed class DoctorTests : IDisposable
         Fail,
         "does not start kdump-tools-dump",
         $"{Debian}KDUMP_CMDLINE_APPEND=irqpoll{Key} & etc/systemd/system/kdump-tools-dump.service.d/50-clusterras.conf=ExecStartPre=-/bin/crash-notify /bin/key"
+    )]
+    [InlineData("CR03", Fail, "no network", $@"{Notifier} & {Extra}\ndracut_args --kernel-cmdline rd.neednet=0")]
+    [InlineData("CR03", Ok, "this boot's key", $@"{Notifier} & {Extra}\ndracut_args --kernel-cmdline rd.neednet=1")]
+    [InlineData("CR03", Unknown, "from NetworkManager", $"{Notifier} & {CopiesProfiles}")]
+    [InlineData("KD39", Skip, "no notifier", "")]
+    [InlineData("KD39", Fail, "install dracut-network", Ssh)]
+    [InlineData("KD39", Unknown, "from NetworkManager", $"{Ssh} & {CopiesProfiles}")]
+    [InlineData(
+        "KD39",
+        Ok,
+        "network module",
+        $"{Ssh} & {CopiesProfiles} & run/systemd/units/invocation:NetworkManager.service>5 & bin/lsinitrd=echo usr/lib/net-lib.sh"
     )]
     [InlineData("KD08", Warn, "force_no_rebuild", "etc/kdump.conf=force_no_rebuild 1 & etc/kdump.conf^")]
     [InlineData("KD09", Fail, "unknown directive", Vendor)]
