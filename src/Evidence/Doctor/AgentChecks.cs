@@ -82,7 +82,8 @@ internal static class AgentChecks
             );
         }
 
-        if (NotifierCheck.Obstacle(machine, hook) is { } obstacle)
+        var obstacle = NotifierCheck.Obstacle(machine, hook);
+        if (obstacle is { Status: CheckStatus.Fail })
         {
             return obstacle;
         }
@@ -98,6 +99,7 @@ internal static class AgentChecks
                         + (machine.IsDebian ? "" : "; see journalctl -u clusterras-kdump")
                 )
             : !machine.IsCrashKernelLoaded ? Fail("installed, but no crash kernel is loaded", "see KD05")
+            : peers > 0 && obstacle is not null ? obstacle
             : FailIf(
                 peers == 0,
                 $"has this boot's key and {peers} peer addresses",

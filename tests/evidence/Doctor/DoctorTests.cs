@@ -130,6 +130,7 @@ public sealed class DoctorTests : IDisposable
     [InlineData("CR03", Fail, "no network", $@"{Notifier} & {Extra}\ndracut_args --kernel-cmdline rd.neednet=0")]
     [InlineData("CR03", Ok, "this boot's key", $@"{Notifier} & {Extra}\ndracut_args --kernel-cmdline rd.neednet=1")]
     [InlineData("CR03", Unknown, "from NetworkManager", $"{Notifier} & {CopiesProfiles}")]
+    [InlineData("CR03", Fail, "no key for this boot", $"{Notifier} & {CopiesProfiles} & K/random/boot_id=ef")]
     [InlineData("KD39", Skip, "no notifier", "")]
     [InlineData("KD39", Fail, "install dracut-network", Ssh)]
     [InlineData("KD39", Unknown, "from NetworkManager", $"{Ssh} & {CopiesProfiles}")]
