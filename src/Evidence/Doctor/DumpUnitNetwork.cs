@@ -168,7 +168,7 @@ internal sealed class DumpUnitNetwork
     private IEnumerable<string> Listed(string unit, string key) => _units.Values(unit, key).SelectMany(HostFiles.Words);
 
     // Requisite= starts nothing: ConnMan's wait-online unit fails without its manager.
-    private bool HasRequisites(string unit) => Listed(unit, "Requisite").All(Started([]).Contains);
+    private bool HasRequisites(string unit) => Listed(unit, "Requisite").All(other => Started([]).Contains(other));
 
     /// <summary>The units that the administrator has given the crash kernel for its network.</summary>
     private List<string> SiteUnits() =>

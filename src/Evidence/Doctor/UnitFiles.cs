@@ -10,25 +10,39 @@ internal sealed class UnitFiles(HostFiles files, IReadOnlyCollection<string> mas
     private static readonly string[] Vendor = ["/usr/lib/systemd/system", "/lib/systemd/system"];
     private static readonly string[] Dependencies = ["Wants", "Requires", "BindsTo", "Upholds"];
 
-    // In order of precedence.
-    private readonly string[] _directories = Array.FindAll(
-        ["/etc/systemd/system", Generated, "/usr/local/lib/systemd/system", .. Vendor],
-        files.Exists
-    );
+    // The paths of each name, in order of precedence. Listed once, because each miss of a file costs an exception.
+    private readonly ILookup<string, string> _paths = new[]
+    {
+        "/etc/systemd/system",
+        Generated,
+        "/usr/local/lib/systemd/system",
+    }
+        .Concat(Vendor)
+        .SelectMany(directory => files.List(directory))
+        .ToLookup(path => Path.GetFileName(path));
+    private readonly bool _hasPackagedUnits = Array.Exists(Vendor, files.Exists);
+    private readonly Dictionary<string, string?> _texts = [];
+    private HashSet<string>? _enabled;
 
-    public bool IsMasked(string unit) =>
-        masks.Contains(unit) || (FileOf(unit) is { } path && (IsNull(path) || files.Bytes(path) is []));
+    public bool IsMasked(string unit) => masks.Contains(unit) || (FileOf(unit) is { } path && Text(path) == "");
 
     /// <summary>It is installed and not masked. A copy of /etc has no packaged units, so they are assumed.</summary>
-    public bool CanStart(string unit) =>
-        !IsMasked(unit) && (HasFile(unit) || !Array.Exists(Vendor, _directories.Contains));
+    public bool CanStart(string unit) => !IsMasked(unit) && (HasFile(unit) || !_hasPackagedUnits);
 
-    public bool HasFile(string unit) => FileOf(unit) is { } path && files.Exists(path);
+    public bool HasFile(string unit) => FileOf(unit) is not null;
 
-    public bool IsEnabled(string unit) =>
-        _directories
-            .SelectMany(directory => files.List(directory, "*.target.wants"))
-            .Any(wants => files.List(wants, unit).Length > 0);
+    public bool IsEnabled(string unit)
+    {
+        _enabled ??=
+        [
+            .. _paths
+                .Where(name => name.Key.EndsWith(".target.wants", StringComparison.Ordinal))
+                .SelectMany(name => name)
+                .SelectMany(wants => files.List(wants))
+                .Select(path => Path.GetFileName(path)),
+        ];
+        return _enabled.Contains(unit);
+    }
 
     public bool IsActive(string unit) => files.Link($"/run/systemd/units/invocation:{unit}") is not null;
 
@@ -75,14 +89,13 @@ internal sealed class UnitFiles(HostFiles files, IReadOnlyCollection<string> mas
             .Except(ignored)
             .Prepend(FileOf(unit))
             .OfType<string>()
-            .Where(path => !IsNull(path))
-            .SelectMany(path => (files.Text(path) ?? "").Replace("\\\n", " ", StringComparison.Ordinal).Split('\n'))
+            .SelectMany(path => (Text(path) ?? "").Replace("\\\n", " ", StringComparison.Ordinal).Split('\n'))
             .Select(line => line.Split('=', 2, StringSplitOptions.TrimEntries))
             .Where(pair => pair.Length == 2);
 
     private IEnumerable<string> Entries(string name, string pattern) =>
-        _directories
-            .SelectMany(directory => files.List($"{directory}/{name}", pattern))
+        _paths[name]
+            .SelectMany(directory => files.List(directory, pattern))
             .DistinctBy(Path.GetFileName)
             .Where(path => !IsNull(path))
             .OrderBy(Path.GetFileName, StringComparer.Ordinal);
@@ -92,9 +105,18 @@ internal sealed class UnitFiles(HostFiles files, IReadOnlyCollection<string> mas
         string[] names = unit.Split('@') is [var prefix, var instance]
             ? [unit, $"{prefix}@{Path.GetExtension(instance)}"]
             : [unit];
-        return names
-            .SelectMany(name => _directories.Select(directory => $"{directory}/{name}"))
-            .FirstOrDefault(path => IsNull(path) || files.Exists(path));
+        return names.SelectMany(name => _paths[name]).FirstOrDefault(path => Text(path) is not null);
+    }
+
+    /// <summary>Empty for a masked file, and null for a dangling link.</summary>
+    private string? Text(string path)
+    {
+        if (!_texts.TryGetValue(path, out var text))
+        {
+            _texts[path] = text = IsNull(path) ? "" : files.Text(path);
+        }
+
+        return text;
     }
 
     private bool IsNull(string path) => files.Link(path) == "/dev/null";
