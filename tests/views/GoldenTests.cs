@@ -1,0 +1,189 @@
+using System.Collections.Immutable;
+using System.Reflection;
+using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using ClusterRas.Console.View;
+using ClusterRas.Ctl;
+using ClusterRas.Ctl.Json;
+using ClusterRas.Master.Handlers;
+using ClusterRas.Master.Notifications;
+using ClusterRas.Node.Services;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Views.Tests;
+
+/// <summary>Pins the output that programs read. A change may add members and reword prose, and nothing else.</summary>
+public sealed class GoldenTests
+{
+    private static readonly DateTimeOffset Now = DateTimeOffset.FromUnixTimeMilliseconds(
+        SampleIncident.StartUnixMs + 60_000
+    );
+
+    private static readonly JsonSerializerOptions Readable = new()
+    {
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+    };
+
+    [Fact]
+    public void Samples_CoverEveryKindAndCloseReason()
+    {
+        var incidents = SampleIncident.Names.Select(name => new SampleIncident(name).Incident).ToList();
+
+        Enum.GetValues<EventKind>().Except(incidents.Select(one => one.Kind)).ShouldBe([EventKind.None]);
+        Enum.GetValues<CloseReason>().Except(incidents.Select(one => one.Closed ?? 0)).ShouldBeEmpty();
+        incidents.ShouldContain(one => one.IsDrill);
+        incidents.ShouldContain(one => one.IsHeld);
+    }
+
+    [Fact]
+    public void RasctlIncident() =>
+        Verify(
+            "rasctl-incident",
+            one => Members(JsonLine.Of(json => IncidentJson.Write(json, one.Message, new(one.Api.Of(one.Status)))))
+        );
+
+    [Fact]
+    public void ConsoleIncident() =>
+        Verify(
+            "console-incident",
+            one => Members(JsonSerializer.Serialize(one.Page, ConsoleJson.Default.IncidentView))
+        );
+
+    [Fact]
+    public void NodeState() =>
+        Verify(
+            "node-state",
+            one =>
+            {
+                var api = NodeMessages.Of(one.Status, one.Status.Map.Topology.Nodes[1]);
+                var row = NodesPicture.Of(one.Status, new()).Nodes[1];
+                var member = ClusterPicture.Overview(one.Status, "1.0").Members[1];
+                return
+                [
+                    $"rasctl: {Ctl.Words.Of(api.State)}, quarantined: {api.Quarantined}",
+                    $"console list: {row.State}, {row.Level}, quarantined: {row.Quarantined}",
+                    $"console overview: {member.State}, {member.Level}, {member.Label}",
+                ];
+            }
+        );
+
+    [Theory]
+    [InlineData("webhook", WebhookFormat.Plain)]
+    [InlineData("alertmanager", WebhookFormat.Alertmanager)]
+    public void Webhook(string golden, WebhookFormat format) =>
+        Verify(golden, one => Members(Encoding.UTF8.GetString(WebhookBody.Of(NotificationOf(one), format, Now))));
+
+    [Fact]
+    public Task NotificationProgramVariables() =>
+        VerifyVariablesAsync(
+            "notification-variables",
+            (one, command, stop) =>
+                new NotifyProgram(command, TimeSpan.FromMinutes(1), TimeProvider.System).DeliverAsync(
+                    NotificationOf(one),
+                    () => true,
+                    _ => { },
+                    stop
+                )
+        );
+
+    [Fact]
+    public Task HandlerVariables() =>
+        VerifyVariablesAsync(
+            "handler-variables",
+            (one, command, stop) =>
+            {
+                var (incident, diagnosis, deadline) = (
+                    one.Incident,
+                    Diagnosis.Of(one.Incident),
+                    TimeSpan.FromMinutes(1)
+                );
+                var report = incident.Reports.FirstOrDefault()?.Words;
+                var call = new HandlerCall(incident.Id, "env", incident.Victim, incident.Kind, report, deadline, new(3))
+                {
+                    Message = incident.Message,
+                    Cause = diagnosis.Cause,
+                    Signature = diagnosis.Signature,
+                    Condition = incident.Condition?.Condition,
+                    IsDumping = diagnosis.IsDumping,
+                };
+                var declaration = new HandlerDeclaration("env", [incident.Kind], deadline, false, false, false);
+                return new ExecutableHandler(declaration, command, one.Status.Nodes.NameOf).RunAsync(call, stop);
+            }
+        );
+
+    [Theory]
+    [InlineData("rasctl-values", typeof(Ctl.Words))]
+    [InlineData("console-values", typeof(Names))]
+    public void EnumerationValues(string golden, Type spelling)
+    {
+        var lines =
+            from method in spelling.GetMethods(BindingFlags.Public | BindingFlags.Static)
+            where method.Name == "Of" && method.GetParameters() is [{ ParameterType.IsEnum: true }]
+            let type = method.GetParameters()[0].ParameterType
+            from Enum value in Enum.GetValues(type)
+            where value.ToString() is not ("None" or "Unspecified")
+            select $"{type.Name}.{value}: {method.Invoke(null, [value])}\n";
+        string.Concat(lines.Order(StringComparer.Ordinal)).ShouldMatchFile($"goldens/{golden}.txt");
+    }
+
+    private static Notification NotificationOf(SampleIncident one)
+    {
+        var delivery = new NotifyProgram(["true"], TimeSpan.FromMinutes(1), TimeProvider.System);
+        var channel = new NotificationChannel("ops", [one.Incident.Kind], TellsEnd: true, delivery)
+        {
+            Policy = new() { ConsoleUrl = "https://ras.example" },
+        };
+        var moment = one.Incident.IsOver ? NoticeMoment.Closed : NoticeMoment.Opened;
+        return new NotificationText(one.Status, Now).Of(one.Incident, channel, moment);
+    }
+
+    private static void Verify(string golden, Func<SampleIncident, IEnumerable<string>> output) =>
+        string.Concat(SampleIncident.Names.Select(name => Section(name, output(new(name)))))
+            .ShouldMatchFile($"goldens/{golden}.txt");
+
+    private static string Section(string name, IEnumerable<string> lines) =>
+        $"[{name}]\n{string.Concat(lines.Select(line => line + "\n"))}";
+
+    private static async Task VerifyVariablesAsync(
+        string golden,
+        Func<SampleIncident, ImmutableArray<string>, CancellationToken, Task> run
+    )
+    {
+        var (stop, text, file) = (TestContext.Current.CancellationToken, new StringBuilder(), Path.GetTempFileName());
+        try
+        {
+            foreach (var name in SampleIncident.Names)
+            {
+                await run(new(name), ["sh", "-c", "env -0 >\"$0\"", file], stop);
+                var variables =
+                    from variable in (await File.ReadAllTextAsync(file, stop)).Split('\0')
+                    where variable.StartsWith("CLUSTERRAS_", StringComparison.Ordinal)
+                    where Environment.GetEnvironmentVariable(variable.Split('=')[0]) is null
+                    select variable.ReplaceLineEndings("\\n");
+                text.Append(Section(name, variables.Order(StringComparer.Ordinal)));
+            }
+        }
+        finally
+        {
+            File.Delete(file);
+        }
+
+        text.ToString().ShouldMatchFile($"goldens/{golden}.txt");
+    }
+
+    /// <summary>One line for each member and array element, so that a diff shows which one has changed.</summary>
+    private static IEnumerable<string> Members(string json) => Members("", JsonElement.Parse(json));
+
+    private static IEnumerable<string> Members(string path, JsonElement value) =>
+        value.ValueKind switch
+        {
+            JsonValueKind.Object when !path.EndsWith(']') || path.StartsWith('[') => value
+                .EnumerateObject()
+                .SelectMany(member => Members($"{path}.{member.Name}", member.Value)),
+            JsonValueKind.Array when value.EnumerateArray().Any(item => item.ValueKind == JsonValueKind.Object) => value
+                .EnumerateArray()
+                .SelectMany(item => Members($"{path}[]", item)),
+            _ => [$"{path} {JsonSerializer.Serialize(value, Readable)}"],
+        };
+}

@@ -1,0 +1,195 @@
+using ClusterRas.Console.View;
+using ClusterRas.Fabric;
+using ClusterRas.Node;
+using ClusterRas.Node.Services;
+using ClusterRas.Protocol;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Views.Tests;
+
+/// <summary>An incident of n02, built from log entries that are one second apart.</summary>
+internal sealed class SampleIncident
+{
+    /// <summary>2026-11-20 12:00:00 UTC.</summary>
+    public const long StartUnixMs = 1_795_176_000_000;
+
+    private static readonly HandlerDeclaration Fence = Handler("fence", EventKind.Silent, EventKind.Panic);
+    private static readonly HandlerDeclaration Mail = Handler("mail", EventKind.Panic, EventKind.PowerOff);
+
+    /// <summary>Every event kind and close reason, a drill, a held incident and conditions.</summary>
+    private static readonly Dictionary<string, Action<SampleIncident>> Scripts = new()
+    {
+        ["panic-rebooted"] = one => one.PanicWithEvidence(),
+        ["panic-contradicted"] = one =>
+            one.Report(EventKind.Panic, ReportDoor.Said, new EventDetail.Text("a test"))
+                .Ack(ReleaseOutcome.Late)
+                .Close(CloseReason.Contradicted),
+        ["panic-escalated"] = one =>
+            one.Open(one.Opening(EventKind.Silent, null))
+                .Log(new EntryPayload.Reported(one.Id, Said(3, EventKind.Panic, ReportDoor.CrashKernel), 40, null))
+                .Attach(new(AttachmentTypes.CrashKernel, AttachmentSources.FenceKdump, one.Now, "Crash kernel runs")),
+        ["panic-drill"] = one => one.Report(EventKind.Panic, ReportDoor.Drill).Ack().Close(CloseReason.Contradicted),
+        ["reboot-open"] = one =>
+            one.Report(EventKind.KernelReboot, ReportDoor.Logind, new EventDetail.Text("systemd: reboot")).Ack(),
+        ["reboot-cancelled"] = one =>
+            one.Report(EventKind.KernelReboot, ReportDoor.Logind)
+                .Ack(ReleaseOutcome.Overtaken)
+                .Close(CloseReason.Cancelled),
+        ["poweroff-rebooted"] = one =>
+            one.Report(EventKind.PowerOff)
+                .Log(new EntryPayload.Answered(one.Id, Verdict.Handled, 0, [new("mail", HandlerOutcome.Done, 0, "")]))
+                .Ack(verdict: Verdict.Handled)
+                .Rejoin(),
+        ["oom"] = one =>
+            one.Report(EventKind.OutOfMemory, ReportDoor.Device, new EventDetail.OutOfMemory([0, 1], true, 500, 2))
+                .Ack(ReleaseOutcome.NoSuchMessage),
+        ["memory"] = one =>
+            one.Report(EventKind.MemoryFault, ReportDoor.KernelLog, new EventDetail.MemoryFault(0x1f000, 1, true, 3))
+                .Ack(ReleaseOutcome.NobodyWaits),
+        ["link"] = one =>
+            one.Report(EventKind.LinkChange, ReportDoor.Device, new EventDetail.LinkChange(4, new(9), false)),
+        ["silent-heard-again"] = one => one.Silence().Close(CloseReason.HeardAgain),
+        ["silent-operator"] = one => one.Silence().Close(CloseReason.Operator, "ada"),
+        ["silent-held"] = one =>
+            one.Open(one.Opening(EventKind.Silent, null) with { AwaitsHoldDecision = true })
+                .Log(new EntryPayload.HoldDecided([one.Id], IsHeld: true, null)),
+        ["silent-found-at-boot"] = one =>
+            one.Rejoin().Open(one.Opening(EventKind.Silent, null) with { IsFoundAtBoot = true, Handlers = [] }),
+        ["condition"] = one => one.Set(DiskError),
+        ["quarantine"] = one => one.Set(Condition.OfQuarantine("3 failures in 24 h")),
+    };
+
+    private readonly Known known = new(3);
+    private long last;
+
+    public SampleIncident(string name)
+    {
+        Log(new EntryPayload.Joined(Victim, Known.LifeOf(2), new(2)));
+        Log(new EntryPayload.BootDescribed(Victim, Known.LifeOf(2).Boot, new("6.1.0-18", 512, "R650", "1.9"), 60_000));
+        Scripts[name](this);
+        Status = known.Status();
+    }
+
+    public static IEnumerable<string> Names => Scripts.Keys;
+
+    public NodeStatus Status { get; }
+
+    public Incident Incident => Status.Book.Incidents[Id];
+
+    public StatusView Api => new(new CurrentMap(Status.Map), "1.0");
+
+    /// <summary>The reply of GetIncident.</summary>
+    public V1.Incident Message
+    {
+        get
+        {
+            var message = Api.Of(Incident);
+            EvidenceView.WriteContext(Status.Book, Incident, message, Api);
+            return V1.Incident.Parser.ParseFrom(Google.Protobuf.MessageExtensions.ToByteArray(message));
+        }
+    }
+
+    /// <summary>The reply of the console's /api/incidents/ID.</summary>
+    public IncidentView Page => IncidentPicture.Whole(Status, Incident, new(TimeProvider.System), Now);
+
+    private static NodeId Victim => Known.Node(2);
+
+    private static Condition DiskError =>
+        new("disk", "sda", ConditionSeverity.Warning, "I/O error", ConditionClearing.QuietTime);
+
+    private IncidentId Id { get; set; }
+
+    private long Now => StartUnixMs + (last * 1000);
+
+    private static HandlerDeclaration Handler(string name, params EventKind[] kinds) =>
+        new(name, [.. kinds], TimeSpan.FromSeconds(10), Required: true, Idempotent: false, NeedsSilence: false);
+
+    private static Words Said(int witness, EventKind kind, ReportDoor origin, EventDetail? detail = null)
+    {
+        var report = Known.Word(witness, 2, kind, detail: detail);
+        return report with { Id = report.Id with { Door = origin } };
+    }
+
+    private void PanicWithEvidence()
+    {
+        Set(DiskError);
+        Report(EventKind.Panic, ReportDoor.KernelModule, new EventDetail.Text("Fatal exception"));
+        Log(new EntryPayload.Reported(Id, Said(1, EventKind.Panic, ReportDoor.KernelModule), 200, 33_800));
+        HandlerResult[] results =
+        [
+            new("fence", HandlerOutcome.Done, 0, "powered off"),
+            new("mail", HandlerOutcome.TimedOut, 0, ""),
+        ];
+        Log(new EntryPayload.Answered(Id, Verdict.Failed, 3, [.. results]));
+        Ack(verdict: Verdict.Failed);
+        Attach(
+            new(AttachmentTypes.StackTrace, AttachmentSources.Netconsole, Now, "Stack trace, 12 lines")
+            {
+                Cause = "NULL pointer dereference in f",
+                Signature = "00112233aabbccdd",
+                Note = "vendor case 7",
+                IsUnauthenticated = true,
+            }
+        );
+        Silence();
+        foreach (var stage in new[] { NoticeStage.Started, NoticeStage.Sent })
+        {
+            Log(new EntryPayload.Notified(Id, "pager", NoticeMoment.Opened, stage, 1, Known.Node(1), 7, "HTTP 200"));
+        }
+
+        Rejoin();
+        Attach(
+            new(AttachmentTypes.Dump, AttachmentSources.Kdump, Now + 500, "vmcore saved")
+            {
+                State = AttachmentStates.Complete,
+                Location = "/var/crash/vmcore",
+                Size = 4096,
+                Collector = Victim,
+            }
+        );
+    }
+
+    private SampleIncident Log(EntryPayload entry)
+    {
+        last = known.Log(entry);
+        known.Times[last] = Now;
+        return this;
+    }
+
+    private EntryPayload.Opened Opening(EventKind kind, Words? report) =>
+        new(Victim, Known.LifeOf(2), 0, kind, report, 120, report is null ? null : 34_000, [Fence, Mail]);
+
+    private SampleIncident Open(EntryPayload.Opened entry)
+    {
+        Id = new(new(Log(entry).last));
+        return this;
+    }
+
+    private SampleIncident Report(EventKind kind, ReportDoor origin = ReportDoor.Device, EventDetail? detail = null) =>
+        Open(Opening(kind, Said(3, kind, origin, detail)));
+
+    private SampleIncident Set(Condition condition) =>
+        Open(Opening(EventKind.Condition, null) with { Condition = condition with { Boot = Known.LifeOf(2).Boot } });
+
+    private SampleIncident Silence()
+    {
+        _ =
+            Id == default
+                ? Open(Opening(EventKind.Silent, null))
+                : Log(new EntryPayload.FellSilent(Id, Known.LifeOf(2)));
+        LastSight[] sights = [new(Known.Node(1), new(0), 1100, false), new(Known.Node(3), new(1), null, true)];
+        return Log(new EntryPayload.SilenceSeen(Id, [Known.Node(3)], [.. sights]));
+    }
+
+    private SampleIncident Ack(ReleaseOutcome outcome = ReleaseOutcome.Acked, Verdict verdict = Verdict.Recorded)
+    {
+        var report = known.Status().Book.Incidents[Id].Reports[0].Words.Id;
+        return Log(new EntryPayload.Released(Id, report, verdict, outcome, 33_500));
+    }
+
+    private SampleIncident Attach(Attachment attachment) => Log(new EntryPayload.Attached(Id, attachment, default));
+
+    private SampleIncident Rejoin() => Log(new EntryPayload.Joined(Victim, Known.LifeOf(2, tag: 2), new(2)));
+
+    private SampleIncident Close(CloseReason reason, string by = "") => Log(new EntryPayload.Closed(Id, reason, by));
+}
