@@ -144,7 +144,7 @@ internal sealed class IncidentTables(SqliteConnection connection, int incidentsM
             .Bind(5, opened.Life.Tag)
             .Bind(6, opened.Claim)
             .Bind(7, opened.Kind.ToString())
-            .Bind(8, opened.Words?.Id.Door == ReportDoor.Drill)
+            .Bind(8, opened.Words is { IsDrill: true })
             .Bind(9, nameof(Verdict.Recorded))
             .Bind(10, opened.LeftMs)
             .Bind(11, string.Join(',', opened.Handlers.Select(handler => handler.Name)))

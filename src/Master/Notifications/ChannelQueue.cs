@@ -123,7 +123,7 @@ internal sealed class ChannelQueue(NotificationChannel channel, TimeProvider tim
                 due.Moment,
                 due.Incident.Kind,
                 Shutdowns.KindOf(due.Incident),
-                due.Incident.Reports.Exists(static report => report.Words.Id.Door == ReportDoor.Drill),
+                due.Incident.IsDrill,
                 due.Incident.IsFoundAtBoot,
                 due.Moment == NoticeMoment.Closed ? due.Incident.Closed : null,
                 due.Incident.FindNotice(channel.Name, NoticeMoment.Closed) is not null,

@@ -26,7 +26,7 @@ internal sealed class NotificationText(NodeStatus status, DateTimeOffset now)
             Incident = incident.Id,
             Node = NameOf(status, incident.Victim),
             Kind = incident.Kind,
-            IsDrill = reports.Exists(report => report.Words.Id.Door == ReportDoor.Drill),
+            IsDrill = incident.IsDrill,
             IsSilent = incident.FellSilent,
             IsFoundAtBoot = incident.IsFoundAtBoot,
             Witnesses =

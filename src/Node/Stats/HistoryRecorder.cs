@@ -79,30 +79,14 @@ internal sealed class HistoryRecorder(SiteHistory history)
         }
     }
 
-    private static OutageKind KindOf(Incident incident, bool inMaintenance, string cause)
-    {
-        if (
-            incident.IsOutlived
-            || incident.Closed is not (null or CloseReason.Rebooted or CloseReason.Operator)
-            || (incident is { Kind: EventKind.PowerOff, IsTold: false, Closed: not CloseReason.Rebooted })
-        )
+    private static OutageKind KindOf(Incident incident, bool inMaintenance) =>
+        incident switch
         {
-            return incident.Kind == EventKind.Silent ? OutageKind.Interruption : OutageKind.FalseAlarm;
-        }
-
-        var isPanic =
-            incident.Kind == EventKind.Panic
-            || incident.Attachments.Any(record =>
-                record.Attachment.Type is AttachmentTypes.Dump or AttachmentTypes.CrashKernel
-                || (record.Attachment.Type == AttachmentTypes.StackTrace && incident.Kind == EventKind.Silent)
-            );
-
-        // Maintenance excuses a reset or a kdump test, but not the panic of a kernel that is being rolled out.
-        var isTest = inMaintenance && cause.Contains("sysrq triggered crash", StringComparison.Ordinal);
-        return isPanic && !isTest ? OutageKind.Panic
-            : incident.Kind == EventKind.Silent && !inMaintenance ? OutageKind.Unresponsive
-            : OutageKind.Planned;
-    }
+            _ when incident.IsFailure(inMaintenance) => incident.IsCrash() ? OutageKind.Panic : OutageKind.Unresponsive,
+            _ when incident.IsOutage() => OutageKind.Planned,
+            { Kind: EventKind.Silent } => OutageKind.Interruption,
+            _ => OutageKind.FalseAlarm,
+        };
 
     /// <summary>One that an operator has closed may still turn out to be an interruption.</summary>
     private bool IsSettled(Incident incident) =>
@@ -243,7 +227,7 @@ internal sealed class HistoryRecorder(SiteHistory history)
                 boot.Id,
                 boot.Boot != incident.Life.Boot,
                 start,
-                KindOf(incident, inMaintenance, diagnosis.Cause),
+                KindOf(incident, inMaintenance),
                 inMaintenance,
                 diagnosis.Signature,
                 AttachmentBounds.Head(diagnosis.Cause, CauseBytesMax)

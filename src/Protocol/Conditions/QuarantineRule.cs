@@ -22,8 +22,7 @@ internal static class QuarantineRule
             .Where(incident =>
                 incident.Id.Index.Value > (last?.Index.Value ?? 0)
                 && incident.OpenedUnixMs > nowUnixMs - (hours * HourMs)
-                && IsFailure(incident)
-                && !WasInMaintenance(book, incident)
+                && IsStrike(book, incident)
             )
             .ToList();
         return failures.Count < limit
@@ -31,13 +30,15 @@ internal static class QuarantineRule
             : $"{failures.Count} failure{(failures.Count == 1 ? "" : "s")} in {hours} h, the latest in incident {failures[^1].Id}";
     }
 
+    /// <summary>A failure that counts towards quarantine: it is confirmed, and no administrator was working on the node.</summary>
+    private static bool IsStrike(IncidentBook book, Incident incident) =>
+        incident.IsFailure(inMaintenance: false) && IsConfirmed(incident) && !WasInMaintenance(book, incident);
+
     /// <summary>A panic counts once the node has stopped, and a silence once it has ended in a reboot.</summary>
-    private static bool IsFailure(Incident incident) =>
-        !incident.IsDrill
-        && incident.Kind switch
+    private static bool IsConfirmed(Incident incident) =>
+        incident.Kind switch
         {
-            EventKind.Panic => incident.Closed == CloseReason.Rebooted
-                || incident is { FellSilent: true, IsOutlived: false, Closed: null or CloseReason.Operator },
+            EventKind.Panic => incident.Closed == CloseReason.Rebooted || incident.FellSilent,
             EventKind.Silent => incident.Closed == CloseReason.Rebooted && incident.Hold.State != HoldState.Held,
             _ => false,
         };

@@ -167,6 +167,34 @@ public sealed partial record Incident
             && Releases.Exists(release => release.Outcome == ReleaseOutcome.Acked && LetsGo(release.Verdict))
         );
 
+    /// <summary>The node went down, or is taken to be down: it is no drill, and nothing shows that this boot went on.</summary>
+    public bool IsOutage() =>
+        !IsDrill
+        && !IsOutlived
+        && Closed is null or CloseReason.Rebooted or CloseReason.Operator
+        && (Kind != EventKind.PowerOff || IsTold || Closed == CloseReason.Rebooted);
+
+    /// <summary>It was reported as a panic, or evidence shows that it was one.</summary>
+    public bool IsCrash() =>
+        Kind == EventKind.Panic
+        || Attachments.Any(record =>
+            record.Attachment.Type is AttachmentTypes.Dump or AttachmentTypes.CrashKernel
+            || (record.Attachment.Type == AttachmentTypes.StackTrace && Kind == EventKind.Silent)
+        );
+
+    /// <summary>An outage that nobody planned (docs/concepts.md).</summary>
+    /// <param name="inMaintenance">Maintenance excuses a reset or a kdump test, but not the panic of a kernel that is being rolled out.</param>
+    public bool IsFailure(bool inMaintenance)
+    {
+        if (!inMaintenance)
+        {
+            return IsOutage() && (IsCrash() || Kind == EventKind.Silent);
+        }
+
+        var isTest = Diagnosis.Of(this).Cause.Contains("sysrq triggered crash", StringComparison.Ordinal);
+        return IsOutage() && IsCrash() && !isTest;
+    }
+
     /// <summary>The entry from which this handler may start; null: its kind has not come yet, or a hold stands.</summary>
     public LogIndex? CalledAt(HandlerDeclaration handler) =>
         Hold.State != HoldState.None || KindCameAt(handler) is not { } came ? null
