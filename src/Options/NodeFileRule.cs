@@ -68,8 +68,8 @@ public static class NodeFileRule
         {
             "panic" => windows.PanicMs ?? BlockingTimeouts.MsDefault,
             "reboot" => windows.KernelRebootMs ?? BlockingTimeouts.MsDefault,
-            "poweroff" or "oom" => BlockingTimeouts.MsDefault,
             // Nobody waits for these.
-            _ => int.MaxValue,
+            "memory" or "link" or "silent" or "condition" => int.MaxValue,
+            _ => BlockingTimeouts.MsDefault,
         };
 }

@@ -27,7 +27,10 @@ public sealed record NodeOption(
     internal const string Required = "none (required)";
 
     /// <summary>The kinds of events that can be switched on; "all" stands for each of them.</summary>
-    public static readonly ImmutableArray<string> EventWords = ["poweroff", "oom", "panic", "reboot", "memory", "link"];
+    public static readonly ImmutableArray<string> EventWords =
+    [
+        .. Fabric.IncidentNames.Reportable.Select(kind => kind.Word),
+    ];
 
     /// <summary>All of them, in the order of the file.</summary>
     public static ImmutableArray<NodeOption> All => CoreOptions.All;

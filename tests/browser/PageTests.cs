@@ -24,7 +24,7 @@ public sealed class PageTests(Browser browser) : PageBed(browser)
         Stopwatch.GetElapsedTime(acked).ShouldBeLessThan(TimeSpan.FromSeconds(2));
 
         await tab.Page.GetByText("n3 panicked, 1 witness").First.ClickAsync();
-        await tab.ShowsAsync("n1 reported panic of n3");
+        await tab.ShowsAsync("n1 read \"panic\" from the sysSentry device");
         await tab.ShowsAsync("No dump:");
         (await tab.Page.Locator(".window").IsVisibleAsync()).ShouldBeFalse();
         await tab.Page.GetByText("Reports, acks and deliveries").ClickAsync();

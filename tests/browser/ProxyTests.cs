@@ -27,7 +27,7 @@ public sealed class ProxyTests(Browser browser) : PageBed(browser)
         await nodes.AckedAsync(nodes[2].Kernel.Tell(RealCluster.Panic(1)));
         await tab.Page.GetByText("n1 panicked, 1 witness, 1 acked").ClickAsync();
 
-        await tab.ShowsAsync("n2 reported panic of n1");
+        await tab.ShowsAsync("n2 read \"panic\" from the sysSentry device");
         requests.Skip(1).ShouldAllBe(url => url.StartsWith($"{nginx.Address}/ras/", StringComparison.Ordinal));
         (await tab.Page.Locator(".session").CountAsync()).ShouldBe(0);
         tab.Errors.ShouldBeEmpty();

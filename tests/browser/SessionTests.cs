@@ -17,7 +17,7 @@ public sealed class SessionTests(Browser browser) : PageBed(browser)
         await nodes.AckedAsync(nodes[2].Kernel.Tell(RealCluster.Panic(1)));
 
         await tab.Page.GetByText("n1 panicked, 1 witness").ClickAsync();
-        await tab.ShowsAsync("n2 reported panic of n1");
+        await tab.ShowsAsync("n2 read \"panic\" from the sysSentry device");
         await tab.ShowsAsync("Read-only: actions need the operator role.");
         tab.Errors.ShouldBeEmpty();
     }

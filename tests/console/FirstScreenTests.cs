@@ -78,7 +78,7 @@ public sealed class FirstScreenTests
 
         var page = Page(id);
 
-        page.Summary.Sentence.ShouldBe("Drill: a simulated panic of n03");
+        page.Summary.Sentence.ShouldBe("panic of n03 (drill)");
         page.Story[^1].Text.ShouldBe("the drill finished");
         page.Findings!.NextStep!.Text.ShouldStartWith("None");
     }

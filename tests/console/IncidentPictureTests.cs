@@ -28,7 +28,7 @@ public sealed class IncidentPictureTests
         whole
             .Story[0]
             .Text.ShouldBe(
-                "n03 reported panic of n02 (kernel device record, reached the master after 120 ms, 34.0 s of its window left)"
+                "n03 read \"panic\" from the sysSentry device, 120 ms before it reached the master; 34 s of 35 s left"
             );
         whole.Window.ShouldBe(new WindowView(35_001, 34_000, 33_500));
         whole.Summary.Sentence.ShouldBe("n02 panicked, 2 witnesses, 1 acked");
@@ -107,7 +107,7 @@ public sealed class IncidentPictureTests
 
         Whole(id).Story.Select(step => step.UnixMs).ShouldBe([null, 4_000]);
         Whole(id).Summary.OpenedUnixMs.ShouldBe(0);
-        Whole(id).Story[1].Text.ShouldBe("closed by an operator (ada)");
+        Whole(id).Story[1].Text.ShouldBe("by an operator (ada)");
     }
 
     [Fact]
@@ -134,7 +134,7 @@ public sealed class IncidentPictureTests
 
         var whole = Whole(id);
 
-        whole.Summary.Sentence.ShouldBe("n02 became unresponsive without a report");
+        whole.Summary.Sentence.ShouldBe("n02 became unresponsive");
         whole.Silence.ShouldBe(
             "last seen by n04 over rail 1, 900 ms before it was declared unresponsive; no reply to probes through n03"
         );

@@ -61,7 +61,7 @@ public sealed class UncleanBootTests : IDisposable
         found.ShouldAllBe(one => one.Handlers.Count == 0 && one.ClosedIndex == one.Id && one.VictimNodeName != "n3");
         receiver.All.ShouldContain(one => one.Body.GetRawText().Contains("rebooted without a report"));
         var shown = await Rasctl.RunAsync(cluster.TopologyPath, "events", "show", $"{found[0].Id}", "--node", "n1");
-        shown.Out.ShouldContain($"unreported reboot of {found[0].VictimNodeName}, closed: rebooted");
+        shown.Out.ShouldContain($"{found[0].VictimNodeName} rebooted without a report, closed: rebooted");
 
         Incident? Ended(RealNode node) =>
             all.Find(one => one.VictimNodeName == node.Name && one.CloseReason == CloseReason.Rebooted);

@@ -29,10 +29,11 @@ public partial class HouseTests
         ["Transport.Grpc"] = 3,
         ["Transport.Urma"] = 3,
         ["Transport.Uvb"] = 3,
-        ["Console"] = 3,
+        ["Views"] = 3,
         ["LastWord"] = 3,
-        ["Ctl"] = 3,
-        ["Node"] = 4,
+        ["Console"] = 4,
+        ["Ctl"] = 4,
+        ["Node"] = 5,
     };
 
     [Fact]
@@ -60,6 +61,30 @@ public partial class HouseTests
         }
 
         wrong.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void Api_DoesNotImportTheConsole() =>
+        House
+            .Files("src/Node/Services", "*.cs")
+            .Where(file => ConsoleNamespace().IsMatch(House.Read(file)))
+            .ShouldBeEmpty("what the API and the console share belongs in src/Views");
+
+    [Fact]
+    public void EventKinds_AreSpelledInOneFile()
+    {
+        // These read the same word in the texts of kdump, the kernel and systemd.
+        string[] parsers =
+        [
+            "src/Evidence/Kdump/KdumpConfReader.cs",
+            "src/Evidence/KernelLogs/BuiltInRules.cs",
+            "src/Master/Notifications/Shutdowns.cs",
+        ];
+        House
+            .Files("src", "*.cs")
+            .Where(file => House.Read(file).Contains("\"poweroff\"", StringComparison.Ordinal))
+            .Except(parsers)
+            .ShouldBe(["src/Fabric/IncidentNames.cs"]);
     }
 
     [Fact]
@@ -183,6 +208,9 @@ public partial class HouseTests
 
     [GeneratedRegex("""^Project\([^)]*\) = "[^"]*", "([^"]*\.csproj)",""", RegexOptions.Multiline)]
     private static partial Regex SolutionProject();
+
+    [GeneratedRegex(@"\bClusterRas\.Console\b|\bConsole\.(?:View|Stream|Door)\b")]
+    private static partial Regex ConsoleNamespace();
 
     [GeneratedRegex("<PackageVersion [^>]*Version=\"([^\"]*)\"")]
     private static partial Regex PackageVersion();

@@ -1,5 +1,6 @@
 using ClusterRas.Node.Services;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;
 
@@ -82,7 +83,7 @@ public sealed class NodesServiceTests
         var ids = Enumerable.Range(1, 600).Select(number => (ulong)large.Panic(number)).ToList();
         var status = large.Status();
 
-        var updates = new Watcher(new StatusView(new CurrentMap(status.Map), "1"), 10).Changes(status).ToList();
+        var updates = new Watcher(new StatusView(status.Nodes.NameOf, "1"), 10).Changes(status).ToList();
 
         var state = updates[0].State;
         (state.Incidents.Count, state.IncidentsFollowing).ShouldBe((500, 100u));

@@ -1,5 +1,6 @@
 using ClusterRas.Node.Services;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 
 namespace ClusterRas.Node.Tests;
 
@@ -14,7 +15,7 @@ public class WatcherTests
     public WatcherTests()
     {
         known.Join(Victim);
-        watcher = new Watcher(new StatusView(new CurrentMap(known.Status().Map), "1"), 10);
+        watcher = new Watcher(new StatusView(known.Status().Nodes.NameOf, "1"), 10);
         watcher.Changes(known.Status()).ShouldHaveSingleItem().State.ShouldNotBeNull();
     }
 

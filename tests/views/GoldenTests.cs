@@ -1,14 +1,11 @@
 using System.Collections.Immutable;
-using System.Reflection;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using ClusterRas.Console.View;
-using ClusterRas.Ctl;
 using ClusterRas.Ctl.Json;
 using ClusterRas.Master.Handlers;
 using ClusterRas.Master.Notifications;
-using ClusterRas.Node.Services;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Views.Tests;
@@ -61,7 +58,7 @@ public sealed class GoldenTests
                 var member = ClusterPicture.Overview(one.Status, "1.0").Members[1];
                 return
                 [
-                    $"rasctl: {Ctl.Words.Of(api.State)}, quarantined: {api.Quarantined}",
+                    $"rasctl: {EnumNames.Word(api.State)}, quarantined: {api.Quarantined}",
                     $"console list: {row.State}, {row.Level}, quarantined: {row.Quarantined}",
                     $"console overview: {member.State}, {member.Level}, {member.Label}",
                 ];
@@ -112,30 +109,17 @@ public sealed class GoldenTests
             }
         );
 
-    [Theory]
-    [InlineData("rasctl-values", typeof(Ctl.Words))]
-    [InlineData("console-values", typeof(Names))]
-    public void EnumerationValues(string golden, Type spelling)
-    {
-        var lines =
-            from method in spelling.GetMethods(BindingFlags.Public | BindingFlags.Static)
-            where method.Name == "Of" && method.GetParameters() is [{ ParameterType.IsEnum: true }]
-            let type = method.GetParameters()[0].ParameterType
-            from Enum value in Enum.GetValues(type)
-            where value.ToString() is not ("None" or "Unspecified")
-            select $"{type.Name}.{value}: {method.Invoke(null, [value])}\n";
-        string.Concat(lines.Order(StringComparer.Ordinal)).ShouldMatchFile($"goldens/{golden}.txt");
-    }
+    private static Notification NotificationOf(SampleIncident one) => NotificationOf(one.Status, one.Incident);
 
-    private static Notification NotificationOf(SampleIncident one)
+    internal static Notification NotificationOf(NodeStatus status, Incident incident)
     {
         var delivery = new NotifyProgram(["true"], TimeSpan.FromMinutes(1), TimeProvider.System);
-        var channel = new NotificationChannel("ops", [one.Incident.Kind], TellsEnd: true, delivery)
+        var channel = new NotificationChannel("ops", [incident.Kind], TellsEnd: true, delivery)
         {
             Policy = new() { ConsoleUrl = "https://ras.example" },
         };
-        var moment = one.Incident.IsOver ? NoticeMoment.Closed : NoticeMoment.Opened;
-        return new NotificationText(one.Status, Now).Of(one.Incident, channel, moment);
+        var moment = incident.IsOver ? NoticeMoment.Closed : NoticeMoment.Opened;
+        return new NotificationText(status, Now).Of(incident, channel, moment);
     }
 
     private static void Verify(string golden, Func<SampleIncident, IEnumerable<string>> output) =>

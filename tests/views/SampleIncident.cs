@@ -1,7 +1,5 @@
 using ClusterRas.Console.View;
 using ClusterRas.Fabric;
-using ClusterRas.Node;
-using ClusterRas.Node.Services;
 using ClusterRas.Protocol;
 using V1 = ClusterRas.Wire.V1;
 
@@ -25,7 +23,7 @@ internal sealed class SampleIncident
                 .Ack(ReleaseOutcome.Late)
                 .Close(CloseReason.Contradicted),
         ["panic-escalated"] = one =>
-            one.Open(one.Opening(EventKind.Silent, null))
+            one.Open(Opening(EventKind.Silent, null))
                 .Log(new EntryPayload.Reported(one.Id, Said(3, EventKind.Panic, ReportDoor.CrashKernel), 40, null))
                 .Attach(new(AttachmentTypes.CrashKernel, AttachmentSources.FenceKdump, one.Now, "Crash kernel runs")),
         ["panic-drill"] = one => one.Report(EventKind.Panic, ReportDoor.Drill).Ack().Close(CloseReason.Contradicted),
@@ -51,10 +49,10 @@ internal sealed class SampleIncident
         ["silent-heard-again"] = one => one.Silence().Close(CloseReason.HeardAgain),
         ["silent-operator"] = one => one.Silence().Close(CloseReason.Operator, "ada"),
         ["silent-held"] = one =>
-            one.Open(one.Opening(EventKind.Silent, null) with { AwaitsHoldDecision = true })
+            one.Open(Opening(EventKind.Silent, null) with { AwaitsHoldDecision = true })
                 .Log(new EntryPayload.HoldDecided([one.Id], IsHeld: true, null)),
         ["silent-found-at-boot"] = one =>
-            one.Rejoin().Open(one.Opening(EventKind.Silent, null) with { IsFoundAtBoot = true, Handlers = [] }),
+            one.Rejoin().Open(Opening(EventKind.Silent, null) with { IsFoundAtBoot = true, Handlers = [] }),
         ["condition"] = one => one.Set(DiskError),
         ["quarantine"] = one => one.Set(Condition.OfQuarantine("3 failures in 24 h")),
     };
@@ -76,7 +74,7 @@ internal sealed class SampleIncident
 
     public Incident Incident => Status.Book.Incidents[Id];
 
-    public StatusView Api => new(new CurrentMap(Status.Map), "1.0");
+    public StatusView Api => new(Status.Nodes.NameOf, "1.0");
 
     /// <summary>The reply of GetIncident.</summary>
     public V1.Incident Message
@@ -156,7 +154,7 @@ internal sealed class SampleIncident
         return this;
     }
 
-    private EntryPayload.Opened Opening(EventKind kind, Words? report) =>
+    private static EntryPayload.Opened Opening(EventKind kind, Words? report) =>
         new(Victim, Known.LifeOf(2), 0, kind, report, 120, report is null ? null : 34_000, [Fence, Mail]);
 
     private SampleIncident Open(EntryPayload.Opened entry)

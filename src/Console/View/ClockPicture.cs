@@ -31,7 +31,7 @@ public static class ClockPicture
         {
             if (
                 node.Id != master
-                && ClusterPicture.IsHeard(status, node.Id)
+                && status.IsHeard(node.Id)
                 && aheadOfMs(node.Id) is { } aheadOfNode
                 && Told(aheadOfMaster - aheadOfNode) is not 0 and var ahead
             )

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 
 namespace ClusterRas.Console.View;
 
@@ -42,7 +43,7 @@ public static class ClusterPicture
             [
                 .. status.Book.Handlers.Values.Select(known => new HandlerView(
                     known.Handler.Name,
-                    [.. known.Handler.Kinds.Select(Names.Of)],
+                    [.. known.Handler.Kinds.Select(EnumNames.ConsoleValue)],
                     (long)known.Handler.Deadline.TotalMilliseconds,
                     known.Handler.Required,
                     known.Handler.Idempotent
@@ -93,7 +94,7 @@ public static class ClusterPicture
             map.Cluster,
             map.Digest.ToString(),
             status.Map.Version,
-            Names.Of(status.File),
+            EnumNames.ConsoleValue(status.File),
             [
                 .. map.Nodes.Select(node => new MapNode(
                     node.Id.Value,
@@ -306,7 +307,7 @@ public static class ClusterPicture
     private static string OtherVersions(NodeStatus status, string version)
     {
         var others = status
-            .Programs.Where(program => program.Version != version && IsHeard(status, program.Node))
+            .Programs.Where(program => program.Version != version && status.IsHeard(program.Node))
             .GroupBy(program => program.Version)
             .Select(same =>
                 $"{List([.. same.Select(program => status.Of(program.Node))])} with "
@@ -317,10 +318,6 @@ public static class ClusterPicture
             ? ""
             : $"Not all nodes run the same rasd: {string.Join("; ", others)}; {status.Of(status.Node)}, which serves this page, with {version}";
     }
-
-    /// <summary>This node hears it, on one rail at least.</summary>
-    internal static bool IsHeard(NodeStatus status, NodeId node) =>
-        IndexOf(status, node) is >= 0 and var at && status.Health[at] is NodeHealth.Up or NodeHealth.Degraded;
 
     private static string Difference(NodeStatus status, TopologyNode node)
     {

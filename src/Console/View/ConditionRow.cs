@@ -1,6 +1,6 @@
-using System.Text.Json;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 
 namespace ClusterRas.Console.View;
 
@@ -37,7 +37,7 @@ public sealed record ConditionRow(
             record.Condition.Reason,
             record.Condition.Count,
             record.SinceUnixMs,
-            JsonNamingPolicy.SnakeCaseLower.ConvertName(record.Condition.Clearing.ToString()),
+            EnumNames.ConsoleValue(record.Condition.Clearing),
             record.Incident.Index.Value,
             record.IsActive,
             record.ClearedUnixMs,

@@ -1,4 +1,5 @@
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 
 namespace ClusterRas.Console.View;
 
@@ -54,7 +55,7 @@ internal static class EvidencePicture
     public static FindingsView Findings(NodeStatus status, Incident incident)
     {
         var group = CrashGroup.Of(status.Book, incident);
-        var conditions = incident.Condition is { } own ? [own] : Preceding(status.Book, incident);
+        var conditions = incident.Condition is { } own ? [own] : EvidenceView.Preceding(status.Book, incident);
         return new(
             Diagnosis.Of(incident),
             group is not null
@@ -78,34 +79,6 @@ internal static class EvidencePicture
             NextStep = NextStep.Of(status.Book, incident, status.Of(incident.Victim), group),
             Conditions = [.. conditions.Select(ConditionRow.Of)],
         };
-    }
-
-    /// <summary>The latest of each condition, since one that flaps may have been set thousands of times in a boot.</summary>
-    public static IEnumerable<ConditionRecord> Preceding(IncidentBook book, Incident incident) =>
-        book
-            .Conditions.Preceding(incident)
-            .Reverse()
-            .DistinctBy(static record => record.Condition.Key)
-            .Take(incident.IsDrill ? 0 : Condition.PerNodeMax)
-            .Reverse();
-
-    /// <summary>Inserts the attachments into a timeline by their own time, because they may be committed much later.</summary>
-    public static void AddSteps(Incident incident, List<StoryStep> steps)
-    {
-        foreach (var (index, one) in incident.Attachments)
-        {
-            var state = one.Summary.Contains(one.State, StringComparison.OrdinalIgnoreCase) ? "" : $"{one.State}: ";
-            var later = steps.FindIndex(Math.Min(1, steps.Count), step => step.UnixMs > one.UnixMs);
-            steps.Insert(
-                later < 0 ? steps.Count : later,
-                new(
-                    index.Value,
-                    one.UnixMs,
-                    one.Type,
-                    $"{state}{one.Summary} ({one.Source}{(one.IsUnauthenticated ? ", unauthenticated" : "")})"
-                )
-            );
-        }
     }
 
     /// <summary>A slot that any attachment of these types fills.</summary>

@@ -1,5 +1,6 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 
 namespace ClusterRas.Console.View;
 
@@ -57,16 +58,11 @@ internal static class HeadlinePicture
     }
 
     public static string Label(NodeStatus status, NodeId node, string state) =>
-        (status.Book.OpenFatal(node)?.Kind, state) switch
+        state switch
         {
-            (EventKind.Panic, _) => "panicked",
-            (EventKind.KernelReboot, _) => "rebooting",
-            (EventKind.PowerOff, _) => "powered off",
-            (not null, _) => "unresponsive",
-            (_, "unheard") => "unreachable",
-            (_, "agent down") => "rasd down",
-            (_, "stopping") => status.Voters.Any(voter => voter.Node == node) ? "draining" : "drained",
-            _ => state,
+            "stopping" => status.Voters.Any(voter => voter.Node == node) ? "draining" : "drained",
+            "rejoined" => state,
+            _ => EnumNames.Text(status.StateOf(node)),
         };
 
     /// <summary>What a node with a fatal incident did.</summary>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 
 namespace ClusterRas.Console.View;
 
@@ -147,7 +148,7 @@ public static class HistoryPicture
         status.Book.Group switch
         {
             { Change: { } change } =>
-                $"{status.Of(change.Changed.Node)} {(change.IsAddition ? "added" : "removed")}: {Names.Of(change.Cause)}",
+                $"{status.Of(change.Changed.Node)} {(change.IsAddition ? "added" : "removed")}: {EnumNames.ConsoleValue(change.Cause)}",
             { Newest.Payload: EntryPayload.Recovered } => "an operator recovered the cluster from one survivor",
             _ => "unchanged since bootstrap",
         };

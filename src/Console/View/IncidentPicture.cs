@@ -1,5 +1,8 @@
 using System.Globalization;
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
+using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Console.View;
 
@@ -7,27 +10,60 @@ namespace ClusterRas.Console.View;
 public static class IncidentPicture
 {
     /// <summary>One line of the list.</summary>
-    public static IncidentSummary Summary(NodeStatus status, Incident incident, long nowUnixMs)
+    public static IncidentSummary Summary(NodeStatus status, Incident incident, long nowUnixMs) =>
+        SummaryOf(incident, AccountOf(status, incident));
+
+    /// <summary>All that the ledger holds of it.</summary>
+    public static IncidentView Whole(NodeStatus status, Incident incident, Moments moments, long nowUnixMs)
     {
-        var acked = incident.Releases.Count(release => release.Outcome == ReleaseOutcome.Acked);
-        var diagnosis = Diagnosis.Of(incident);
+        var account = AccountOf(status, incident);
+        var message = account.Incident;
+        EvidenceView.WriteEntries(incident, message);
+        return new(
+            SummaryOf(incident, account),
+            incident.Life.Boot == default
+                ? $"counter {incident.Life.Tag.ToString(CultureInfo.InvariantCulture)}, ID unknown"
+                : $"ID {incident.Life.Boot}, counter {incident.Life.Tag.ToString(CultureInfo.InvariantCulture)}",
+            account.LastContact,
+            Window(incident),
+            [.. IncidentTimeline.Of(account).Select(Step)],
+            [.. message.Releases.Select(Answer)],
+            [.. message.Handlers.Select(name => Handler(message, name))],
+            [.. message.Notices.Select(Told)],
+            Evidence(incident),
+            [.. incident.Reports.Select(report => Raw(status, report))]
+        )
+        {
+            Findings = EvidencePicture.Findings(status, incident),
+        };
+    }
+
+    internal static IncidentAccount AccountOf(NodeStatus status, Incident incident) =>
+        new(new StatusView(status.Nodes.NameOf, "").Of(incident), static (_, name) => name);
+
+    private static IncidentSummary SummaryOf(Incident incident, IncidentAccount account)
+    {
+        var message = account.Incident;
+        var witnesses = incident.Reports.DistinctBy(static report => report.Words.Id.Witness).Count();
         return new IncidentSummary(
             incident.Id.Index.Value,
-            status.Of(incident.Victim),
-            Names.Of(incident.Kind),
+            account.Victim,
+            EnumNames.ConsoleValue(incident.Kind),
             LevelOf(incident),
             incident.IsOpen,
             incident.IsTold,
             incident.FellSilent,
-            IsDrill(incident),
-            Names.Of(incident.Verdict),
+            incident.IsDrill,
+            EnumNames.ConsoleValue(incident.Verdict),
             incident.Reports.Count,
-            acked,
+            (int)message.AckedCount,
             incident.Releases.Count,
             incident.OpenedIn.Value,
             incident.OpenedUnixMs ?? 0,
-            incident.Closed is { } reason ? Names.Of(reason) : "open",
-            Sentence(status, incident),
+            incident.Closed is { } reason ? EnumNames.ConsoleValue(reason) : "open",
+            witnesses > 0 && incident.Kind.IsFatal() && !incident.IsDrill
+                ? $"{account.Title}, {Count(witnesses, "witness", "witnesses")}, {AckingWitnesses(incident)} acked"
+                : account.Title,
             incident.Reports.Count
                 + incident.Releases.Count
                 + incident.Results.Count
@@ -39,55 +75,15 @@ public static class IncidentPicture
                 + (incident.Attachments is [.., var newest] ? (int)(newest.Index.Value - incident.Id.Index.Value) : 0)
         )
         {
-            Message = incident.Message,
-            Cause = diagnosis.Cause,
-            Signature = diagnosis.Signature,
-            CauseUnauthenticated = diagnosis.IsUnauthenticated,
-            DowntimeMs = DowntimeMs(incident),
+            Message = message.Message,
+            Cause = message.Cause,
+            Signature = message.Signature,
+            CauseUnauthenticated = message.CauseUnauthenticated,
+            DowntimeMs = (long?)IncidentAccount.DowntimeMs(message),
+            DowntimeText = account.Downtime,
+            EndingText = account.Ending,
         };
     }
-
-    /// <summary>All that the ledger holds of it.</summary>
-    public static IncidentView Whole(NodeStatus status, Incident incident, Moments moments, long nowUnixMs) =>
-        new(
-            Summary(status, incident, nowUnixMs),
-            incident.Life.Boot == default
-                ? $"counter {incident.Life.Tag.ToString(CultureInfo.InvariantCulture)}, ID unknown"
-                : $"ID {incident.Life.Boot}, counter {incident.Life.Tag.ToString(CultureInfo.InvariantCulture)}",
-            Silence(status, incident),
-            Window(incident),
-            Story(status, incident),
-            [
-                .. incident.Releases.Select(release => new AnswerView(
-                    release.Index.Value,
-                    status.Of(release.Report.Witness),
-                    Names.Of(release.Verdict),
-                    Names.Of(release.Outcome),
-                    release.Outcome switch
-                    {
-                        ReleaseOutcome.Acked => Level.Good,
-                        ReleaseOutcome.NobodyWaits => Level.Unknown,
-                        _ => Level.Bad,
-                    },
-                    release.LeftMs
-                )),
-            ],
-            HandlersOf(incident),
-            Told(status, incident),
-            Evidence(incident),
-            [.. incident.Reports.Select(report => Raw(status, report))]
-        )
-        {
-            Findings = EvidencePicture.Findings(status, incident),
-        };
-
-    // An incident that opened closed was recorded after the node's return, so its closing time says nothing.
-    private static long? DowntimeMs(Incident incident) =>
-        incident is { Closed: CloseReason.Rebooted or CloseReason.HeardAgain, IsDrill: false, IsFoundAtBoot: false }
-        && incident.ClosedAt != incident.Id.Index
-        && incident.ClosedUnixMs > incident.OpenedUnixMs
-            ? incident.ClosedUnixMs - incident.OpenedUnixMs
-            : null;
 
     private static int AckingWitnesses(Incident incident) =>
         incident
@@ -95,67 +91,10 @@ public static class IncidentPicture
             .DistinctBy(static release => release.Report.Witness)
             .Count();
 
-    private static string Ending(CloseReason reason, bool isDrill) =>
-        reason switch
-        {
-            CloseReason.Rebooted => "rejoined after a reboot",
-            CloseReason.Cancelled => "cancelled by the node",
-            CloseReason.Contradicted when isDrill => "the drill finished",
-            CloseReason.Contradicted => "still running long after the window ended",
-            CloseReason.Noted => "informational event, closed automatically",
-            CloseReason.HeardAgain => "responded again without a reboot",
-            _ => Names.Of(reason),
-        };
-
     private static Level LevelOf(Incident incident) =>
         !incident.IsOpen ? Level.Good
         : incident.Kind.IsFatal() ? Level.Bad
         : Level.Weak;
-
-    private static bool IsDrill(Incident incident) =>
-        incident.Reports.Exists(report => report.Words.Id.Door == ReportDoor.Drill);
-
-    private static string Sentence(NodeStatus status, Incident incident)
-    {
-        var name = status.Of(incident.Victim);
-        var what = incident switch
-        {
-            { IsDrill: true } => $"Drill: a simulated {Names.Of(incident.Kind)} of {name}",
-            { Condition.Condition.Type: Condition.Quarantine } => $"{name} was quarantined",
-            { Condition.Condition: var set } => $"{name} reported the {set.SeverityName} condition {set.Type}",
-            { Reports.Count: 0, IsFoundAtBoot: true } => $"{name} rebooted without a report",
-            { Reports.Count: 0 } => $"{name} became unresponsive without a report",
-            { Kind: EventKind.Panic } => $"{name} panicked",
-            { Kind: EventKind.KernelReboot } => $"{name} announced a reboot",
-            { Kind: EventKind.PowerOff } => $"{name} was asked to power off",
-            { Kind: EventKind.OutOfMemory } => $"{name} ran out of memory",
-            { Kind: EventKind.MemoryFault } => $"{name} had a memory fault",
-            { Kind: EventKind.LinkChange } => $"{name} had a link change",
-            _ => $"{name}: {Names.Of(incident.Kind)}",
-        };
-        var witnesses = incident.Reports.DistinctBy(static report => report.Words.Id.Witness).Count();
-        return witnesses > 0 && incident.Kind.IsFatal() && !incident.IsDrill
-            ? $"{what}, {Count(witnesses, "witness", "witnesses")}, {AckingWitnesses(incident)} acked"
-            : what;
-    }
-
-    private static string Silence(NodeStatus status, Incident incident)
-    {
-        if (incident.Silence is not { } silence)
-        {
-            return incident.FellSilent ? "became unresponsive; the last contact was not recorded" : "";
-        }
-
-        var last = silence.Last is { AgoMs: { } ago } sight
-            ? string.Create(
-                CultureInfo.InvariantCulture,
-                $"last seen by {status.Of(sight.By)} over rail {sight.Die.Value}, {Seconds(ago)} before it was declared unresponsive"
-            )
-            : "no peer had received a heartbeat from it";
-        return silence.Asked.Count == 0
-            ? last
-            : $"{last}; no reply to probes through {string.Join(", ", silence.Asked.Select(node => status.Of(node)))}";
-    }
 
     private static WindowView? Window(Incident incident)
     {
@@ -173,141 +112,54 @@ public static class IncidentPicture
         return new(whole, Math.Max(0, whole - recordedAfterMs), ack?.LeftMs);
     }
 
-    private static List<StoryStep> Story(NodeStatus status, Incident incident)
-    {
-        var (steps, routine) = (new List<StoryStep>(), RoutineEntries(incident));
-        foreach (var report in incident.Reports)
+    // The page has a table of the acks that were not sent.
+    private static StoryStep Step(TimelineStep step) =>
+        new((long?)step.LogIndex, (long?)step.UnixMs, step.What, step.Text)
         {
-            var left = report.LeftMs is { } ms ? $", {Seconds(ms)} of its window left" : "";
-            var age = report.AgeMs > 0 ? $", reached the master after {Seconds(report.AgeMs)}" : "";
-            steps.Add(
-                At(
-                    report.Index,
-                    "word",
-                    $"{status.Of(report.Words.Id.Witness)} reported {Names.Of(report.Words.Kind)} of {status.Of(incident.Victim)} ({(report.Words.Id.Door == ReportDoor.Said ? "API" : Names.Of(report.Words.Id.Door))}{age}{left})"
-                )
-            );
-        }
+            Routine = step.IsRoutine || step.What == "no ack",
+        };
 
-        if (incident is { Reports.Count: 0, IsFoundAtBoot: false, Condition: null })
-        {
-            steps.Add(
-                At(incident.Id.Index, "silence", $"The master declared {status.Of(incident.Victim)} unresponsive")
-            );
-        }
-
-        if (incident.Silence is { } silence)
-        {
-            steps.Add(At(silence.Index, "silence", "No heartbeat on any rail: " + Silence(status, incident)));
-        }
-
-        steps.AddRange(
-            incident.Releases.Select(release =>
-                At(
-                    release.Index,
-                    release.Outcome == ReleaseOutcome.Acked ? "ack" : "no ack",
-                    $"{status.Of(release.Report.Witness)} {(release.Outcome == ReleaseOutcome.Acked ? "sent the ack" : "sent no ack")} (verdict: {Names.Of(release.Verdict)})"
-                        + (release.LeftMs is { } ms ? $", {Seconds(ms)} of the window left" : "")
-                )
-            )
+    private static AnswerView Answer(V1.ReleaseView release) =>
+        new(
+            (long)release.LogIndex,
+            release.WitnessNodeName,
+            EnumNames.ConsoleValue(release.Verdict),
+            EnumNames.ConsoleValue(release.Outcome),
+            release.Outcome switch
+            {
+                V1.ReleaseOutcome.Acked => Level.Good,
+                V1.ReleaseOutcome.NobodyWaits => Level.Unknown,
+                _ => Level.Bad,
+            },
+            release.HasLeftMs ? (long)release.LeftMs : null
         );
-        if (incident is { ClosedAt: { } closedAt, Closed: { } reason, Condition: null })
-        {
-            var by = incident.ClosedBy.Length > 0 ? $" ({incident.ClosedBy})" : "";
-            steps.Add(
-                At(
-                    closedAt,
-                    reason == CloseReason.Rebooted ? "rejoin" : "end",
-                    $"{Ending(reason, incident.IsDrill)}{by}"
-                )
-            );
-        }
 
-        steps.Sort((left, right) => Nullable.Compare(left.Index, right.Index));
-        if (incident.IsAnswered)
-        {
-            // Its entry is not remembered; it came before the first answer that says more than "recorded".
-            var before = steps.FindIndex(step => step.What is "ack" or "no ack");
-            steps.Insert(
-                before < 0 ? steps.Count : before,
-                new StoryStep(null, null, "handlers", $"Handlers finished: {Names.Of(incident.Verdict)}")
-            );
-        }
+    private static HandlerOutcomeView Handler(V1.Incident message, string name) =>
+        message.HandlerResults.FirstOrDefault(one => one.Handler == name) is { } result
+            ? new(
+                name,
+                EnumNames.ConsoleValue(result.Outcome),
+                result.Outcome == V1.HandlerOutcome.Done ? Level.Good : Level.Bad,
+                result.Result.ToString(CultureInfo.InvariantCulture),
+                result.Message
+            )
+            : new(name, "no answer yet", Level.Unknown, "", "");
 
-        if (incident.IsHeld)
-        {
-            var text =
-                $"Actions are held because many nodes became unresponsive together. To start them: rasctl events release {incident.Id}";
-            steps.Add(new StoryStep(null, null, "handlers", text));
-        }
-
-        EvidencePicture.AddSteps(incident, steps);
-        return steps;
-
-        StoryStep At(LogIndex index, string what, string text) =>
-            new(index.Value, incident.TimeOf(index), what, text) { Routine = routine.Contains(index) };
-    }
-
-    /// <summary>All reports and acks but the first report of each source and kind, and the first ack.</summary>
-    private static HashSet<LogIndex> RoutineEntries(Incident incident)
-    {
-        var ack = incident.Releases.Find(static release => release.Outcome == ReleaseOutcome.Acked);
-        return
-        [
-            .. incident
-                .Reports.GroupBy(static report => (report.Words.Id.Door, report.Words.Kind))
-                .SelectMany(static same => same.Skip(1), static (_, report) => report.Index),
-            .. incident.Releases.Where(release => release != ack).Select(static release => release.Index),
-        ];
-    }
-
-    private static List<HandlerOutcomeView> HandlersOf(Incident incident)
-    {
-        var shown = new List<HandlerOutcomeView>();
-        foreach (var handler in incident.Called)
-        {
-            var result = incident.Results.FirstOrDefault(one => one.Handler == handler.Name);
-            shown.Add(
-                result is null
-                    ? new HandlerOutcomeView(handler.Name, "no answer yet", Level.Unknown, "", "")
-                    : new HandlerOutcomeView(
-                        handler.Name,
-                        Names.Of(result.Outcome),
-                        result.Outcome == HandlerOutcome.Done ? Level.Good : Level.Bad,
-                        result.Result.ToString(CultureInfo.InvariantCulture),
-                        result.Message
-                    )
-            );
-        }
-
-        return shown;
-    }
-
-    private static List<ToldView> Told(NodeStatus status, Incident incident) =>
-        [
-            .. incident
-                .Notices.GroupBy(notice => (notice.Channel, notice.Moment))
-                .Select(group => group.Last())
-                .Select(notice => new ToldView(
-                    notice.Channel,
-                    notice.Moment switch
-                    {
-                        NoticeMoment.Opened => "that it began",
-                        NoticeMoment.Closed => "that it is over",
-                        var update => update.ToString().ToLowerInvariant(),
-                    },
-                    Names.Of(notice.Stage),
-                    notice.Stage switch
-                    {
-                        NoticeStage.Sent => Level.Good,
-                        NoticeStage.Failed or NoticeStage.Unknown => Level.Bad,
-                        _ => Level.Unknown,
-                    },
-                    notice.Attempt,
-                    status.Of(notice.By),
-                    notice.Detail
-                )),
-        ];
+    private static ToldView Told(V1.NoticeView notice) =>
+        new(
+            notice.Channel,
+            EnumNames.ConsoleValue(notice.Moment),
+            EnumNames.ConsoleValue(notice.Stage),
+            notice.Stage switch
+            {
+                V1.NoticeStage.Sent => Level.Good,
+                V1.NoticeStage.Failed or V1.NoticeStage.Unknown => Level.Bad,
+                _ => Level.Unknown,
+            },
+            (int)notice.Attempt,
+            notice.ByNodeName,
+            notice.Detail
+        );
 
     private static List<EvidenceSlot> Evidence(Incident incident) =>
         incident.Kind.IsFatal()
@@ -338,8 +190,8 @@ public static class IncidentPicture
         return new RawWord(
             report.Index.Value,
             status.Of(words.Id.Witness),
-            Names.Of(words.Id.Door),
-            Names.Of(words.Kind),
+            EnumNames.ConsoleValue(words.Id.Door),
+            EnumNames.ConsoleValue(words.Kind),
             words.Id.High.ToString(CultureInfo.InvariantCulture),
             words.Id.Low.ToString(CultureInfo.InvariantCulture),
             words.VictimEid?.ToString(),
@@ -347,19 +199,32 @@ public static class IncidentPicture
             words.VictimNode is { } node ? status.Of(node) : null,
             words.VictimBoot == default ? "" : words.VictimBoot.Value.ToString("x32", CultureInfo.InvariantCulture),
             words.Tag,
-            Names.Of(words.Waiter),
+            EnumNames.ConsoleValue(words.Waiter),
             words.WindowMs,
             report.AgeMs,
             report.LeftMs,
-            Names.Of(words.Detail),
+            Detail(words.Detail),
             status.Frames.TryGetValue(words.Id, out var links)
                 ? [.. links.Select(link => new FrameCount(status.Of(link.Key.Peer), link.Key.Die.Value, link.Value))]
                 : []
         );
     }
 
-    private static string Seconds(long ms) =>
-        ms < 1000
-            ? string.Create(CultureInfo.InvariantCulture, $"{ms} ms")
-            : string.Create(CultureInfo.InvariantCulture, $"{ms / 1000.0:0.0} s");
+    /// <summary>What a kind tells beyond "it happened".</summary>
+    private static string Detail(EventDetail? detail) =>
+        detail switch
+        {
+            EventDetail.OutOfMemory memory => FormattableString.Invariant(
+                $"NUMA nodes {string.Join(", ", memory.NumaNodes)}; {(memory.Sync ? "a task waits for pages" : "nobody waits")}; timeout {memory.TimeoutMs} ms"
+            ),
+            EventDetail.MemoryFault fault => FormattableString.Invariant(
+                $"physical address 0x{fault.PhysicalAddress:x}; memory type {fault.MemoryType}; fault type {fault.RawType}"
+            ),
+            EventDetail.LinkChange link => FormattableString.Invariant(
+                $"port {link.PortId} to CNA {link.Cna.Value} is {(link.Up ? "up" : "down")}"
+            ),
+            EventDetail.Text text => FreeText.Clip(text.Value),
+            EventDetail.Unknown => "details need a newer rasd",
+            _ => "",
+        };
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 
 namespace ClusterRas.Console.View;
 
@@ -303,7 +304,7 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
         var open = status.Book.Open.Values.SelectMany(ids => ids).Select(id => status.Book.Incidents[id].Kind).ToList();
         return Enum.GetValues<EventKind>()
             .Where(kind => kind is not (EventKind.None or EventKind.Condition))
-            .Select(kind => new Sample(open.Count(one => one == kind), ("kind", Names.Of(kind))));
+            .Select(kind => new Sample(open.Count(one => one == kind), ("kind", EnumNames.ConsoleValue(kind))));
     }
 
     private static Sample Road(NodeStatus status, LinkStatus link, double value) =>

@@ -2,22 +2,6 @@ using System.Text.Json.Serialization;
 
 namespace ClusterRas.Console.View;
 
-/// <summary>How something stands, for colours and symbols: the words beside it say what it is.</summary>
-public enum Level
-{
-    /// <summary>As it should be.</summary>
-    Good,
-
-    /// <summary>Works, with less in reserve than it should have.</summary>
-    Weak,
-
-    /// <summary>Somebody has to look at it now.</summary>
-    Bad,
-
-    /// <summary>Nothing is known.</summary>
-    Unknown,
-}
-
 /// <summary>A sentence for people, and how bad it is.</summary>
 public sealed record Headline(Level Level, string Text)
 {
@@ -192,8 +176,14 @@ public sealed record IncidentSummary(
     /// <summary>The cause comes from a source that can be spoofed.</summary>
     public bool CauseUnauthenticated { get; init; }
 
-    /// <summary>From the failure to the node's return; null: it is not back, did not fail, or a time is unknown.</summary>
+    /// <summary>From the event to the node's return; null: it is not back, was not away, or a time is unknown.</summary>
     public long? DowntimeMs { get; init; }
+
+    /// <summary>For display: the downtime, or why there is none; empty: this kind of incident has none.</summary>
+    public string DowntimeText { get; init; } = "";
+
+    /// <summary>For display. Programs should use <see cref="Ending"/>.</summary>
+    public string EndingText { get; init; } = "";
 }
 
 /// <summary>One step of an incident's story.</summary>

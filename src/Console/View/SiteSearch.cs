@@ -1,5 +1,6 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 
 namespace ClusterRas.Console.View;
 
@@ -41,7 +42,7 @@ internal static class SiteSearch
 
         var states = Array.FindAll(
             Enum.GetValues<NodeState>(),
-            state => Is(state.Name()) || (state == NodeState.Silent && Is("unresponsive"))
+            state => Is(state.Name()) || Is(EnumNames.Keyword(state))
         );
         return node =>
             states.Contains(node.State)

@@ -9,7 +9,6 @@ import { badge, dateTime, duration, fact } from "./words.js";
 /** @typedef {import("./incident.js").Summary} Summary */
 
 const crashKinds = ["panic", "silence"];
-const outageKinds = [...crashKinds, "kernel reboot"];
 const retryMs = 5000;
 const listed = 4;
 
@@ -82,12 +81,11 @@ const kernel = ({ boot }) =>
   );
 
 /** @param {Summary} summary */
-function downtime({ kind, drill, open, openedUnixMs, downtimeMs, ending }) {
+function downtime({ open, openedUnixMs, downtimeText }) {
   const opened = incidentTime(openedUnixMs);
-  if (typeof downtimeMs === "number") return fact("Downtime", duration(downtimeMs), `from ${dateTime(opened)}`);
-  if (drill || !opened || !outageKinds.includes(kind)) return fact("Time", dateTime(opened) || "not recorded");
-  if (open) return fact("Downtime", badge("Bad", `${duration(Math.max(0, Date.now() - state.skewMs - opened))} so far`), `since ${dateTime(opened)}`);
-  return fact("Downtime", /^(contradicted|taken back)/.test(ending) ? "none" : "unknown", `opened ${dateTime(opened)}`);
+  if (!downtimeText || !opened) return fact("Time", dateTime(opened) || "not recorded");
+  if (!open) return fact("Downtime", downtimeText, `from ${dateTime(opened)}`);
+  return fact("Downtime", badge("Bad", `${duration(Math.max(0, Date.now() - state.skewMs - opened))} so far`), `since ${dateTime(opened)}, ${downtimeText}`);
 }
 
 /** @param {Findings} findings */

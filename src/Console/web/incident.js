@@ -12,7 +12,7 @@ import { badge, empty, mark, nodeLink } from "./words.js";
 /**
  * @typedef {{ id: number, victim: string, kind: string, level: string, open: boolean, drill: boolean, verdict: string, term: number,
  *   openedUnixMs: number, ending: string, sentence: string, message?: string, cause?: string, causeUnauthenticated?: boolean,
- *   downtimeMs?: number | null }} Summary
+ *   downtimeMs?: number | null, downtimeText?: string, endingText?: string }} Summary
  * @typedef {import("./delivery.js").Delivery & { summary: Summary, findings?: import("./evidence.js").Findings }} Whole
  */
 

@@ -13,9 +13,8 @@ const older = { asking: false, trouble: "" };
 /** @param {Summary} one An open drill is no alarm, and a condition's incident is closed while the condition may last. */
 export const levelOf = (one) => ((one.drill && one.open) || one.kind === "condition" ? "Unknown" : one.level);
 
-/** @param {Summary} one A node is meant to outlive its drill. */
-export const endingOf = (one) =>
-  one.kind === "condition" ? "recorded" : one.drill && one.ending.startsWith("contradicted") ? "drill finished" : label(one.ending);
+/** @param {Summary} one */
+export const endingOf = (one) => one.endingText ?? label(one.ending);
 
 /** @param {Summary} one */
 export function causeExcerpt(one) {

@@ -1,6 +1,7 @@
 // The node list (#/nodes or #/nodes/STATE), and the overview's summary of the agents. The server filters and pages.
 import { h } from "./preact.js";
 import { nodeFlags } from "./conditions.js";
+import { label } from "./labels.js";
 import { Polled } from "./polled.js";
 import { badge, empty, nodeLink, table } from "./words.js";
 
@@ -15,7 +16,7 @@ import { badge, empty, nodeLink, table } from "./words.js";
 export const states = ["up", "degraded", "unknown", "agent_down", "unreachable", "silent", "panicked", "rebooting", "powered_off"];
 
 /** @param {string} name */
-export const stateLabel = (name) => ({ agent_down: "rasd down", silent: "unresponsive" })[name] ?? name.replaceAll("_", " ");
+export const stateLabel = (name) => label(name).replaceAll("_", " ");
 
 /** @param {{ count: number, states: Group[], panicReporting: Group[] }} agents */
 export function agentSummary(agents) {

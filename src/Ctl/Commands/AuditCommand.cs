@@ -2,6 +2,7 @@ using System.CommandLine;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Commands;
@@ -76,7 +77,8 @@ internal static class AuditCommand
             );
         });
 
-    private static string NameOf(Act act) => act.Action.Length > 0 ? Printable.Of(act.Action) : Words.Of(act.Kind);
+    private static string NameOf(Act act) =>
+        act.Action.Length > 0 ? Printable.Of(act.Action) : EnumNames.Word(act.Kind);
 
     private static string About(Act act) =>
         act.HasIncident ? $"incident {act.Incident}"
@@ -96,7 +98,7 @@ internal static class AuditCommand
             sheet.Add(
                 $"{act.LogIndex}",
                 $"{act.Term}",
-                Words.Plain(NameOf(act)),
+                NameOf(act).Replace('_', ' '),
                 About(act),
                 Printable.Of(act.By),
                 act.HasSaidUnixMs ? Spans.Time(act.SaidUnixMs) : "",

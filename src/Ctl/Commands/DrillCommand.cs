@@ -3,6 +3,7 @@ using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Fabric;
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Commands;
@@ -15,18 +16,12 @@ internal static class DrillCommand
     public static Command Create(AskingOptions asking, Surroundings surroundings) =>
         new("drill", "Inject a test event. Handlers run.")
         {
-            OfKind("panic", EventKind.Panic, "Simulate a kernel panic.", asking, surroundings),
-            OfKind("reboot", EventKind.KernelReboot, "Simulate a reboot.", asking, surroundings),
-            OfKind("poweroff", EventKind.PowerOff, "Simulate a power-off request.", asking, surroundings),
+            OfKind(EventKind.Panic, "Simulate a kernel panic.", asking, surroundings),
+            OfKind(EventKind.KernelReboot, "Simulate a reboot.", asking, surroundings),
+            OfKind(EventKind.PowerOff, "Simulate a power-off request.", asking, surroundings),
         };
 
-    private static Command OfKind(
-        string name,
-        EventKind kind,
-        string says,
-        AskingOptions asking,
-        Surroundings surroundings
-    )
+    private static Command OfKind(EventKind kind, string says, AskingOptions asking, Surroundings surroundings)
     {
         var victim = new Argument<string>("VICTIM")
         {
@@ -36,7 +31,7 @@ internal static class DrillCommand
         var windowMs = WholeNumber.Option("--window-ms", "N", 1, Limits.WindowMsMax);
         windowMs.Description = "Time allowed for the ack, in milliseconds. Default: no window";
         var text = new Option<string?>("--text") { Description = "Message to store with the event", HelpName = "TEXT" };
-        var command = new Command(name, says) { victim, windowMs, text };
+        var command = new Command(EnumNames.Word(kind), says) { victim, windowMs, text };
         command.SetAction(
             async (parsed, stop) =>
             {
@@ -110,7 +105,7 @@ internal static class DrillCommand
                 JsonLine.Of(json =>
                 {
                     json.Number("incident", reply.HasIncident ? reply.Incident : null);
-                    json.Word("verdict", Words.Of(reply.Verdict));
+                    json.Word("verdict", EnumNames.Word(reply.Verdict));
                     json.WriteNumber("result", reply.Result);
                     json.Number("window_left_ms", reply.HasWindowLeftMs ? reply.WindowLeftMs : null);
                     json.WriteString("asked", asked.Name);
@@ -137,8 +132,8 @@ internal static class DrillCommand
         if (!isJson)
         {
             var left = reply.HasWindowLeftMs ? $", {Spans.OfMs(reply.WindowLeftMs)} of the window left" : "";
-            var title = $"{IncidentWords.NounOf(request.Kind)} of {request.VictimNodeName} (drill)";
-            var answer = IncidentWords.AnswerOf(reply.Verdict, reply.Result);
+            var title = IncidentAccount.TitleOf(request.Kind, request.VictimNodeName, isDrill: true);
+            var answer = IncidentAccount.AnswerOf(reply.Verdict, reply.Result);
             Page.On(surroundings).Line($"incident {reply.Incident}: {title}, {answer}{left}; injected at {asked.Name}");
         }
     }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Commands;
@@ -28,10 +29,11 @@ internal static class EventsListCommand
         };
         var count = WholeNumber.Option("--count", "N", 1, CountMax);
         count.Description = $"Maximum number of incidents. Default: {CountDefault}";
-        string[] kinds = [.. Enum.GetValues<EventKind>().Select(Words.Of).Where(name => name.Length > 0)];
+        string[] kinds = [.. Enum.GetValues<EventKind>().Select(EnumNames.Word).Where(name => name.Length > 0)];
         var kind = new Option<string[]>("--kind")
         {
-            Description = $"Only this kind: {string.Join(", ", kinds.Select(Words.Plain))}; repeatable",
+            Description =
+                $"Only this kind: {string.Join(", ", Enum.GetValues<EventKind>().Skip(1).Select(EnumNames.Keyword))}; repeatable",
             HelpName = "KIND",
         };
         kind.AcceptOnlyFromAmong([.. kinds, "unresponsive"]);

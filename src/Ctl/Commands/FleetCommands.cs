@@ -4,6 +4,7 @@ using ClusterRas.Ctl.Text;
 using ClusterRas.Etcd;
 using ClusterRas.Etcd.Fleet;
 using ClusterRas.Fabric;
+using ClusterRas.Views;
 
 namespace ClusterRas.Ctl.Commands;
 
@@ -49,7 +50,7 @@ internal sealed class FleetCommands(AskingOptions asking, Surroundings surroundi
             Description = "Only crash signatures that start with this",
             HelpName = "TEXT",
         };
-        string[] kinds = [.. Enum.GetValues<Wire.V1.EventKind>().Select(Words.Of).Where(name => name.Length > 0)];
+        string[] kinds = [.. Enum.GetValues<Wire.V1.EventKind>().Select(EnumNames.Word).Where(name => name.Length > 0)];
         var kind = new Option<string[]>("--kind")
         {
             Description = $"Only this kind: {string.Join(", ", kinds)}; repeatable",

@@ -1,3 +1,4 @@
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Commands;
@@ -15,7 +16,7 @@ internal sealed class IncidentFilter(string[] kinds, DateTimeOffset? since, Date
 
     public void AddTo(ListIncidentsRequest request)
     {
-        request.Kinds.Add(Enum.GetValues<EventKind>().Where(kind => kinds.Contains(Words.Of(kind))));
+        request.Kinds.Add(Enum.GetValues<EventKind>().Where(kind => kinds.Contains(EnumNames.Word(kind))));
         if (since is { } from)
         {
             request.SinceUnixMs = (ulong)Math.Max(0, from.ToUnixTimeMilliseconds());
@@ -29,7 +30,7 @@ internal sealed class IncidentFilter(string[] kinds, DateTimeOffset? since, Date
 
     public bool Accept(Incident incident)
     {
-        if (kinds.Length > 0 && !kinds.Contains(Words.Of(incident.Kind)))
+        if (kinds.Length > 0 && !kinds.Contains(EnumNames.Word(incident.Kind)))
         {
             return false;
         }

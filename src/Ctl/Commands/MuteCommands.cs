@@ -2,6 +2,7 @@ using System.CommandLine;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Commands;
@@ -11,17 +12,7 @@ internal static class MuteCommands
 {
     private static readonly (string Word, EventKind Kind)[] Kinds =
     [
-        .. new[]
-        {
-            EventKind.Silent,
-            EventKind.PowerOff,
-            EventKind.KernelReboot,
-            EventKind.Panic,
-            EventKind.OutOfMemory,
-            EventKind.MemoryFault,
-            EventKind.LinkChange,
-            EventKind.Condition,
-        }.Select(kind => (Words.Of(kind), kind)),
+        .. Enum.GetValues<EventKind>().Skip(1).Select(kind => (EnumNames.Word(kind), kind)),
     ];
 
     public static Command Create(AskingOptions asking, Surroundings surroundings) =>

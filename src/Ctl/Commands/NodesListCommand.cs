@@ -4,6 +4,7 @@ using ClusterRas.Ctl.Conditions;
 using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Fabric;
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Commands;
@@ -14,14 +15,16 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
     private const int LimitDefault = 100;
     private const int LimitMax = 100_000;
 
-    private static readonly Dictionary<string, NodeState> States = new(ByWord<NodeState>(Words.Shown))
+    private static readonly Dictionary<string, NodeState> States = new(ByWord<NodeState>(EnumNames.Keyword))
     {
         ["silent"] = NodeState.Silent,
     };
-    private static readonly Dictionary<string, NodeRole> Roles = ByWord<NodeRole>(Words.Of);
-    private static readonly Dictionary<string, PanicReportingState> Reporting = ByWord<PanicReportingState>(Words.Of);
+    private static readonly Dictionary<string, NodeRole> Roles = ByWord<NodeRole>(EnumNames.Word);
+    private static readonly Dictionary<string, PanicReportingState> Reporting = ByWord<PanicReportingState>(
+        EnumNames.Word
+    );
     private static readonly Dictionary<string, ConditionSeverity> Severities = ByWord<ConditionSeverity>(
-        ConditionOutput.NameOf
+        EnumNames.Word
     );
 
     private readonly Argument<string?> hosts = new("HOSTLIST")

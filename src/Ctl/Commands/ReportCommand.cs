@@ -3,6 +3,7 @@ using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Fabric;
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Commands;
@@ -13,15 +14,9 @@ internal static class ReportCommand
     private const int NotAcked = 3;
     private const int HandlerRefused = 4;
 
-    private static readonly Dictionary<string, EventKind> Kinds = new()
-    {
-        ["reboot"] = EventKind.KernelReboot,
-        ["poweroff"] = EventKind.PowerOff,
-        ["panic"] = EventKind.Panic,
-        ["oom"] = EventKind.OutOfMemory,
-        ["memory"] = EventKind.MemoryFault,
-        ["link"] = EventKind.LinkChange,
-    };
+    private static readonly Dictionary<string, EventKind> Kinds = Enum.GetValues<EventKind>()
+        .Where(kind => Protocol.EventKindRules.IsReportable((Protocol.EventKind)kind))
+        .ToDictionary(kind => EnumNames.Word(kind));
 
     public static Command Create(AskingOptions asking, Surroundings surroundings)
     {
@@ -90,7 +85,7 @@ internal static class ReportCommand
                     json.WriteString("node", node);
                     json.WriteBoolean("acked", acked);
                     json.Number("incident", reply.HasIncident ? reply.Incident : null);
-                    json.Word("verdict", Words.Of(reply.Verdict));
+                    json.Word("verdict", EnumNames.Word(reply.Verdict));
                     json.WriteNumber("result", reply.Result);
                     json.Number("window_left_ms", reply.HasWindowLeftMs ? reply.WindowLeftMs : null);
                 })
@@ -100,7 +95,7 @@ internal static class ReportCommand
         {
             Page.On(surroundings)
                 .Line(
-                    $"incident {reply.Incident}: {IncidentWords.NounOf(kind)} of {node}, {IncidentWords.AnswerOf(reply.Verdict, reply.Result)}"
+                    $"incident {reply.Incident}: {IncidentAccount.TitleOf(kind, node, isDrill: false)}, {IncidentAccount.AnswerOf(reply.Verdict, reply.Result)}"
                 );
         }
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Conditions;
@@ -8,12 +9,6 @@ namespace ClusterRas.Ctl.Conditions;
 /// <summary>Conditions as text and JSON.</summary>
 internal static class ConditionOutput
 {
-    public static string NameOf(ConditionSeverity severity) =>
-        severity == ConditionSeverity.Unspecified ? "" : severity.ToString().ToLowerInvariant();
-
-    public static string NameOf(ConditionClearing clearing) =>
-        clearing == ConditionClearing.QuietTime ? "quiet_time" : clearing.ToString().ToLowerInvariant();
-
     /// <summary>The types, worst first, for the node list.</summary>
     public static Cell Types(NodeView node)
     {
@@ -44,12 +39,12 @@ internal static class ConditionOutput
             var one = view.Condition;
             sheet.Add(
                 Printable.Of(name),
-                new Cell(NameOf(one.Severity), ToneOf(one.Severity)),
+                new Cell(EnumNames.Word(one.Severity), ToneOf(one.Severity)),
                 Printable.Of(one.Type),
                 Printable.Of(one.Subject),
                 $"{one.Count}",
                 view.HasSinceUnixMs ? Spans.Time(view.SinceUnixMs) : "",
-                NameOf(one.Clearing),
+                EnumNames.Word(one.Clearing),
                 $"{view.Incident}",
                 Printable.Of(one.Location.Length > 0 ? $"{one.Reason} (core: {one.Location})" : one.Reason)
             );
@@ -71,7 +66,7 @@ internal static class ConditionOutput
             var one = group.Latest;
             var nodes = group.Count == 1 ? group.Hosts : $"{group.Count} nodes ({group.Hosts}), latest";
             page.Line(
-                Printable.Of($"         {NameOf(one.Severity)} {one.Type} on {nodes}: {one.Reason}"),
+                Printable.Of($"         {EnumNames.Word(one.Severity)} {one.Type} on {nodes}: {one.Reason}"),
                 ToneOf(one.Severity)
             );
         }
@@ -80,7 +75,7 @@ internal static class ConditionOutput
     public static void Write(Utf8JsonWriter json, ConditionGroup group)
     {
         json.WriteString("type", group.Latest.Type);
-        json.Word("severity", NameOf(group.Latest.Severity));
+        json.Word("severity", EnumNames.Word(group.Latest.Severity));
         json.WriteNumber("count", group.Count);
         json.WriteString("hosts", group.Hosts);
         json.WriteString("latest_reason", group.Latest.Reason);
@@ -91,11 +86,11 @@ internal static class ConditionOutput
         var one = view.Condition;
         json.WriteString("type", one.Type);
         json.WriteString("subject", one.Subject);
-        json.Word("severity", NameOf(one.Severity));
+        json.Word("severity", EnumNames.Word(one.Severity));
         json.WriteString("reason", one.Reason);
         json.WriteNumber("count", one.Count);
         json.Number("since_unix_ms", view.HasSinceUnixMs ? view.SinceUnixMs : null);
-        json.Word("clears", NameOf(one.Clearing));
+        json.Word("clears", EnumNames.Word(one.Clearing));
         json.WriteNumber("incident", view.Incident);
         json.Word("signature", one.Signature);
         json.Word("location", one.Location);

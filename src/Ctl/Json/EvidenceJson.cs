@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Json;
@@ -16,7 +17,7 @@ internal static class EvidenceJson
         json.WriteBoolean("dumping", incident.Dumping);
         json.List("attachments", incident.Attachments, (to, attachment) => Write(to, attachment, names));
         json.WordList("missing", incident.Missing.Select(missing => missing.Type));
-        json.Number("downtime_ms", Text.IncidentBrief.DowntimeMs(incident));
+        json.Number("downtime_ms", IncidentAccount.DowntimeMs(incident));
         if (incident.NextStep.Length > 0)
         {
             json.WriteString("next_step", incident.NextStep);

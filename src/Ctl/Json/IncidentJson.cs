@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Json;
@@ -13,12 +14,12 @@ internal static class IncidentJson
         json.WriteString("victim", names.Of(incident.Victim, incident.VictimNodeName));
         StatusJson.WriteLife(json, incident.Life);
         json.WriteNumber("claim", incident.Claim);
-        json.Word("kind", Words.Of(incident.Kind));
-        json.Word("state", Words.Of(incident.State));
-        json.Word("close_reason", Words.Of(incident.CloseReason));
+        json.Word("kind", EnumNames.Word(incident.Kind));
+        json.Word("state", EnumNames.Word(incident.State));
+        json.Word("close_reason", EnumNames.Word(incident.CloseReason));
         json.Word("closed_by", incident.ClosedBy);
         json.Number("closed_index", incident.ClosedIndex > 0 ? incident.ClosedIndex : null);
-        json.Word("verdict", Words.Of(incident.Verdict));
+        json.Word("verdict", EnumNames.Word(incident.Verdict));
         json.WriteNumber("result", incident.Result);
         json.WriteNumber("opened_term", incident.OpenedTerm);
         json.WriteBoolean("silent", incident.Silent);
@@ -59,8 +60,8 @@ internal static class IncidentJson
     private static void WriteReport(Utf8JsonWriter json, ReportView report, NodeNames names)
     {
         json.WriteString("witness", names.Of(report.Witness, report.WitnessNodeName));
-        json.Word("kind", Words.Of(report.Kind));
-        json.Word("door", Words.Of(report.Door));
+        json.Word("kind", EnumNames.Word(report.Kind));
+        json.Word("door", EnumNames.Word(report.Door));
         json.WriteNumber("age_ms", report.AgeMs);
         json.Number("left_ms", report.HasLeftMs ? report.LeftMs : null);
         json.Number("window_ms", report.HasWindowMs ? report.WindowMs : null);
@@ -122,7 +123,7 @@ internal static class IncidentJson
     private static void WriteResult(Utf8JsonWriter json, HandlerResult result)
     {
         json.WriteString("handler", result.Handler);
-        json.Word("outcome", Words.Of(result.Outcome));
+        json.Word("outcome", EnumNames.Word(result.Outcome));
         json.WriteNumber("result", result.Result);
         json.Word("message", result.Message);
     }
@@ -130,8 +131,8 @@ internal static class IncidentJson
     private static void WriteNotice(Utf8JsonWriter json, NoticeView notice)
     {
         json.WriteString("channel", notice.Channel);
-        json.Word("moment", Words.Of(notice.Moment));
-        json.Word("stage", Words.Of(notice.Stage));
+        json.Word("moment", EnumNames.Word(notice.Moment));
+        json.Word("stage", EnumNames.Word(notice.Stage));
         json.WriteNumber("attempt", notice.Attempt);
         json.Word("by", notice.ByNodeName);
         json.Word("detail", notice.Detail);
@@ -140,9 +141,9 @@ internal static class IncidentJson
     private static void WriteRelease(Utf8JsonWriter json, ReleaseView release, NodeNames names)
     {
         json.WriteString("witness", names.Of(release.Witness, release.WitnessNodeName));
-        json.Word("kind", Words.Of(release.Kind));
-        json.Word("verdict", Words.Of(release.Verdict));
-        json.Word("outcome", Words.Of(release.Outcome));
+        json.Word("kind", EnumNames.Word(release.Kind));
+        json.Word("verdict", EnumNames.Word(release.Verdict));
+        json.Word("outcome", EnumNames.Word(release.Outcome));
         json.Number("left_ms", release.HasLeftMs ? release.LeftMs : null);
         json.WriteNumber("log_index", release.LogIndex);
     }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Json;
@@ -21,7 +22,7 @@ internal static class MuteJson
     {
         json.WriteNumber("id", mute.Id);
         json.Word("node", mute.NodeName);
-        json.WordList("kinds", [.. mute.Kinds.Select(Words.Of)]);
+        json.WordList("kinds", [.. mute.Kinds.Select(EnumNames.Word)]);
         json.WriteNumber("until_unix_ms", mute.UntilUnixMs);
         json.WriteBoolean("maintenance", mute.Maintenance);
         json.Word("by", mute.By);

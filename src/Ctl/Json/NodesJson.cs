@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Json;
@@ -12,7 +13,11 @@ internal static class NodesJson
             json.Word("node", asked);
             json.Number("age_ms", reply.HasAgeMs ? reply.AgeMs : null);
             json.WriteNumber("count", reply.States.Sum(static group => group.Count));
-            json.List("states", reply.States, static (to, group) => Write(to, Words.Of(group.State), group.Count));
+            json.List(
+                "states",
+                reply.States,
+                static (to, group) => Write(to, EnumNames.Word(group.State), group.Count)
+            );
             json.WriteBoolean("more", reply.More);
             json.List("nodes", reply.Nodes, Write);
         });
@@ -39,7 +44,7 @@ internal static class NodesJson
             agents.States,
             static (to, group) =>
             {
-                Write(to, Words.Of(group.State), group.Count);
+                Write(to, EnumNames.Word(group.State), group.Count);
                 to.Word("hosts", group.Hosts);
             }
         );
@@ -48,7 +53,7 @@ internal static class NodesJson
             agents.PanicReporting,
             static (to, group) =>
             {
-                Write(to, Words.Of(group.PanicReporting?.State ?? default), group.Count);
+                Write(to, EnumNames.Word(group.PanicReporting?.State ?? default), group.Count);
                 to.Word("hosts", group.Hosts);
                 to.Word("reason", group.PanicReporting?.Reason);
                 to.Word("fix", group.PanicReporting?.Fix);
@@ -67,11 +72,11 @@ internal static class NodesJson
     {
         json.WriteString("name", node.Name);
         json.WriteNumber("id", node.Id);
-        json.Word("role", Words.Of(node.Role));
-        json.Word("state", Words.Of(node.State));
+        json.Word("role", EnumNames.Word(node.Role));
+        json.Word("state", EnumNames.Word(node.State));
         json.WordList("addresses", node.Addresses);
         json.Word("kernel", node.Kernel);
-        json.Word("panic_reporting", Words.Of(node.PanicReporting));
+        json.Word("panic_reporting", EnumNames.Word(node.PanicReporting));
         json.WriteStartObject("labels");
         foreach (var label in node.Labels)
         {

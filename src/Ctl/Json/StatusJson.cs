@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Json;
@@ -14,11 +15,11 @@ internal static class StatusJson
         json.Word("node", status.HasNode ? names.Of(status.Node, status.NodeName) : status.NodeName);
         json.Word("cluster", status.Cluster);
         WriteLife(json, status.Life);
-        json.Word("role", Words.Of(status.Role));
+        json.Word("role", EnumNames.Word(status.Role));
         WriteMaster(json, status.Master, names);
         json.WriteNumber("commit_index", status.CommitIndex);
         json.Number("age_ms", status.HasAgeMs ? status.AgeMs : null);
-        json.Word("storage", Words.Of(status.Storage));
+        json.Word("storage", EnumNames.Word(status.Storage));
         json.Word("storage_reason", status.StorageReason);
         json.WriteNumber("outbox_count", status.OutboxCount);
         json.Word("out_reason", status.OutReason);
@@ -32,7 +33,7 @@ internal static class StatusJson
 
         json.Word("topology_digest", status.TopologyDigest);
         json.WriteNumber("map_version", status.MapVersion);
-        json.Word("map_file", Words.Of(status.MapFile));
+        json.Word("map_file", EnumNames.Word(status.MapFile));
         json.Word("version", status.Version);
         json.Number("feature_level", status.FeatureLevel?.Level);
         json.Number("supported_feature_level", status.FeatureLevel?.Supported);
@@ -69,7 +70,7 @@ internal static class StatusJson
 
         json.WriteStartObject("group");
         json.WriteNumber("log_index", group.LogIndex);
-        json.Word("cause", Words.Of(group.Cause));
+        json.Word("cause", EnumNames.Word(group.Cause));
         json.Word("node", names.Of(group.Node, group.NodeName));
         json.WriteBoolean("seated", group.Seated);
         json.Number("incident", group.HasIncident ? group.Incident : null);
@@ -93,7 +94,7 @@ internal static class StatusJson
     public static void WriteMember(Utf8JsonWriter json, MemberView member)
     {
         json.WriteString("name", member.NodeName);
-        json.Word("health", Words.Of(member.Health));
+        json.Word("health", EnumNames.Word(member.Health));
         WriteLife(json, member.Life);
         json.List(
             "rails",
@@ -113,7 +114,7 @@ internal static class StatusJson
         json.WriteString("version", member.HasVersion ? member.Version : null);
         json.Number("supported_feature_level", member.HasSupportedFeatureLevel ? member.SupportedFeatureLevel : null);
         json.WriteStartObject("panic_reporting");
-        json.Word("state", Words.Of(member.PanicReporting?.State ?? PanicReportingState.Unknown));
+        json.Word("state", EnumNames.Word(member.PanicReporting?.State ?? PanicReportingState.Unknown));
         json.Word("reason", member.PanicReporting?.Reason);
         json.Word("fix", member.PanicReporting?.Fix);
         json.Number("self_test_unix_ms", member.HasSelfTestUnixMs ? member.SelfTestUnixMs : null);
@@ -124,8 +125,8 @@ internal static class StatusJson
     {
         json.WriteString("peer", names.Of(link.Peer));
         json.WriteNumber("die", link.Die);
-        json.Word("transport", Words.Of(link.Transport));
-        json.Word("condition", Words.Of(link.Condition));
+        json.Word("transport", EnumNames.Word(link.Transport));
+        json.Word("condition", EnumNames.Word(link.Condition));
         json.Number("rtt_us", link.HasRttUs ? link.RttUs : null);
         json.Number("jitter_us", link.HasJitterUs ? link.JitterUs : null);
         json.WriteNumber("loss_permille", link.LossPermille);
@@ -140,7 +141,7 @@ internal static class StatusJson
     {
         var declaration = handler.Declaration ?? new HandlerDeclaration();
         json.WriteString("name", declaration.Name);
-        json.WordList("kinds", declaration.Kinds.Select(Words.Of));
+        json.WordList("kinds", declaration.Kinds.Select(EnumNames.Word));
         json.WriteNumber("deadline_ms", declaration.DeadlineMs);
         json.WriteBoolean("required", declaration.Required);
         json.WriteBoolean("idempotent", declaration.Idempotent);

@@ -1,4 +1,5 @@
 using ClusterRas.Fabric;
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Probing;
@@ -55,7 +56,7 @@ internal sealed record ProbedLink(PlannedLink Link, LinkFinding Finding, ulong? 
 
     private static string ReasonOf(LinkView view)
     {
-        var condition = Words.Plain(Words.Of(view.Condition));
+        var condition = EnumNames.Text(view.Condition);
         return view.Reason.Length > 0 ? $"{condition}: {Text.Printable.Of(view.Reason)}" : condition;
     }
 }

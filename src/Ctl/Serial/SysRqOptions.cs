@@ -31,13 +31,13 @@ internal sealed class SysRqOptions(Surroundings surroundings)
         }
 
         var warning = $"SysRq {key.Key} on {node} will {key.Effect}";
-        if (Console.IsInputRedirected)
+        if (System.Console.IsInputRedirected)
         {
             throw RefusedException.Usage($"{warning}; confirm with --yes");
         }
 
         surroundings.Error.Write($"{warning}. Type the node's name to continue: ");
-        if ((await Task.Run(Console.ReadLine, stop).WaitAsync(stop).ConfigureAwait(false))?.Trim() != node)
+        if ((await Task.Run(System.Console.ReadLine, stop).WaitAsync(stop).ConfigureAwait(false))?.Trim() != node)
         {
             throw RefusedException.No("not confirmed; nothing was sent");
         }

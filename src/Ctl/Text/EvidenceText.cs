@@ -23,29 +23,6 @@ internal static class EvidenceText
 
     public static string TaintFlags(BootDetails boot) => new Protocol.BootDetails("", boot.Taint, "", "").TaintFlags;
 
-    /// <summary>The timeline row of one attachment.</summary>
-    public static (string What, string Text) Step(Attachment attachment)
-    {
-        var what = attachment.Type switch
-        {
-            AttachmentTypes.StackTrace => "trace",
-            AttachmentTypes.KernelLog => "log",
-            AttachmentTypes.CrashKernel => "kdump",
-            AttachmentTypes.Hypervisor => "vm",
-            AttachmentTypes.Boot => "reboot",
-            _ => Printable.Of(attachment.Type),
-        };
-        var state = attachment.Summary.Contains(attachment.State, StringComparison.OrdinalIgnoreCase)
-            ? ""
-            : $"{attachment.State}: ";
-        return (
-            what,
-            Printable.Of(
-                $"{state}{attachment.Summary} ({Origin(attachment.Source, attachment.Unauthenticated)}), {Spans.Time(attachment.UnixMs)}"
-            )
-        );
-    }
-
     /// <summary>The stack trace that gave the cause, else any; null: there is none.</summary>
     public static Attachment? BestTrace(Incident incident) =>
         incident
@@ -64,7 +41,4 @@ internal static class EvidenceText
             page.Line($"  {line}");
         }
     }
-
-    public static string Origin(string source, bool isUnauthenticated) =>
-        isUnauthenticated ? $"{source}, unauthenticated" : source;
 }

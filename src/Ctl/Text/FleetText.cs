@@ -1,4 +1,5 @@
 using ClusterRas.Etcd.Fleet;
+using ClusterRas.Views;
 
 namespace ClusterRas.Ctl.Text;
 
@@ -51,7 +52,7 @@ internal static class FleetText
                 $"{incident.Id}",
                 Time(incident.OpenedUnixMs),
                 Printable.Of(incident.Victim),
-                Printable.Of(Words.Plain(incident.Kind)) + (incident.Drill ? " (drill)" : ""),
+                Printable.Of(EnumNames.KindText(incident.Kind)) + (incident.Drill ? " (drill)" : ""),
                 incident.Open ? new Cell(isStale ? "open (stale)" : "open", Tone.Bad) : "closed",
                 Printable.Of(incident.Signature),
                 Printable.Of(incident.Cause)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 using AttachmentTypes = ClusterRas.Protocol.AttachmentTypes;
 
@@ -7,26 +8,12 @@ namespace ClusterRas.Ctl.Text;
 /// <summary>The head of <c>events show</c>, in the order of the console: cause, frames, kernel, downtime, dump, recurrence, next step.</summary>
 internal sealed class IncidentBrief(Page page, NodeNames names, Incident incident)
 {
-    /// <summary>From the failure to the node's return; null: it is not back, did not fail, or a time is unknown.</summary>
-    public static ulong? DowntimeMs(Incident incident) =>
-        incident
-            is {
-                CloseReason: CloseReason.Rebooted or CloseReason.HeardAgain,
-                Drill: false,
-                FoundAtBoot: false,
-                HasOpenedUnixMs: true
-            }
-        && incident.ClosedIndex != incident.Id
-        && incident.ClosedUnixMs > incident.OpenedUnixMs
-            ? incident.ClosedUnixMs - incident.OpenedUnixMs
-            : null;
-
-    public void Write(IEnumerable<string> frames)
+    public void Write(IEnumerable<string> frames, string downtime)
     {
         WriteCause();
         Rows("frames", frames);
         WriteBoot();
-        Rows("downtime", Downtime());
+        Rows("downtime", Dated(downtime));
         Rows("dump", OfType(AttachmentTypes.Dump).Select(Dump));
         Rows("dumping", incident.Dumping ? "yes; a reset now would lose the dump" : "");
         Rows("signature", incident.Signature + Recurrence());
@@ -41,7 +28,7 @@ internal sealed class IncidentBrief(Page page, NodeNames names, Incident inciden
     {
         var one = view.Condition ?? new();
         var what = Joined(
-            $"{Conditions.ConditionOutput.NameOf(one.Severity)} {one.Type} {one.Subject}".TrimEnd(),
+            $"{EnumNames.Word(one.Severity)} {one.Type} {one.Subject}".TrimEnd(),
             one.Count > 1 ? $"{one.Count} times" : "",
             view.HasSinceUnixMs ? $"since {Spans.Time(view.SinceUnixMs)}" : ""
         );
@@ -54,16 +41,16 @@ internal sealed class IncidentBrief(Page page, NodeNames names, Incident inciden
         var cause = incident.Cause.Length > 0 ? incident.Cause : incident.Message;
         var origin = incident.CauseSource is "" or "report"
             ? ""
-            : $" ({EvidenceText.Origin(incident.CauseSource, incident.CauseUnauthenticated)})";
-        var isFailure = incident is { Kind: EventKind.Panic or EventKind.Silent, Drill: false };
-        Rows("cause", cause.Length == 0 && isFailure ? "unknown" : cause + origin);
+            : $" ({IncidentTimeline.Origin(incident.CauseSource, incident.CauseUnauthenticated)})";
+        var needsCause = incident is { Kind: EventKind.Panic or EventKind.Silent, Drill: false };
+        Rows("cause", cause.Length == 0 && needsCause ? "unknown" : cause + origin);
         Rows("message", IsNew(incident.Message) ? incident.Message : "");
         Rows(
             "also",
             incident
                 .Attachments.Where(one => IsNew(one.Cause))
                 .DistinctBy(static one => one.Cause)
-                .Select(static one => $"{one.Cause} ({EvidenceText.Origin(one.Source, one.Unauthenticated)})")
+                .Select(static one => $"{one.Cause} ({IncidentTimeline.Origin(one.Source, one.Unauthenticated)})")
         );
         Rows("known", incident.KnownIssue);
 
@@ -79,17 +66,14 @@ internal sealed class IncidentBrief(Page page, NodeNames names, Incident inciden
         Rows("machine", Joined(boot.Model, boot.Firmware.Length > 0 ? $"firmware {boot.Firmware}" : ""));
     }
 
-    private string Downtime() =>
+    private string Dated(string downtime) =>
         incident switch
         {
-            _ when DowntimeMs(incident) is { } ms => $"{Spans.OfMs(ms)}, from {Spans.Time(incident.OpenedUnixMs)}",
-            { Drill: true } or { Kind: not (EventKind.Panic or EventKind.Silent or EventKind.KernelReboot) } => "",
-            { State: IncidentState.Open } => Joined(
-                incident.HasOpenedUnixMs ? $"since {Spans.Time(incident.OpenedUnixMs)}" : "",
-                incident.Silent ? "still unresponsive" : "not rejoined yet"
-            ),
-            { CloseReason: CloseReason.Cancelled or CloseReason.Contradicted } => "none",
-            _ => "unknown",
+            _ when IncidentAccount.DowntimeMs(incident) is not null =>
+                $"{downtime}, from {Spans.Time(incident.OpenedUnixMs)}",
+            { State: IncidentState.Open, HasOpenedUnixMs: true } when downtime.Length > 0 =>
+                $"since {Spans.Time(incident.OpenedUnixMs)}, {downtime}",
+            _ => downtime,
         };
 
     private IEnumerable<Attachment> OfType(string type) => incident.Attachments.Where(one => one.Type == type);

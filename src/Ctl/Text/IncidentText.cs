@@ -1,3 +1,4 @@
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Text;
@@ -7,7 +8,14 @@ internal sealed class IncidentText(Page page, NodeNames names)
 {
     private const int ListedMessageMax = 120;
 
-    private readonly IncidentWords words = new(names);
+    /// <summary><c>open</c> or <c>closed: rebooted</c>.</summary>
+    public static string StateOf(IncidentAccount account)
+    {
+        var by = account.Incident.ClosedBy.Length > 0 ? $" ({Printable.Of(account.Incident.ClosedBy)})" : "";
+        return account.Incident is { State: IncidentState.Closed, Kind: not EventKind.Condition }
+            ? $"closed: {account.Ending}{by}"
+            : account.Ending;
+    }
 
     public void WriteList(IReadOnlyCollection<Incident> incidents)
     {
@@ -20,6 +28,7 @@ internal sealed class IncidentText(Page page, NodeNames names)
         var sheet = new Sheet("ID", "NODE", "KIND", "STATE", "OPENED", "DOWN", "CAUSE");
         foreach (var incident in incidents)
         {
+            var account = new IncidentAccount(incident, names.Of);
             var notes = (string[])
                 [
                     incident.Drill ? "drill" : "",
@@ -33,11 +42,14 @@ internal sealed class IncidentText(Page page, NodeNames names)
                 ];
             sheet.Add(
                 $"{incident.Id}",
-                words.VictimOf(incident),
-                Words.Plain(Words.Of(incident.Kind)),
-                new Cell(IncidentWords.StateOf(incident), IncidentWords.ToneOf(incident)),
+                Printable.Of(account.Victim),
+                EnumNames.Text(incident.Kind),
+                new Cell(
+                    StateOf(account),
+                    incident is { State: IncidentState.Open, Drill: false } ? Tone.Bad : Tone.Plain
+                ),
                 incident.HasOpenedUnixMs ? Spans.Second(incident.OpenedUnixMs) : "",
-                IncidentBrief.DowntimeMs(incident) is { } ms ? Spans.OfMs(ms) : "",
+                IncidentAccount.DowntimeMs(incident) is { } ms ? Spans.OfMs(ms) : "",
                 string.Join(", ", notes.Where(note => note.Length > 0))
             );
         }
@@ -51,8 +63,9 @@ internal sealed class IncidentText(Page page, NodeNames names)
     /// <summary>The answer first, then the timeline.</summary>
     public void WriteOne(Incident incident, params IEnumerable<string> frames)
     {
-        page.Line($"incident {incident.Id}: {words.TitleOf(incident)}, {IncidentWords.StateOf(incident)}");
-        new IncidentBrief(page, names, incident).Write(frames);
+        var account = new IncidentAccount(incident, names.Of);
+        page.Line($"incident {incident.Id}: {Printable.Of(account.Title)}, {StateOf(account)}");
+        new IncidentBrief(page, names, incident).Write(frames, account.Downtime);
         page.Line();
         var opened = incident.HasOpenedUnixMs ? Spans.Time(incident.OpenedUnixMs) : "time not recorded";
         Step(
@@ -60,70 +73,23 @@ internal sealed class IncidentText(Page page, NodeNames names)
             IsDetailed ? $"{opened}, in term {incident.OpenedTerm}; boot {LifeOf(incident)}" : opened,
             incident.Id
         );
-        if (incident.FoundAtBoot)
+        WriteTimeline(account);
+        if (incident.State != IncidentState.Closed)
         {
-            Step("", "recorded after the node had booted again; no handlers ran");
-        }
-        else if (incident.Reports.Count == 0 && incident.Kind != EventKind.Condition)
-        {
-            Step("", "no report received; the master declared the node unresponsive");
+            var until = incident.Drill ? "the drill ends by itself" : $"{account.Victim} rejoins";
+            Step("open", $"until {until}; to close it now: rasctl events close {incident.Id}");
         }
 
-        WriteFolded(
-            "report",
-            incident.ReportCount,
-            from report in IsDetailed ? incident.Reports : incident.Reports.DistinctBy(one => (one.Door, one.Kind))
-            select (words.Of(report), report.LogIndex)
-        );
-        WriteHandlers(incident);
-        if (incident.Verdict != Verdict.Unspecified && (IsDetailed || incident.Verdict != Verdict.Recorded))
+        List<(string What, string Text)> rows =
+        [
+            .. Handlers(incident).Select(text => ("handler", text)),
+            .. incident.Notices.Select(notice => ("notify", Notice(notice))),
+            .. incident.Missing.Select(missing => ("missing", $"{missing.Type.Replace('-', ' ')}: {missing.Hint}")),
+        ];
+        if (rows.Count > 0)
         {
-            Step("verdict", IncidentWords.AnswerOf(incident.Verdict, incident.Result));
-        }
-
-        WriteFolded(
-            "ack",
-            incident.ReleaseCount,
-            from release in IsDetailed ? incident.Releases : incident.Releases.DistinctBy(one => one.Outcome)
-            where IsDetailed || release.Outcome != ReleaseOutcome.NobodyWaits
-            select (words.Of(release), release.LogIndex)
-        );
-        WriteSilence(incident);
-        WriteNotices(incident);
-        var afterClose = incident.Attachments.ToLookup(one =>
-            incident.HasClosedUnixMs && one.UnixMs > incident.ClosedUnixMs
-        );
-        WriteAttachments(afterClose[false]);
-        if (incident.Kind != EventKind.Condition)
-        {
-            WriteEnd(incident);
-        }
-
-        WriteAttachments(afterClose[true]);
-        foreach (var missing in incident.Missing)
-        {
-            Step("missing", Printable.Of($"{missing.Type.Replace('-', ' ')}: {missing.Hint}"));
-        }
-    }
-
-    private void WriteFolded(string what, uint total, IEnumerable<(string Text, ulong LogIndex)> shown)
-    {
-        var rows = shown.ToList();
-        rows.ForEach(row => Step(what, row.Text, row.LogIndex));
-        if (rows.Count > 0 && total > rows.Count)
-        {
-            Step(
-                "",
-                $"{total - rows.Count} more ({(IsDetailed ? "counted, not stored" : "events show --details lists them")})"
-            );
-        }
-    }
-
-    private void WriteAttachments(IEnumerable<Attachment> attachments)
-    {
-        foreach (var (what, text) in attachments.Select(EvidenceText.Step))
-        {
-            Step(what, text);
+            page.Line();
+            rows.ForEach(row => Step(row.What, row.Text));
         }
     }
 
@@ -138,98 +104,61 @@ internal sealed class IncidentText(Page page, NodeNames names)
         return message.Length > 0 ? $"\"{Printable.Of(message)}\"" : "";
     }
 
-    private void WriteSilence(Incident incident)
+    private void WriteTimeline(IncidentAccount account)
     {
-        if (incident.Silence is not { } silence)
+        var incident = account.Incident;
+        var steps = IncidentTimeline.Of(account).FindAll(step => IsDetailed || !step.IsRoutine);
+        foreach (var step in steps)
         {
-            return;
-        }
+            var isDelivery = step.Label is "report" or "ack";
+            var time = !isDelivery && step.UnixMs is { } unixMs ? $", {Spans.Time(unixMs)}" : "";
+            Step(step.Label, step.Text + time, step.LogIndex ?? 0);
 
-        Step("contact", IncidentWords.LastOf(silence, names), silence.LogIndex);
-        if (!IsDetailed)
-        {
-            return;
-        }
+            var shown = steps.FindAll(other => other.Label == step.Label);
+            var more = (step.Label == "report" ? incident.ReportCount : incident.ReleaseCount) - shown.Count;
+            if (isDelivery && more > 0 && ReferenceEquals(step, shown[^1]))
+            {
+                Step("", $"{more} more ({(IsDetailed ? "counted, not stored" : "events show --details lists them")})");
+            }
 
-        foreach (var observer in silence.Sights.GroupBy(sight => names.Of(sight.By, sight.ByNodeName)))
-        {
-            Step("", $"{Printable.Of(observer.Key)}: {string.Join("; ", observer.Select(IncidentWords.Of))}");
-        }
-
-        var asked = string.Join(", ", silence.AskedNodeNames.Select(Printable.Of));
-        Step("", asked.Length == 0 ? "no peer was available to probe it" : $"no reply to probes through {asked}");
-    }
-
-    private void WriteHandlers(Incident incident)
-    {
-        var answered = incident.HandlerResults.Select(result => result.Handler).ToHashSet(StringComparer.Ordinal);
-        foreach (var result in incident.HandlerResults)
-        {
-            Step("handler", IncidentWords.Of(result));
-        }
-
-        foreach (var waiting in incident.Handlers.Where(handler => !answered.Contains(handler)))
-        {
-            Step(
-                "handler",
-                $"{Printable.Of(waiting)}: no answer {(incident.Verdict == Verdict.Unspecified ? "yet" : "recorded")}"
-            );
-        }
-
-        if (incident.Held)
-        {
-            Step(
-                "held",
-                $"many nodes became unresponsive together; to act on this one: rasctl events release {incident.Id}"
-            );
-        }
-
-        foreach (var held in incident.HeldHandlers)
-        {
-            Step("handler", $"{Printable.Of(held)}: not started");
-        }
-
-        if (IsDetailed && incident.Handlers.Count + incident.HeldHandlers.Count == 0)
-        {
-            Step("handler", "none registered for this kind");
+            if (IsDetailed && step.Label == "contact" && incident.Silence is { } silence)
+            {
+                foreach (var observer in silence.Sights.GroupBy(sight => names.Of(sight.By, sight.ByNodeName)))
+                {
+                    Step("", $"{observer.Key}: {string.Join("; ", observer.Select(Sight))}");
+                }
+            }
         }
     }
 
-    private void WriteNotices(Incident incident)
+    private List<string> Handlers(Incident incident)
     {
-        foreach (var notice in incident.Notices)
-        {
-            Step(
-                "notify",
-                $"{Printable.Of(notice.Channel)}, {Words.Plain(Words.Of(notice.Moment))}: {IncidentWords.Of(notice)}"
-            );
-        }
+        var answered = incident.HandlerResults.Select(result => result.Handler);
+        var when = incident.Verdict == Verdict.Unspecified ? "yet" : "recorded";
+        var isNone = IsDetailed && incident.Handlers.Count + incident.HeldHandlers.Count == 0;
+        return
+        [
+            .. incident.HandlerResults.Select(result => IncidentAccount.Of(result)),
+            .. incident.Handlers.Except(answered).Select(waiting => $"{waiting}: no answer {when}"),
+            .. incident.HeldHandlers.Select(held => $"{held}: not started"),
+            .. Enumerable.Repeat("none registered for this kind", isNone ? 1 : 0),
+        ];
     }
 
-    private void WriteEnd(Incident incident)
+    /// <summary><c>rail 0 1.1 s before</c>, or <c>rail 1 never</c>.</summary>
+    private static string Sight(SightView sight)
     {
-        if (incident.State != IncidentState.Closed)
-        {
-            Step(
-                "open",
-                $"until {(incident.Drill ? "the drill ends by itself" : $"{words.VictimOf(incident)} rejoins")}; to close it now: rasctl events close {incident.Id}"
-            );
-            return;
-        }
+        var when = sight.HasAgoMs ? $"{Spans.OfMs(sight.AgoMs)} before" : "never";
+        return $"rail {sight.Die} {when}{(sight.Refused ? ", connection refused" : "")}";
+    }
 
-        var why = incident.CloseReason switch
-        {
-            CloseReason.Rebooted => $"{words.VictimOf(incident)} rejoined after a reboot",
-            CloseReason.Cancelled => $"{words.VictimOf(incident)} cancelled the event",
-            CloseReason.Contradicted when incident.Drill => "the drill finished",
-            CloseReason.Contradicted => $"{words.VictimOf(incident)} was still running long after the window ended",
-            CloseReason.Operator => $"by an operator: {Printable.Of(incident.ClosedBy)}",
-            CloseReason.Noted => "informational event, closed automatically",
-            CloseReason.HeardAgain => $"{words.VictimOf(incident)} responded again without a reboot",
-            _ => Words.Plain(Words.Of(incident.CloseReason)),
-        };
-        var closed = incident.HasClosedUnixMs ? $", {Spans.Time(incident.ClosedUnixMs)}" : "";
-        Step("closed", $"{why}{closed}", incident.ClosedIndex);
+    /// <summary><c>pager, opened: sent by n02, HTTP 200, 1 try</c>.</summary>
+    private static string Notice(NoticeView notice)
+    {
+        var by = notice.ByNodeName.Length > 0 ? $" by {notice.ByNodeName}" : "";
+        var attempt = notice.Attempt > 1 ? $", attempt {notice.Attempt}" : "";
+        var detail = notice.Detail.Length > 0 ? $", {notice.Detail}" : "";
+        return $"{notice.Channel}, {EnumNames.Text(notice.Moment)}: {EnumNames.Text(notice.Stage)}{by}{attempt}{detail}";
     }
 
     private static string LifeOf(Incident incident)
@@ -242,6 +171,6 @@ internal sealed class IncidentText(Page page, NodeNames names)
     private void Step(string what, string text, ulong logIndex = 0)
     {
         var index = logIndex > 0 ? $"#{logIndex}" : "";
-        page.Line($"  {what, -8}  {(IsDetailed ? $"{index, -6}  " : "")}{text}".TrimEnd());
+        page.Line(Printable.Of($"  {what, -8}  {(IsDetailed ? $"{index, -6}  " : "")}{text}").TrimEnd());
     }
 }

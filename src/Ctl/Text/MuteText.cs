@@ -1,3 +1,4 @@
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Text;
@@ -32,8 +33,7 @@ internal static class MuteText
 
     private static string About(Mute mute)
     {
-        var kinds =
-            mute.Kinds.Count == 0 ? "" : $"{string.Join(", ", mute.Kinds.Select(Words.Of).Select(Words.Plain))} of ";
+        var kinds = mute.Kinds.Count == 0 ? "" : $"{string.Join(", ", mute.Kinds.Select(EnumNames.Keyword))} of ";
         var whose = mute.NodeName.Length == 0 ? "any node" : Printable.Of(mute.NodeName);
         return $"{kinds}{whose}{(mute.Maintenance ? " (maintenance)" : "")}";
     }

@@ -1,3 +1,4 @@
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Text;
@@ -28,11 +29,11 @@ internal static class NodesText
         {
             sheet.Add(
                 Printable.Of(node.Name),
-                Words.Of(node.Role),
-                new Cell(Words.Shown(node.State), ToneOf(node.State)),
+                EnumNames.Word(node.Role),
+                new Cell(EnumNames.Keyword(node.State), ToneOf(node.State)),
                 Printable.Of(string.Join(',', node.Addresses)),
                 Printable.Of(node.Kernel),
-                new Cell(Words.Of(node.PanicReporting), PanicReportingText.ToneOf(node.PanicReporting)),
+                new Cell(EnumNames.Word(node.PanicReporting), PanicReportingText.ToneOf(node.PanicReporting)),
                 Printable.Of(string.Join(',', node.Labels.Select(static label => $"{label.Key}={label.Value}"))),
                 node.HasOpenIncident ? new Cell($"{node.OpenIncident}", Tone.Bad) : "",
                 Conditions.ConditionOutput.Types(node)
@@ -48,7 +49,7 @@ internal static class NodesText
         page.Line(agents.Count == 0 ? "agents   none has joined" : $"agents   {agents.Count}: {Counts(agents.States)}");
         foreach (var group in agents.States.Where(static group => group.Hosts.Length > 0))
         {
-            page.Line($"         {Words.Shown(group.State)}: {Printable.Of(group.Hosts)}", ToneOf(group.State));
+            page.Line($"         {EnumNames.Keyword(group.State)}: {Printable.Of(group.Hosts)}", ToneOf(group.State));
         }
 
         var reporting = agents
@@ -56,14 +57,14 @@ internal static class NodesText
             .ToList();
         if (reporting.Count > 0)
         {
-            var counts = reporting.Select(static group => $"{group.Count} {Words.Of(group.View.State)}");
+            var counts = reporting.Select(static group => $"{group.Count} {EnumNames.Word(group.View.State)}");
             page.Line($"         panic reporting: {string.Join(", ", counts)}");
         }
 
         foreach (var (view, _, hosts) in reporting.Where(static group => group.Hosts.Length > 0))
         {
             page.Line(
-                Printable.Of($"         {Words.Of(view.State)}: {hosts} ({view.Reason})"),
+                Printable.Of($"         {EnumNames.Word(view.State)}: {hosts} ({view.Reason})"),
                 PanicReportingText.ToneOf(view.State)
             );
             page.Line($"         fix: {Printable.Of(view.Fix)}");
@@ -72,7 +73,7 @@ internal static class NodesText
 
     /// <summary>"9998 up, 2 panicked".</summary>
     public static string Counts(IEnumerable<NodeGroup> states) =>
-        string.Join(", ", states.Select(static group => $"{group.Count} {Words.Shown(group.State)}"));
+        string.Join(", ", states.Select(static group => $"{group.Count} {EnumNames.Keyword(group.State)}"));
 
     public static string Counted(uint count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
 

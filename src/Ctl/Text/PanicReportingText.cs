@@ -1,3 +1,4 @@
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Text;
@@ -35,7 +36,7 @@ internal static class PanicReportingText
                     : string.Join(", ", group.Select(member => names.Of(member.Node, member.NodeName)));
             var reason = view.State == PanicReportingState.Armed ? "" : $" ({view.Reason})";
             page.Line(
-                Printable.Of($"kernel   panic reporting on {nodes}: {Words.Plain(Words.Of(view.State))}{reason}"),
+                Printable.Of($"kernel   panic reporting on {nodes}: {EnumNames.Text(view.State)}{reason}"),
                 ToneOf(view.State)
             );
             if (group.Where(member => member.HasSelfTestUnixMs).MinBy(member => member.SelfTestUnixMs) is { } oldest)

@@ -1,4 +1,5 @@
 using ClusterRas.Ctl.Asking;
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Text;
@@ -180,7 +181,7 @@ internal static class StatusText
     private static string GroupOf(GroupView group, NodeNames names)
     {
         var step = group.Seated ? "added" : "removed";
-        var why = group.Cause == GroupCause.Seated ? "" : $", {Words.Plain(Words.Of(group.Cause))}";
+        var why = group.Cause == GroupCause.Seated ? "" : $", {EnumNames.Text(group.Cause)}";
         var incident = group.HasIncident ? $", incident {group.Incident}" : "";
         return $"{Printable.Of(names.Of(group.Node, group.NodeName))} {step}{why}{incident} (entry {group.LogIndex})";
     }
@@ -188,8 +189,8 @@ internal static class StatusText
     private static string SelfOf(Status status)
     {
         var life = status.Life is { Tag: > 0 } known ? $", boot {known.Tag}" : "";
-        var storage = Words.Plain(Words.Of(status.Storage));
-        var role = Words.Plain(Words.Of(status.Role));
+        var storage = EnumNames.Text(status.Storage);
+        var role = EnumNames.Text(status.Role);
         var version = Printable.Of(status.Version);
         return $"{role}{life}, commit index {status.CommitIndex}, storage {storage}, rasd {version}";
     }
@@ -201,7 +202,7 @@ internal static class StatusText
         {
             sheet.Add(
                 Printable.Of(names.Of(member.Node, member.NodeName)),
-                new Cell(Words.Plain(Words.Of(member.Health)), ToneOf(member.Health)),
+                new Cell(EnumNames.Text(member.Health), ToneOf(member.Health)),
                 string.Join(", ", member.Rails.Select(RailOf)),
                 member.Life is { Tag: > 0 } life ? $"{life.Tag}" : "",
                 SeatOf(member),
@@ -235,7 +236,7 @@ internal static class StatusText
             var declaration = handler.Declaration ?? new HandlerDeclaration();
             sheet.Add(
                 Printable.Of(declaration.Name),
-                string.Join(", ", declaration.Kinds.Select(kind => Words.Plain(Words.Of(kind)))),
+                string.Join(", ", declaration.Kinds.Select(EnumNames.Keyword)),
                 Spans.OfMs(declaration.DeadlineMs),
                 declaration.Required ? "yes" : "",
                 handler.ConnectedAtNodes.Count > 0 ? "yes" : ""
@@ -255,8 +256,8 @@ internal static class StatusText
             sheet.Add(
                 Printable.Of(names.Of(link.Peer)),
                 $"{link.Die}",
-                link.Wire.Length > 0 ? Printable.Of(link.Wire) : Words.Plain(Words.Of(link.Transport)),
-                new Cell(Words.Plain(Words.Of(link.Condition)), ToneOf(link.Condition)),
+                link.Wire.Length > 0 ? Printable.Of(link.Wire) : EnumNames.Text(link.Transport),
+                new Cell(EnumNames.Text(link.Condition), ToneOf(link.Condition)),
                 link.HasRttUs ? Spans.OfUs(link.RttUs) : "",
                 Printable.Of(link.Reason) + LossOf(link)
             );

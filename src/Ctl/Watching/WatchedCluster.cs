@@ -1,4 +1,5 @@
 using ClusterRas.Ctl.Text;
+using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Watching;
@@ -138,8 +139,8 @@ internal sealed class WatchedCluster
         // At first only those are told that are not as they should be.
         if (isKnown ? was.Health != member.Health : member.Health is not Health.Up)
         {
-            var before = isKnown ? $", was {Words.Plain(Words.Of(was.Health))}" : "";
-            var health = Words.Plain(Words.Of(member.Health));
+            var before = isKnown ? $", was {EnumNames.Text(was.Health)}" : "";
+            var health = EnumNames.Text(member.Health);
             lines.Add(new WatchLine($"{name} is {health}{before}", StatusText.ToneOf(member.Health)));
         }
     }
@@ -153,8 +154,8 @@ internal sealed class WatchedCluster
         if (isKnown ? was != link.Condition : link.Condition is not LinkCondition.Up)
         {
             var reason = link.Reason.Length > 0 ? $": {Printable.Of(link.Reason)}" : "";
-            var road = $"rail {link.Die} {Words.Plain(Words.Of(link.Transport))}";
-            var condition = Words.Plain(Words.Of(link.Condition));
+            var road = $"rail {link.Die} {EnumNames.Text(link.Transport)}";
+            var condition = EnumNames.Text(link.Condition);
             lines.Add(
                 new WatchLine(
                     $"link {askedNode} - {Printable.Of(peer)}, {road}, is {condition}{reason}",
@@ -188,7 +189,7 @@ internal sealed class WatchedCluster
             storage = status.Storage;
             var reason = status.StorageReason.Length > 0 ? $": {Printable.Of(status.StorageReason)}" : "";
             var tone = storage == StorageCondition.Sound ? Tone.Good : Tone.Bad;
-            lines.Add(new WatchLine($"storage of {asked} is {Words.Plain(Words.Of(storage))}{reason}", tone));
+            lines.Add(new WatchLine($"storage of {asked} is {EnumNames.Text(storage)}{reason}", tone));
         }
     }
 

@@ -58,7 +58,7 @@ public sealed class Summarizer(string release)
     private static int Rank(Incident incident) =>
         incident.IsDrill ? 2
         : incident.IsOpen ? 0
-        : incident.Kind is EventKind.Panic or EventKind.KernelReboot or EventKind.Silent ? 1
+        : incident.Kind.IsFatal() ? 1
         : 2;
 
     private static NodeSummary Of(NodeStatus status, Fabric.TopologyNode node, NodeHealth health)
@@ -124,17 +124,5 @@ public sealed class Summarizer(string release)
             : text[..(char.IsLowSurrogate(text[Kept]) ? Kept - 1 : Kept)] + "...";
     }
 
-    private static string KindOf(Incident incident) =>
-        incident.Kind switch
-        {
-            EventKind.Silent => "silent",
-            EventKind.PowerOff => "poweroff",
-            EventKind.KernelReboot => "reboot",
-            EventKind.Panic => "panic",
-            EventKind.OutOfMemory => "oom",
-            EventKind.MemoryFault => "memory",
-            EventKind.LinkChange => "link",
-            EventKind.Condition => "condition",
-            _ => "unknown",
-        };
+    private static string KindOf(Incident incident) => Fabric.IncidentNames.Kind((int)incident.Kind)?.Word ?? "unknown";
 }

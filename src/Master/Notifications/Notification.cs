@@ -109,19 +109,7 @@ public sealed record Notification
         : $"{ConsoleUrl}/#/incidents";
 
     /// <summary>The kind as operators write it.</summary>
-    public string KindWord =>
-        Kind switch
-        {
-            EventKind.Silent => "silent",
-            EventKind.PowerOff => "poweroff",
-            EventKind.KernelReboot => "reboot",
-            EventKind.Panic => "panic",
-            EventKind.OutOfMemory => "oom",
-            EventKind.MemoryFault => "memory",
-            EventKind.LinkChange => "link",
-            EventKind.Condition => "condition",
-            _ => Kind.ToString(),
-        };
+    public string KindWord => Fabric.IncidentNames.Kind((int)Kind)?.Word ?? Kind.ToString();
 
     /// <summary>How grave: <c>critical</c> where a node is lost, <c>warning</c> where it may be, <c>info</c> else.</summary>
     public string Severity =>
@@ -196,24 +184,15 @@ public sealed record Notification
             : "";
 
     private string KindWords =>
-        Kind switch
+        this switch
         {
-            EventKind.Silent => IsFoundAtBoot ? "rebooted without a report" : "unresponsive",
-            EventKind.PowerOff => "powering off",
-            EventKind.KernelReboot => Shutdown switch
-            {
-                ShutdownKind.PowerOff => "powering off",
-                ShutdownKind.Halt => "halting",
-                ShutdownKind.Unspecified => "shutting down",
-                _ => "kernel reboot",
-            },
-            EventKind.Panic => "kernel panic",
-            EventKind.OutOfMemory => "out of memory",
-            EventKind.MemoryFault => "memory fault",
-            EventKind.LinkChange => "interconnect port changed state",
-            _ when Condition is { Type: Condition.Quarantine } => "quarantined",
-            _ when Condition is { } condition => $"{condition.SeverityName} condition {condition.Type}",
-            _ => Kind.ToString(),
+            { Kind: EventKind.Silent, IsFoundAtBoot: true } => "rebooted without a report",
+            { Kind: EventKind.KernelReboot, Shutdown: ShutdownKind.PowerOff } => "powering off",
+            { Kind: EventKind.KernelReboot, Shutdown: ShutdownKind.Halt } => "halting",
+            { Kind: EventKind.KernelReboot, Shutdown: ShutdownKind.Unspecified } => "shutting down",
+            { Condition.Type: Condition.Quarantine } => "quarantined",
+            { Condition: { } condition } => $"{condition.SeverityName} condition {condition.Type}",
+            _ => Fabric.IncidentNames.Kind((int)Kind)?.Notice ?? Kind.ToString(),
         };
 
     private string EndWords =>
@@ -221,12 +200,7 @@ public sealed record Notification
         {
             _ when Condition is { Type: Condition.Quarantine } => "released from quarantine",
             _ when Condition is not null => $"{KindWords} cleared",
-            CloseReason.Rebooted => Shutdown == ShutdownKind.Reboot ? "back after a reboot" : "back after a shutdown",
-            CloseReason.HeardAgain => "responding again without a reboot",
-            CloseReason.Cancelled => "cancelled by the node",
-            CloseReason.Contradicted => "the node kept running",
-            CloseReason.Operator => "closed by an operator",
-            CloseReason.Noted => "the node stayed up",
-            _ => "closed",
+            CloseReason.Rebooted when Shutdown != ShutdownKind.Reboot => "back after a shutdown",
+            _ => Fabric.IncidentNames.CloseReason((int)(Ended ?? 0))?.Notice ?? "closed",
         };
 }

@@ -3,6 +3,7 @@ using ClusterRas.Fabric;
 using ClusterRas.Node.Services;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
+using ClusterRas.Views;
 using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Agents;

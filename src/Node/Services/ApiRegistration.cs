@@ -1,5 +1,6 @@
 using ClusterRas.Master.Handlers;
 using ClusterRas.Transport.Grpc;
+using ClusterRas.Views;
 using Grpc.Reflection;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
@@ -20,7 +21,7 @@ internal static class ApiRegistration
         return services
             .AddSingleton<FailureInterceptor>()
             .AddSingleton(provider => new StatusView(
-                provider.GetRequiredService<CurrentMap>(),
+                provider.GetRequiredService<CurrentMap>().Name,
                 Daemon.Version,
                 provider.GetRequiredService<NodeLinks>().Describe
             ))

@@ -2,6 +2,7 @@ using System.Globalization;
 using ClusterRas.Fabric;
 using ClusterRas.Master.Handlers;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;
 
@@ -238,7 +239,7 @@ internal sealed class EventsService(
             Kind = (V1.EventKind)call.Kind,
             DeadlineMs = (ulong)Math.Max(0, call.Deadline.TotalMilliseconds),
             Term = (ulong)call.Term.Value,
-            Drill = call.Words?.Id.Door == ReportDoor.Drill,
+            Drill = call.Words is { IsDrill: true },
             Message = call.Message,
             Cause = call.Cause,
             Signature = call.Signature,

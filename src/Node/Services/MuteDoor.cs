@@ -1,5 +1,6 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;
 

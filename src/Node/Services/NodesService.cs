@@ -1,6 +1,6 @@
-using ClusterRas.Console.View;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;
 
@@ -13,36 +13,16 @@ internal sealed class NodesService(StatusFeed feed, ClusterClient cluster, Condi
     // Well below the audit log's length, in which a server finds that its request was committed.
     private const int EntriesAtOnce = 32;
 
-    // Half of what a gRPC client accepts by default. Only nodes with many conditions reach it.
-    private const int PageBytesMax = 2 * 1024 * 1024;
-
     public override async Task<V1.ListNodesReply> ListNodes(V1.ListNodesRequest request, ServerCallContext context)
     {
-        var query = Query(request);
-        var status = await feed.ReadAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false);
-        var page = query.Run(status);
-        var bytes = 0;
-        var nodes = page
-            .Nodes.Select(node => NodeMessages.Of(status, node))
-            .TakeWhile(node => (bytes += node.CalculateSize()) <= PageBytesMax)
-            .ToList();
-        var reply = new V1.ListNodesReply
+        if (request.Labels.Count > NodeLabel.CountMax)
         {
-            Nodes = { nodes },
-            More = page.More || nodes.Count < page.Nodes.Count,
-            States =
-            {
-                page.Counts.Select(static group =>
-                    NodeMessages.Of(new AgentGroup<NodeState>(group.State, group.Count, ""))
-                ),
-            },
-        };
-        if (status.MasterHeardAgo is { } age)
-        {
-            reply.AgeMs = (ulong)Math.Max(0, age.TotalMilliseconds);
+            throw Refused(StatusCode.InvalidArgument, $"a filter has at most {NodeLabel.CountMax} labels");
         }
 
-        return reply;
+        var hosts = request.Hosts.Length == 0 ? null : NodeResolver.Parse(request.Hosts);
+        var status = await feed.ReadAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false);
+        return NodeMessages.List(status, request, hosts);
     }
 
     public override async Task<V1.LabelNodesReply> LabelNodes(V1.LabelNodesRequest request, ServerCallContext context)
@@ -144,25 +124,6 @@ internal sealed class NodesService(StatusFeed feed, ClusterClient cluster, Condi
             }
         }
     }
-
-    private static NodeQuery Query(V1.ListNodesRequest request) =>
-        request.Labels.Count > NodeLabel.CountMax
-            ? throw Refused(StatusCode.InvalidArgument, $"a filter has at most {NodeLabel.CountMax} labels")
-            : new()
-            {
-                Hosts = request.Hosts.Length == 0 ? null : NodeResolver.Parse(request.Hosts),
-                States = [.. request.States.Distinct().Select(static state => (NodeState)state)],
-                PanicReporting =
-                [
-                    .. request.PanicReporting.Distinct().Select(static state => (PanicReportingState)state),
-                ],
-                IsAgent = request.Role == V1.NodeRole.Unspecified ? null : request.Role == V1.NodeRole.Agent,
-                Labels = [.. request.Labels.Select(static label => new NodeLabel(label.Key, label.Value))],
-                Severity = (ConditionSeverity)request.Severity,
-                ConditionType = request.ConditionType,
-                After = request.After,
-                Count = request.Count == 0 ? new NodeQuery().Count : (int)Math.Min(request.Count, NodeQuery.CountMax),
-            };
 
     private static RpcException Refused(StatusCode code, string why) => new(new Status(code, why));
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;
 

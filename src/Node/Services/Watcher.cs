@@ -1,4 +1,5 @@
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Services;

@@ -1,5 +1,6 @@
 using ClusterRas.Node.Services;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 
 namespace ClusterRas.Node.Sources;
 

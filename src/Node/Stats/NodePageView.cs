@@ -3,6 +3,7 @@ using ClusterRas.Console.View;
 using ClusterRas.Fabric;
 using ClusterRas.Master.History;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 
 namespace ClusterRas.Node.Stats;
 
@@ -23,7 +24,7 @@ internal sealed record NodeChangeView(long UnixMs, string What, string From, str
 
 /// <param name="Kind">Null: the cluster no longer retains the incident, so it has no page.</param>
 /// <param name="Outage">Null: the statistics ignore it.</param>
-/// <param name="DowntimeMs">Null: the node stayed up, or has not come back.</param>
+/// <param name="DowntimeMs">The incident's own, else the history's time to recover; null: the node stayed up, or has not come back.</param>
 internal sealed record NodeIncidentView(
     long Id,
     long? UnixMs,
@@ -68,7 +69,7 @@ internal sealed record NodePageView(
                     .OrderByDescending(static change => change.UnixMs)
                     .Take(RowsMax),
             ],
-            [.. IncidentsOf(status.Book, node, history).OrderByDescending(static one => one.Id).Take(RowsMax)]
+            [.. IncidentsOf(status, node, history).OrderByDescending(static one => one.Id).Take(RowsMax)]
         );
     }
 
@@ -107,21 +108,25 @@ internal sealed record NodePageView(
         }
     }
 
-    private static IEnumerable<NodeIncidentView> IncidentsOf(IncidentBook book, NodeId node, NodeHistory history)
+    private static IEnumerable<NodeIncidentView> IncidentsOf(NodeStatus status, NodeId node, NodeHistory history)
     {
+        var book = status.Book;
         var outages =
             from span in history.Spans()
             from row in history.Outages.Take(span.Outages).Reverse()
             let incident = book.Incidents.GetValueOrDefault(new(new(row.Id)))
+            let downtime = incident is null
+                ? null
+                : IncidentAccount.DowntimeMs(IncidentPicture.AccountOf(status, incident).Incident)
             select new NodeIncidentView(
                 row.Id,
                 row.StartUnixMs,
-                incident is null ? null : Names.Of(incident.Kind),
+                incident is null ? null : EnumNames.ConsoleValue(incident.Kind),
                 Drill: false,
                 incident?.IsOpen ?? false,
                 row.Kind,
                 row.Cause,
-                row.EndsBoot ? span.RecoveryMs(row) : null
+                (long?)downtime ?? (row.EndsBoot ? span.RecoveryMs(row) : null)
             );
 
         // Fewer of these, so that a storm of memory faults does not hide the failures.
@@ -131,7 +136,7 @@ internal sealed record NodePageView(
             .Select(static incident => new NodeIncidentView(
                 incident.Id.Index.Value,
                 incident.OpenedUnixMs,
-                Names.Of(incident.Kind),
+                EnumNames.ConsoleValue(incident.Kind),
                 incident.IsDrill,
                 incident.IsOpen,
                 null,

@@ -2,9 +2,9 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using ClusterRas.Console.View;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 
 namespace ClusterRas.Node.Telemetry;
 
@@ -64,7 +64,7 @@ internal sealed class IncidentTracing(
                 if (incidents.TryGet(closed.Incident, out var ended))
                 {
                     using var span = Begin("clusterras.open", closed.Incident, ended, ended.OpenedAt, now);
-                    span?.SetTag("clusterras.incident.close_reason", Names.Of(closed.Reason));
+                    span?.SetTag("clusterras.incident.close_reason", EnumNames.ConsoleValue(closed.Reason));
                 }
 
                 break;
@@ -111,7 +111,7 @@ internal sealed class IncidentTracing(
                     {
                         using var span = Begin("clusterras.handler", answered.Incident, asked, asked.OpenedAt, now);
                         span?.SetTag("clusterras.handler.name", result.Handler);
-                        span?.SetTag("clusterras.handler.outcome", Names.Of(result.Outcome));
+                        span?.SetTag("clusterras.handler.outcome", EnumNames.ConsoleValue(result.Outcome));
                         Judge(span, result.Outcome == HandlerOutcome.Done);
                     }
                 }
@@ -147,7 +147,7 @@ internal sealed class IncidentTracing(
         )
         {
             using var span = Begin("clusterras.decide", id, known, receivedAt, now);
-            span?.SetTag("clusterras.verdict", Names.Of(sent.Verdict));
+            span?.SetTag("clusterras.verdict", EnumNames.ConsoleValue(sent.Verdict));
             span?.SetTag("clusterras.witness", map.Name(sent.Report.Witness));
         }
     }
@@ -158,8 +158,8 @@ internal sealed class IncidentTracing(
         {
             var end = letGo.TryTake(released.Report, out var letGoAt) ? letGoAt : now;
             using var span = Begin("clusterras.witness", released.Incident, known, raisedAt, end);
-            span?.SetTag("clusterras.verdict", Names.Of(released.Verdict));
-            span?.SetTag("clusterras.release.outcome", Names.Of(released.Outcome));
+            span?.SetTag("clusterras.verdict", EnumNames.ConsoleValue(released.Verdict));
+            span?.SetTag("clusterras.release.outcome", EnumNames.ConsoleValue(released.Outcome));
             if (released.LeftMs is { } left)
             {
                 span?.SetTag("clusterras.release.left_ms", left);
@@ -195,7 +195,7 @@ internal sealed class IncidentTracing(
         var span = source.StartActivity(name, ActivityKind.Internal, parent, startTime: start);
         span?.SetEndTime((end < start ? start : end).UtcDateTime);
         span?.SetTag("clusterras.incident.id", id.Index.Value);
-        span?.SetTag("clusterras.incident.kind", Names.Of(known.Kind));
+        span?.SetTag("clusterras.incident.kind", EnumNames.ConsoleValue(known.Kind));
         span?.SetTag("clusterras.incident.victim", known.Victim);
         return span;
     }

@@ -3,7 +3,7 @@ using ClusterRas.Protocol;
 using ClusterRas.Transport;
 using V1 = ClusterRas.Wire.V1;
 
-namespace ClusterRas.Node.Services;
+namespace ClusterRas.Views;
 
 /// <summary>An incident's attachments and diagnosis in the API.</summary>
 internal static class EvidenceView
@@ -25,12 +25,39 @@ internal static class EvidenceView
         );
     }
 
+    /// <summary>The latest of each condition, since one that flaps may have been set thousands of times in a boot.</summary>
+    public static IEnumerable<ConditionRecord> Preceding(IncidentBook book, Incident incident) =>
+        book
+            .Conditions.Preceding(incident)
+            .Reverse()
+            .DistinctBy(static record => record.Condition.Key)
+            .Take(incident.IsDrill ? 0 : Condition.PerNodeMax)
+            .Reverse();
+
+    /// <summary>The times and log indexes that only a timeline needs.</summary>
+    public static void WriteEntries(Incident incident, V1.Incident view)
+    {
+        var entries = incident.Reports.Select(one => one.Index).Concat(incident.Releases.Select(one => one.Index));
+        foreach (var index in entries.Concat([incident.Id.Index, incident.Silence?.Index ?? incident.Id.Index]))
+        {
+            if (incident.TimeOf(index) is { } time)
+            {
+                view.EntryUnixMs[(ulong)index.Value] = (ulong)time;
+            }
+        }
+
+        view.AttachmentLogIndexes.Add(
+            incident.Attachments.OrderBy(one => (ulong)one.Attachment.UnixMs).Select(one => (ulong)one.Index.Value)
+        );
+    }
+
     /// <summary>What needs the rest of the ledger, and is too costly for a list.</summary>
     public static void WriteContext(IncidentBook book, Incident incident, V1.Incident view, StatusView names)
     {
+        WriteEntries(incident, view);
         var group = CrashGroup.Of(book, incident);
         (view.NextStep, view.NextCommand) = NextStep.Of(book, incident, names.Name(incident.Victim), group);
-        view.PrecedingConditions.Add(EvidencePicture.Preceding(book, incident).Select(ConditionMessages.Of));
+        view.PrecedingConditions.Add(Preceding(book, incident).Select(ConditionMessages.Of));
         if (book.Boots.Of(incident) is { } boot)
         {
             view.BootDetails = BootEntries.Write(boot.Details, boot.UptimeMsAt(incident));

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 
 namespace ClusterRas.Console.View;
 
@@ -107,9 +108,7 @@ public sealed record AgentSummary(
             NodeState.Degraded => "not reachable on every rail",
             NodeState.Unknown => "not heard yet",
             NodeState.AgentDown => "without a running rasd",
-            NodeState.Silent => "unresponsive",
-            NodeState.PoweredOff => "powered off",
-            _ => state.Name(),
+            _ => EnumNames.Text(state),
         };
 
     private static AgentSummary Summarize(NodeStatus status)

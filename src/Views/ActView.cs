@@ -3,7 +3,7 @@ using ClusterRas.Console.View;
 using ClusterRas.Protocol;
 using V1 = ClusterRas.Wire.V1;
 
-namespace ClusterRas.Node.Services;
+namespace ClusterRas.Views;
 
 /// <summary>What operators did, in the words of the public services.</summary>
 internal static class ActView

@@ -3,11 +3,40 @@ using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using V1 = ClusterRas.Wire.V1;
 
-namespace ClusterRas.Node.Services;
+namespace ClusterRas.Views;
 
 /// <summary>Nodes and the summary of the agents in the API.</summary>
 internal static class NodeMessages
 {
+    // Half of what a gRPC client accepts by default. Only nodes with many conditions reach it.
+    private const int PageBytesMax = 2 * 1024 * 1024;
+
+    /// <summary>One page of the node list.</summary>
+    public static V1.ListNodesReply List(NodeStatus status, V1.ListNodesRequest request, HostList? hosts)
+    {
+        var page = Query(request, hosts).Run(status);
+        var bytes = 0;
+        var nodes = page
+            .Nodes.Select(node => Of(status, node))
+            .TakeWhile(node => (bytes += node.CalculateSize()) <= PageBytesMax)
+            .ToList();
+        var reply = new V1.ListNodesReply
+        {
+            Nodes = { nodes },
+            More = page.More || nodes.Count < page.Nodes.Count,
+            States =
+            {
+                page.Counts.Select(static group => Of(new AgentGroup<NodeState>(group.State, group.Count, ""))),
+            },
+        };
+        if (status.MasterHeardAgo is { } age)
+        {
+            reply.AgeMs = (ulong)Math.Max(0, age.TotalMilliseconds);
+        }
+
+        return reply;
+    }
+
     public static V1.NodeView Of(NodeStatus status, TopologyNode node)
     {
         var view = new V1.NodeView
@@ -55,6 +84,20 @@ internal static class NodeMessages
                 PanicReporting = { agents.PanicReporting.Select(Of) },
             }
             : null;
+
+    private static NodeQuery Query(V1.ListNodesRequest request, HostList? hosts) =>
+        new()
+        {
+            Hosts = hosts,
+            States = [.. request.States.Distinct().Select(static state => (NodeState)state)],
+            PanicReporting = [.. request.PanicReporting.Distinct().Select(static state => (PanicReportingState)state)],
+            IsAgent = request.Role == V1.NodeRole.Unspecified ? null : request.Role == V1.NodeRole.Agent,
+            Labels = [.. request.Labels.Select(static label => new NodeLabel(label.Key, label.Value))],
+            Severity = (ConditionSeverity)request.Severity,
+            ConditionType = request.ConditionType,
+            After = request.After,
+            Count = request.Count == 0 ? new NodeQuery().Count : (int)Math.Min(request.Count, NodeQuery.CountMax),
+        };
 
     private static V1.PanicReportingGroup Of(AgentGroup<PanicReportingState> group)
     {

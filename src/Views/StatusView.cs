@@ -4,14 +4,14 @@ using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using V1 = ClusterRas.Wire.V1;
 
-namespace ClusterRas.Node.Services;
+namespace ClusterRas.Views;
 
 /// <summary>What the core knows, in the words of the public services.</summary>
 /// <param name="tellWire">Which wire carries a link, and why no better one; null: there is one wire only.</param>
-internal sealed class StatusView(CurrentMap map, string version, Func<LinkId, string>? tellWire = null)
+internal sealed class StatusView(Func<NodeId, string> nameOf, string version, Func<LinkId, string>? tellWire = null)
 {
     /// <summary>The name of a node, also if only an earlier map had it; its number where none has.</summary>
-    public string Name(NodeId node) => map.Name(node);
+    public string Name(NodeId node) => nameOf(node);
 
     /// <summary>Everything but the incidents.</summary>
     public V1.Status Of(NodeStatus status)
@@ -100,7 +100,9 @@ internal sealed class StatusView(CurrentMap map, string version, Func<LinkId, st
             FoundAtBoot = incident.IsFoundAtBoot,
             Held = incident.IsHeld,
             HeldHandlers = { incident.HeldHandlers.Select(handler => handler.Name) },
-            Drill = incident.Reports.Exists(report => report.Words.Id.Door == ReportDoor.Drill),
+            Drill = incident.IsDrill,
+            Answered = incident.IsAnswered,
+            Condition = incident.Condition is { } set ? Transport.ConditionEntries.Write(set.Condition) : null,
             ReportCount = (uint)incident.Reports.Count,
             ReleaseCount = (uint)incident.Releases.Count,
             AckedCount = (uint)incident.Releases.Count(release => release.Outcome == ReleaseOutcome.Acked),

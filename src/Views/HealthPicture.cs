@@ -24,7 +24,7 @@ public static class HealthPicture
             [
                 .. status.Voters.Select(voter => new VoterCondition(
                     status.Of(voter.Node),
-                    ClusterPicture.IsHeard(status, voter.Node),
+                    status.IsHeard(voter.Node),
                     status.VotersWithReplacedData.Contains(voter.Node)
                 )),
             ]

@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using V1 = ClusterRas.Wire.V1;
 
-namespace ClusterRas.Node.Services;
+namespace ClusterRas.Views;
 
 /// <summary>What a kind tells beyond "it happened", to and from the public services.</summary>
 internal static class DetailView

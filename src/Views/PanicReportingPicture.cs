@@ -1,5 +1,6 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 
 namespace ClusterRas.Console.View;
 
@@ -41,81 +42,83 @@ public static class PanicReportingPicture
             _ => Of(state),
         };
 
-    private static PanicReportingView Of(PanicReportingState state) =>
+    private static PanicReportingView Of(PanicReportingState state) => Of(state, EnumNames.Word(state));
+
+    private static PanicReportingView Of(PanicReportingState state, string word) =>
         state switch
         {
             PanicReportingState.Armed => new(
-                "armed",
+                word,
                 Armed: true,
                 Level.Good,
                 "the kernel reports on every rail and waits for the ack",
                 ""
             ),
             PanicReportingState.Degraded => new(
-                "degraded",
+                word,
                 Armed: true,
                 Level.Weak,
                 "a rail is unusable or has failed the self-test",
                 "check the link, routes and netpoll support of each rail; the node's rasd log has details"
             ),
             PanicReportingState.Unverified => new(
-                "unverified",
+                word,
                 Armed: true,
                 Level.Weak,
                 "no self-test has shown that the ack would arrive",
                 "if this lasts, finish upgrading rasd and reload the module: rmmod clusterras; modprobe clusterras"
             ),
             PanicReportingState.SendOnly => new(
-                "send_only",
+                word,
                 Armed: true,
                 Level.Weak,
                 "the kernel reports, but does not wait for the ack or for handlers",
                 "use an interface on which the module can receive, or a longer watchdog timeout; the node's rasd log has details"
             ),
             PanicReportingState.Disabled => new(
-                "disabled",
+                word,
                 Armed: false,
                 Level.Unknown,
                 "the module source or the panic kind is not enabled",
                 "in /etc/clusterras/rasd.json, add module to sources and panic to events, then restart rasd"
             ),
             PanicReportingState.ModuleMissing => new(
-                "module_missing",
+                word,
                 Armed: false,
                 Level.Bad,
                 "the kernel module is not loaded",
                 "run modprobe clusterras; if that fails, rasctl doctor on the node says why"
             ),
             PanicReportingState.NoNetpoll => new(
-                "no_netpoll",
+                word,
                 Armed: false,
                 Level.Bad,
                 "no interface that leads to a peer supports netpoll",
                 "route cluster traffic over an Ethernet interface whose driver supports netpoll"
             ),
             PanicReportingState.NoPeers => new(
-                "no_peers",
+                word,
                 Armed: false,
                 Level.Bad,
                 "no peer can receive the report",
                 "check that a peer is reachable and has the same cluster key, /etc/clusterras/cluster.key"
             ),
             PanicReportingState.CrashKernelFirst => new(
-                "crash_kernel_first",
+                word,
                 Armed: false,
                 Level.Bad,
                 "a crash kernel is loaded and starts before the panic notifiers run",
                 "add crash_kexec_post_notifiers=1 to the kernel command line, or run rasctl doctor --fix"
             ),
             PanicReportingState.Failed => new(
-                "failed",
+                word,
                 Armed: false,
                 Level.Bad,
                 "the kernel module could not be armed",
                 "see the node's rasd log and dmesg"
             ),
             _ => new(
-                "unknown",
+                EnumNames.Word(PanicReportingState.Unknown),
                 Armed: false,
                 Level.Unknown,
                 "no state received: the node is down or runs an older release",

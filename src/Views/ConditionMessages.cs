@@ -3,7 +3,7 @@ using ClusterRas.Protocol;
 using ClusterRas.Transport;
 using V1 = ClusterRas.Wire.V1;
 
-namespace ClusterRas.Node.Services;
+namespace ClusterRas.Views;
 
 /// <summary>Conditions in the API.</summary>
 internal static class ConditionMessages

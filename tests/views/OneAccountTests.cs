@@ -1,0 +1,110 @@
+using System.Text.RegularExpressions;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Protocol;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Views.Tests;
+
+/// <summary>The text of <c>rasctl events show</c> against the data of the console's incident page.</summary>
+public sealed partial class OneAccountTests
+{
+    public static TheoryData<string> Samples => [.. SampleIncident.Names];
+
+    [Theory]
+    [MemberData(nameof(Samples))]
+    public void TitleEndingAndDowntime_AreTheSame(string name)
+    {
+        var sample = new SampleIncident(name);
+        var (lines, summary) = (Show(sample, sample.Message), sample.Page.Summary);
+
+        var title = Witnesses().Replace(summary.Sentence, "");
+        var state = summary.Open || summary.Kind == "condition" ? "" : "closed: ";
+        lines[0].ShouldStartWith($"incident {summary.Id}: {title}, {state}{summary.EndingText}");
+        var downtime = lines.Find(line => line.StartsWith("  downtime  ", StringComparison.Ordinal))?[12..] ?? "";
+        Time().Replace(downtime, "").ShouldBe(summary.DowntimeText);
+    }
+
+    [Theory]
+    [MemberData(nameof(Samples))]
+    public void Timeline_IsTheSame(string name)
+    {
+        var sample = new SampleIncident(name);
+
+        Timeline(Show(sample, sample.Message)).ShouldBe(sample.Page.Story.Select(step => step.Text));
+    }
+
+    [Fact]
+    public void NodePage_ShowsTheDowntimeOfTheIncident()
+    {
+        var sample = new SampleIncident("silent-heard-again");
+        var (incident, history) = (sample.Incident, new Node.Stats.NodeHistory());
+        var (id, node, start) = (incident.Id.Index.Value, incident.Victim, SampleIncident.StartUnixMs);
+        history.Put(new(1, node, incident.Life.Boot, start, null, null));
+        history.Add(new(id, node, 1, false, start + 2880, Master.History.OutageKind.Interruption, false, "", ""));
+
+        var row = Node.Stats.NodePageView.Of(sample.Status, node, history).Incidents.ShouldHaveSingleItem();
+
+        (row.DowntimeMs, sample.Page.Summary.DowntimeMs).ShouldBe((2120L, 2120L));
+    }
+
+    [Fact]
+    public void ReplyOfAnOlderRelease_HasTheSameSteps()
+    {
+        var sample = new SampleIncident("panic-rebooted");
+        var older = sample.Message;
+        older.Answered = false;
+        older.EntryUnixMs.Clear();
+        older.AttachmentLogIndexes.Clear();
+
+        Timeline(Show(sample, older)).ShouldBe(sample.Page.Story.Select(step => step.Text), ignoreOrder: true);
+    }
+
+    [Fact]
+    public void DrillWithARealReport_IsNoDrillAnywhere()
+    {
+        // Masters of older releases added real reports to a drill.
+        var (known, report) = (new Known(3), Known.Word(3, 2, EventKind.Panic));
+        var id = new IncidentId(
+            new(known.Open(2, EventKind.Panic, report with { Id = report.Id with { Door = ReportDoor.Drill } }))
+        );
+        known.Log(new EntryPayload.Reported(id, report, 0, null));
+        var status = known.Status();
+        var incident = status.Book.Incidents[id];
+
+        new StatusView(status.Nodes.NameOf, "").Of(incident).Drill.ShouldBeFalse();
+        Console.View.IncidentPicture.Summary(status, incident, 0).Drill.ShouldBeFalse();
+        GoldenTests.NotificationOf(status, incident).IsDrill.ShouldBeFalse();
+    }
+
+    [Theory]
+    [InlineData(false, "panic-rebooted panic-escalated silent-operator silent-held silent-found-at-boot")]
+    [InlineData(true, "panic-rebooted panic-escalated")]
+    public void Failures_AreTheUnplannedOutages(bool inMaintenance, string failures) =>
+        SampleIncident
+            .Names.Where(name => new SampleIncident(name).Incident.IsFailure(inMaintenance))
+            .ShouldBe(failures.Split(' '));
+
+    private static List<string> Show(SampleIncident sample, V1.Incident reply)
+    {
+        using var output = new StringWriter();
+        new IncidentText(new PlainPage(output), new(sample.Api.Of(sample.Status))) { IsDetailed = true }.WriteOne(
+            reply
+        );
+        return [.. output.ToString().Split('\n')];
+    }
+
+    /// <summary>The rows after "opened", without their times, the contact of each peer and the advice to close it.</summary>
+    private static IEnumerable<string> Timeline(List<string> lines) =>
+        lines
+            .SkipWhile(line => !line.StartsWith("  opened ", StringComparison.Ordinal))
+            .Skip(1)
+            .TakeWhile(line => line.Length > 0 && !line.StartsWith("  open ", StringComparison.Ordinal))
+            .Where(line => line[..20].Trim().Length > 0)
+            .Select(line => Time().Replace(line[20..], ""));
+
+    [GeneratedRegex(@", \d+ witness.*")]
+    private static partial Regex Witnesses();
+
+    [GeneratedRegex(@"^since [-0-9]+ [0-9:.]+Z, |, (from )?[-0-9]+ [0-9:.]+Z$")]
+    private static partial Regex Time();
+}
