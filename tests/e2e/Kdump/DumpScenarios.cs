@@ -269,9 +269,9 @@ internal static class DumpScenarios
         );
 
     private static async Task<Dictionary<string, JsonNode>> RunDoctorAsync(Guest guest, int exitCode = 2) =>
-        JsonNode.Parse(await guest.RunAsync($"rasctl doctor --probe --json || test $? = {exitCode}"))!["nodes"]![0]![
-            "checks"
-        ]!
+        JsonNode.Parse(await guest.RunAsync($"rasctl doctor --probe --json --timeout 120000 || test $? = {exitCode}"))![
+            "nodes"
+        ]![0]!["checks"]!
             .AsArray()
             .ToDictionary(check => (string)check!["id"]!, check => check!);
 
