@@ -76,6 +76,9 @@ public abstract record Message
         /// <summary>When the sender's own self-test last passed, for display; set outside the core. 0: never.</summary>
         public uint SelfTestUnixSeconds { get; init; }
 
+        /// <summary><see cref="PanicReporting"/> is about sysSentry's drivers; set outside the core.</summary>
+        public bool UsesSentryDrivers { get; init; }
+
         /// <summary>The sender's own health problems; set outside the core.</summary>
         public EquatableArray<ProblemCode> Problems { get; init; } = [];
 

@@ -60,6 +60,9 @@ public sealed record PanicReportingStatus(
     /// <summary>When each member's self-test last passed, in ms since 1970 by its own clock; absent: never.</summary>
     public ImmutableDictionary<NodeId, long> SelfTestUnixMs { get; init; } = [];
 
+    /// <summary>The members whose state is that of sysSentry's drivers, not of the kernel module.</summary>
+    public ImmutableHashSet<NodeId> OnSentryDrivers { get; init; } = [];
+
     /// <summary>The state of one node.</summary>
     public PanicReportingState Of(NodeId node) => (node.IsAgent ? Agents : Nodes).GetValueOrDefault(node);
 }

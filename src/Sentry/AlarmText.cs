@@ -40,6 +40,7 @@ public sealed record AlarmText(AlarmId Id, string Text)
                     $"{link.Msgid}_{{port_id:{link.Port},scna:{link.Scna.Value},event:{(link.IsUp ? "up" : "down")}}}"
                 )
             ),
+            DeviceRecord.LinkError => null,
             _ => throw new UnreachableException(),
         };
 
@@ -58,7 +59,7 @@ public sealed record AlarmText(AlarmId Id, string Text)
                 AlarmId.KernelRebootAck,
                 Format($"{reboot.Msgid}_{{cna:{reboot.Cna.Value},eid:{reboot.Eid}}}_{result}")
             ),
-            DeviceRecord.MemoryFault or DeviceRecord.LinkChange => null,
+            DeviceRecord.MemoryFault or DeviceRecord.LinkChange or DeviceRecord.LinkError => null,
             _ => throw new UnreachableException(),
         };
 

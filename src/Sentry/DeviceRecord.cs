@@ -110,4 +110,22 @@ public abstract record DeviceRecord
         Cna Scna,
         bool IsUp
     ) : DeviceRecord(Msgid, StartSendTimeNs, TimeoutMs);
+
+    /// <summary>The link credit of a UB port of this node timed out. From drivers 1.7, in layout B; takes no ack.</summary>
+    /// <param name="Msgid">Names the record.</param>
+    /// <param name="StartSendTimeNs">CLOCK_MONOTONIC.</param>
+    /// <param name="TimeoutMs">Null in practice: no window.</param>
+    /// <param name="Socket">The CPU socket.</param>
+    /// <param name="Nimbus">The I/O die in that socket.</param>
+    /// <param name="Port">The port's number.</param>
+    /// <param name="SubModule">The hardware block, such as NL PORT; at most 24 Latin-1 characters.</param>
+    public sealed record LinkError(
+        ulong Msgid,
+        ulong StartSendTimeNs,
+        ulong? TimeoutMs,
+        byte Socket,
+        byte Nimbus,
+        byte Port,
+        string SubModule
+    ) : DeviceRecord(Msgid, StartSendTimeNs, TimeoutMs);
 }

@@ -18,16 +18,22 @@ public static class DeviceRecordCodec
     private const int NumaNodeCount = 8;
     private const int EidFieldLength = 40;
 
-    // Layout A has the timeout where layout B has the type.
-    private const int LayoutProbeAt = 24;
+    private const int SubModuleLength = 24;
+
+    // Drivers 1.7 gave this number, "unknown" until then, to link errors.
+    private const MessageType LinkErrorType = MessageType.Unknown;
+
+    // A kernel delivers no record with a shorter window, and adds 5 s to a setting of at most an hour.
+    private const int WindowMsMin = 1000;
+    private const int WindowMsMax = Limits.WindowMsMax + 5000;
 
     private const int BodyAt = 32;
     private const int ResAt = 80;
 
     /// <summary>Reads a record and finds out its layout. Never throws.</summary>
     /// <remarks>
-    /// Tells the layouts apart by the 4 bytes at 24: the type in B (at most 10), the low half of the timeout in A
-    /// (never under 1000 in a record that is delivered). The version cannot tell them: both say 1.6.
+    /// The version cannot tell the layouts apart, because both exist as 1.6. At 16, B has the timeout and A the start time in ns,
+    /// which is never as small. At 24, B has the type and A the timeout. So a type that we do not know still shows its layout.
     /// </remarks>
     public static DeviceRecordReading Read(ReadOnlySpan<byte> bytes)
     {
@@ -64,12 +70,16 @@ public static class DeviceRecordCodec
             ),
             MessageType.MemoryFault => Take(ReadMemoryFault(body, msgid, start, window), layout),
             MessageType.LinkChange => ReadLinkChange(body, layout, msgid, start, window),
+            LinkErrorType when layout == DeviceRecordLayout.B => Take(
+                ReadLinkError(body, msgid, start, window),
+                layout
+            ),
             _ => Refuse(DeviceRecordRefusal.UnknownType, $"unknown record type {type}, layout {layout}"),
         };
     }
 
     /// <summary>Writes a record as a kernel of that layout would: for drills and for tests.</summary>
-    /// <exception cref="ArgumentException">Not 8 NUMA nodes, or a window so short that A would read as B.</exception>
+    /// <exception cref="ArgumentException">Not 8 NUMA nodes, or times so small that A would read as B.</exception>
     public static byte[] Write(DeviceRecord record, DeviceRecordLayout layout)
     {
         var bytes = new byte[Length];
@@ -80,7 +90,10 @@ public static class DeviceRecordCodec
         WriteInt32LittleEndian(bytes.AsSpan(TypeAt(layout)), (int)type);
         return LayoutOf(bytes) == layout
             ? bytes
-            : throw new ArgumentException("Layout A cannot hold a window of 10 ms or less.", nameof(record));
+            : throw new ArgumentException(
+                "With so small a window or start time, layout A would read as B.",
+                nameof(record)
+            );
     }
 
     /// <summary>The argument of <see cref="DeviceIoctl.MsgAck"/> that answers a record.</summary>
@@ -104,10 +117,16 @@ public static class DeviceRecordCodec
     }
 
     /// <summary>The layout that 88 bytes are in; see <see cref="Read"/>.</summary>
-    private static DeviceRecordLayout LayoutOf(ReadOnlySpan<byte> bytes) =>
-        ReadUInt32LittleEndian(bytes[LayoutProbeAt..]) <= (uint)MessageType.Unknown
-            ? DeviceRecordLayout.B
-            : DeviceRecordLayout.A;
+    private static DeviceRecordLayout LayoutOf(ReadOnlySpan<byte> bytes)
+    {
+        var timeoutOrStart = ReadUInt64LittleEndian(bytes[16..]);
+        var typeOrTimeout = ReadUInt32LittleEndian(bytes[24..]);
+        var isB =
+            typeOrTimeout <= (uint)LinkErrorType
+            || timeoutOrStart is NoWindow or (>= WindowMsMin and <= WindowMsMax)
+            || (timeoutOrStart < WindowMsMin && typeOrTimeout < WindowMsMin);
+        return isB ? DeviceRecordLayout.B : DeviceRecordLayout.A;
+    }
 
     private static int TypeAt(DeviceRecordLayout layout) => layout == DeviceRecordLayout.A ? 0 : 24;
 
@@ -196,6 +215,17 @@ public static class DeviceRecordCodec
         return Take(new DeviceRecord.LinkChange(msgid, start, window, port, scna, IsUp: linkEvent == 1), layout);
     }
 
+    private static DeviceRecord.LinkError ReadLinkError(
+        ReadOnlySpan<byte> body,
+        ulong msgid,
+        ulong start,
+        ulong? window
+    )
+    {
+        var name = Encoding.Latin1.GetString(body.Slice(16, SubModuleLength)).Split('\0')[0];
+        return new(msgid, start, window, Socket: body[2], Nimbus: body[3], Port: body[6], name);
+    }
+
     private static MessageType WriteBody(DeviceRecord record, Span<byte> body)
     {
         switch (record)
@@ -235,6 +265,10 @@ public static class DeviceRecordCodec
                 WriteUInt32LittleEndian(body[4..], link.Scna.Value);
                 WriteInt32LittleEndian(body[8..], link.IsUp ? 1 : 0);
                 return MessageType.LinkChange;
+            case DeviceRecord.LinkError error:
+                (body[2], body[3], body[6]) = (error.Socket, error.Nimbus, error.Port);
+                Encoding.Latin1.GetBytes(error.SubModule, body.Slice(16, SubModuleLength));
+                return LinkErrorType;
             default:
                 throw new UnreachableException();
         }

@@ -37,6 +37,6 @@ public enum MessageType
     /// <summary>A UB port of this node went up or down. Since 2026-05-16; 9 meant "unknown" before.</summary>
     LinkChange = 9,
 
-    /// <summary>The drivers' "none of these".</summary>
+    /// <summary>The drivers' "none of these" up to version 1.6. From 1.7, a <see cref="DeviceRecord.LinkError"/>.</summary>
     Unknown = 10,
 }

@@ -16,7 +16,8 @@ public static class PanicReportingPicture
     /// <summary>The state of one node. Only the serving node's own reason includes details.</summary>
     public static PanicReportingView Of(NodeStatus status, NodeId node)
     {
-        var view = Of(status.PanicReporting.Of(node));
+        var state = status.PanicReporting.Of(node);
+        var view = status.PanicReporting.OnSentryDrivers.Contains(node) ? OfSentryDrivers(state) : Of(state);
         return node == status.Node && status.PanicReporting.LocalDetail is { Length: > 0 } detail
             ? view with
             {
@@ -41,6 +42,29 @@ public static class PanicReportingPicture
             },
             _ => Of(state),
         };
+
+    private static PanicReportingView OfSentryDrivers(PanicReportingState state)
+    {
+        const string details = "run rasctl get on the node; it names the cause and the fix";
+        var view = Of(state);
+        var (reason, fix) = state switch
+        {
+            PanicReportingState.Armed => ("sysSentry's drivers reach a peer on every DIE and wait for the ack", ""),
+            PanicReportingState.Unverified => (
+                "sysSentry's drivers are armed, but no peer has been seen to answer their URMA heartbeat",
+                "if this lasts, check with rasctl get on the node that heartbeat and urma_comm are on; UVB alone cannot be tested"
+            ),
+            PanicReportingState.Degraded => ("sysSentry's drivers cannot use every DIE or transport", details),
+            PanicReportingState.NoPeers => ("sysSentry's drivers have no link to a peer", details),
+            PanicReportingState.Failed => ("sysSentry's drivers are not armed", details),
+            PanicReportingState.Disabled => (
+                "panic reporting is off in sysSentry's drivers",
+                "add panic to events in /etc/clusterras/rasd.json, or run rasctl set sentry_remote_reporter --panic=on on the node"
+            ),
+            _ => (view.Reason, view.Fix),
+        };
+        return view with { Reason = reason, Fix = fix };
+    }
 
     private static PanicReportingView Of(PanicReportingState state) => Of(state, EnumNames.Word(state));
 

@@ -25,6 +25,7 @@ public class AlarmTextTests
                         + "\"raw_ubus_mem_err_type\": 17, \"pa\": \"0x8877665544332211\", \"memid\": 5 }"
                 ),
                 new(AlarmId.LinkChange, "1234605616436508552_{port_id:65534,scna:16777215,event:up}"),
+                null,
             ]);
 
     [Fact]

@@ -179,6 +179,31 @@ public class DeviceRecordCodecTests
         Refused(Lay(DeviceRecordLayout.B, ("type", 5), ("timeout_time", 35000ul)))
             .ShouldBe(DeviceRecordRefusal.UnknownType);
 
+    // In layout A, these msgids would be read as the types of a panic and a memory fault.
+    [Theory]
+    [InlineData(11, 2ul, 35000ul)]
+    [InlineData(11, 4ul, ulong.MaxValue)]
+    [InlineData(11, 4ul, 0ul)]
+    [InlineData(35000, 4ul, 35000ul)]
+    [InlineData(-1, 4ul, ulong.MaxValue)]
+    public void Type_OfAFutureDriver_IsNotReadInTheOldLayout(int type, ulong msgid, ulong timeout) =>
+        DeviceRecordCodec
+            .Read(Lay(DeviceRecordLayout.B, ("type", type), ("msgid", msgid), ("timeout_time", timeout)))
+            .ShouldBeOfType<DeviceRecordReading.Refused>()
+            .Reason.ShouldBe($"unknown record type {type}, layout B");
+
+    [Fact]
+    public void LinkError_OfDrivers17_IsRead()
+    {
+        var bytes = Lay(DeviceRecordLayout.B, ("type", 10), ("timeout_time", ulong.MaxValue));
+        Convert.FromHexString("080101022d00030100000000ff1f0000").CopyTo(bytes, 32);
+        "NL PORT"u8.CopyTo(bytes.AsSpan(48));
+        DeviceRecordCodec
+            .Read(bytes)
+            .ShouldBeOfType<DeviceRecordReading.Taken>()
+            .Record.ShouldBe(DeviceRecordSamples.Of<DeviceRecord.LinkError>());
+    }
+
     [Fact]
     public void Msgid_Zero_IsRefused() =>
         Refused(Lay(DeviceRecordLayout.B, ("type", 0), ("msgid", 0ul))).ShouldBe(DeviceRecordRefusal.NoMsgid);
@@ -224,10 +249,10 @@ public class DeviceRecordCodecTests
     [InlineData(1000ul, DeviceRecordLayout.A)]
     [InlineData(3_600_000ul, DeviceRecordLayout.A)]
     [InlineData(ulong.MaxValue, DeviceRecordLayout.A)]
-    [InlineData(10ul, DeviceRecordLayout.B)]
+    [InlineData(8ul, DeviceRecordLayout.B)]
     public void Layout_IsToldByTheWordAtTwentyFour(ulong word, DeviceRecordLayout layout)
     {
-        // In layout B the word is the type, 10 at most; its msgid, at 0, is 9 here: a type for those who look there.
+        // In layout B the word is the type; its msgid, at 0, is 9 here: a type for those who look there.
         var bytes = Lay(DeviceRecordLayout.A, ("type", 9), ("timeout_time", word));
         if (layout == DeviceRecordLayout.A)
         {

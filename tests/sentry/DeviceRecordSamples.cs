@@ -36,6 +36,7 @@ internal static class DeviceRecordSamples
             RawType: 17
         ),
         new DeviceRecord.LinkChange(Msgid, StartNs, null, Port: 0xfffe, new Cna(0xffffff), IsUp: true),
+        new DeviceRecord.LinkError(Msgid, StartNs, null, Socket: 1, Nimbus: 2, Port: 3, "NL PORT"),
     ];
 
     public static T Of<T>()

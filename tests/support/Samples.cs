@@ -302,6 +302,7 @@ public static class Samples
             PanicReporting = PanicReportingState.Unverified,
             KeyIds = ulong.MaxValue,
             AnswersProbes = true,
+            UsesSentryDrivers = true,
             SelfTestUnixSeconds = uint.MaxValue,
         },
         new Message.Heartbeat(Life, [])

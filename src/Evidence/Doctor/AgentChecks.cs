@@ -38,14 +38,20 @@ internal static class AgentChecks
 
     public static Finding PanicReporting(Machine machine)
     {
-        if (machine.Agent?.UsesModule ?? machine.HasModule)
+        if (machine.Agent is { UsesSentryDrivers: true, Arming: { } arming })
+        {
+            return arming;
+        }
+
+        var isOnSentry = machine.HasSentryDriver || machine.Agent?.UsesSentryDrivers == true;
+        if ((machine.Agent?.UsesModule ?? machine.HasModule) && (machine.HasModule || !isOnSentry))
         {
             return machine.Agent?.Arming ?? Module(machine);
         }
 
         if (machine.Files.Text("/proc/sentry_remote_reporter/panic") == "on")
         {
-            return Ok("sysSentry's driver has panic reporting on");
+            return Ok("sysSentry's driver has panic reporting on; rasctl get shows its links");
         }
 
         return Notifier(machine) is { Status: not CheckStatus.Skip } notifier
@@ -55,7 +61,9 @@ internal static class AgentChecks
             }
             : Fail(
                 "nothing reports a panic; it would show as an unresponsive node",
-                "load the clusterras module and add module to rasd's sources, or run rasctl kdump setup"
+                isOnSentry
+                    ? "arm sysSentry's drivers: start rasd with the sentry option, and see rasctl get"
+                    : "load the clusterras module and add module to rasd's sources, or run rasctl kdump setup"
             );
     }
 

@@ -20,7 +20,7 @@ public sealed record AgentSettings(
     /// <summary>How many cluster keys the running rasd has loaded.</summary>
     public int KeyCount { get; init; }
 
-    /// <summary>The running rasd's own verdict on the kernel module.</summary>
+    /// <summary>The running rasd's own verdict on the kernel module, or on sysSentry's drivers.</summary>
     public Finding? Arming { get; init; }
 
     /// <summary>The running rasd's health judgement; null: the settings come from its file.</summary>
@@ -43,6 +43,9 @@ public sealed record AgentSettings(
 
     /// <summary>The machine runs <c>rasd agent</c>.</summary>
     public bool IsAgent { get; init; }
+
+    /// <summary>rasd loads and arms sysSentry's drivers.</summary>
+    public bool UsesSentryDrivers { get; init; }
 
     /// <summary>Null: no agent has run in this boot.</summary>
     internal AgentStatusFile? AgentStatus { get; init; }
@@ -144,6 +147,7 @@ public sealed record AgentSettings(
         {
             KeyPath = values.Get(CoreOptions.ClusterKey) ?? ClusterKeyFile.PathDefault,
             Skip = values.Get(CoreOptions.DoctorSkip),
+            UsesSentryDrivers = values.Get(CoreOptions.Sentry),
             TakesAgents = topology.Tuning[ClusterOption.AgentPort] != 0,
             UsesIPv6 = node.Dies[0].Grpc.Host.Contains(':', StringComparison.Ordinal),
         };

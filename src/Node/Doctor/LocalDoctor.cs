@@ -84,7 +84,8 @@ internal sealed class LocalDoctor(
             AgentAddresses = status.Book.Agents.Active.Values.Sum(one => one.Addresses.Count),
             UsesIPv6 = options.Listen[0].Host.Contains(':', StringComparison.Ordinal),
             HasNetAdmin = HasNetAdmin(),
-            Arming = ArmingOf(tracker.Local, arming),
+            Arming = ArmingOf(tracker.Shown, arming),
+            UsesSentryDrivers = options.Sentry.ManagesDrivers,
         };
         return await _runner.RunAsync(OptionsOf(options, agent), lifetime.ApplicationStopping).ConfigureAwait(false);
     }

@@ -12,6 +12,7 @@ internal static class Errno
     public const int AccessDenied = 13;
     public const int BadAddress = 14;
     public const int Exists = 17;
+    public const int Invalid = 22;
     public const int BrokenPipe = 32;
     public const int TimerExpired = 62;
 

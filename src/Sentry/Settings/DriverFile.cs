@@ -27,6 +27,7 @@ public sealed record DriverFile(string Path, string Default)
     public static readonly DriverFile PowerOff = new("sentry_reporter/power_off", "off");
     public static readonly DriverFile Oom = new("sentry_reporter/oom", "off");
     public static readonly DriverFile Link = new("sentry_reporter/link_event", "off");
+    public static readonly DriverFile LocalRas = new("sentry_reporter/local_ras", "off");
 #pragma warning restore CS1591
 
     /// <summary>All files, each after those it depends on.</summary>
@@ -49,6 +50,7 @@ public sealed record DriverFile(string Path, string Default)
         PowerOff,
         Oom,
         Link,
+        LocalRas,
     ];
 
     /// <summary>The module as sentryctl names it.</summary>

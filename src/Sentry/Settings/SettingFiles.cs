@@ -105,7 +105,7 @@ public sealed class SettingFiles
                 TopologyProblemCode.Setting,
                 $"client_info is {Spelling.Shown(text.Text)}",
                 "server_eid:LIST;LIST, client_jetty_id:NUMBER",
-                "read the file again: cat /proc/sentry_urma_comm/client_info"
+                "import the sentryctl scripts instead; with 2 DIEs and 18 or more nodes, reading this file overruns a kernel buffer"
             );
             return;
         }

@@ -237,6 +237,7 @@ internal static class MessageReader
                     : PanicReportingState.Unknown,
             KeyIds = wire.KeyIds,
             AnswersProbes = wire.AnswersProbes,
+            UsesSentryDrivers = wire.UsesSentryDrivers,
             SelfTestUnixSeconds = wire.SelfTestUnixSeconds,
             ChannelsDigest = wire.ChannelsDigest,
             Problems =

@@ -230,6 +230,7 @@ internal static class MessageWriter
             PanicReporting = (uint)heartbeat.PanicReporting,
             KeyIds = heartbeat.KeyIds,
             AnswersProbes = heartbeat.AnswersProbes,
+            UsesSentryDrivers = heartbeat.UsesSentryDrivers,
             SelfTestUnixSeconds = heartbeat.SelfTestUnixSeconds,
             ChannelsDigest = heartbeat.ChannelsDigest,
         };

@@ -10,6 +10,7 @@ internal sealed class SentrySteps(Cluster cluster)
     private const string Local = "/proc/sentry_reporter";
     private const string Remote = "/proc/sentry_remote_reporter";
     private const string Device = "/sys/module/sentry_msg_helper/parameters";
+    private const string Links = "/sys/module/sentry_remote_reporter/parameters";
     private const string Notifiers = "/sys/module/kernel/parameters/crash_kexec_post_notifiers";
     private const string AllSettings = "grep '' /proc/sentry_*/*";
 
@@ -18,7 +19,7 @@ internal sealed class SentrySteps(Cluster cluster)
     public async Task ArmAsync()
     {
         await Guest.WaitAsync(Guest.Log, @"source\.opened");
-        await Guest.RunAsync($"echo N >{Notifiers}");
+        await Guest.RunAsync($"echo N >{Notifiers}; echo 1 >/proc/sys/kernel/panic_on_warn");
         Contains(await RasctlAsync("get"), "degraded", "crash_kexec_post_notifiers", "numa_remote", "without a CNA");
         await HasLineAsync($"{Remote}/eid", $"{Eid(3, 0)};{Eid(3, 1)}");
         await cluster.WaitPanicReportingAsync("failed");
@@ -39,6 +40,7 @@ internal sealed class SentrySteps(Cluster cluster)
             node!["cna"] = 101 + index;
         }
 
+        await Guest.RunAsync($"echo {Eid(1, 1)} {Eid(2, 1)} >{Links}/unreachable");
         await File.WriteAllTextAsync(cluster.TopologyPath, topology.ToJsonString());
         await cluster.Rasctl.RunAsync("topology", "apply", cluster.TopologyPath);
         var lists = string.Join(';', Network.Rails.Select(rail => $"{Eid(3, rail)},{Eid(1, rail)},{Eid(2, rail)}"));
@@ -49,8 +51,14 @@ internal sealed class SentrySteps(Cluster cluster)
             $"{Remote}/panic_timeout",
             $"{40_000 + await NumberAsync("cut -d' ' -f2 /run/clusterras/*.tag")}"
         );
-        await Guest.WaitAsync(Guest.Log, @"sentry\.state.*drivers: armed");
+        await StateAsync("degraded", "no link on DIE 1 to n1, n2");
+        await cluster.WaitPanicReportingAsync("degraded");
+
+        await Guest.RunAsync($"echo >{Links}/unreachable");
+        await HasLineAsync($"{Links}/links", "4");
+        await StateAsync("armed");
         await cluster.WaitPanicReportingAsync("armed");
+        await HasLineAsync($"{Links}/interruptions", "0");
     }
 
     public async Task SetAsync()
@@ -74,10 +82,38 @@ internal sealed class SentrySteps(Cluster cluster)
 
         Contains(output, $"cannot write {Remote}/eid");
         Check.Equal(before, await Guest.RunAsync(AllSettings), "settings after a refused change");
+        Check.Equal(4, await NumberAsync($"cat {Links}/links"), "links after the refused eid tore them down");
+    }
 
-        // The refused eid tore down the links, and the driver takes this only if they were rebuilt.
-        await RasctlAsync("set", "sentry_urma_comm", "--heartbeat=on");
-        await HasLineAsync("/proc/sentry_urma_comm/heartbeat", "on");
+    public async Task DieAsync()
+    {
+        var before = await Guest.RunAsync($"cat {Links}/interruptions; echo 1 0 >{Remote}/adapter");
+        await StateAsync("degraded", "cannot use DIE 1");
+        await RasctlAsync("set", "--reload");
+        Check.Equal(
+            $"2\n{before}",
+            await Guest.RunAsync($"cat {Links}/links {Links}/interruptions"),
+            "links and interruptions"
+        );
+
+        // With no link left to protect, an adapter that returns is taken at once.
+        await Guest.RunAsync($"echo 0 0 >{Remote}/adapter; echo 1 1 >{Remote}/adapter");
+        await HasLineAsync($"{Remote}/eid", Eid(3, 1));
+        await HasLineAsync($"{Links}/links", "2");
+        await Guest.RunAsync($"echo 0 1 >{Remote}/adapter");
+        await RasctlAsync("set", "--reload");
+        await HasLineAsync($"{Links}/links", "4");
+    }
+
+    // The stand-in warns if this list is read, and the guest panics on a warning.
+    public async Task LongListAsync()
+    {
+        var lists = Network.Rails.Select(rail => string.Join(',', Enumerable.Range(3, 18).Select(n => Eid(n, rail))));
+        await Guest.RunAsync(
+            $"echo '{string.Join(';', lists)} 20' | dd bs=4096 iflag=fullblock of=/proc/sentry_urma_comm/client_info"
+        );
+        await StateAsync("armed");
+        await HasLineAsync($"{Links}/links", "4");
     }
 
     public async Task ReloadAsync()
@@ -111,6 +147,8 @@ internal sealed class SentrySteps(Cluster cluster)
         await AlarmAsync(
             $"1016 {await RaiseAsync($"echo link_event >{Local}/simulate")}_{{port_id:3,scna:7,event:down}}"
         );
+        await RaiseAsync($"echo local_ras >{Local}/simulate");
+        await Check.EventuallyAsync(async () => Contains(await RasctlAsync("nodes", "conditions"), "NL PORT"));
     }
 
     public async Task MemoryAsync()
@@ -167,6 +205,28 @@ internal sealed class SentrySteps(Cluster cluster)
         }
     }
 
+    public async Task KillAsync()
+    {
+        await Guest.RunAsync("kill -9 $(cat /run/rasd.pid)");
+        await HasLineAsync($"{Local}/oom", "off");
+        await HasLineAsync($"{Local}/power_off", "off");
+        Check.Equal(
+            "onon4",
+            await Guest.RunAsync($"cat {Remote}/panic {Remote}/kernel_reboot {Links}/links"),
+            "still armed"
+        );
+    }
+
+    public async Task OldDriversAsync()
+    {
+        await Guest.RunAsync(
+            $"rmmod sentry_remote_reporter sentry_reporter; echo 0 >{Device}/version; sh /etc/clusterras/start &"
+        );
+        await StateAsync("armed");
+        await Guest.RunAsync($"test ! -e {Local}/link_event");
+        await AckedAsync($"echo power_off >{Local}/simulate", 0);
+    }
+
     private static string Eid(int node, int rail) => $"fd00:{rail:x4}:0000:0000:0000:0000:0000:{node:x4}";
 
     private static void Contains(string text, params string[] parts) =>
@@ -196,6 +256,9 @@ internal sealed class SentrySteps(Cluster cluster)
     // An emulated guest can stall for longer than rasctl's default timeout.
     private Task<string> RasctlAsync(params string[] args) =>
         cluster.Rasctl.RunAsync(["--node", Guest.Name, "--timeout", "120000", .. args]);
+
+    private Task StateAsync(string state, string problem = "") =>
+        Check.EventuallyAsync(async () => Contains(await RasctlAsync("get"), $"{Guest.Name}: {state}", problem));
 
     private Task AlarmAsync(string line) => HasLineAsync("/tmp/alarms", line);
 

@@ -9,8 +9,10 @@ internal static class SentrySuite
     private static readonly (string Name, string Summary, Func<SentrySteps, Task> RunAsync)[] Steps =
     [
         ("arm", "loads and arms the drivers, and names what is missing", steps => steps.ArmAsync()),
-        ("topology", "follows a topology change", steps => steps.TopologyAsync()),
+        ("topology", "follows a topology change, and links a late peer", steps => steps.TopologyAsync()),
         ("set", "rasctl set applies, or restores everything", steps => steps.SetAsync()),
+        ("die", "a lost DIE leaves the other one linked", steps => steps.DieAsync()),
+        ("long-list", "replaces another writer's long peer list unread", steps => steps.LongListAsync()),
         ("reload", "arms again after the drivers are unloaded", steps => steps.ReloadAsync()),
         ("idle", "does not keep signalling the idle reader", steps => steps.IdleAsync()),
         ("local", "OOM, power-off and link events; the BMC result", steps => steps.LocalAsync()),
@@ -18,6 +20,8 @@ internal static class SentrySuite
         ("latency", "measures record to ack through a subscriber", steps => steps.LatencyAsync()),
         ("crowd", "100 clients, one that never reads, half frames", steps => steps.CrowdAsync()),
         ("remote", "a peer's panic and reboot", steps => steps.RemoteAsync()),
+        ("kill", "a killed rasd leaves oom and power_off off", steps => steps.KillAsync()),
+        ("2025", "arms and acks the drivers of December 2025", steps => steps.OldDriversAsync()),
     ];
 
     public static GuestSpec GuestOf(Options options) =>

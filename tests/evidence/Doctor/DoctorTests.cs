@@ -105,6 +105,8 @@ public sealed class DoctorTests : IDisposable
     [InlineData("CR02", Fail, "only signed", $"{Built} & sys/kernel/security/lockdown=none [integrity]")]
     [InlineData("CR02", Fail, "crash kernel starts before", "proc/cmdline=ro")]
     [InlineData("CR02", Fail, "nothing reports", Skips)]
+    [InlineData("CR02", Fail, "arm sysSentry's drivers", $"{NoModule} & proc/sentry_remote_reporter/panic=off")]
+    [InlineData("CR02", Ok, "sysSentry's driver", $"{NoModule} & proc/sentry_remote_reporter/panic=on")]
     [InlineData("CR02", Ok, "notifier only", $"{Skips} & {Notifier}")]
     [InlineData("CR03", Fail, "no key for this boot", $"{Notifier} & K/random/boot_id=ef")]
     [InlineData("CR03", Fail, "cannot run", $"{Notifier} & bin/crash-notify!")]

@@ -70,6 +70,9 @@ internal sealed record ArmingResult(PanicReportingState State, string Detail)
     /// <summary>The self-test has failed on every rail that could pass it, so no ack would arrive.</summary>
     public bool HasFailedSelfTest { get; init; }
 
+    /// <summary>It is about sysSentry's drivers, not about the module.</summary>
+    public bool IsOfSentryDrivers { get; init; }
+
     /// <summary>A rail is as good as its best peer, and the node as good as its best rail.</summary>
     public static ArmingResult Of(IEnumerable<RailResult> results)
     {

@@ -13,13 +13,14 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
     private readonly ConcurrentDictionary<NodeId, Peer> peers = [];
     private volatile ImmutableDictionary<NodeId, PanicReportingState> agents = [];
     private volatile ArmingResult local = new(PanicReportingState.Disabled, "");
+    private volatile ArmingResult? sentry;
     private ImmutableSortedDictionary<string, long> datagrams = DatagramResult.All.ToImmutableSortedDictionary(
         result => result,
         _ => 0L,
         StringComparer.Ordinal
     );
 
-    /// <summary>This node's state.</summary>
+    /// <summary>The state of this node's kernel module.</summary>
     public ArmingResult Local
     {
         get => local;
@@ -29,6 +30,15 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
             changed();
         }
     }
+
+    /// <summary>This node's state: that of sysSentry's drivers if it has them and the module is not in use.</summary>
+    public ArmingResult Shown =>
+        (local, sentry) switch
+        {
+            ({ State: PanicReportingState.Disabled }, { } drivers) => drivers,
+            ({ State: PanicReportingState.ModuleMissing }, { } drivers) => drivers,
+            var (module, _) => module,
+        };
 
     /// <summary>The last state heard from each agent.</summary>
     public ImmutableDictionary<NodeId, PanicReportingState> Agents
@@ -40,7 +50,7 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
     /// <summary>Everything that operators see.</summary>
     public PanicReportingStatus Status()
     {
-        var own = local;
+        var own = Shown;
         var nodes = peers.ToImmutableDictionary(peer => peer.Key, peer => peer.Value.State);
         var selfTests = peers
             .Select(peer => (peer.Key, UnixMs: peer.Value.SelfTestUnixSeconds * 1000L))
@@ -49,8 +59,24 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
         return new PanicReportingStatus(nodes.SetItem(self, own.State), own.Detail, datagrams)
         {
             Agents = agents,
+            OnSentryDrivers =
+            [
+                .. peers.Where(peer => peer.Value.UsesSentryDrivers).Select(peer => peer.Key),
+                .. own.IsOfSentryDrivers ? [self] : Array.Empty<NodeId>(),
+            ],
             SelfTestUnixMs = selfTests.ToImmutableDictionary(test => test.Key, test => test.UnixMs),
         };
+    }
+
+    /// <summary>Sets the state of sysSentry's drivers on this node.</summary>
+    public void SetSentryDrivers(ArmingResult state)
+    {
+        state = state with { IsOfSentryDrivers = true };
+        if (state != sentry)
+        {
+            sentry = state;
+            changed();
+        }
     }
 
     /// <summary>Counts a datagram under one of <see cref="DatagramResult"/>.</summary>
@@ -76,15 +102,16 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
 
     /// <summary>Adds this node's state to an outgoing heartbeat.</summary>
     public Frame Stamp(Frame frame) =>
-        frame.Message is Message.Heartbeat beat
+        frame.Message is Message.Heartbeat beat && Shown is var own
             ? frame with
             {
                 Message = beat with
                 {
-                    PanicReporting = local.State,
+                    PanicReporting = own.State,
+                    UsesSentryDrivers = own.IsOfSentryDrivers,
                     KeyIds = keyIds,
                     AnswersProbes = true,
-                    SelfTestUnixSeconds = (uint)(local.SelfTestUnixMs / 1000),
+                    SelfTestUnixSeconds = (uint)(own.SelfTestUnixMs / 1000),
                 },
             }
             : frame;
@@ -102,7 +129,8 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
             beat.KeyIds,
             beat.Life.Boot,
             beat.AnswersProbes,
-            beat.SelfTestUnixSeconds
+            beat.SelfTestUnixSeconds,
+            beat.UsesSentryDrivers
         );
         if (!peers.TryGetValue(node, out var known) || known != heard)
         {
@@ -116,6 +144,7 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
         ulong KeyIds,
         BootId Boot,
         bool AnswersProbes,
-        uint SelfTestUnixSeconds
+        uint SelfTestUnixSeconds,
+        bool UsesSentryDrivers
     );
 }

@@ -8,8 +8,8 @@ namespace ClusterRas.Node.Sources;
 /// <summary>What the sentry driver says of itself. The minor number counts its kinds of events.</summary>
 internal readonly record struct DriverVersion(uint Major, uint Minor)
 {
-    /// <summary>The one that all present drivers claim, in both record layouts.</summary>
-    public static readonly DriverVersion Known = new(1, 6);
+    /// <summary>The newest whose records we read. Drivers before June 2026 have no version, and the first is 1.6.</summary>
+    public static readonly DriverVersion Known = new(1, 7);
 
     /// <summary>False: another major, whose records may mean anything.</summary>
     public bool IsServed => Major == Known.Major;

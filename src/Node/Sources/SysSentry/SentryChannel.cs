@@ -83,14 +83,18 @@ internal abstract class SentryChannel : IDisposable
                 var version = DriverVersion.Ask(file, out errno);
                 if (version is not { } known)
                 {
-                    SourceLog.VersionUnknown(log, path, LibC.Describe(errno));
+                    // Drivers that predate the request answer EINVAL.
+                    if (errno != Errno.Invalid)
+                    {
+                        SourceLog.VersionUnknown(log, path, LibC.Describe(errno));
+                    }
                 }
                 else if (!known.IsServed)
                 {
                     refusal = $"driver version {known} is not supported; rasd needs {DriverVersion.Known.Major}.x";
                     return null;
                 }
-                else if (known != DriverVersion.Known)
+                else if (known.Minor > DriverVersion.Known.Minor)
                 {
                     SourceLog.VersionDiffers(log, path, known, DriverVersion.Known);
                 }

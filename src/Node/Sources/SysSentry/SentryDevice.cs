@@ -247,7 +247,12 @@ internal sealed class SentryDevice : IEventSource
         foreach (var piece in RecordSplit.Split(bytes, now))
         {
             var found = bytes.Slice(piece.Offset, piece.Length);
-            if (piece.Reading is DeviceRecordReading.Taken taken)
+            if (piece.Reading is DeviceRecordReading.Taken { Record: DeviceRecord.LinkError error })
+            {
+                // A condition of this node, and no event.
+                options.RecordRead?.Invoke(error);
+            }
+            else if (piece.Reading is DeviceRecordReading.Taken taken)
             {
                 Raise(taken.Record, found, device, now);
             }

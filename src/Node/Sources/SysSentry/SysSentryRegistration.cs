@@ -1,4 +1,5 @@
 using ClusterRas.Fabric;
+using ClusterRas.Node.Conditions;
 using ClusterRas.Protocol;
 using ClusterRas.Sentry;
 using ClusterRas.Transport;
@@ -84,11 +85,16 @@ internal static class SysSentryRegistration
     private static Action<DeviceRecord> NewRecordObserver(IServiceProvider provider, NodeOptions options)
     {
         var (hub, faults) = (provider.GetService<AlarmHub>(), provider.GetService<MemoryFaults>());
+        var conditions = provider.GetRequiredService<ConditionTracker>();
         return record =>
         {
             if (record is DeviceRecord.MemoryFault fault)
             {
                 faults?.Add(fault);
+            }
+            else if (record is DeviceRecord.LinkError error)
+            {
+                conditions.Report(FaultOf(error));
             }
             else if (
                 record is DeviceRecord.LinkChange or DeviceRecord.OutOfMemory { IsSync: false }
@@ -117,6 +123,13 @@ internal static class SysSentryRegistration
             provider.Logger("source")
         );
     }
+
+    private static Fault FaultOf(DeviceRecord.LinkError error) =>
+        new(
+            "hardware-error",
+            $"ub-port-{error.Socket}.{error.Nimbus}.{error.Port}",
+            $"link credit timeout in {Spelling.Plain(error.SubModule, 100)} (socket {error.Socket}, nimbus {error.Nimbus}, port {error.Port})"
+        );
 
     private static KernelMessages NewUrmaSource(IServiceProvider provider, int number)
     {

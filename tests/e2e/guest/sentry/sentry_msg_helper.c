@@ -19,6 +19,20 @@ module_param(result, ullong, 0444);
 module_param(ack_us, ullong, 0444);
 module_param(signals, ullong, 0444);
 
+unsigned int simulated_version = 7;
+module_param_named(version, simulated_version, uint, 0644);
+EXPORT_SYMBOL_GPL(simulated_version);
+DEFINE_MUTEX(simulated_lock);
+EXPORT_SYMBOL_GPL(simulated_lock);
+
+/* The drivers of December 2025 have the type first. */
+static void to_old_layout(struct record *record)
+{
+	u64 head[] = { record->type, record->msgid, record->start_ns, record->timeout_ms };
+
+	memcpy(record, head, sizeof(head));
+}
+
 int simulated_raise(struct record *record, bool wait)
 {
 	int error = -ETIMEDOUT;
@@ -56,20 +70,24 @@ static ssize_t device_read(struct file *file, char __user *to, size_t size, loff
 		signals++; /* The real driver prints a KERN_ERR line here. */
 		return -ERESTART;
 	}
+	if (!simulated_version)
+		to_old_layout(&record);
 	return copy_to_user(to, &record, size) ? -EFAULT : size;
 }
 
 static long device_ioctl(struct file *file, unsigned int command, unsigned long argument)
 {
-	static const u32 version[] = { 1, 6 };
+	const u32 version[] = { 1, simulated_version };
 	struct record ack;
 
-	if (command == 0x80087d11)
+	if (command == 0x80087d11 && simulated_version)
 		return copy_to_user((void __user *)argument, version, sizeof(version)) ? -EFAULT : 0;
 	if (command != 0x7d10)
 		return -EINVAL;
 	if (copy_from_user(&ack, (void __user *)argument, sizeof(ack)))
 		return -EFAULT;
+	if (!simulated_version)
+		ack.msgid = ack.start_ns;
 	if (!ack.msgid || cmpxchg(&awaited, ack.msgid, 0) != ack.msgid)
 		return -ENOENT;
 	result = ack.result;
@@ -82,6 +100,8 @@ static ssize_t setting_read(struct file *file, char __user *to, size_t size, lof
 {
 	struct setting *setting = pde_data(file_inode(file));
 
+	if (setting->reading)
+		setting->reading(setting);
 	return simple_read_from_buffer(to, size, position, setting->shown, strlen(setting->shown));
 }
 
@@ -95,7 +115,13 @@ static ssize_t setting_write(struct file *file, const char __user *from, size_t 
 		return PTR_ERR(text);
 	if (text[size - 1] == '\n')
 		text[size - 1] = '\0';
-	error = setting->store(setting, text);
+	if (strcmp(setting->name, "simulate")) {
+		mutex_lock(&simulated_lock);
+		error = setting->store(setting, text);
+		mutex_unlock(&simulated_lock);
+	} else {
+		error = setting->store(setting, text);
+	}
 	kfree(text);
 	return error ? error : (ssize_t)size;
 }
@@ -106,7 +132,8 @@ void simulated_publish(const char *directory, struct setting *settings, int coun
 	struct proc_dir_entry *parent = proc_mkdir_mode(directory, 0550, NULL);
 
 	while (count--)
-		proc_create_data(settings[count].name, 0600, parent, &operations, &settings[count]);
+		if (settings[count].since <= simulated_version)
+			proc_create_data(settings[count].name, 0600, parent, &operations, &settings[count]);
 	pr_info("%s: simulated\n", directory);
 }
 EXPORT_SYMBOL_GPL(simulated_publish);

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Simulated local events. Writing a switch's name to "simulate" raises its event if the switch is on. */
+/*
+ * Simulated local events. Writing a switch's name to "simulate" raises its event if the switch is on.
+ * An OOM or power-off blocks the writer until the ack, and fails after 35 s without one.
+ */
 #include "simulated.h"
 
 static int simulate(struct setting *setting, char *text);
@@ -10,18 +13,21 @@ static const struct record events[] = {
 	{ .type = OOM, .timeout_ms = 35000, .body = { 2, 0, 1, -1, -1, -1, -1, -1, -1, 1, 30000, 1 } },
 	{ .type = MEMORY, .timeout_ms = U64_MAX, .body = { 0x501008, 0, 0, 0, 1 } },
 	{ .type = LINK, .timeout_ms = U64_MAX, .body = { 3, 7, 0 } },
+	/* Socket 0, nimbus 1, port 3, "NL PORT". */
+	{ .type = LINK_ERROR, .timeout_ms = U64_MAX, .body = { 0x01000108, 0x0103002d, 0, 0x1fff, 0x50204c4e, 0x54524f } },
 };
 
 static struct setting settings[] = {
 	{ "power_off", store_switch, "off" },
 	{ "oom", store_switch, "off" },
 	{ "ub_mem_fault", store_switch, "off" },
-	{ "link_event", store_switch, "off" },
+	{ "link_event", store_switch, "off", .since = 6 },
+	{ "local_ras", store_switch, "off", .since = 7 },
 	{ "ub_mem_fault_with_kill", store_switch, "on" },
-	{ "oom_rate_limit", store_text },
+	{ "oom_rate_limit", store_text, .since = 6 },
 	{ "simulate", simulate },
 };
-static struct setting *const with_kill = &settings[4];
+static struct setting *const with_kill = &settings[5];
 
 static int simulate(struct setting *setting, char *text)
 {

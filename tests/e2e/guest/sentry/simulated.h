@@ -3,7 +3,7 @@
 #include <linux/module.h>
 #include <linux/proc_fs.h>
 
-enum { POWER_OFF = 0, OOM = 1, PANIC = 2, REBOOT = 3, MEMORY = 4, LINK = 9 };
+enum { POWER_OFF = 0, OOM = 1, PANIC = 2, REBOOT = 3, MEMORY = 4, LINK = 9, LINK_ERROR = 10 };
 
 struct record {
 	u64 msgid, start_ns, timeout_ms;
@@ -18,7 +18,16 @@ struct setting {
 	/* Gets the text without its newline, and returns 0 or an error. */
 	int (*store)(struct setting *setting, char *text);
 	char shown[2700];
+	/* Optional; runs before each read. */
+	void (*reading)(struct setting *setting);
+	/* The first driver version that has the file. */
+	unsigned int since;
 };
+
+/* The minor version: 7, 6, or 0 for the drivers of December 2025. A parameter of sentry_msg_helper. */
+extern unsigned int simulated_version;
+/* Held during each store, except that of a file named "simulate", which waits for an ack. */
+extern struct mutex simulated_lock;
 
 /* Queues a record. With wait, repeats it each second until it is acked or times out. */
 int simulated_raise(struct record *record, bool wait);

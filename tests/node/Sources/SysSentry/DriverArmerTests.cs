@@ -13,6 +13,8 @@ public sealed class DriverArmerTests : IDisposable
     private readonly SimulatedDrivers drivers = new();
     private readonly DriverArmer armer;
     private Topology topology = Accepted("\"jetty\": 20");
+    private bool sharesSwitches;
+    private bool lacksDevice;
 
     public DriverArmerTests() => armer = NewArmer(drivers);
 
@@ -52,8 +54,8 @@ public sealed class DriverArmerTests : IDisposable
     public void Set_ThatCannotBeSaved_IsUndone()
     {
         Directory.CreateDirectory(scratch.Path("saved"));
-        Refusal("sentry_urma_comm --heartbeat=on").ShouldContain("cannot save");
-        drivers.Files[DriverFile.Heartbeat].ShouldBe("off");
+        Refusal("sentry_urma_comm --heartbeat=off").ShouldContain("cannot save");
+        drivers.Files[DriverFile.Heartbeat].ShouldBe("on");
     }
 
     [Fact]
@@ -64,7 +66,7 @@ public sealed class DriverArmerTests : IDisposable
         Set("sentry_remote_reporter --urma_comm=off --panic_timeout_ms=3600000");
         Set("sentry_remote_reporter --urma_comm=on --uvb_comm=off");
         Set($"sentry_remote_reporter --eid={E}A").Problems[0].ShouldContain("set --server_eid");
-        var after = Set($"sentry_urma_comm --server_eid={E}A,{E}2 --client_jetty_id=5 --heartbeat=on").Settings;
+        var after = Set($"sentry_urma_comm --server_eid={E}A,{E}2 --client_jetty_id=5 --heartbeat=off").Settings;
         drivers.Files[DriverFile.Eid].ShouldBe($"{E}a");
         drivers.Files[DriverFile.PanicTimeout].ShouldBe("3599017");
         NewArmer(new SimulatedDrivers()).Check().Settings.ShouldBe(after);
@@ -106,6 +108,59 @@ public sealed class DriverArmerTests : IDisposable
         Refusal("sentry_remote_reporter --panic=on").ShouldContain("crash_kexec_post_notifiers");
         (drivers.RunsPanicNotifiers, drivers.HasNumaRemote) = (true, false);
         armer.Check().Problems.ShouldHaveSingleItem().ShouldContain("numa_remote");
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void EndOfRasd_TurnsOffWhatNeedsIt_AndLeavesPanicsArmed(bool isOrderly)
+    {
+        var before = Set("sentry_reporter --oom=on").Settings;
+        if (isOrderly)
+        {
+            armer.Stop();
+            Refusal("sentry_reporter --oom=on").ShouldContain("stopping");
+        }
+        else
+        {
+            drivers.Exit();
+        }
+
+        Shown(DriverFile.Oom, DriverFile.PowerOff, DriverFile.Heartbeat).ShouldBe("off off off");
+        Shown(DriverFile.Panic, DriverFile.Reboot, DriverFile.MemoryFault).ShouldBe("on on on");
+        NewArmer(drivers).Check().Settings.ShouldBe(before);
+        drivers.Interruptions.ShouldBe(0);
+    }
+
+    [Fact]
+    public void EndOfRasd_LeavesTheSwitchesOfXalarmd()
+    {
+        sharesSwitches = true;
+        drivers.Files[DriverFile.PowerOff] = "on";
+        Set("sentry_reporter --oom=on");
+        armer.Stop();
+        drivers.Exit();
+        Shown(DriverFile.Oom, DriverFile.PowerOff).ShouldBe("off on");
+    }
+
+    [Fact]
+    public void BlockingReports_AreOnOnlyWhileTheDeviceIsOpen()
+    {
+        lacksDevice = true;
+        armer.Check().Problems.ShouldHaveSingleItem().ShouldContain("stay off");
+        Shown(DriverFile.Oom, DriverFile.PowerOff, DriverFile.Panic).ShouldBe("off off on");
+        lacksDevice = false;
+        armer.Check().State.ShouldBe("armed");
+        Shown(DriverFile.Oom, DriverFile.PowerOff, DriverFile.LocalRas).ShouldBe("on on on");
+    }
+
+    [Fact]
+    public void DriversOfDecember2025_AreArmed_AndRefuseOnlyWhatTheyLack()
+    {
+        Array.ForEach([DriverFile.Link, DriverFile.LocalRas, DriverFile.OomPolicy], file => drivers.Files.Remove(file));
+        armer.Check().State.ShouldBe("armed");
+        Refusal("sentry_reporter --oom_policy={\"RR_KSWAPD\":5}").ShouldContain("lacks the setting");
+        armer.Check().State.ShouldBe("armed");
     }
 
     [Fact]
@@ -159,11 +214,20 @@ public sealed class DriverArmerTests : IDisposable
         new(
             host,
             new SavedSettings(scratch.Path("saved")),
-            () => new DriverPlan(topology, new NodeId(0), 17, Records.AllKinds) { OwnJetty = new(21) },
+            new LinkRecordFile(scratch.Path("links")),
+            () =>
+                new DriverPlan(topology, new NodeId(0), 17, Records.AllKinds)
+                {
+                    OwnJetty = new(21),
+                    SharesSwitches = sharesSwitches,
+                    LacksDevice = lacksDevice,
+                },
             _ => { },
             host,
             NullLogger.Instance
         );
+
+    private string Shown(params DriverFile[] files) => string.Join(' ', files.Select(file => drivers.Files[file]));
 
     private DriverStatus Set(string line) => armer.Set(line.Split(' '));
 

@@ -13,10 +13,7 @@ internal static class ArmingRegistration
         {
             services
                 .AddSingleton(provider => NewArmer(provider, options, host))
-                .AddWorker(
-                    (provider, stop) =>
-                        OwnThread.RunAsync(() => provider.GetRequiredService<DriverArmer>().Run(stop), stop)
-                );
+                .AddWorker((provider, stop) => provider.GetRequiredService<DriverArmer>().RunAsync(stop));
         }
         else if (options.Devices.Contains(options.Sentry.DevicePath))
         {
@@ -43,18 +40,17 @@ internal static class ArmingRegistration
             OwnJetty = options.Wires.Contains(TransportKind.Urma) ? SentryOptions.JettyOf(options, map.Topology) : null,
             SharesSwitches = options.Sentry.IsXalarmClient,
         };
+        var device = provider
+            .GetServices<RegisteredSource>()
+            .Select(one => one.Source)
+            .OfType<SentryDevice>()
+            .FirstOrDefault(one => one.Name == options.Sentry.DevicePath);
         return new DriverArmer(
             host,
             new SavedSettings(Path.Combine(options.DataFolder, "sentry-settings")),
-            () => plan with { Topology = map.Topology },
-            result =>
-            {
-                // The status has one state per node, and our own module takes precedence.
-                if (!options.Sources.Contains(HostSource.Module) && result != tracker.Local)
-                {
-                    tracker.Local = result;
-                }
-            },
+            new LinkRecordFile(options.Sentry.Under("run/clusterras/sentry-links")),
+            () => plan with { Topology = map.Topology, LacksDevice = device?.Refusal.Length > 0 },
+            tracker.SetSentryDrivers,
             TimeProvider.System,
             provider.Logger("source")
         );

@@ -1,6 +1,5 @@
 using ClusterRas.Fabric;
 using ClusterRas.Node.Sources.KernelModule;
-using ClusterRas.Protocol;
 using ClusterRas.Sentry.Settings;
 using ClusterRas.Sentry.Stock;
 using Values = System.Collections.Generic.Dictionary<ClusterRas.Sentry.Settings.DriverFile, string>;
@@ -14,11 +13,12 @@ internal sealed record DriverStatus(
     (DriverFile File, string Value, string Source)[] Settings
 );
 
-/// <summary>Keeps the sysSentry drivers loaded and armed. Stopping leaves them armed. Thread-safe; calls may block.</summary>
+/// <summary>Keeps the sysSentry drivers loaded and armed. Panics and reboots stay armed when rasd ends. Thread-safe; calls may block.</summary>
 /// <param name="publish">Receives whether this kernel would report a panic.</param>
 internal sealed class DriverArmer(
     IDriverHost host,
     SavedSettings store,
+    LinkRecordFile linkRecord,
     Func<DriverPlan> currentPlan,
     Action<ArmingResult> publish,
     TimeProvider time,
@@ -32,20 +32,60 @@ internal sealed class DriverArmer(
     private const string NoNumaRemote =
         "memory pressure is not reported without numa_remote; add it to the kernel command line, or remove oom from the events option";
 
+    private const string NoDevice =
+        "oom and power_off stay off until rasd can open the drivers' device; rasctl health has the reason";
+
+    private static readonly TimeSpan StopWait = TimeSpan.FromSeconds(2);
+
+    // Without a reader, each direct reclaim blocks for 35 s and a power-off is vetoed.
+    private static readonly DriverFile[] Blocking = [DriverFile.Oom, DriverFile.PowerOff];
+
+    // A heartbeat from a node that is no longer in a peer's list uses up a receive buffer there.
+    private static readonly DriverFile[] OnlyWhileRunning = [.. Blocking, DriverFile.Heartbeat];
+
+    // Older drivers lack these.
+    private static readonly DriverFile[] Optional = [DriverFile.Link, DriverFile.LocalRas];
+
     private readonly Lock gate = new();
-    private readonly DriverWriter writer = new(host, time, log);
+    private volatile bool isStopped;
+    private string? unguarded;
     private Values? saved;
     private string? damage;
     private Backoff? loading;
     private string? logged;
 
-    public void Run(CancellationToken stop)
+    private DriverLinks Links => field ??= new(host, linkRecord, time, log);
+
+    private DriverWriter Writer => field ??= new(host, Links, time, log);
+
+    public async Task RunAsync(CancellationToken stop)
     {
-        var stopped = stop.WaitHandle;
-        do
+        try
         {
-            Check();
-        } while (!stop.IsCancellationRequested && !stopped.WaitOne(CheckEvery));
+            await OwnThread.RunAsync(() => Run(stop), stop).ConfigureAwait(false);
+        }
+        finally
+        {
+            await OwnThread
+                .RunAsync(Stop, CancellationToken.None)
+                .WaitAsync(StopWait, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>Turns off, for good, the switches that need a running rasd. If a driver hangs, they go off at the exit.</summary>
+    public void Stop()
+    {
+        isStopped = true;
+        lock (gate)
+        {
+            var ours = currentPlan().Wanted(saved ?? []).Keys;
+            var on = OnlyWhileRunning.Where(file => ours.Contains(file) && Writer.Read(file) == "on").ToList();
+            if (on.Count(file => Writer.Write(file, "off") is null) == on.Count)
+            {
+                host.TurnOffAtExit([]);
+            }
+        }
     }
 
     /// <summary>Loads what is missing and corrects what differs.</summary>
@@ -67,9 +107,14 @@ internal sealed class DriverArmer(
             }
 
             LoadDrivers(reload);
+            if (reload)
+            {
+                Links.RetryMissingDies();
+            }
+
             var plan = currentPlan();
             var wanted = plan.Wanted(saved);
-            writer.Apply(Writable(plan, wanted), reload);
+            Apply(Writable(plan, wanted), reload);
             return Report(plan, wanted);
         }
     }
@@ -81,8 +126,11 @@ internal sealed class DriverArmer(
         lock (gate)
         {
             var current = Check().Settings.ToDictionary(one => one.File, one => one.Value);
-            var changes = Parse(arguments, current);
             var plan = currentPlan();
+            var changes = Parse(
+                arguments,
+                plan.Wanted(saved!).GetValueOrDefault(DriverFile.Eid, current[DriverFile.Eid])
+            );
             var configured = plan.Configured();
             var next = damage is null ? new Values(saved!) : throw new SettingsRefusedException(damage);
             foreach (var (file, value) in changes)
@@ -99,6 +147,8 @@ internal sealed class DriverArmer(
             var refusal =
                 changes.Keys.Any(IsUnloaded(host.Missing())) ? loading?.Error ?? "the driver was unloaded; try again"
                 : changes.GetValueOrDefault(DriverFile.Panic) == "on" && !host.RunsPanicNotifiers ? NoNotifiers
+                : changes.Keys.Intersect(Optional).FirstOrDefault(file => host.Read(file) is null) is { } absent
+                    ? DriverWriter.Refusal(absent, Errno.NoEntry)
                 : changes.ContainsKey(DriverFile.ClientInfo) ? plan.PeerListConflict(wanted)
                 : null;
             return refusal is null
@@ -124,13 +174,11 @@ internal sealed class DriverArmer(
         }
     }
 
-    private static Values Parse(IReadOnlyList<string> arguments, Values current)
+    private static Values Parse(IReadOnlyList<string> arguments, string eids)
     {
         // The model catches bad values before anything is written. What depends on the machine is left to the drivers.
         var machine = new StockMachine { IsLinked = true };
-        machine.SetLocal([
-            .. current[DriverFile.Eid].Split(';').Select(text => Eid.TryParse(text, out var eid) ? eid : Eid.None),
-        ]);
+        machine.SetLocal([.. eids.Split(';').Select(text => Eid.TryParse(text, out var eid) ? eid : Eid.None)]);
         var verdict = StockTool.Run(["set", .. arguments], machine)!;
         if (!verdict.IsTaken)
         {
@@ -144,14 +192,32 @@ internal sealed class DriverArmer(
     private static Func<DriverFile, bool> IsUnloaded(string[] missing) =>
         file => missing.Contains(file.Module == DriverFile.Oom.Module ? file.Module : DriverFile.Panic.Module);
 
+    private void Run(CancellationToken stop)
+    {
+        var stopped = stop.WaitHandle;
+        do
+        {
+            Check();
+        } while (!stop.IsCancellationRequested && !stopped.WaitOne(CheckEvery));
+    }
+
+    private void Apply(Values values, bool retryNow)
+    {
+        if (!isStopped)
+        {
+            unguarded = host.TurnOffAtExit([.. OnlyWhileRunning.Where(file => values.GetValueOrDefault(file) == "on")]);
+            Writer.Apply(values, retryNow);
+        }
+    }
+
     private DriverStatus Commit(Values next, Values wanted, DriverFile[] changed, Values before)
     {
-        var working = DriverFile.All.Where(file => writer.ErrorOf(file) is null).ToArray();
-        writer.Apply(wanted, retryNow: true);
-        if (
-            (changed.Select(writer.ErrorOf).FirstOrDefault(error => error is not null) ?? store.Save(next))
-            is not { } refusal
-        )
+        var working = DriverFile.All.Where(file => Writer.ErrorOf(file) is null).ToArray();
+        Apply(wanted, retryNow: true);
+        var refusal = isStopped
+            ? "rasd is stopping; try again when it runs"
+            : changed.Select(Writer.ErrorOf).FirstOrDefault(error => error is not null) ?? store.Save(next);
+        if (refusal is null)
         {
             (saved, damage) = (next, null);
             return Check();
@@ -164,8 +230,8 @@ internal sealed class DriverArmer(
             earlier.TryAdd(file, before[file]);
         }
 
-        writer.Apply(earlier, retryNow: true);
-        var stuck = working.Select(writer.ErrorOf).FirstOrDefault(error => error is not null);
+        Apply(earlier, retryNow: true);
+        var stuck = working.Select(Writer.ErrorOf).FirstOrDefault(error => error is not null);
         Check();
         throw new SettingsRefusedException(
             stuck is null ? refusal : $"{refusal}. Restoring the earlier settings also failed: {stuck}"
@@ -184,6 +250,16 @@ internal sealed class DriverArmer(
         if (plan.PeerListConflict(wanted) is not null)
         {
             values.Remove(DriverFile.ClientInfo);
+        }
+
+        foreach (var file in Optional.Where(file => host.Read(file) is null))
+        {
+            values.Remove(file);
+        }
+
+        foreach (var file in Blocking.Where(file => plan.LacksDevice && values.ContainsKey(file)))
+        {
+            values[file] = "off";
         }
 
         return values;
@@ -218,12 +294,8 @@ internal sealed class DriverArmer(
 
     private DriverStatus Report(DriverPlan plan, Values wanted)
     {
-        // A peer list that failed is not in effect whatever it shows, and reading it prints a kernel error.
-        var hasNoPeers = writer.ErrorOf(DriverFile.ClientInfo) is not null || plan.PeerListConflict(wanted) is not null;
-        var actual = DriverFile.All.ToDictionary(
-            file => file,
-            file => file == DriverFile.ClientInfo && hasNoPeers ? "" : writer.Read(file) ?? ""
-        );
+        var actual = DriverFile.All.ToDictionary(file => file, file => Writer.Read(file) ?? "");
+        var paths = new PanicPaths(plan.Topology, wanted, actual, Links.IsLinked);
         var wantsPanic = wanted[DriverFile.Panic] == "on";
         string?[] found = loading is not null
             ? [loading.Error]
@@ -232,8 +304,11 @@ internal sealed class DriverArmer(
                 damage,
                 wantsPanic && !host.RunsPanicNotifiers ? NoNotifiers : null,
                 plan.PeerListConflict(wanted),
-                .. DriverFile.All.Select(writer.ErrorOf),
+                .. DriverFile.All.Select(Writer.ErrorOf),
+                .. paths.MissingLinks(),
                 .. plan.Warnings(wanted),
+                plan.LacksDevice && Blocking.Any(file => wanted.GetValueOrDefault(file) == "on") ? NoDevice : null,
+                unguarded,
                 actual[DriverFile.Oom] == "on" && !host.HasNumaRemote ? NoNumaRemote : null,
             ];
         var problems = found.OfType<string>().Distinct().ToArray();
@@ -248,20 +323,7 @@ internal sealed class DriverArmer(
             SentryLog.State(log, problems.Length == 0 ? LogLevel.Information : LogLevel.Warning, summary);
         }
 
-        var panic =
-            !wantsPanic ? PanicReportingState.Disabled
-            : actual[DriverFile.Panic] != "on"
-            || !host.RunsPanicNotifiers
-            || DriverPlan.WhySilent(actual, DriverFile.PanicTimeout) is not null
-                ? PanicReportingState.Failed
-            : hasNoPeers || writer.ErrorOf(DriverFile.ServerCna) is not null ? PanicReportingState.Degraded
-            : PanicReportingState.Armed;
-        publish(
-            new ArmingResult(
-                panic,
-                panic == PanicReportingState.Armed ? "" : "sysSentry drivers; rasctl get has the details"
-            )
-        );
+        publish(paths.Judge(host.RunsPanicNotifiers));
         return new DriverStatus(
             state,
             problems,
@@ -271,7 +333,7 @@ internal sealed class DriverArmer(
                         file,
                         actual[file],
                         saved!.ContainsKey(file) ? "set"
-                        : wanted.ContainsKey(file) ? "config"
+                        : wanted.ContainsKey(file) && (actual[file].Length > 0 || !Optional.Contains(file)) ? "config"
                         : "driver"
                     )
                 ),

@@ -19,6 +19,7 @@ internal sealed record DriverPlan(Topology Topology, NodeId Node, int Tag, IRead
         (DriverFile.Oom, EventKind.OutOfMemory),
         (DriverFile.MemoryFault, EventKind.MemoryFault),
         (DriverFile.Link, EventKind.LinkChange),
+        (DriverFile.LocalRas, EventKind.LinkChange),
     ];
 
     private static readonly DriverFile[] Timeouts = [DriverFile.PanicTimeout, DriverFile.RebootTimeout];
@@ -36,6 +37,9 @@ internal sealed record DriverPlan(Topology Topology, NodeId Node, int Tag, IRead
     /// <summary>An xalarmd switches local events on and off as subscribers come and go.</summary>
     public bool SharesSwitches { get; init; }
 
+    /// <summary>rasd cannot open the drivers' device, so nobody would ack.</summary>
+    public bool LacksDevice { get; init; }
+
     /// <summary>The values that follow from the topology and the node's options.</summary>
     public Dictionary<DriverFile, string> Configured()
     {
@@ -43,6 +47,9 @@ internal sealed record DriverPlan(Topology Topology, NodeId Node, int Tag, IRead
         var values = Switches
             .Where(one => !SharesSwitches || one.Kind is EventKind.Panic or EventKind.KernelReboot)
             .ToDictionary(one => one.File, one => node is not null && Kinds.Contains(one.Kind) ? "on" : "off");
+
+        // Only the heartbeat links a peer that was away when the list was written.
+        values[DriverFile.Heartbeat] = node is not null && Topology.Ub.Jetty is not null ? "on" : "off";
         if (node is null)
         {
             return values;

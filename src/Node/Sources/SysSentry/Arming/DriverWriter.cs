@@ -4,35 +4,50 @@ namespace ClusterRas.Node.Sources;
 
 /// <summary>Brings the drivers' files to given values and reads them back. Not thread-safe.</summary>
 /// <remarks>
-/// Only differences are written: writing the eid tears down all URMA links, and a second "heartbeat on" leaks a kernel thread.
+/// Only differences are written: a second "heartbeat on" leaks a kernel thread.
 /// A file whose write failed is written again whatever it shows, because the drivers store some values before they fail.
 /// </remarks>
-internal sealed class DriverWriter(IDriverHost host, TimeProvider time, ILogger log)
+internal sealed class DriverWriter(IDriverHost host, DriverLinks links, TimeProvider time, ILogger log)
 {
     private readonly Dictionary<DriverFile, (string Value, Backoff Attempt)> failed = [];
 
     /// <summary>The current value; null if the file cannot be read.</summary>
     public string? Read(DriverFile file) =>
-        // An eid in another spelling matches no ack, so it has to show as a difference.
-        host.Read(file)
-            is not { } text
-            ? null
-        : file == DriverFile.Eid ? text.Trim()
-        : file.Normalize(text);
+        file == DriverFile.ClientInfo ? links.Peers
+        : host.Read(file) is { } text ? file.Normalize(text)
+        : null;
 
     /// <summary>Why the last write failed, or null.</summary>
-    public string? ErrorOf(DriverFile file) => failed.TryGetValue(file, out var failure) ? failure.Attempt.Error : null;
+    public string? ErrorOf(DriverFile file) =>
+        failed.TryGetValue(file, out var failure) ? failure.Attempt.Error : links.ErrorOf(file);
 
     /// <param name="retryNow">Do not wait out the pause after a failure.</param>
-    public void Apply(IReadOnlyDictionary<DriverFile, string> wanted, bool retryNow)
+    public void Apply(IReadOnlyDictionary<DriverFile, string> values, bool retryNow)
     {
-        // A missing file counts as its default: older drivers have no link_event.
+        // An empty address stays, to be reported as one that cannot be unset.
+        var wanted = values
+            .Where(one => one.Value.Length == 0 || (one.Key != DriverFile.Eid && one.Key != DriverFile.ClientInfo))
+            .ToDictionary();
+
+        // A missing file counts as its default: older drivers have no oom_rate_limit.
         var due = wanted
             .Keys.Where(file => !failed.ContainsKey(file) && (Read(file) ?? file.Default) != wanted[file])
             .ToHashSet();
 
         // Other differences suggest a reloaded driver, which may accept what the old one refused.
-        retryNow |= due.Count > 0;
+        retryNow |= due.Any(file => file != DriverFile.Heartbeat);
+        links.Apply(
+            values.GetValueOrDefault(DriverFile.Eid, ""),
+            values.GetValueOrDefault(DriverFile.ClientInfo, ""),
+            retryNow
+        );
+
+        // The driver refuses to start the heartbeat without a peer list.
+        if (links.Peers.Length == 0 && wanted.GetValueOrDefault(DriverFile.Heartbeat) == "on")
+        {
+            wanted.Remove(DriverFile.Heartbeat);
+        }
+
         foreach (var (file, (value, attempt)) in failed.ToArray())
         {
             if (!wanted.TryGetValue(file, out var now))
@@ -43,15 +58,6 @@ internal sealed class DriverWriter(IDriverHost host, TimeProvider time, ILogger 
             {
                 due.Add(file);
             }
-        }
-
-        // When an adapter is removed the driver forgets its eid but still shows it.
-        if (
-            due.Contains(DriverFile.Eid)
-            || (due.Contains(DriverFile.ClientInfo) && failed.ContainsKey(DriverFile.ClientInfo))
-        )
-        {
-            due.UnionWith([DriverFile.Eid, DriverFile.ClientInfo]);
         }
 
         // One transport must be on at all times.
@@ -72,7 +78,12 @@ internal sealed class DriverWriter(IDriverHost host, TimeProvider time, ILogger 
         }
     }
 
-    private string? Write(DriverFile file, string value)
+    /// <summary>A refused write, with what to do about it.</summary>
+    public static string Refusal(DriverFile file, int errno) =>
+        $"cannot write /proc/{file.Path}: {LibC.Describe(errno)}; {Advice(file, errno)}";
+
+    /// <returns>Why it failed, or null.</returns>
+    public string? Write(DriverFile file, string value)
     {
         var path = $"/proc/{file.Path}";
         if (file.Encode(value) is not { } text)
@@ -80,14 +91,14 @@ internal sealed class DriverWriter(IDriverHost host, TimeProvider time, ILogger 
             return Read(file) == value ? null : $"{path} can only be unset by reloading the driver";
         }
 
-        if (file == DriverFile.ClientInfo && ErrorOf(DriverFile.Eid) is { } cause)
+        if (file == DriverFile.Heartbeat && Read(file) == value)
         {
-            return cause;
+            return null;
         }
 
         if (host.Write(file, text) is not Errno.None and var errno)
         {
-            return $"cannot write {path}: {LibC.Describe(errno)}; {Advice(file, errno)}";
+            return Refusal(file, errno);
         }
 
         SentryLog.Written(log, file.Path, value);

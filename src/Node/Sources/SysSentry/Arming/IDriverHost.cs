@@ -1,3 +1,4 @@
+using ClusterRas.Node.Sources.Kmsg;
 using ClusterRas.Sentry.Settings;
 
 namespace ClusterRas.Node.Sources;
@@ -21,4 +22,15 @@ internal interface IDriverHost
 
     /// <returns>The errno.</returns>
     int Write(DriverFile file, string text);
+
+    /// <summary>Identifies the URMA adapter that has this eid. One that was removed and has returned gets a new number.</summary>
+    /// <returns>0: none is seen.</returns>
+    ulong FindAdapter(string eid);
+
+    /// <summary>The kernel log since the previous call; at the first, all that the kernel still has. Empty if unreadable.</summary>
+    IEnumerable<KmsgRecord> ReadLog();
+
+    /// <summary>Has these switches turned off when this process ends in any way, in place of those of the previous call.</summary>
+    /// <returns>Why it failed, or null.</returns>
+    string? TurnOffAtExit(DriverFile[] switches);
 }
