@@ -1,8 +1,6 @@
-using System.Reflection;
 using ClusterRas.Master;
 using ClusterRas.Node.Agents;
 using ClusterRas.Node.Attachments;
-using ClusterRas.Node.Collectors.Boots;
 using ClusterRas.Node.Collectors.DumpAnalysis;
 using ClusterRas.Node.Collectors.Dumps;
 using ClusterRas.Node.Collectors.KernelLogs;
@@ -14,8 +12,6 @@ using ClusterRas.Node.Security;
 using ClusterRas.Node.Services;
 using ClusterRas.Node.Sources;
 using ClusterRas.Node.Sources.KernelModule;
-using ClusterRas.Node.Sources.Kmsg;
-using ClusterRas.Node.Sources.Logind;
 using ClusterRas.Node.Stats;
 using ClusterRas.Node.Telemetry;
 using Microsoft.AspNetCore.Builder;
@@ -25,12 +21,6 @@ namespace ClusterRas.Node;
 /// <summary>Builds and runs the host of <c>rasd</c>.</summary>
 internal static class Daemon
 {
-    public static string Version { get; } =
-        typeof(Daemon)
-            .Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()
-            ?.InformationalVersion.Split('+')[0]
-        ?? "0";
-
     /// <summary>Runs until a signal arrives, and returns the exit code.</summary>
     public static async Task<int> RunAsync(NodeOptions options)
     {
@@ -50,7 +40,7 @@ internal static class Daemon
             names.Resolve = app.Services.GetRequiredService<CurrentMap>().Name;
             await using (app.ConfigureAwait(false))
             {
-                return await RunAsync(app, signal, log).ConfigureAwait(false);
+                return await RasdHost.RunAsync(app, signal, log).ConfigureAwait(false);
             }
         }
         catch (Exception error) when (error is LedgerException or IOException or UnauthorizedAccessException)
@@ -84,21 +74,17 @@ internal static class Daemon
             .AddPower(options)
             .AddHandlers(options)
             .AddNotifications(options)
-            .AddSystemdWatchdog()
+            .AddSystemdWatchdog(provider => provider.GetRequiredService<CoreGateway>().AskAsync((_, _) => true))
             .AddOtlpExport(options)
             .AddSysSentry(options)
             .AddMachineCollectors(options)
-            .AddBootDetails()
             .AddShutdownWait(signal)
             .AddKernelModule(options, state.Listening)
             .AddAgentMonitor(options, state.Listening)
             .AddDumpStores(options)
             .AddDumpAnalysis(options.DumpAnalysis)
             .AddKernelLogs(options, state.Listening)
-            .AddUncleanBoots(state)
-            .AddLogind(options)
-            .AddFaultSources(options)
-            .AddKmsg(options);
+            .AddLocalSources(options, _ => Task.FromResult(state.Life), state.IsLedgerNew);
 
         var app = builder.Build();
         app.UseSecurity(options);
@@ -107,27 +93,5 @@ internal static class Daemon
         // Now, so that a recording that cannot be created is not reported as a failure to listen.
         app.Services.GetRequiredService<CoreService>().Prepare(state);
         return app;
-    }
-
-    private static async Task<int> RunAsync(WebApplication app, StopSignal signal, ILogger log)
-    {
-        try
-        {
-            await app.StartAsync().ConfigureAwait(false);
-        }
-        catch (Exception) when (app.Lifetime.ApplicationStopping.IsCancellationRequested)
-        {
-            // SIGTERM interrupted the start.
-        }
-        catch (IOException error)
-        {
-            log.Failed($"cannot listen: {error.Message}");
-            return 1;
-        }
-
-        await signal.Received.ConfigureAwait(false);
-        app.Lifetime.StopApplication();
-        await app.StopAsync().ConfigureAwait(false);
-        return 0;
     }
 }

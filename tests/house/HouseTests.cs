@@ -33,7 +33,9 @@ public partial class HouseTests
         ["LastWord"] = 3,
         ["Console"] = 4,
         ["Ctl"] = 4,
-        ["Node"] = 5,
+        ["Local"] = 4,
+        ["Agent"] = 5,
+        ["Node"] = 6,
     };
 
     [Fact]
@@ -64,9 +66,10 @@ public partial class HouseTests
     }
 
     [Fact]
-    public void Api_DoesNotImportTheConsole() =>
+    public void ApiAndAgent_DoNotImportTheConsole() =>
         House
             .Files("src/Node/Services", "*.cs")
+            .Concat(House.Files("src/Agent", "*.cs"))
             .Where(file => ConsoleNamespace().IsMatch(House.Read(file)))
             .ShouldBeEmpty("what the API and the console share belongs in src/Views");
 

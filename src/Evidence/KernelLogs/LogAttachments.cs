@@ -17,8 +17,17 @@ public static class LogAttachments
     ) => sink.AttachLogAsync(incident, log, text, classifier.Analyze(text), stop);
 
     /// <summary>The same for a log that has been analyzed.</summary>
-    public static async Task<string?> AttachLogAsync(
+    public static Task<string?> AttachLogAsync(
         this IEvidenceSink sink,
+        IncidentId incident,
+        Attachment log,
+        string text,
+        CrashReport crash,
+        CancellationToken stop
+    ) => new MemberEvidenceSink(sink).AttachLogAsync(incident, log, text, crash, stop);
+
+    internal static async Task<string?> AttachLogAsync(
+        this ILocalEvidenceSink sink,
         IncidentId incident,
         Attachment log,
         string text,

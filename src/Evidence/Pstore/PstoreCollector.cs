@@ -7,13 +7,7 @@ namespace ClusterRas.Evidence.Pstore;
 
 /// <summary>Attaches what the previous boot left in pstore to the incident that ended it. Deletes nothing.</summary>
 /// <remarks>Records name no boot and can stay for years, so they are matched by time.</remarks>
-/// <param name="onProblem">Receives a path and why it was skipped.</param>
-public sealed class PstoreCollector(
-    IEvidenceSink sink,
-    KernelLogClassifier classifier,
-    IReadOnlyList<string> directories,
-    Action<string, string> onProblem
-)
+public sealed class PstoreCollector
 {
     private const long PanicLeadMs = 600_000;
 
@@ -22,6 +16,34 @@ public sealed class PstoreCollector(
 
     private const long ClockSkewMs = 5000;
     private const long DumpDurationMs = 10_000;
+
+    private readonly ILocalEvidenceSink sink;
+    private readonly KernelLogClassifier classifier;
+    private readonly IReadOnlyList<string> directories;
+    private readonly Action<string, string> onProblem;
+
+    /// <summary>Creates a collector on a cluster member.</summary>
+    /// <param name="onProblem">Receives a path and why it was skipped.</param>
+    public PstoreCollector(
+        IEvidenceSink sink,
+        KernelLogClassifier classifier,
+        IReadOnlyList<string> directories,
+        Action<string, string> onProblem
+    )
+        : this(new MemberEvidenceSink(sink), classifier, directories, onProblem) { }
+
+    internal PstoreCollector(
+        ILocalEvidenceSink sink,
+        KernelLogClassifier classifier,
+        IReadOnlyList<string> directories,
+        Action<string, string> onProblem
+    )
+    {
+        this.sink = sink;
+        this.classifier = classifier;
+        this.directories = directories;
+        this.onProblem = onProblem;
+    }
 
     /// <summary>Reads the directories once.</summary>
     /// <param name="bootUnixMs">When the current boot began.</param>

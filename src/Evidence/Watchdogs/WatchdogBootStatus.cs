@@ -36,7 +36,14 @@ public static class WatchdogBootStatus
         ];
 
     /// <summary>Waits until this boot is registered, then attaches the resets to the previous boot's incident, if any.</summary>
-    public static async Task AttachAsync(IReadOnlyList<Attachment> resets, IEvidenceSink sink, CancellationToken stop)
+    public static Task AttachAsync(IReadOnlyList<Attachment> resets, IEvidenceSink sink, CancellationToken stop) =>
+        AttachAsync(resets, new MemberEvidenceSink(sink), stop);
+
+    internal static async Task AttachAsync(
+        IReadOnlyList<Attachment> resets,
+        ILocalEvidenceSink sink,
+        CancellationToken stop
+    )
     {
         await foreach (var status in sink.WatchViewAsync(stop).ConfigureAwait(false))
         {

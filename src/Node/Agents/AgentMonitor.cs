@@ -138,13 +138,16 @@ internal sealed class AgentMonitor(
         for (var count = 0; count < countMax; count++)
         {
             var sender = new SocketAddress(socket.AddressFamily);
-            var length = AgentSockets.Receive(socket, buffer, sender);
+            var length = DatagramSocket.Receive(socket, buffer, sender);
             if (length < 0)
             {
                 return;
             }
 
-            links.KernelDatagrams?.Invoke(buffer.AsSpan(0, length), reply => AgentSockets.Send(socket, reply, sender));
+            links.KernelDatagrams?.Invoke(
+                buffer.AsSpan(0, length),
+                reply => DatagramSocket.Send(socket, reply, sender)
+            );
         }
     }
 
@@ -155,7 +158,7 @@ internal sealed class AgentMonitor(
         var count = 0;
         for (
             ;
-            count < HeartbeatBatchMax && AgentSockets.Receive(socket, buffer, sender) is var length and >= 0;
+            count < HeartbeatBatchMax && DatagramSocket.Receive(socket, buffer, sender) is var length and >= 0;
             count++
         )
         {
@@ -173,7 +176,7 @@ internal sealed class AgentMonitor(
                     WantsReadiness = wantsReadiness,
                     AnswersProbes = true,
                 }.Write(reply, key);
-                AgentSockets.Send(socket, reply, sender);
+                DatagramSocket.Send(socket, reply, sender);
             }
         }
 

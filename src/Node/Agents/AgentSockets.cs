@@ -11,7 +11,6 @@ internal sealed unsafe partial class AgentSockets : IDisposable
 
     // Kernels send their logs only once. This holds over 1,000 of the usual size, and takes memory only when it is used.
     private const int TraceBufferBytes = 48 << 20;
-    private const int DontWait = 0x40;
     private const int IpLevel = 0;
     private const int FreeBind = 15;
     private const int SocketLevel = 1;
@@ -83,23 +82,6 @@ internal sealed unsafe partial class AgentSockets : IDisposable
         }
     }
 
-    /// <summary>Reads one datagram without waiting. Socket.ReceiveFrom would throw at the end of every batch.</summary>
-    /// <returns>Its length; negative: there is none.</returns>
-    public static int Receive(Socket socket, Span<byte> buffer, SocketAddress sender)
-    {
-        var length = sender.Buffer.Length;
-        var received = (int)recvfrom(
-            socket.SafeHandle,
-            buffer,
-            (nuint)buffer.Length,
-            DontWait,
-            sender.Buffer.Span,
-            ref length
-        );
-        sender.Size = received < 0 ? sender.Size : length;
-        return received;
-    }
-
     /// <summary>Since the datagram that was read last arrived, by the wall clock; zero: not known.</summary>
     public static TimeSpan AgeOfLast(Socket socket)
     {
@@ -107,19 +89,6 @@ internal sealed unsafe partial class AgentSockets : IDisposable
         return ioctl(socket.SafeHandle, GetTimestamp, time) == 0
             ? DateTime.UtcNow - DateTime.UnixEpoch.AddSeconds(time[0]).AddTicks(time[1] / TimeSpan.NanosecondsPerTick)
             : TimeSpan.Zero;
-    }
-
-    /// <summary>From any thread. A failure counts as a loss in the network.</summary>
-    public static void Send(Socket socket, ReadOnlySpan<byte> datagram, SocketAddress to)
-    {
-        try
-        {
-            _ = sendto(socket.SafeHandle, datagram, (nuint)datagram.Length, DontWait, to.Buffer.Span, to.Size);
-        }
-        catch (ObjectDisposedException)
-        {
-            // The daemon is stopping.
-        }
     }
 
     public void Dispose() => sockets.ForEach(static socket => socket.Dispose());
@@ -139,26 +108,6 @@ internal sealed unsafe partial class AgentSockets : IDisposable
 
     [LibraryImport("libc")]
     private static partial int ioctl(SafeHandle socket, nuint request, Span<long> time);
-
-    [LibraryImport("libc")]
-    private static partial nint recvfrom(
-        SafeHandle socket,
-        Span<byte> buffer,
-        nuint length,
-        int flags,
-        Span<byte> sender,
-        ref int senderLength
-    );
-
-    [LibraryImport("libc")]
-    private static partial nint sendto(
-        SafeHandle socket,
-        ReadOnlySpan<byte> buffer,
-        nuint length,
-        int flags,
-        ReadOnlySpan<byte> to,
-        int toLength
-    );
 
     // struct sock_filter and struct sock_fprog.
     [StructLayout(LayoutKind.Sequential)]

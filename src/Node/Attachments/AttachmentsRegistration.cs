@@ -22,6 +22,7 @@ internal static class AttachmentsRegistration
             .AddSingleton<EvidenceCounters>()
             .AddSingleton<AttachmentTexts>()
             .AddSingleton<IEvidenceSink, EvidenceSink>()
+            .AddSingleton<ILocalEvidenceSink, MemberEvidenceSink>()
             .AddSingleton<AttachmentsService>()
             .AddSingleton(provider => new ConsoleRoutes(routes =>
                 routes.MapGet(

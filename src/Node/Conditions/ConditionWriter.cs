@@ -1,5 +1,4 @@
 using ClusterRas.Evidence;
-using ClusterRas.Evidence.Store;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
@@ -10,7 +9,7 @@ internal sealed class ConditionWriter(StatusFeed feed, ClusterClient cluster, IE
 {
     /// <param name="by">The operator; empty: the node itself.</param>
     public async Task<string> SetAsync(NodeId node, Condition condition, string by, CancellationToken stop) =>
-        Fit(condition) is { IsValid: true } fitted
+        ConditionBounds.Fit(condition) is { IsValid: true } fitted
             ? await CommitAsync(status => new(node, fitted, false, status.CommitIndex, by), stop).ConfigureAwait(false)
             : $"a condition needs a severity, a clearing rule, a count, and a type that is {DnsLabel.Form}";
 
@@ -21,7 +20,11 @@ internal sealed class ConditionWriter(StatusFeed feed, ClusterClient cluster, IE
         if (
             refusal.Length == 0
             && !string.IsNullOrEmpty(trace)
-            && (await ReadAsync(stop).ConfigureAwait(false)).Book.Conditions.Find(node, Fit(condition).Key) is { } set
+            && (await ReadAsync(stop).ConfigureAwait(false)).Book.Conditions.Find(
+                node,
+                ConditionBounds.Fit(condition).Key
+            )
+                is { } set
         )
         {
             var reason = set.Condition.Reason;
@@ -46,27 +49,10 @@ internal sealed class ConditionWriter(StatusFeed feed, ClusterClient cluster, IE
     public Task<string> ClearAsync(NodeId node, (string Type, string Subject) key, string by, CancellationToken stop) =>
         CommitAsync(
             status =>
-                status.Book.Conditions.Find(node, (key.Type, Label(key.Subject))) is { } active
+                status.Book.Conditions.Find(node, (key.Type, ConditionBounds.Label(key.Subject))) is { } active
                     ? new(node, active.Condition, true, status.CommitIndex, by)
                     : null,
             stop
-        );
-
-    /// <summary>The condition as the log will have it.</summary>
-    public static Condition Fit(Condition condition) =>
-        condition with
-        {
-            Subject = Label(condition.Subject),
-            Signature = Label(condition.Signature),
-            Reason = Line(condition.Reason, Condition.MaxTextBytes),
-            Location = Line(condition.Location, Condition.MaxTextBytes),
-        };
-
-    private static string Label(string text) => Line(text, Condition.MaxLabelBytes);
-
-    private static string Line(string text, int maxBytes) =>
-        string.Concat(
-            AttachmentBounds.Head(text, maxBytes).Select(static letter => char.IsControl(letter) ? ' ' : letter)
         );
 
     private Task<NodeStatus> ReadAsync(CancellationToken stop) => feed.ReadAsync().WaitAsync(stop);

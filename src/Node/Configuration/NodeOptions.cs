@@ -75,6 +75,8 @@ internal sealed record NodeOptions : LocalOptions
     /// <summary>QMP, fence_kdump and the watchdog's boot status.</summary>
     public MachineOptions Machines { get; init; } = MachineOptions.None;
 
+    public override bool HasHostSources => base.HasHostSources || Sentry.ManagesDrivers;
+
     /// <summary>The file that keeps this boot's tag, whatever becomes of the data folder.</summary>
     public required string TagPath { get; init; }
 

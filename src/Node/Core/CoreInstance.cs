@@ -93,7 +93,7 @@ internal sealed class CoreInstance : IAsyncDisposable
         logStarted = () =>
         {
             log.Started(
-                Daemon.Version,
+                RasdHost.Version,
                 options.Node.Name,
                 map.Topology.Cluster,
                 map.Topology.Nodes.Length,

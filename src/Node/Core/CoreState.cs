@@ -55,7 +55,7 @@ internal sealed record CoreState(
             options.Protocol,
             opening.State,
             MonotonicClock.Now,
-            Daemon.Version,
+            RasdHost.Version,
             RunStart.ThisCore
         );
 

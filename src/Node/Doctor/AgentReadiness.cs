@@ -138,7 +138,7 @@ internal sealed class AgentReadiness(TimeProvider time)
     {
         var error =
             !agent.IsHeard ? Unheard
-            : now - requests.GetValueOrDefault(agent.Node)?.At > LocalDoctor.Timeout ? Unanswered
+            : now - requests.GetValueOrDefault(agent.Node)?.At > DoctorInputs.Timeout ? Unanswered
             : HasResults(agent, ResultsLast) ? null
             : queued;
         return error is null

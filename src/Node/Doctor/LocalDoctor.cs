@@ -15,37 +15,10 @@ internal sealed class LocalDoctor(
     IHostApplicationLifetime lifetime
 )
 {
-    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
-
     private readonly DoctorRunner _runner = new();
     private readonly SharedResult<IReadOnlyList<CheckResult>> _results = new(TimeSpan.FromSeconds(5));
 
     public Task<IReadOnlyList<CheckResult>> CheckAsync(CancellationToken stop) => _results.GetAsync(RunAsync, stop);
-
-    public static Finding ArmingOf(ArmingResult arming, PanicReportingView view) =>
-        new(
-            arming.State switch
-            {
-                _ when arming.HasFailedSelfTest => CheckStatus.Fail,
-                PanicReportingState.Armed => CheckStatus.Ok,
-                PanicReportingState.Unknown => CheckStatus.Unknown,
-                _ => view.Armed ? CheckStatus.Warn : CheckStatus.Fail,
-            },
-            view.Reason + SelfTest.DescribeLastPass(arming.SelfTestUnixMs),
-            view.Fix
-        );
-
-    public static DoctorOptions OptionsOf(LocalOptions options, AgentSettings settings)
-    {
-        var root = Path.GetFullPath(options.DoctorRoot);
-        return new()
-        {
-            Root = root,
-            IsLive = root == "/",
-            Agent = settings,
-            Timeout = Timeout,
-        };
-    }
 
     private static bool HasNetAdmin()
     {
@@ -84,9 +57,11 @@ internal sealed class LocalDoctor(
             AgentAddresses = status.Book.Agents.Active.Values.Sum(one => one.Addresses.Count),
             UsesIPv6 = options.Listen[0].Host.Contains(':', StringComparison.Ordinal),
             HasNetAdmin = HasNetAdmin(),
-            Arming = ArmingOf(tracker.Shown, arming),
+            Arming = DoctorInputs.ArmingOf(tracker.Shown, arming),
             UsesSentryDrivers = options.Sentry.ManagesDrivers,
         };
-        return await _runner.RunAsync(OptionsOf(options, agent), lifetime.ApplicationStopping).ConfigureAwait(false);
+        return await _runner
+            .RunAsync(DoctorInputs.OptionsOf(options, agent), lifetime.ApplicationStopping)
+            .ConfigureAwait(false);
     }
 }

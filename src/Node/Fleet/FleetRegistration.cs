@@ -37,7 +37,7 @@ internal static partial class FleetRegistration
     {
         using var etcd = new EtcdConnection(settings);
         using var timer = new PeriodicTimer(FleetPublisher.Interval);
-        var summarizer = new Summarizer(Daemon.Version);
+        var summarizer = new Summarizer(RasdHost.Version);
         FleetPublisher? publisher = null;
         var isFailing = false;
         while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))

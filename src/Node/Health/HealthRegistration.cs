@@ -4,9 +4,6 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Node;
 
-/// <summary>Returns the problems that a feature has now. Called once a second, by one thread at a time; must not block.</summary>
-internal delegate IEnumerable<HealthProblem> ProblemSource(NodeStatus status);
-
 internal static class HealthRegistration
 {
     /// <summary>Collects the problems of every feature for the health judgement, and exchanges them with peers.</summary>
@@ -28,13 +25,6 @@ internal static class HealthRegistration
             .AddDiskSpaceProbe(options)
             .AddWorker(RunAsync);
     }
-
-    /// <summary>Adds problems to <c>rasctl health</c>, the doctor, the console and the metrics. List each code in docs/health.md.</summary>
-    /// <remarks>Other nodes show the code of a problem whose node is this one.</remarks>
-    public static IServiceCollection AddProblemSource(
-        this IServiceCollection services,
-        Func<IServiceProvider, ProblemSource> create
-    ) => services.AddSingleton(create);
 
     /// <summary>A faulty source becomes a problem itself: it must neither stop the daemon nor pass for healthy.</summary>
     internal static List<HealthProblem> Run(ProblemSource source, NodeStatus status)

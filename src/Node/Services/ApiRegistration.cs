@@ -22,7 +22,7 @@ internal static class ApiRegistration
             .AddSingleton<FailureInterceptor>()
             .AddSingleton(provider => new StatusView(
                 provider.GetRequiredService<CurrentMap>().Name,
-                Daemon.Version,
+                RasdHost.Version,
                 provider.GetRequiredService<NodeLinks>().Describe
             ))
             .AddSingleton(provider => new Drain(

@@ -65,7 +65,7 @@ internal sealed class OtlpProviders
             .AddService(
                 "rasd",
                 serviceNamespace: options.Topology.Cluster,
-                serviceVersion: Daemon.Version,
+                serviceVersion: RasdHost.Version,
                 autoGenerateServiceInstanceId: false,
                 serviceInstanceId: options.Node.Name
             )

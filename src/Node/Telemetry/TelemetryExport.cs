@@ -21,7 +21,7 @@ internal sealed class TelemetryExport(StatusFeed feed, OtlpProviders providers, 
 
     private static readonly TimeSpan EndsWithin = TimeSpan.FromMilliseconds(500);
 
-    private readonly Meter meter = new(MeterName, Daemon.Version);
+    private readonly Meter meter = new(MeterName, RasdHost.Version);
     private readonly Lock gate = new();
     private NodeStatus? newest;
     private long readAt;
@@ -30,7 +30,7 @@ internal sealed class TelemetryExport(StatusFeed feed, OtlpProviders providers, 
     {
         foreach (var measure in Measure.All)
         {
-            measure.Publish(meter, measure.Name, measure.Unit.Length > 0 ? measure.Unit : null, Look, Daemon.Version);
+            measure.Publish(meter, measure.Name, measure.Unit.Length > 0 ? measure.Unit : null, Look, RasdHost.Version);
         }
 
         if (providers.Traces is not null && !ChosenSpanId.IsPossible)

@@ -14,7 +14,7 @@ internal static class TelemetryRegistration
         }
 
         // Tracing is scoped: a new core sees old entries committed again, and must not emit their spans twice.
-        var source = new ActivitySource(IncidentTracing.SourceName, Daemon.Version);
+        var source = new ActivitySource(IncidentTracing.SourceName, RasdHost.Version);
         return services
             .AddSingleton<OtlpProviders>()
             .AddHostedService<TelemetryExport>()

@@ -33,7 +33,7 @@ internal static class WebConsoleRegistration
                 var source = new ConsoleSource(
                     feed.ReadAsync,
                     feed.ChangedAsync,
-                    Daemon.Version,
+                    RasdHost.Version,
                     provider.GetRequiredService<NodeLinks>().Describe,
                     provider.GetRequiredService<PeerClocks>().AheadOfMs
                 )

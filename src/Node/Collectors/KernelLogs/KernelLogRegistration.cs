@@ -8,18 +8,13 @@ namespace ClusterRas.Node.Collectors.KernelLogs;
 
 internal static class KernelLogRegistration
 {
-    /// <summary>The classifier and, if enabled, netconsole and what this node knows about its previous boot.</summary>
+    /// <summary>Sends and receives netconsole, if enabled.</summary>
     public static IServiceCollection AddKernelLogs(
         this IServiceCollection services,
         NodeOptions options,
         ImmutableArray<HostPort> listening
     )
     {
-        if (!options.Sources.IsEmpty || options.Sentry.ManagesDrivers)
-        {
-            services.AddPreviousBoot(options);
-        }
-
         if (options.KernelLogs.Netconsole is { } netconsole)
         {
             services.AddWorker(
@@ -69,20 +64,8 @@ internal static class KernelLogRegistration
             }
         }
 
-        return services.AddSingleton(_ => new KernelLogClassifier(options.KernelLogs.Rules));
+        return services;
     }
-
-    /// <summary>Evidence for the incident that ended the previous boot. It needs the classifier.</summary>
-    public static IServiceCollection AddPreviousBoot(this IServiceCollection services, LocalOptions options) =>
-        services.AddWorker(
-            (provider, stop) =>
-                new PreviousBoot(
-                    options,
-                    provider.GetRequiredService<IEvidenceSink>(),
-                    provider.GetRequiredService<KernelLogClassifier>(),
-                    provider.Logger("source")
-                ).RunAsync(stop)
-        );
 
     private static Task OnThread(Action run) =>
         Task.Factory.StartNew(run, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);

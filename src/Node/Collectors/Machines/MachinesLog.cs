@@ -4,11 +4,6 @@ namespace ClusterRas.Node.Collectors.Machines;
 
 internal static partial class MachinesLog
 {
-    /// <summary group="Watchdogs, QEMU and fence_kdump">A watchdog driver says that it caused the last reset.</summary>
-    /// <remarks>rasctl events list shows the incident; look for the hang in its console output.</remarks>
-    [LoggerMessage(EventName = "watchdog.reset", Level = LogLevel.Warning, Message = "Before this boot, {Summary}")]
-    public static partial void WatchdogReset(ILogger log, string summary);
-
     /// <summary group="Watchdogs, QEMU and fence_kdump">rasd connected to a guest's monitor, or the guest's run state
     /// changed.</summary>
     [LoggerMessage(EventName = "qmp.state", Level = LogLevel.Information, Message = "QEMU reports {Guest} as {State}")]

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.FenceKdump;
 using ClusterRas.Evidence.Qmp;
-using ClusterRas.Evidence.Watchdogs;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
@@ -11,7 +10,7 @@ namespace ClusterRas.Node.Collectors.Machines;
 
 internal static class MachinesRegistration
 {
-    /// <summary>The watchdog's boot status, and the QMP and fence_kdump collectors that are configured.</summary>
+    /// <summary>The QMP and fence_kdump collectors that are configured.</summary>
     public static IServiceCollection AddMachineCollectors(this IServiceCollection services, NodeOptions options)
     {
         foreach (var (node, path) in options.Machines.Monitors)
@@ -30,12 +29,8 @@ internal static class MachinesRegistration
             );
         }
 
-        return services.AddWatchdogBootStatus(options.Machines.WatchdogSysfs);
+        return services;
     }
-
-    /// <summary>Reports that a watchdog ended the previous boot.</summary>
-    public static IServiceCollection AddWatchdogBootStatus(this IServiceCollection services, string sysfs) =>
-        services.AddWorker((provider, stop) => ReportResetAsync(sysfs, provider, stop));
 
     private static void AddCollector(
         this IServiceCollection services,
@@ -57,27 +52,6 @@ internal static class MachinesRegistration
     {
         var counters = provider.GetRequiredService<EvidenceCounters>();
         return what => counters.Add(source, what, 1);
-    }
-
-    private static async Task ReportResetAsync(string sysfs, IServiceProvider provider, CancellationToken stop)
-    {
-        var resets = WatchdogBootStatus.Read(
-            sysfs,
-            DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - Environment.TickCount64
-        );
-        var log = provider.Logger("evidence");
-        foreach (var reset in resets)
-        {
-            MachinesLog.WatchdogReset(log, reset.Summary);
-        }
-
-        if (resets.Count > 0)
-        {
-            await provider.GetRequiredService<Boots.UncleanBoots>().Recorded.WaitAsync(stop).ConfigureAwait(false);
-            await WatchdogBootStatus
-                .AttachAsync(resets, provider.GetRequiredService<IEvidenceSink>(), stop)
-                .ConfigureAwait(false);
-        }
     }
 
     private static Task FollowAsync(

@@ -6,38 +6,7 @@ namespace ClusterRas.Node.Sources.KernelModule;
 
 internal static class KernelModuleRegistration
 {
-    /// <summary>The arming of this node's module and crash kernel, if enabled.</summary>
-    public static IServiceCollection AddKernelArming(this IServiceCollection services, LocalOptions options)
-    {
-        if (options.Sources.Contains(HostSource.Module))
-        {
-            services.AddWorker(
-                (provider, stop) =>
-                    new ModuleArmer(
-                        options,
-                        provider.GetRequiredService<ILocalNode>(),
-                        provider.GetRequiredService<ShutdownWait>(),
-                        provider.Logger("source")
-                    ).RunAsync(stop)
-            );
-        }
-
-        if (options.Sources.Contains(HostSource.Kdump) && options.HostEvents.Contains(EventKind.Panic))
-        {
-            services
-                .AddSingleton(provider => new CrashNotifierArmer(
-                    options.DataFolder,
-                    provider.GetRequiredService<ILocalNode>(),
-                    provider.Logger("source")
-                ))
-                .AddProblemSource(provider => provider.GetRequiredService<CrashNotifierArmer>().Problems)
-                .AddWorker((provider, stop) => provider.GetRequiredService<CrashNotifierArmer>().RunAsync(stop));
-        }
-
-        return services;
-    }
-
-    /// <summary>A member's arming, and the witness for other nodes' kernels.</summary>
+    /// <summary>What a member's arming needs, and the witness for other nodes' kernels.</summary>
     public static IServiceCollection AddKernelModule(
         this IServiceCollection services,
         NodeOptions options,
@@ -45,7 +14,6 @@ internal static class KernelModuleRegistration
     )
     {
         return services
-            .AddKernelArming(options)
             .AddSingleton<ILocalNode>(provider => new MemberNode(
                 options,
                 listening,

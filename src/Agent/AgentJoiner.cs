@@ -211,7 +211,7 @@ internal sealed class AgentJoiner(
             Name = options.Name,
             Addresses = { addresses.Select(static address => address.ToString()) },
             Boot = FormattableString.Invariant($"{options.Boot.Value:x32}"),
-            Version = Daemon.Version,
+            Version = RasdHost.Version,
         };
         V1.AgentJoinReply? reply = null;
         try

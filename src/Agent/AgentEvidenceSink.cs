@@ -3,7 +3,6 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.Store;
-using ClusterRas.Fabric;
 using ClusterRas.Node.Attachments;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
@@ -14,10 +13,8 @@ namespace ClusterRas.Node.AgentMode;
 
 /// <summary>Gives an agent's collectors the node's own incidents, and uploads what they find.</summary>
 internal sealed class AgentEvidenceSink(AgentOptions options, CurrentSession session, ServerClient servers, ILogger log)
-    : IEvidenceSink
+    : ILocalEvidenceSink
 {
-    private const string MembersOnly = "only a cluster member can do this";
-
     // Collectors repeat themselves, and each call costs a server a TLS handshake.
     private readonly ConcurrentDictionary<(IncidentId, Attachment), bool> attached = [];
 
@@ -86,22 +83,6 @@ internal sealed class AgentEvidenceSink(AgentOptions options, CurrentSession ses
             return refusal.Status.Detail;
         }
     }
-
-    Task<NodeStatus> IEvidenceSink.ReadAsync(CancellationToken stop) => throw new NotSupportedException(MembersOnly);
-
-    IAsyncEnumerable<NodeStatus> IEvidenceSink.WatchAsync(CancellationToken stop) =>
-        throw new NotSupportedException(MembersOnly);
-
-    Task<bool> IEvidenceSink.ClaimAsync(IncidentId incident, Attachment attachment, CancellationToken stop) =>
-        throw new NotSupportedException(MembersOnly);
-
-    Task<string?> IEvidenceSink.AuditAsync(
-        string action,
-        NodeId node,
-        string detail,
-        Warrant warrant,
-        CancellationToken stop
-    ) => throw new NotSupportedException(MembersOnly);
 
     private static Task PauseAsync(CancellationToken stop) =>
         Task.Delay(TimeSpan.FromMilliseconds(RetryDelay.Ms(0, 30_000, 30_000)), stop);

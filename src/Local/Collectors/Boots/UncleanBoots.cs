@@ -11,7 +11,7 @@ internal sealed partial class UncleanBoots(
     string path,
     Func<CancellationToken, Task<Life>> readLife,
     bool lostPrevious,
-    IEvidenceSink sink,
+    ILocalEvidenceSink sink,
     Func<Func<EntryPayload>, CancellationToken, Task<string>> ask,
     ILogger log
 )

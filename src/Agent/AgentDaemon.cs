@@ -1,13 +1,7 @@
 using ClusterRas.Evidence;
-using ClusterRas.Evidence.KernelLogs;
-using ClusterRas.Node.Collectors.Boots;
-using ClusterRas.Node.Collectors.KernelLogs;
-using ClusterRas.Node.Collectors.Machines;
 using ClusterRas.Node.Conditions;
 using ClusterRas.Node.Sources;
 using ClusterRas.Node.Sources.KernelModule;
-using ClusterRas.Node.Sources.Kmsg;
-using ClusterRas.Node.Sources.Logind;
 using ClusterRas.Options;
 
 namespace ClusterRas.Node.AgentMode;
@@ -22,7 +16,7 @@ internal static class AgentDaemon
         using var logs = LineLog.NewFactory(options.IsVerbose, new LogNodeNames());
         var log = logs.CreateLogger("agent");
         using var signal = new StopSignal(log);
-        log.AgentStarted(Daemon.Version, options.Name);
+        log.AgentStarted(RasdHost.Version, options.Name);
         CreateDataDirectory(options.DataFolder, log);
 
         var (session, names, contact) = (new CurrentSession(options), new ServerNames(), new ServerContact());
@@ -58,7 +52,7 @@ internal static class AgentDaemon
             .Services.AddProcessLifetime(signal, logs)
             .AddSingleton<IHostReporter>(reporter)
             .AddSingleton<ILocalNode>(new AgentNode(session, names, rails, contact, servers, heartbeats))
-            .AddSingleton<IEvidenceSink>(
+            .AddSingleton<ILocalEvidenceSink>(
                 new AgentEvidenceSink(options, session, servers, logs.CreateLogger("evidence"))
             )
             .AddSingleton<IConditionSink>(new AgentConditionSink(session, servers))
@@ -76,55 +70,19 @@ internal static class AgentDaemon
             .AddWorker((_, stop) => reporter.RunAsync(stop))
             .AddWorker((_, stop) => new AgentDoctor(options, session, contact, servers, heartbeats).RunAsync(stop))
             .AddSystemdWatchdog(_ => WhenRunningAsync(heartbeats))
-            .AddUncleanBoots(
+            .AddLocalSources(
                 options,
                 async stop => (await session.WaitAsync(stop).ConfigureAwait(false)).Life,
                 !hasJoinedBefore
-            )
-            .AddLocalSources(options);
+            );
         using var host = builder.Build();
-        await RunAsync(host, signal).ConfigureAwait(false);
-        return 0;
+        return await RasdHost.RunAsync(host, signal, log).ConfigureAwait(false);
 
         void SaveState()
         {
             status.Save();
             spool.File.Retry();
         }
-    }
-
-    private static void AddLocalSources(this IServiceCollection services, AgentOptions options)
-    {
-        if (!options.Sources.IsEmpty)
-        {
-            services.AddSingleton(_ => new KernelLogClassifier(options.KernelLogs.Rules)).AddPreviousBoot(options);
-        }
-
-        services
-            .AddWatchdogBootStatus(options.WatchdogSysfs)
-            .AddBootDetails()
-            .AddKernelArming(options)
-            .AddLogind(options)
-            .AddFaultSources(options)
-            .AddKmsg(options);
-    }
-
-    /// <summary>systemd is told that the agent is ready before it has reached any server.</summary>
-    private static async Task RunAsync(IHost host, StopSignal signal)
-    {
-        var lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
-        try
-        {
-            await host.StartAsync().ConfigureAwait(false);
-        }
-        catch (Exception) when (lifetime.ApplicationStopping.IsCancellationRequested)
-        {
-            // SIGTERM interrupted the start.
-        }
-
-        await signal.Received.ConfigureAwait(false);
-        lifetime.StopApplication();
-        await host.StopAsync().ConfigureAwait(false);
     }
 
     private static async Task WhenRunningAsync(HeartbeatSender heartbeats)

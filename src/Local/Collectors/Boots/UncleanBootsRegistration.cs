@@ -7,12 +7,6 @@ namespace ClusterRas.Node.Collectors.Boots;
 internal static class UncleanBootsRegistration
 {
     /// <summary>Incidents for earlier boots whose end the cluster missed.</summary>
-    public static IServiceCollection AddUncleanBoots(this IServiceCollection services, CoreState state)
-    {
-        var life = Task.FromResult(state.Life);
-        return services.AddUncleanBoots(state.Options, _ => life, state.IsLedgerNew);
-    }
-
     /// <param name="isDataNew">The data directory was empty at the start.</param>
     public static IServiceCollection AddUncleanBoots(
         this IServiceCollection services,
@@ -25,7 +19,7 @@ internal static class UncleanBootsRegistration
                 Path.Combine(options.DataFolder, "boots"),
                 readLife,
                 isDataNew && options.VolatileStorage is not null,
-                provider.GetRequiredService<IEvidenceSink>(),
+                provider.GetRequiredService<ILocalEvidenceSink>(),
                 provider.GetRequiredService<ILocalNode>().RequestAsync,
                 provider.Logger("rasd")
             ))

@@ -1,6 +1,5 @@
 using System.Net;
 using ClusterRas.Fabric;
-using ClusterRas.Node.Agents;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
@@ -83,7 +82,7 @@ internal sealed class HeartbeatSender(ServerContact contact) : IDisposable
             {
                 for (
                     var count = 0;
-                    count < RepliesMax && AgentSockets.Receive(rail.Datagrams, buffer, sender) is var length and >= 0;
+                    count < RepliesMax && DatagramSocket.Receive(rail.Datagrams, buffer, sender) is var length and >= 0;
                     count++
                 )
                 {
@@ -123,7 +122,7 @@ internal sealed class HeartbeatSender(ServerContact contact) : IDisposable
                     panicReporting.State,
                     wantsReply
                 ).Write(bytes, session.Reply.HeartbeatKey.Span);
-                AgentSockets.Send(current.Rails[turn].Datagrams, bytes, address);
+                DatagramSocket.Send(current.Rails[turn].Datagrams, bytes, address);
             }
         }
     }

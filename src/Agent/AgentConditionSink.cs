@@ -33,7 +33,7 @@ internal sealed class AgentConditionSink(CurrentSession session, ServerClient se
 
     public async Task<string> SetAsync(Condition condition, string? trace, CancellationToken stop)
     {
-        var current = ConditionWriter.Fit(condition) with { Boot = await BootAsync(stop).ConfigureAwait(false) };
+        var current = ConditionBounds.Fit(condition) with { Boot = await BootAsync(stop).ConfigureAwait(false) };
         var request = new V1.AgentConditionsRequest
         {
             Condition = ConditionEntries.Write(current),

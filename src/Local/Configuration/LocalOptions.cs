@@ -25,6 +25,7 @@ internal abstract record LocalOptions
         PanicLogKib = values.Get(ModuleOptions.PanicLogKib);
         KmsgPath = values.Get(CoreOptions.KmsgFile);
         KernelLogs = settings.KernelLogs;
+        WatchdogSysfs = settings.Machines.WatchdogSysfs;
         Conditions = new(values.Get(ConditionOptions.ChecksOption), values.Get(ConditionOptions.WatchProcessesOption));
         DoctorSkip = values.Get(CoreOptions.DoctorSkip);
         DoctorRoot = values.Get(CoreOptions.DoctorRoot);
@@ -41,6 +42,9 @@ internal abstract record LocalOptions
     /// <summary>The enabled host sources.</summary>
     public ImmutableHashSet<HostSource> Sources { get; init; } = [];
 
+    /// <summary>Some source reports this machine's own events.</summary>
+    public virtual bool HasHostSources => !Sources.IsEmpty;
+
     /// <summary>The kinds that host sources report: those of <c>--events</c> if it is given, otherwise all.</summary>
     public ImmutableHashSet<EventKind> HostEvents { get; init; } = [.. EventWords.All.Select(known => known.Kind)];
 
@@ -55,6 +59,9 @@ internal abstract record LocalOptions
 
     /// <summary>Site rules, netconsole and pstore.</summary>
     public KernelLogSettings KernelLogs { get; init; } = new([], null, []);
+
+    /// <summary>The directory of the watchdog devices in sysfs.</summary>
+    public string WatchdogSysfs { get; init; } = "";
 
     /// <summary>Checks and watched processes.</summary>
     public Conditions.ConditionSettings Conditions { get; init; } = new([], []);

@@ -4,13 +4,10 @@ using Microsoft.Extensions.Hosting.Systemd;
 
 namespace ClusterRas.Node;
 
-/// <summary>Feeds systemd's watchdog for as long as the core loop answers, so that a hung daemon is restarted.</summary>
+/// <summary>Feeds systemd's watchdog for as long as a probe answers, so that a hung daemon is restarted.</summary>
 internal static class SystemdWatchdog
 {
     private static readonly ServiceState Alive = new("WATCHDOG=1");
-
-    public static IServiceCollection AddSystemdWatchdog(this IServiceCollection services) =>
-        services.AddSystemdWatchdog(provider => provider.GetRequiredService<CoreGateway>().AskAsync((_, _) => true));
 
     /// <param name="probe">Completes if the process is healthy.</param>
     public static IServiceCollection AddSystemdWatchdog(

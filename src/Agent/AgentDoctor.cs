@@ -1,4 +1,3 @@
-using ClusterRas.Console.View;
 using ClusterRas.Evidence.Doctor;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
@@ -33,7 +32,7 @@ internal sealed class AgentDoctor(
 
             var joined = await session.WaitAsync(stop).ConfigureAwait(false);
             var checks = await results
-                .GetAsync(() => runner.RunAsync(LocalDoctor.OptionsOf(options, SettingsOf(joined)), stop), stop)
+                .GetAsync(() => runner.RunAsync(DoctorInputs.OptionsOf(options, SettingsOf(joined)), stop), stop)
                 .ConfigureAwait(false);
             var upload = ReadinessMessages.Write(new(options.Name, checks));
             try
@@ -58,9 +57,6 @@ internal sealed class AgentDoctor(
 
     private AgentSettings SettingsOf(AgentSession joined)
     {
-        var result = heartbeats.PanicReporting;
-        var (state, detail) = result;
-        var arming = PanicReportingPicture.OfAgents(state);
         return new(
             joined.Reply.Cluster,
             options.Name,
@@ -73,10 +69,7 @@ internal sealed class AgentDoctor(
             IsAgent = true,
             HasMaster = contact.CanAck,
             Skip = options.DoctorSkip,
-            Arming = LocalDoctor.ArmingOf(
-                result,
-                detail.Length > 0 ? arming with { Reason = $"{arming.Reason} ({detail})" } : arming
-            ),
+            Arming = DoctorInputs.ArmingOfAgent(heartbeats.PanicReporting),
         };
 
         bool Reports(HostSource source, EventKind kind) =>

@@ -9,7 +9,7 @@ namespace ClusterRas.Node.Collectors.KernelLogs;
 /// <summary>Adds this boot's time and kernel, and the pstore records, to the incident that ended the previous boot.</summary>
 internal sealed class PreviousBoot(
     LocalOptions options,
-    IEvidenceSink sink,
+    ILocalEvidenceSink sink,
     KernelLogClassifier classifier,
     ILogger log
 )

@@ -1,10 +1,3 @@
-using System.Collections.Immutable;
-using System.Net;
-using ClusterRas.Console;
-using ClusterRas.Console.Door;
-using ClusterRas.Fabric;
-using ClusterRas.Transport.Grpc;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Hosting.Systemd;
 
 namespace ClusterRas.Node;
@@ -27,39 +20,6 @@ internal static class HostingRegistration
             .AddSingleton<IHostLifetime, SystemdLifetime>()
             // Kestrel must not wait for streams, which never end. Our services keep their own time limits.
             .Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.Zero);
-
-    /// <summary>One TCP listener per DIE, shared by gRPC and the console.</summary>
-    public static void UseNodeListeners(
-        this IWebHostBuilder web,
-        ImmutableArray<HostPort> listening,
-        ILoggerFactory logs
-    )
-    {
-        web.UseKestrelCore();
-        web.UseSockets(sockets => sockets.SetForLinks(logs.CreateLogger("link")));
-
-        // A peer's SYN must not be dropped while a site's agents connect.
-        web.UseSockets(sockets => sockets.Backlog = 4096);
-        web.ConfigureKestrel(kestrel =>
-        {
-            kestrel.AddServerHeader = false;
-            kestrel.Limits.SetForLinks();
-            kestrel.Limits.MaxConcurrentConnections = ProcessLimits.ConnectionsPerAddress();
-            foreach (var address in listening)
-            {
-                kestrel.Listen(
-                    IPAddress.Parse(address.Host),
-                    address.Port,
-                    listen =>
-                    {
-                        listen.SetForLinks();
-                        kestrel.ApplicationServices.GetService<Security.TlsListener>()?.AddTo(listen);
-                        listen.HandOver(kestrel.ApplicationServices.GetRequiredService<ConsoleHost>().Connections);
-                    }
-                );
-            }
-        });
-    }
 
     /// <summary>Runs a task until the daemon stops, across restarts of the core. If it throws, the daemon exits with code 3.</summary>
     public static IServiceCollection AddWorker(

@@ -17,7 +17,6 @@ internal sealed record AgentOptions : LocalOptions
         Listen = values.Get(AgentFile.Listen);
         CaPath = values.Get(AgentFile.Ca)!;
         TokenPath = values.Get(AgentFile.TokenFile)!;
-        WatchdogSysfs = settings.Machines.WatchdogSysfs;
     }
 
     public string Name { get; }
@@ -30,8 +29,6 @@ internal sealed record AgentOptions : LocalOptions
     public string CaPath { get; }
 
     public string TokenPath { get; }
-
-    public string WatchdogSysfs { get; }
 
     /// <returns>Null: there are problems, each of one line.</returns>
     public static AgentOptions? Read(OptionInput input, List<string> problems)

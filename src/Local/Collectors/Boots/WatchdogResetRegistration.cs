@@ -1,0 +1,37 @@
+using ClusterRas.Evidence;
+using ClusterRas.Evidence.Watchdogs;
+
+namespace ClusterRas.Node.Collectors.Boots;
+
+internal static partial class WatchdogResetRegistration
+{
+    /// <summary>Reports that a watchdog ended the previous boot.</summary>
+    public static IServiceCollection AddWatchdogBootStatus(this IServiceCollection services, string sysfs) =>
+        services.AddWorker((provider, stop) => ReportResetAsync(sysfs, provider, stop));
+
+    private static async Task ReportResetAsync(string sysfs, IServiceProvider provider, CancellationToken stop)
+    {
+        var resets = WatchdogBootStatus.Read(
+            sysfs,
+            DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - Environment.TickCount64
+        );
+        var log = provider.Logger("evidence");
+        foreach (var reset in resets)
+        {
+            WatchdogReset(log, reset.Summary);
+        }
+
+        if (resets.Count > 0)
+        {
+            await provider.GetRequiredService<UncleanBoots>().Recorded.WaitAsync(stop).ConfigureAwait(false);
+            await WatchdogBootStatus
+                .AttachAsync(resets, provider.GetRequiredService<ILocalEvidenceSink>(), stop)
+                .ConfigureAwait(false);
+        }
+    }
+
+    /// <summary group="Watchdogs, QEMU and fence_kdump">A watchdog driver says that it caused the last reset.</summary>
+    /// <remarks>rasctl events list shows the incident; look for the hang in its console output.</remarks>
+    [LoggerMessage(EventName = "watchdog.reset", Level = LogLevel.Warning, Message = "Before this boot, {Summary}")]
+    private static partial void WatchdogReset(ILogger log, string summary);
+}

@@ -1,0 +1,46 @@
+using ClusterRas.Console.View;
+using ClusterRas.Evidence.Doctor;
+using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node;
+
+/// <summary>What a running member or agent tells the doctor about itself.</summary>
+internal static class DoctorInputs
+{
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    public static Finding ArmingOf(ArmingResult arming, PanicReportingView view) =>
+        new(
+            arming.State switch
+            {
+                _ when arming.HasFailedSelfTest => CheckStatus.Fail,
+                PanicReportingState.Armed => CheckStatus.Ok,
+                PanicReportingState.Unknown => CheckStatus.Unknown,
+                _ => view.Armed ? CheckStatus.Warn : CheckStatus.Fail,
+            },
+            view.Reason + SelfTest.DescribeLastPass(arming.SelfTestUnixMs),
+            view.Fix
+        );
+
+    public static Finding ArmingOfAgent(ArmingResult arming)
+    {
+        var view = PanicReportingPicture.OfAgents(arming.State);
+        return ArmingOf(
+            arming,
+            arming.Detail.Length > 0 ? view with { Reason = $"{view.Reason} ({arming.Detail})" } : view
+        );
+    }
+
+    public static DoctorOptions OptionsOf(LocalOptions options, AgentSettings settings)
+    {
+        var root = Path.GetFullPath(options.DoctorRoot);
+        return new()
+        {
+            Root = root,
+            IsLive = root == "/",
+            Agent = settings,
+            Timeout = Timeout,
+        };
+    }
+}

@@ -1,0 +1,37 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Sources.KernelModule;
+
+internal static class KernelArmingRegistration
+{
+    /// <summary>The arming of this node's module and crash kernel, if enabled.</summary>
+    public static IServiceCollection AddKernelArming(this IServiceCollection services, LocalOptions options)
+    {
+        if (options.Sources.Contains(HostSource.Module))
+        {
+            services.AddWorker(
+                (provider, stop) =>
+                    new ModuleArmer(
+                        options,
+                        provider.GetRequiredService<ILocalNode>(),
+                        provider.GetRequiredService<ShutdownWait>(),
+                        provider.Logger("source")
+                    ).RunAsync(stop)
+            );
+        }
+
+        if (options.Sources.Contains(HostSource.Kdump) && options.HostEvents.Contains(EventKind.Panic))
+        {
+            services
+                .AddSingleton(provider => new CrashNotifierArmer(
+                    options.DataFolder,
+                    provider.GetRequiredService<ILocalNode>(),
+                    provider.Logger("source")
+                ))
+                .AddProblemSource(provider => provider.GetRequiredService<CrashNotifierArmer>().Problems)
+                .AddWorker((provider, stop) => provider.GetRequiredService<CrashNotifierArmer>().RunAsync(stop));
+        }
+
+        return services;
+    }
+}

@@ -1,0 +1,7 @@
+using System.Runtime.CompilerServices;
+using ClusterRas.Master;
+using ClusterRas.Master.Handlers;
+
+// Programs compiled against 0.3.0 look for these types in this assembly.
+[assembly: TypeForwardedTo(typeof(InertText))]
+[assembly: TypeForwardedTo(typeof(Wakeup))]
