@@ -12,6 +12,7 @@ internal sealed class DumpUnitNetwork
 {
     private const string DumpUnit = "kdump-tools-dump.service";
     private const string Online = "network-online.target";
+    private const string OpenVSwitch = "openvswitch-switch.service";
 
     // The notifier's drop-in is 50, so the report waits for one link and only the dump for all.
     private const string StartPath = $"/etc/systemd/system/{DumpUnit}.d/40-clusterras-network.conf";
@@ -22,14 +23,20 @@ internal sealed class DumpUnitNetwork
         $"give the unit that brings the network up Before={Online}, and run: systemctl add-wants {DumpUnit} UNIT"
     );
 
+    private static readonly Finding WithoutOpenVSwitch = Unknown(
+        "nothing starts Open vSwitch in the crash kernel, so an address on its bridges is unreachable",
+        $"systemctl add-wants {DumpUnit} {OpenVSwitch}"
+    );
+
     private readonly KdumpConfig _config;
     private readonly UnitFiles _units;
     private readonly List<NetworkService> _services;
 
     public DumpUnitNetwork(HostFiles files, KdumpConfig config)
     {
+        var inherited = config["KDUMP_CMDLINE"] is { Length: > 0 } own ? own : files.Text("/proc/cmdline");
         var masks = HostFiles
-            .Words($"{config["KDUMP_CMDLINE"]} {config["KDUMP_CMDLINE_APPEND"]}")
+            .Words($"{inherited} {config["KDUMP_CMDLINE_APPEND"]}")
             .Where(word => word.StartsWith("systemd.mask=", StringComparison.Ordinal))
             .Select(word => word.Split('=')[1]);
         _config = config;
@@ -78,7 +85,13 @@ internal sealed class DumpUnitNetwork
             .Where(unit => !_services.Exists(service => service.Unit == unit))
             .Select(unit => Warn($"{StartPath} starts {unit}, which this machine no longer uses", setUp));
         var declared = own.Select(unit => Ok($"the crash kernel starts {unit}"));
-        return Combine(findings.Concat(declared).DefaultIfEmpty(Unrecognized).Concat(stale), Unrecognized);
+        var doubts = stale.ToList();
+        if (_units.Runs(OpenVSwitch) && !started.Contains(OpenVSwitch))
+        {
+            doubts.Add(WithoutOpenVSwitch);
+        }
+
+        return Combine(findings.Concat(declared).DefaultIfEmpty(Unrecognized).Concat(doubts), Unrecognized);
     }
 
     /// <summary>What no drop-in can correct; null if there is nothing.</summary>
@@ -118,7 +131,10 @@ internal sealed class DumpUnitNetwork
 
     private Finding? Masked(NetworkService service) =>
         service.Unit is { } unit && _units.IsMasked(unit)
-            ? Fail($"{unit} runs now but is masked in the crash kernel", "unmask it, or stop it if it is not needed")
+            ? Fail(
+                $"{unit} runs now but is masked in the crash kernel",
+                "unmask it, and remove any systemd.mask= for it from the kernel's and kdump's command lines; or stop it if it is not needed"
+            )
             : null;
 
     private HashSet<string> Started(string[] ignored)

@@ -70,7 +70,8 @@ internal sealed partial record NetworkService(
 
         // Most Debian systems enable networking.service, often for the loopback alone.
         var classes = InterfacesFile.Classes(files);
-        if (classes.Contains("auto") && Ifupdown.Runs(units))
+        var isSwitchedOff = ConfiguresNothing().IsMatch(files.Text("/etc/default/networking") ?? "");
+        if (classes.Contains("auto") && Ifupdown.Runs(units) && !isSwitchedOff)
         {
             found.Add(Ifupdown);
         }
@@ -83,9 +84,7 @@ internal sealed partial record NetworkService(
         return found;
     }
 
-    /// <summary>Its unit is active, or starts at boot.</summary>
-    public bool Runs(UnitFiles units) =>
-        Unit is not null && (units.IsActive(Unit) || (units.CanStart(Unit) && units.IsEnabled(Unit)));
+    public bool Runs(UnitFiles units) => Unit is not null && units.Runs(Unit);
 
     /// <summary>The unit is its wait-online unit, or an instance of that for one interface.</summary>
     public bool IsWaitUnit(string unit) => unit.Split('@', '.')[0] == WaitUnit;
@@ -96,7 +95,21 @@ internal sealed partial record NetworkService(
         string[] prefixes = ["/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib"];
         return prefixes
             .SelectMany(prefix => files.List($"{prefix}/systemd/network", "*.network"))
-            .Any(path => !path.Contains("/lib/systemd/network/80-", StringComparison.Ordinal));
+            .Where(path => !path.Contains("/lib/systemd/network/80-", StringComparison.Ordinal))
+            .Any(path => !StartsNoLink().IsMatch(ReadIfAllowed(files, path)));
+    }
+
+    // Files with secrets are private to root.
+    private static string ReadIfAllowed(HostFiles files, string path)
+    {
+        try
+        {
+            return File.ReadAllText(files.Resolve(path));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
     }
 
     /// <summary>In an image, netplan's generator has not yet enabled and configured systemd-networkd.</summary>
@@ -110,6 +123,15 @@ internal sealed partial record NetworkService(
         var yaml = string.Join('\n', files.List("/etc/netplan", "*.yaml").Select(files.Text));
         return NetplanDevices().IsMatch(yaml) && !NetplanRendersElsewhere().IsMatch(yaml);
     }
+
+    [GeneratedRegex(@"^\s*CONFIGURE_INTERFACES=[""']?no\b", RegexOptions.Multiline)]
+    private static partial Regex ConfiguresNothing();
+
+    [GeneratedRegex(
+        @"^\s*(ActivationPolicy\s*=\s*(manual|down|always-down)|Unmanaged\s*=\s*(yes|true))\b",
+        RegexOptions.Multiline
+    )]
+    private static partial Regex StartsNoLink();
 
     [GeneratedRegex(@"^[^#\n]*\b(ethernets|bonds|bridges|vlans)""?:", RegexOptions.Multiline)]
     private static partial Regex NetplanDevices();

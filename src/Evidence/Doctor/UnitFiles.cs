@@ -44,6 +44,9 @@ internal sealed class UnitFiles(HostFiles files, IReadOnlyCollection<string> mas
         return _enabled.Contains(unit);
     }
 
+    /// <summary>It is active, or starts at boot.</summary>
+    public bool Runs(string unit) => IsActive(unit) || (CanStart(unit) && IsEnabled(unit));
+
     public bool IsActive(string unit) => files.Link($"/run/systemd/units/invocation:{unit}") is not null;
 
     /// <summary>The assignments of a key in a unit and its drop-ins, in order.</summary>
