@@ -83,7 +83,7 @@ public static class PanicReportingPicture
                 Armed: true,
                 Level.Weak,
                 "a rail is unusable or has failed the self-test",
-                "check the link, routes and netpoll support of each rail; the node's rasd log has details"
+                "the node's rasd log names the rail; check its link, routes and netpoll support, and firewalls or source filters on the way"
             ),
             PanicReportingState.Unverified => new(
                 word,

@@ -9,7 +9,7 @@ internal static class ModuleDevice
     private const string Path = "/dev/clusterras";
 
     /// <summary>The module is loaded, even if its device is hidden from this process.</summary>
-    public static bool IsLoaded => File.Exists(Path) || Directory.Exists("/sys/module/clusterras");
+    public static bool IsLoaded => File.Exists(Path) || Setting("/sys/module/clusterras/initstate") == "live";
 
     /// <summary>A panic would jump to the crash kernel without running the notifiers.</summary>
     public static bool CrashKernelRunsFirst =>
@@ -63,5 +63,16 @@ internal static class ModuleDevice
             $"cannot open {Path}: {LibC.Describe(errno)}; run rasd as root in the host's network namespace"
         );
 
-    private static string? Setting(string path) => File.Exists(path) ? File.ReadAllText(path).Trim() : null;
+    private static string? Setting(string path)
+    {
+        try
+        {
+            return File.Exists(path) ? File.ReadAllText(path).Trim() : null;
+        }
+        catch (IOException)
+        {
+            // The module is being unloaded.
+            return null;
+        }
+    }
 }

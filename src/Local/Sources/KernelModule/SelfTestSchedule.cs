@@ -12,6 +12,10 @@ internal sealed class SelfTestSchedule(TimeSpan interval)
     private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan RetryMax = TimeSpan.FromMinutes(1);
 
+    // The module counts whole seconds.
+    private static readonly TimeSpan Rounding = TimeSpan.FromSeconds(2);
+
+    private Instant? firstAskedAt;
     private Instant? startedAt;
     private TimeSpan retry = FirstRetry;
 
@@ -24,7 +28,11 @@ internal sealed class SelfTestSchedule(TimeSpan interval)
     public uint Next(IReadOnlyList<(int Index, SelfTest Last)> tests, Instant now)
     {
         var idle = now - startedAt ?? TimeSpan.MaxValue;
-        var due = tests.Where(test => IsDue(test.Last, idle)).ToList();
+
+        // Results of an earlier process do not count, so that a restart of rasd is a way to test again.
+        var running = now - (firstAskedAt ??= now) + Rounding;
+        var ageMax = running < interval ? running : interval;
+        var due = tests.Where(test => IsDue(test.Last, idle, ageMax)).ToList();
         if (!tests.Any(test => test.Last.HasFailed))
         {
             retry = FirstRetry;
@@ -38,8 +46,8 @@ internal sealed class SelfTestSchedule(TimeSpan interval)
         return due.Aggregate(0u, (bitmap, test) => bitmap | (1u << test.Index));
     }
 
-    private bool IsDue(SelfTest test, TimeSpan idle) =>
+    private bool IsDue(SelfTest test, TimeSpan idle, TimeSpan ageMax) =>
         test.Outcome == SelfTestOutcome.None
-        || (test.Age >= interval && idle >= RepeatGap)
+        || (test.Age >= ageMax && idle >= RepeatGap)
         || (test.HasFailed && idle >= retry);
 }

@@ -61,6 +61,15 @@ public sealed class SelfTestTests
         schedule.Next([(0, old), (3, fresh)], At(3600)).ShouldBe(0b1u);
     }
 
+    [Fact]
+    public void ResultOfAnEarlierProcess_IsTestedAgain()
+    {
+        var schedule = new SelfTestSchedule(Interval);
+
+        schedule.Next([(0, Test(SelfTestOutcome.Passed, TimeSpan.FromSeconds(60)))], At(100)).ShouldBe(1u);
+        schedule.Next([(0, Test(SelfTestOutcome.Passed, TimeSpan.FromSeconds(61)))], At(160)).ShouldBe(0u);
+    }
+
     [Theory]
     [InlineData("Passed", 9999, new[] { 0, 10, 20, 30 })]
     [InlineData("Unanswered", 0, new[] { 0, 6, 18, 42, 90, 150, 210 })]
