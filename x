@@ -25,6 +25,7 @@ usage: ./x build            build everything, Release, warnings are errors
        ./x native           test the C libraries, under sanitizers and on aarch64
        ./x lint             formatting, machine-specific paths, ShellCheck, ESLint and tsc
        ./x compat           compare the public API and proto/ with the last release (docs/upgrading.md)
+       ./x api              update tests/api, the list of the public API, after a deliberate change
        ./x check            lint, then test --all
        ./x format           format the C# sources
 USAGE
@@ -495,6 +496,10 @@ case $verb in
     fuzz) build ClusterRas.Fuzz && cd "$here" && exec "$root/tests/fuzz/run" "$@" ;;
     lint) lint; finish ;;
     compat) build ClusterRas.Node && exec build/compat/run ;;
+    api)
+        managed_only=1
+        build ClusterRas.Node.Tests && CLUSTERRAS_REWRITE_GOLDENS=1 \
+            exec artifacts/bin/ClusterRas.Node.Tests/release/ClusterRas.Node.Tests --no-progress --filter-class '*.PublicApiTests' ;;
     check) lint; build_and_test; finish ;;
     format) find_dotnet; formatted format ;;
     e2e)
