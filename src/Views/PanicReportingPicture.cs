@@ -59,7 +59,7 @@ public static class PanicReportingPicture
             PanicReportingState.Failed => ("sysSentry's drivers are not armed", details),
             PanicReportingState.Disabled => (
                 "panic reporting is off in sysSentry's drivers",
-                "add panic to events in /etc/clusterras/rasd.json, or run rasctl set sentry_remote_reporter --panic=on on the node"
+                "add panic to events in /etc/clusterras/rasd.json, or turn it on with rasctl set on the node"
             ),
             _ => (view.Reason, view.Fix),
         };

@@ -176,10 +176,12 @@ internal sealed class RealCluster : IDisposable
             {
                 var shown = await Task.WhenAll(Live.Select(node => node.IncidentAsync(incident.Id)));
 
-                // A listing has neither boot details nor advice.
+                // A listing has no boot details, advice or timeline.
                 foreach (var one in shown.OfType<Incident>())
                 {
                     (one.BootDetails, one.NextStep, one.NextCommand) = (null, "", "");
+                    one.EntryUnixMs.Clear();
+                    one.AttachmentLogIndexes.Clear();
                 }
 
                 return shown.All(incident.Equals);
