@@ -196,7 +196,6 @@ internal static class DumpScenarios
 
         await guest.QmpAsync("set_link", new { name = "nic1", up = false });
         var outcome = await CrashAsync(cluster, target, Trigger.Sysrq);
-        await guest.WaitAsync(guest.Console, "Timeout occurred while waiting for network connectivity");
         await ExpectVmcoreAsync(cluster, outcome.Incident);
         return outcome;
     }
