@@ -27,6 +27,11 @@ public sealed class TimingTests
         await cluster.AckedAsync(cluster[3].Kernel.Tell(RealCluster.Panic(1)));
 
         await cluster.SameOnAllAsync("one released incident", list => list is [{ ReleaseCount: 1 }]);
+        foreach (var node in cluster.Nodes)
+        {
+            await cluster.SaidAsync(node, "timing.changed");
+        }
+
         await cluster.MasterAsync();
         cluster.Nodes.Select(node => node.ProcessId).ShouldBe(processes);
         foreach (var node in cluster.Nodes)
