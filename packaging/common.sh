@@ -64,7 +64,8 @@ prepare_link() {
 
 # native_program NAME PROJECT: prints the path of its NativeAOT build.
 native_program() {
-    local variable=CLUSTERRAS_${1^^} file
+    local name=${1//-/_} variable file
+    variable=CLUSTERRAS_${name^^}
     file=${!variable:-}
     if [[ -z $file ]]; then
         file=$root/artifacts/$runtime/$1/$1
@@ -88,6 +89,9 @@ find_programs() {
     local file reported
     rasd=$(native_program rasd Node)
     rasctl=$(native_program rasctl Ctl)
+    # Without this program rasd is the agent itself, so a prebuilt rasd needs no compiler.
+    agent=''
+    [[ -n ${CLUSTERRAS_RASD-} && -z ${CLUSTERRAS_RASD_AGENT-} ]] || agent=$(native_program rasd-agent Agent.Program)
     for file in "$rasd" "$rasctl"; do
         reported=$("${emulator[@]}" "$file" --version)
         [[ $reported == *"$version"* ]] || echo "$me: warning: this checkout is $version, but $file is $reported" >&2
@@ -129,6 +133,7 @@ stage_programs() {
     local share=$1/share
     install -D "$rasd" "$1/bin/rasd"
     install -D "$rasctl" "$1/bin/rasctl"
+    [[ -z $agent ]] || install -D "$agent" "$1/libexec/clusterras/agent/rasd"
     mkdir -p "$1/sbin"
     ln -s ../bin/rasctl "$1/sbin/fence_clusterras"
     # Not in bin, where sysSentry owns this name.

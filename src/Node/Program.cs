@@ -3,6 +3,11 @@ using ClusterRas.Master;
 using ClusterRas.Node;
 using ClusterRas.Node.AgentMode;
 
+if (args is ["agent", ..])
+{
+    AgentProgram.TryExec(args);
+}
+
 var root = new RootCommand(
     "The ClusterRas daemon: reports this node's panics, reboots and other events to the cluster."
 );
@@ -44,20 +49,7 @@ root.SetAction(async parsed =>
         : await Daemon.RunAsync(options).ConfigureAwait(false);
 });
 
-var result = root.Parse(args);
-if (result.Errors.Count > 0)
-{
-    foreach (var error in result.Errors)
-    {
-        await Console.Error.WriteLineAsync($"rasd: {error.Message}").ConfigureAwait(false);
-    }
-
-    return 2;
-}
-
-// Signals are ours: by default the process would be ended, with 143, two seconds after SIGTERM, whatever it still has to do.
-var invocation = new InvocationConfiguration { ProcessTerminationTimeout = null };
-return await result.InvokeAsync(invocation).ConfigureAwait(false);
+return await NodeCommandLine.RunAsync(root, args).ConfigureAwait(false);
 
 static async Task<int> RestoreAsync(NodeOptions options, string copy)
 {

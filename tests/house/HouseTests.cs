@@ -35,6 +35,7 @@ public partial class HouseTests
         ["Ctl"] = 4,
         ["Local"] = 4,
         ["Agent"] = 5,
+        ["Agent.Program"] = 6,
         ["Node"] = 6,
     };
 

@@ -8,6 +8,7 @@ public class RoleTests
     [Theory]
     [InlineData("Local")]
     [InlineData("Agent")]
+    [InlineData("Agent.Program")]
     public void Project_ReachesNeitherServerNorConsoleNorLedger(string name)
     {
         var reached = Reachable(name);

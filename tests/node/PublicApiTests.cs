@@ -22,7 +22,7 @@ public sealed class PublicApiTests
                 .GetDirectories(Path.Combine(Programs.Root, "src"))
                 .SelectMany(folder => Directory.GetFiles(folder, "*.csproj"))
                 .Select(project => Path.GetFileNameWithoutExtension(project))
-                .Except(["ClusterRas.Node", "ClusterRas.Ctl"])
+                .Except(["ClusterRas.Node", "ClusterRas.Ctl", "ClusterRas.Agent.Program"])
         );
 
     [Theory]

@@ -26,6 +26,25 @@ internal sealed class NodeCommandLine
 
     private string PathDefault => isAgent ? AgentFile.PathDefault : NodeFile.PathDefault;
 
+    /// <summary>Runs the chosen command, and returns the exit code.</summary>
+    public static async Task<int> RunAsync(RootCommand root, string[] args)
+    {
+        var result = root.Parse(args);
+        if (result.Errors.Count > 0)
+        {
+            foreach (var error in result.Errors)
+            {
+                await System.Console.Error.WriteLineAsync($"rasd: {error.Message}").ConfigureAwait(false);
+            }
+
+            return 2;
+        }
+
+        // Signals are ours: by default the process would be ended, with 143, two seconds after SIGTERM, whatever it still has to do.
+        var invocation = new InvocationConfiguration { ProcessTerminationTimeout = null };
+        return await result.InvokeAsync(invocation).ConfigureAwait(false);
+    }
+
     /// <summary>The values that were given, on this machine.</summary>
     public OptionInput Read(ParseResult parsed) =>
         new(isAgent, parsed.GetValue(config) ?? (File.Exists(PathDefault) ? PathDefault : null))
