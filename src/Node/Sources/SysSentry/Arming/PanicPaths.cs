@@ -20,7 +20,7 @@ internal sealed class PanicPaths(Topology topology, Values wanted, Values actual
         var next =
             actual[DriverFile.Heartbeat] == "on"
                 ? "check those nodes' drivers and cables. The driver tries again every minute"
-                : "the driver tries again only after rasctl set sentry_urma_comm --heartbeat=on";
+                : "the driver tries again only after you set --heartbeat=on with rasctl set sentry_urma_comm";
         foreach (var (die, eids) in Lists(wanted).Index().Where(one => UsesUrma && IsBuilt(one.Item)))
         {
             if (eids[1..].Where(eid => isLinked(eid) == false).Select(NameOf).ToList() is { Count: > 0 } peers)
