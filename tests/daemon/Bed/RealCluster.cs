@@ -138,7 +138,7 @@ internal sealed class RealCluster : IDisposable
                 async () =>
                 {
                     lists = await Task.WhenAll(Live.Select(node => node.IncidentsAsync()));
-                    return lists.All(list => list is not null && list.SequenceEqual(lists[0]!)) && condition(lists[0]!)
+                    return lists.All(list => list is not null && AreSame(list, lists[0]!)) && condition(lists[0]!)
                         ? lists[0]
                         : null;
                 }
@@ -151,6 +151,16 @@ internal sealed class RealCluster : IDisposable
             var found = lists.Select(list => list is null ? "no answer" : Telling(list, lists[0] ?? []));
             throw new TimeoutException($"{late.Message}\n{string.Join("\n--- next node\n", found)}", late);
         }
+    }
+
+    // A node that runs under a wrapper may be an earlier release, which does not send these fields.
+    private bool AreSame(IReadOnlyList<Incident> list, IReadOnlyList<Incident> other)
+    {
+        return Live.Any(node => node.Around.Count > 0)
+            ? list.Select(AsReleased).SequenceEqual(other.Select(AsReleased))
+            : list.SequenceEqual(other);
+
+        static Incident AsReleased(Incident incident) => new(incident) { Answered = false, Condition = null };
     }
 
     // The last ones, and before them whatever may be the reason: no ending yet, or not what the first node shows.
