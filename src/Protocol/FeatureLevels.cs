@@ -27,8 +27,11 @@ public static class FeatureLevels
     /// <summary>Conditions and quarantine.</summary>
     public const int Conditions = 7;
 
+    /// <summary>The inventory, and the other formats added after release 0.3.0; docs/upgrading.md lists them.</summary>
+    public const int Inventory = 8;
+
     /// <summary>The highest level that this build supports.</summary>
-    public const int Supported = Conditions;
+    public const int Supported = Inventory;
 
     /// <summary>The level that a node supports if it can read a topology with these options.</summary>
     public static int NeededBy(Fabric.Tuning tuning) =>
