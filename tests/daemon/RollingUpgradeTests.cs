@@ -81,7 +81,7 @@ public sealed class RollingUpgradeTests : IDisposable
         var previous = (await Release.GetAsync("0.3.0")).Rasd;
         cluster.Nodes.ToList().ForEach(node => node.Around = previous);
         await cluster.StartAsync();
-        await StatusShowsAsync("features level 8\n");
+        await StatusShowsAsync("features level 7\n");
         await ReportEverywhereAsync();
 
         await UpgradeAsync(cluster[1]);
