@@ -57,7 +57,7 @@ internal static class AgentDaemon
             )
             .AddSingleton<IConditionSink>(new AgentConditionSink(session, servers))
             .AddSingleton(new ShutdownWait())
-            .AddWorker(
+            .AddEssentialWorker(
                 (_, stop) =>
                     Task.Factory.StartNew(
                         () => heartbeats.Run(stop),
@@ -66,9 +66,12 @@ internal static class AgentDaemon
                         TaskScheduler.Default
                     )
             )
-            .AddWorker((_, stop) => joiner.RunAsync(SaveState, stop))
-            .AddWorker((_, stop) => reporter.RunAsync(stop))
-            .AddWorker((_, stop) => new AgentDoctor(options, session, contact, servers, heartbeats).RunAsync(stop))
+            .AddEssentialWorker((_, stop) => joiner.RunAsync(SaveState, stop))
+            .AddEssentialWorker((_, stop) => reporter.RunAsync(stop))
+            .AddWorker(
+                "doctor",
+                (_, stop) => new AgentDoctor(options, session, contact, servers, heartbeats).RunAsync(stop)
+            )
             .AddSystemdWatchdog(_ => WhenRunningAsync(heartbeats))
             .AddLocalSources(
                 options,

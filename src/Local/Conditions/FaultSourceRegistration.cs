@@ -14,16 +14,21 @@ internal static class FaultSourceRegistration
                 provider.Logger("source")
             ))
             .AddWorker(
+                "condition tracker",
                 (provider, stop) => Tracker(provider).RunAsync(provider.GetRequiredService<IConditionSink>(), stop)
             );
         foreach (var check in checks)
         {
-            services.AddWorker((provider, stop) => new CheckRunner(check, Tracker(provider)).RunAsync(stop));
+            services.AddWorker(
+                "check runner",
+                (provider, stop) => new CheckRunner(check, Tracker(provider)).RunAsync(stop)
+            );
         }
 
         return processes.IsEmpty
             ? services
             : services.AddWorker(
+                "core dump source",
                 (provider, stop) =>
                     new CoreDumpSource(processes, Tracker(provider), provider.Logger("source")).RunAsync(stop)
             );

@@ -15,14 +15,30 @@ internal static class HostingRegistration
             .AddSingleton(signal)
             .AddSingleton(TimeProvider.System)
             .AddSingleton<ProcessExit>()
+            .AddSingleton<FeatureSupervisor>()
+            .AddProblemSource(provider => provider.GetRequiredService<FeatureSupervisor>().Problems)
             // Not AddSystemd(), which does nothing unless it recognises systemd as the parent process.
             .AddSingleton<ISystemdNotifier, SystemdNotifier>()
             .AddSingleton<IHostLifetime, SystemdLifetime>()
             // Kestrel must not wait for streams, which never end. Our services keep their own time limits.
             .Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.Zero);
 
-    /// <summary>Runs a task until the daemon stops, across restarts of the core. If it throws, the daemon exits with code 3.</summary>
+    /// <summary>Runs a task until the daemon stops, across restarts of the core. If it throws, it is started again.</summary>
+    /// <param name="feature">Completes "the ... has failed" in health.</param>
     public static IServiceCollection AddWorker(
+        this IServiceCollection services,
+        string feature,
+        Func<IServiceProvider, CancellationToken, Task> run,
+        bool startsBeforeReady = false
+    ) =>
+        services.AddEssentialWorker(
+            (provider, stop) =>
+                provider.GetRequiredService<FeatureSupervisor>().RunAsync(feature, limit => run(provider, limit), stop),
+            startsBeforeReady
+        );
+
+    /// <summary>The same for a task without which the process is useless. If it throws, the daemon exits with code 3.</summary>
+    public static IServiceCollection AddEssentialWorker(
         this IServiceCollection services,
         Func<IServiceProvider, CancellationToken, Task> run,
         bool startsBeforeReady = false

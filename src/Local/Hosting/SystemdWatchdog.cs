@@ -19,7 +19,7 @@ internal static class SystemdWatchdog
             Environment.GetEnvironmentVariable("WATCHDOG_PID")
         )
             is { } interval
-            ? services.AddWorker(
+            ? services.AddEssentialWorker(
                 (provider, stop) =>
                     FeedAsync(() => probe(provider), provider.GetRequiredService<ISystemdNotifier>(), interval, stop)
             )

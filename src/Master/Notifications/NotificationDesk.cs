@@ -130,6 +130,9 @@ public sealed class NotificationDesk(
             }
         }
 
+        // After a failure of the previous run, everything that is owed is planned again.
+        masterSince = null;
+        Wake();
         var declaring = channels.Select(channel => DeclareAsync(channel.Name, stop)).ToList();
         try
         {

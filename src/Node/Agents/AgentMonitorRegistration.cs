@@ -40,7 +40,10 @@ internal static class AgentMonitorRegistration
                         provider.GetRequiredService<AgentMonitor>().LastLossAt
                     )
             )
-            .AddWorker((provider, stop) => RunAsync(provider, reason => Volatile.Write(ref failure, reason), stop));
+            .AddWorker(
+                "agent port",
+                (provider, stop) => RunAsync(provider, reason => Volatile.Write(ref failure, reason), stop)
+            );
     }
 
     private static async Task RunAsync(IServiceProvider provider, Action<string?> failed, CancellationToken stop)

@@ -31,11 +31,15 @@ internal static class AttachmentsRegistration
                 )
             ))
             .AddSingleton(
-                new CoreObserver(fact =>
-                    _ = fact is Fact.HealthChanged or Fact.MasterChanged && due.Writer.TryWrite(true)
+                new CoreObserver(
+                    "repair of attachments",
+                    fact => _ = fact is Fact.HealthChanged or Fact.MasterChanged && due.Writer.TryWrite(true)
                 )
             )
-            .AddWorker((provider, stop) => RepairAsync(provider.GetRequiredService<AttachmentTexts>(), due, stop));
+            .AddWorker(
+                "repair of attachments",
+                (provider, stop) => RepairAsync(provider.GetRequiredService<AttachmentTexts>(), due, stop)
+            );
     }
 
     private static async Task RepairAsync(AttachmentTexts texts, Channel<bool> due, CancellationToken stop)

@@ -16,7 +16,10 @@ internal static partial class ClusterConditionsRegistration
             .AddSingleton(provider =>
             {
                 var (map, log) = (provider.GetRequiredService<CurrentMap>(), provider.Logger("rasd"));
-                return new CoreObserver(fact => Write(log, map, (fact as Fact.EntryCommitted)?.Entry));
+                return new CoreObserver(
+                    "log of conditions",
+                    fact => Write(log, map, (fact as Fact.EntryCommitted)?.Entry)
+                );
             });
 
     private static void Write(ILogger log, CurrentMap map, Entry? entry)

@@ -33,6 +33,7 @@ internal sealed class CoreInstance : IAsyncDisposable
     private readonly TimingWatch timing;
     private readonly RunRecording? recording;
     private readonly CoreObserver[] observers;
+    private readonly FeatureSupervisor supervisor;
     private readonly Action logStarted;
     private Task observing = Task.CompletedTask;
 
@@ -48,6 +49,7 @@ internal sealed class CoreInstance : IAsyncDisposable
         map = Service<CurrentMap>();
         map.Take(topology);
         observers = [.. scope.ServiceProvider.GetServices<CoreObserver>()];
+        supervisor = Service<FeatureSupervisor>();
         wires = Service<NodeLinks>().Create(options, listening);
         NextOptions = options with { ListensAlready = listening };
         timing = new TimingWatch(
@@ -134,7 +136,9 @@ internal sealed class CoreInstance : IAsyncDisposable
 
         // Before the loop, so that notification channels are declared before any incident.
         observing = Task.WhenAll(
-            observers.Select(observer => observer.RunAsync?.Invoke(stopping.Token) ?? Task.CompletedTask)
+            observers
+                .Where(observer => observer.RunAsync is not null)
+                .Select(observer => supervisor.RunAsync(observer.Feature, observer.RunAsync!, stopping.Token))
         );
         etcd?.Start();
         loop.Start();
@@ -283,7 +287,14 @@ internal sealed class CoreInstance : IAsyncDisposable
     {
         foreach (var observer in observers)
         {
-            observer.Note(fact);
+            try
+            {
+                observer.Note(fact);
+            }
+            catch (Exception error) when (supervisor.Contain(observer.Feature, error))
+            {
+                // Only that feature has missed the fact.
+            }
         }
     }
 

@@ -23,6 +23,7 @@ internal static partial class FleetRegistration
                 .AddSingleton(_ => new FleetRoutes(settings))
                 .AddSingleton(provider => new ConsoleRoutes(provider.GetRequiredService<FleetRoutes>().Map))
                 .AddWorker(
+                    "fleet publisher",
                     (provider, stop) =>
                         PublishAsync(
                             settings,

@@ -17,6 +17,7 @@ internal static class HandlersRegistration
             })
             .AddProblemSource(_ => ActionProblems.Of)
             .AddWorker(
+                "declaration of handlers",
                 (provider, stop) =>
                     Task.WhenAll(options.Handlers.Select(handler => ConnectAsync(provider, handler, stop)))
             );

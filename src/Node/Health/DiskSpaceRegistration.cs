@@ -19,6 +19,7 @@ internal static class DiskSpaceRegistration
                 status => status.StorageStalled is null && Volatile.Read(ref found) is { } problem ? [problem] : []
             )
             .AddWorker(
+                "disk space check",
                 async (_, stop) =>
                 {
                     using var timer = new PeriodicTimer(Interval);

@@ -19,6 +19,7 @@ internal static class EtcdProbeRegistration
         return services
             .AddProblemSource(_ => status => status.IsReady && Volatile.Read(ref found) is { } problem ? [problem] : [])
             .AddWorker(
+                "etcd probe",
                 async (provider, stop) =>
                 {
                     var feed = provider.GetRequiredService<StatusFeed>();

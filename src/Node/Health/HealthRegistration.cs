@@ -13,7 +13,7 @@ internal static class HealthRegistration
         var overload = new OverloadWatch();
         return services
             .AddSingleton(board)
-            .AddSingleton(new CoreObserver(overload.Note))
+            .AddSingleton(new CoreObserver("overload check", overload.Note))
             .AddProblemSource(_ => overload.Problems)
             .AddProblemSource(_ => ClusterProblems.SpareVoter)
             .AddProblemSource(_ => status => ClusterProblems.Channels(status, board.ChannelsOf))
@@ -23,7 +23,7 @@ internal static class HealthRegistration
             )
             .AddEtcdProbe(options)
             .AddDiskSpaceProbe(options)
-            .AddWorker(RunAsync);
+            .AddWorker("health check", RunAsync);
     }
 
     /// <summary>A faulty source becomes a problem itself: it must neither stop the daemon nor pass for healthy.</summary>

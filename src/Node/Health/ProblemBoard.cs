@@ -28,9 +28,9 @@ internal sealed class ProblemBoard(IEnumerable<string> channels)
         var self = status.OwnName();
 
         // Whether a peer has a master changes too fast to pass on, but these last.
-        var own = Console
-            .View.HealthPicture.Of(status with { Problems = [] })
-            .Where(problem => problem.Code is "storage_stalled" or "etcd_unavailable")
+        var own = HealthRegistration
+            .Run(Console.View.HealthPicture.Of, status with { Problems = [] })
+            .Where(problem => problem.Code is "storage_stalled" or "etcd_unavailable" or "check_failed")
             .Concat(found.Where(problem => problem.Node == self))
             .OrderByDescending(problem => problem.Level)
             .DistinctBy(problem => problem.Code)

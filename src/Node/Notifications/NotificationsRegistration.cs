@@ -31,14 +31,7 @@ internal static class NotificationsRegistration
             .AddScoped(provider =>
             {
                 var notifier = provider.GetRequiredService<Notifier>();
-                return new CoreObserver(
-                    notifier.Note,
-                    stop =>
-                    {
-                        notifier.Start(stop);
-                        return notifier.EndAsync();
-                    }
-                );
+                return new CoreObserver("notifier", notifier.Note, notifier.RunAsync);
             });
 
     /// <summary>The channels with the defaults that depend on this node: its console, and whether the cluster uses TLS.</summary>

@@ -8,7 +8,6 @@ internal sealed class Notifier : IDisposable
 {
     private readonly DeliveryFactory deliveries = new();
     private readonly NotificationDesk desk;
-    private Task running = Task.CompletedTask;
 
     public Notifier(
         IEnumerable<ChannelOptions> channels,
@@ -53,10 +52,7 @@ internal sealed class Notifier : IDisposable
     public void Note(Fact fact) => desk.Note(fact);
 
     /// <summary>Requests the channels' declarations synchronously. Call before the node loop starts, so that no incident precedes them.</summary>
-    public void Start(CancellationToken stop) => running = desk.RunAsync(stop);
-
-    /// <summary>Once the token of the start is cancelled.</summary>
-    public Task EndAsync() => running;
+    public Task RunAsync(CancellationToken stop) => desk.RunAsync(stop);
 
     public void Dispose() => deliveries.Dispose();
 }

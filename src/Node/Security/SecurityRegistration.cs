@@ -31,11 +31,17 @@ internal static class SecurityRegistration
                     provider.Logger("tls")
                 ))
                 .AddProblemSource(provider => provider.GetRequiredService<RevocationPublisher>().Problems)
-                .AddWorker((provider, stop) => provider.GetRequiredService<RevocationPublisher>().RunAsync(stop))
+                .AddWorker(
+                    "revocation publisher",
+                    (provider, stop) => provider.GetRequiredService<RevocationPublisher>().RunAsync(stop)
+                )
                 .AddProblemSource(provider =>
                     status => TlsProblems.Of(status.OwnName(), provider.GetRequiredService<CertificateWatcher>())
                 )
-                .AddWorker((provider, stop) => provider.GetRequiredService<CertificateWatcher>().RunAsync(stop));
+                .AddWorker(
+                    "certificate watcher",
+                    (provider, stop) => provider.GetRequiredService<CertificateWatcher>().RunAsync(stop)
+                );
 
     /// <summary>Authenticates and authorizes every gRPC call.</summary>
     public static void UseSecurity(this WebApplication app, NodeOptions options)

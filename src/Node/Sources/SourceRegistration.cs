@@ -12,14 +12,17 @@ internal static class SourceRegistration
         return services
             .AddSingleton(shutdown)
             .AddSingleton(
-                new CoreObserver(fact =>
-                {
-                    // After the signal, this node closes its own links.
-                    if (!signal.Received.IsCompleted)
+                new CoreObserver(
+                    "quorum check for shutdowns",
+                    fact =>
                     {
-                        shutdown.Note(fact);
+                        // After the signal, this node closes its own links.
+                        if (!signal.Received.IsCompleted)
+                        {
+                            shutdown.Note(fact);
+                        }
                     }
-                })
+                )
             );
     }
 

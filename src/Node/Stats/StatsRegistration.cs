@@ -11,7 +11,10 @@ internal static class StatsRegistration
             .AddSingleton(provider => new HistoryKeeper(options.DataFolder, provider.Logger("rasd")))
             .AddSingleton<StatsService>()
             .AddSingleton<StatsEndpoints>()
-            .AddWorker((provider, stop) => provider.GetRequiredService<HistoryKeeper>().RunAsync(stop))
+            .AddWorker(
+                "history recorder",
+                (provider, stop) => provider.GetRequiredService<HistoryKeeper>().RunAsync(stop)
+            )
             .AddSingleton(provider => new ConsoleRoutes(routes =>
             {
                 var endpoints = provider.GetRequiredService<StatsEndpoints>();

@@ -19,6 +19,7 @@ internal static class TelemetryRegistration
             .AddSingleton<OtlpProviders>()
             .AddHostedService<TelemetryExport>()
             .AddScoped(provider => new CoreObserver(
+                "tracing of incidents",
                 new IncidentTracing(
                     options.Node.Id,
                     provider.GetRequiredService<CurrentMap>(),

@@ -13,7 +13,7 @@ internal static class WebConsoleRegistration
     {
         var moments = new Moments(TimeProvider.System);
         return services
-            .AddSingleton(new CoreObserver(moments.Note))
+            .AddSingleton(new CoreObserver("web console", moments.Note))
             .AddSingleton<SiteNames>()
             .AddSingleton<ActionsEndpoint>()
             .AddSingleton(provider => new ConsoleRoutes(routes =>

@@ -9,7 +9,8 @@ internal static partial class BootRegistration
     private static readonly TimeSpan CheckEvery = TimeSpan.FromSeconds(10);
 
     /// <summary>Keeps this boot's kernel, taint, machine model and firmware in the log.</summary>
-    public static IServiceCollection AddBootDetails(this IServiceCollection services) => services.AddWorker(RunAsync);
+    public static IServiceCollection AddBootDetails(this IServiceCollection services) =>
+        services.AddWorker("collector of boot details", RunAsync);
 
     private static async Task RunAsync(IServiceProvider provider, CancellationToken stop)
     {

@@ -7,7 +7,7 @@ internal static partial class WatchdogResetRegistration
 {
     /// <summary>Reports that a watchdog ended the previous boot.</summary>
     public static IServiceCollection AddWatchdogBootStatus(this IServiceCollection services, string sysfs) =>
-        services.AddWorker((provider, stop) => ReportResetAsync(sysfs, provider, stop));
+        services.AddWorker("check for a watchdog reset", (provider, stop) => ReportResetAsync(sysfs, provider, stop));
 
     private static async Task ReportResetAsync(string sysfs, IServiceProvider provider, CancellationToken stop)
     {

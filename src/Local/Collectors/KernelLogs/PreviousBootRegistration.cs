@@ -9,6 +9,7 @@ internal static class PreviousBootRegistration
     public static IServiceCollection AddPreviousBoot(this IServiceCollection services, LocalOptions options) =>
         options.HasHostSources
             ? services.AddWorker(
+                "collector of the previous boot's log",
                 (provider, stop) =>
                     new PreviousBoot(
                         options,

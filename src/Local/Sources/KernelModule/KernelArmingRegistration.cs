@@ -10,6 +10,7 @@ internal static class KernelArmingRegistration
         if (options.Sources.Contains(HostSource.Module))
         {
             services.AddWorker(
+                "arming of the kernel module",
                 (provider, stop) =>
                     new ModuleArmer(
                         options,
@@ -29,7 +30,10 @@ internal static class KernelArmingRegistration
                     provider.Logger("source")
                 ))
                 .AddProblemSource(provider => provider.GetRequiredService<CrashNotifierArmer>().Problems)
-                .AddWorker((provider, stop) => provider.GetRequiredService<CrashNotifierArmer>().RunAsync(stop));
+                .AddWorker(
+                    "arming of the crash notifier",
+                    (provider, stop) => provider.GetRequiredService<CrashNotifierArmer>().RunAsync(stop)
+                );
         }
 
         return services;

@@ -7,7 +7,7 @@ internal static class KmsgRegistration
     /// <summary>The OOM kills, memory errors and faults in the kernel log, if enabled.</summary>
     public static IServiceCollection AddKmsg(this IServiceCollection services, LocalOptions options) =>
         options.Sources.Contains(HostSource.Kmsg)
-            ? services.AddWorker((provider, stop) => RunAsync(options, provider, stop))
+            ? services.AddWorker("kmsg source", (provider, stop) => RunAsync(options, provider, stop))
             : services;
 
     private static Task RunAsync(LocalOptions options, IServiceProvider provider, CancellationToken stop)

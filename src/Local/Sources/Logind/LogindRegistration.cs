@@ -8,7 +8,7 @@ internal static class LogindRegistration
     /// <summary>The shutdowns that logind announces, if enabled.</summary>
     public static IServiceCollection AddLogind(this IServiceCollection services, LocalOptions options) =>
         options.Sources.Contains(HostSource.Logind) && options.HostEvents.Contains(EventKind.KernelReboot)
-            ? services.AddWorker(RunAsync)
+            ? services.AddWorker("logind source", RunAsync)
             : services;
 
     private static Task RunAsync(IServiceProvider provider, CancellationToken stop) =>

@@ -24,8 +24,11 @@ internal static partial class DumpAnalysisRegistration
         services
             .AddSingleton(provider => Create(settings, provider))
             .AddSingleton<DumpAnalysisService>()
-            .AddWorker((provider, stop) => provider.GetRequiredService<DumpAnalyzer>().RunAsync(stop))
-            .AddWorker((provider, stop) => provider.GetRequiredService<DumpAnalyzer>().WatchInterruptedAsync(stop));
+            .AddWorker("dump analysis", (provider, stop) => provider.GetRequiredService<DumpAnalyzer>().RunAsync(stop))
+            .AddWorker(
+                "dump analysis",
+                (provider, stop) => provider.GetRequiredService<DumpAnalyzer>().WatchInterruptedAsync(stop)
+            );
 
     private static DumpAnalyzer Create(AnalysisSettings? settings, IServiceProvider provider)
     {

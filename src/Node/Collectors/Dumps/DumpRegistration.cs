@@ -26,7 +26,7 @@ internal static partial class DumpRegistration
     {
         foreach (var store in options.DumpStores)
         {
-            services.AddWorker((provider, stop) => Create(store, provider).RunAsync(stop));
+            services.AddWorker("dump collector", (provider, stop) => Create(store, provider).RunAsync(stop));
         }
 
         return services;

@@ -18,6 +18,7 @@ internal static class KernelLogRegistration
         if (options.KernelLogs.Netconsole is { } netconsole)
         {
             services.AddWorker(
+                "netconsole sender",
                 (provider, stop) =>
                 {
                     var map = provider.GetRequiredService<CurrentMap>();
@@ -41,6 +42,7 @@ internal static class KernelLogRegistration
             if (netconsole.Receivers.TryGetValue(options.Node.Name, out var port))
             {
                 services.AddWorker(
+                    "netconsole receiver",
                     async (provider, stop) =>
                     {
                         var follower = new LogFollower(

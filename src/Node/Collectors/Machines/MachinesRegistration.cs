@@ -38,6 +38,7 @@ internal static class MachinesRegistration
         Func<IServiceProvider, PendingEvidence, CancellationToken, Task> run
     ) =>
         services.AddWorker(
+            $"{source} collector",
             (provider, stop) =>
             {
                 var pending = new PendingEvidence(

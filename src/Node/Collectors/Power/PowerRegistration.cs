@@ -36,7 +36,10 @@ internal static class PowerRegistration
         {
             services
                 .AddSingleton<BmcCollector>()
-                .AddWorker((provider, stop) => provider.GetRequiredService<BmcCollector>().RunAsync(stop));
+                .AddWorker(
+                    "BMC collector",
+                    (provider, stop) => provider.GetRequiredService<BmcCollector>().RunAsync(stop)
+                );
         }
 
         return recovers
@@ -50,6 +53,7 @@ internal static class PowerRegistration
     private static void AddMonitor(this IServiceCollection services, string self) =>
         services
             .AddWorker(
+                "BMC monitor",
                 (provider, stop) =>
                 {
                     var log = provider.Logger("bmc");
@@ -92,7 +96,10 @@ internal static class PowerRegistration
                     (incident, decision) => PowerLog.Recovery(log, map.Name(incident.Victim), incident.Id, decision)
                 );
             })
-            .AddWorker((provider, stop) => provider.GetRequiredService<PowerRecovery>().RunAsync(stop))
+            .AddWorker(
+                "power recovery",
+                (provider, stop) => provider.GetRequiredService<PowerRecovery>().RunAsync(stop)
+            )
             .AddProblemSource(provider =>
                 _ =>
                     provider.GetRequiredService<PowerRecovery>().Problem is { } problem

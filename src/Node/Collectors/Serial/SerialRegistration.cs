@@ -31,22 +31,25 @@ internal static class SerialRegistration
         {
             services
                 .AddSingleton<ConsoleOutput>()
-                .AddWorker((provider, stop) => provider.GetRequiredService<ConsoleOutput>().RunAsync(stop));
+                .AddWorker(
+                    "console collector",
+                    (provider, stop) => provider.GetRequiredService<ConsoleOutput>().RunAsync(stop)
+                );
         }
 
         foreach (var pattern in options.Logs)
         {
-            services.AddWorker((provider, stop) => FollowLogsAsync(provider, pattern, stop));
+            services.AddWorker("console log reader", (provider, stop) => FollowLogsAsync(provider, pattern, stop));
         }
 
         foreach (var server in options.Logs.IsEmpty ? options.Servers : [])
         {
-            services.AddWorker((provider, stop) => FollowServerAsync(provider, server, stop));
+            services.AddWorker("conman client", (provider, stop) => FollowServerAsync(provider, server, stop));
         }
 
         return options.HangPolicy == "off"
             ? services
-            : services.AddWorker((provider, stop) => RunPolicyAsync(provider, options, stop));
+            : services.AddWorker("hang policy", (provider, stop) => RunPolicyAsync(provider, options, stop));
     }
 
     private static Task FollowLogsAsync(IServiceProvider provider, string pattern, CancellationToken stop)

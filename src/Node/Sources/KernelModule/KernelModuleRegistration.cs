@@ -32,7 +32,10 @@ internal static class KernelModuleRegistration
                 provider.GetRequiredService<PanicReportingTracker>().Status
             )
             .AddSingleton<KernelEvidence>()
-            .AddWorker((provider, stop) => provider.GetRequiredService<KernelEvidence>().RunAsync(stop))
+            .AddWorker(
+                "collector of panic logs",
+                (provider, stop) => provider.GetRequiredService<KernelEvidence>().RunAsync(stop)
+            )
             .AddEventSource(NewWitness);
     }
 
@@ -45,7 +48,8 @@ internal static class KernelModuleRegistration
             provider.GetRequiredService<NodeOptions>().ClusterKeys,
             provider.GetRequiredService<PanicReportingTracker>(),
             provider.GetRequiredService<KernelEvidence>(),
-            provider.GetRequiredService<StatusFeed>().ReadAsync
+            provider.GetRequiredService<StatusFeed>().ReadAsync,
+            provider.GetRequiredService<FeatureSupervisor>()
         );
         provider.GetRequiredService<NodeLinks>().KernelDatagrams = witness.Receive;
         return witness;

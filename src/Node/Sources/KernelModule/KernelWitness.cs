@@ -14,9 +14,12 @@ internal sealed class KernelWitness(
     ImmutableArray<ImmutableArray<byte>> clusterKeys,
     PanicReportingTracker tracker,
     KernelEvidence evidence,
-    Func<Task<NodeStatus>> readStatus
+    Func<Task<NodeStatus>> readStatus,
+    FeatureSupervisor supervisor
 ) : IEventSource
 {
+    private const string Feature = "receiver of kernel reports";
+
     // A reboot, a panic during it, and both again in the next boot.
     private const int ExchangesPerNodeMax = 4;
     private const int QueuedMax = 1024;
@@ -49,17 +52,24 @@ internal sealed class KernelWitness(
     public void Start(Action<Input> into)
     {
         post = into;
-        resend = new Timer(_ => ResendAcks());
-        admit = new Timer(_ => AdmitWaiting());
-        processing = ProcessAsync(stopping.Token);
+        resend = new Timer(_ => Contain(ResendAcks));
+        admit = new Timer(_ => Contain(AdmitWaiting));
+        processing = supervisor.RunAsync(Feature, ProcessAsync, stopping.Token);
     }
 
     /// <summary>Takes a datagram from the socket's thread, without waiting.</summary>
     public void Receive(ReadOnlySpan<byte> bytes, Action<byte[]> reply)
     {
-        if (Enqueue(bytes, reply) is { } result)
+        try
         {
-            tracker.Count(result);
+            if (Enqueue(bytes, reply) is { } result)
+            {
+                tracker.Count(result);
+            }
+        }
+        catch (Exception error) when (supervisor.Contain(Feature, error))
+        {
+            tracker.Count(DatagramResult.Malformed);
         }
     }
 
@@ -169,13 +179,30 @@ internal sealed class KernelWitness(
             var status = await readStatus().WaitAsync(stop).ConfigureAwait(false);
             for (var count = 0; count < QueuedMax && queue.Reader.TryRead(out var arrival); count++)
             {
-                lock (gate)
-                {
-                    tracker.Count(
-                        Take(arrival, status.Book, id => ReplayCheck.IsStale(id, status, tracker.LastBootOf(id.Node)))
-                    );
-                }
+                Contain(() => TakeFromMember(arrival, status));
             }
+        }
+    }
+
+    private void TakeFromMember(Verified arrival, NodeStatus status)
+    {
+        lock (gate)
+        {
+            tracker.Count(
+                Take(arrival, status.Book, id => ReplayCheck.IsStale(id, status, tracker.LastBootOf(id.Node)))
+            );
+        }
+    }
+
+    private void Contain(Action work)
+    {
+        try
+        {
+            work();
+        }
+        catch (Exception error) when (supervisor.Contain(Feature, error))
+        {
+            // The kernel repeats its report.
         }
     }
 

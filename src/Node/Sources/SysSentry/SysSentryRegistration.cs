@@ -63,7 +63,10 @@ internal static class SysSentryRegistration
         {
             services
                 .AddSingleton(provider => new BmcReporter(options.Sentry, provider.Logger("source")))
-                .AddWorker((provider, stop) => provider.GetRequiredService<BmcReporter>().RunAsync(stop));
+                .AddWorker(
+                    "BMC reporter",
+                    (provider, stop) => provider.GetRequiredService<BmcReporter>().RunAsync(stop)
+                );
         }
 
         if (options.Sentry.ManagesDrivers || options.Sentry.XalarmDirectory is not null)
@@ -75,6 +78,7 @@ internal static class SysSentryRegistration
                     return new MemoryFaults(options.Sentry, alarm => hub?.Publish(alarm), provider.Logger("source"));
                 })
                 .AddWorker(
+                    "memory fault handling",
                     (provider, stop) =>
                         OwnThread.RunAsync(() => provider.GetRequiredService<MemoryFaults>().Run(stop), stop)
                 );

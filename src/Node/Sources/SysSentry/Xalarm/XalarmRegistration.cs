@@ -18,8 +18,14 @@ internal static class XalarmRegistration
             .AddSingleton<List<RemoteAlarmHandler>>(provider =>
                 [NewRemote(provider, EventKind.Panic), NewRemote(provider, EventKind.KernelReboot)]
             )
-            .AddSingleton(provider => new CoreObserver(provider.GetRequiredService<List<RemoteAlarmHandler>>()[0].Note))
-            .AddSingleton(provider => new CoreObserver(provider.GetRequiredService<List<RemoteAlarmHandler>>()[1].Note))
+            .AddSingleton(provider => new CoreObserver(
+                "xalarm handlers",
+                provider.GetRequiredService<List<RemoteAlarmHandler>>()[0].Note
+            ))
+            .AddSingleton(provider => new CoreObserver(
+                "xalarm handlers",
+                provider.GetRequiredService<List<RemoteAlarmHandler>>()[1].Note
+            ))
             .AddSingleton<AlarmEndpoint>(provider =>
             {
                 var (hub, log) = (provider.GetRequiredService<AlarmHub>(), provider.Logger("source"));
@@ -29,10 +35,12 @@ internal static class XalarmRegistration
             })
             // A unit that is ordered after rasd may set ACLs on the sockets as it starts.
             .AddWorker(
+                "xalarm server",
                 (provider, stop) => provider.GetRequiredService<AlarmEndpoint>().RunAsync(stop),
                 startsBeforeReady: true
             )
             .AddWorker(
+                "xalarm handlers",
                 (provider, stop) =>
                 {
                     var hub = provider.GetRequiredService<AlarmHub>();
