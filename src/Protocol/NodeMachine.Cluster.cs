@@ -6,9 +6,6 @@ public sealed partial class NodeMachine
 {
     private const int EntriesPerAgent = 4;
 
-    // One more closed incident is retained for each agent, as far as a snapshot has room.
-    private const int ClosedForAgentsMax = 10_000;
-
     private static readonly TimeSpan PresenceEvery = TimeSpan.FromSeconds(2);
 
     private readonly CallsHere calls = new();
@@ -77,9 +74,7 @@ public sealed partial class NodeMachine
 
     private void Compact()
     {
-        var (kept, retained) = Book.Retain(
-            options.ClosedIncidentsMax + Math.Min(Book.Agents.Active.Count, ClosedForAgentsMax)
-        );
+        var (kept, retained) = Book.Retain(RetentionRule.Limit(Book, options.ClosedIncidentsMax));
         var keptIds = kept.Incidents.Keys.ToHashSet();
         master.Forget(Book, [.. Book.Incidents.Values.Where(incident => !keptIds.Contains(incident.Id))]);
         state.Committed = kept;

@@ -263,6 +263,20 @@ public sealed class IncidentTablesTests : IDisposable
     }
 
     [Fact]
+    public void Incidents_OfOneNodesFlood_DoNotEvictAnothers()
+    {
+        ledger.Dispose();
+        ledger = Ledger.Open(folder.Options with { IncidentsMax = 3 }, WireCodec.Instance).Ledger;
+        ledger.Start(told.Signals);
+        Commit([
+            Opened(new NodeId(1), EventKind.OutOfMemory, 1),
+            .. Enumerable.Range(2, 9).Select(at => Opened(new NodeId(2), EventKind.OutOfMemory, (ulong)at)),
+        ]);
+
+        ledger.Reader.Incidents(10, null).Select(row => row.Id.Index.Value).ShouldBe([10, 9, 1]);
+    }
+
+    [Fact]
     public void Snapshot_AfterBeingAway_EndsWhatItNoLongerTellsAbout()
     {
         var gone = new HandlerDeclaration("gone", [EventKind.Panic], TimeSpan.FromSeconds(1), false, false, false);

@@ -9,19 +9,26 @@ public static class TextPlacement
     /// <summary>Live nodes that hold each text.</summary>
     public const int Copies = 3;
 
-    /// <summary>Beyond this total, the oldest incidents lose their text.</summary>
+    /// <summary>Beyond this total, the node with most text loses that of its oldest incidents.</summary>
     public const long MaxBytes = 1L << 30;
 
     /// <summary>The digests of the texts to keep.</summary>
     public static HashSet<string> Retained(IncidentBook book, long maxBytes = MaxBytes)
     {
+        var texts = book
+            .Incidents.Values.Where(static incident => incident.Attachments.Count > 0)
+            .Reverse()
+            .SelectMany(
+                static incident => incident.Attachments,
+                static (incident, record) => (incident.Victim, record.Attachment)
+            );
+        if (book.FeatureLevel >= FeatureLevels.Inventory)
+        {
+            texts = FairShare.Order(texts, static text => text.Victim, static text => text.Attachment.Size);
+        }
+
         var retained = new HashSet<string>();
-        foreach (
-            var (_, attachment) in book
-                .Incidents.Values.Where(static incident => incident.Attachments.Count > 0)
-                .Reverse()
-                .SelectMany(static incident => incident.Attachments)
-        )
+        foreach (var (_, attachment) in texts)
         {
             if (
                 attachment.Sha256.Length > 0

@@ -14,6 +14,7 @@ internal sealed class IncidentTables(SqliteConnection connection, int incidentsM
 
     // Counted once: the caller drops this object with its connection when a transaction is rolled back.
     private long? incidents;
+    private Stack<long> surplus = [];
 
     private long Shown => connection.Number("SELECT shown_index FROM meta") ?? 0;
 
@@ -293,28 +294,12 @@ internal sealed class IncidentTables(SqliteConnection connection, int incidentsM
     private void ForgetOldest()
     {
         incidents ??= connection.Number("SELECT count(*) FROM incidents") ?? 0;
-        Forget("kind <> 'Panic' OR drill");
-        Forget("TRUE");
-    }
-
-    private void Forget(string filter)
-    {
-        if (incidents <= incidentsMax)
+        if (incidents - incidentsMax > surplus.Count)
         {
-            return;
+            PlanSurplus((int)(incidents.Value - incidentsMax) + (incidentsMax / 100));
         }
 
-        // Open ones stay whatever their age: somebody still has to see how they end.
-        var ids = new List<long>();
-        var rows = connection
-            .Statement($"SELECT id FROM incidents WHERE state = 'closed' AND ({filter}) ORDER BY id LIMIT ?1")
-            .Bind(1, incidents - incidentsMax);
-        while (rows.Step())
-        {
-            ids.Add(rows.Long(0));
-        }
-
-        foreach (var oldest in ids)
+        while (incidents > incidentsMax && surplus.TryPop(out var oldest))
         {
             foreach (
                 var delete in (ReadOnlySpan<string>)
@@ -332,6 +317,23 @@ internal sealed class IncidentTables(SqliteConnection connection, int incidentsM
 
             incidents--;
         }
+    }
+
+    /// <summary>Chooses the next ones to forget, from the nodes that have most, and panics last. It reads all, so it plans ahead.</summary>
+    private void PlanSurplus(int count)
+    {
+        // Open ones stay whatever their age: somebody still has to see how they end.
+        var closed = new List<(long Id, long Victim, bool IsPanic)>();
+        var rows = connection.Statement(
+            "SELECT id, victim, kind = 'Panic' AND NOT drill FROM incidents WHERE state = 'closed' ORDER BY id DESC"
+        );
+        while (rows.Step())
+        {
+            closed.Add((rows.Long(0), rows.Long(1), rows.Long(2) != 0));
+        }
+
+        var kept = FairShare.Order(closed.OrderBy(static row => !row.IsPanic), static row => row.Victim);
+        surplus = new(kept.TakeLast(count).Select(static row => row.Id));
     }
 
     private void Remember(long shown) =>

@@ -34,7 +34,7 @@ public sealed record LedgerOptions
     /// second of it. One that the disk has refused takes all that waits. Default 1,024.</summary>
     public int GroupMax { get; init; } = 1024;
 
-    /// <summary>Incidents kept for operators; the oldest closed ones go first, and panics last. Default 100,000.</summary>
+    /// <summary>Incidents kept for operators; the node with most closed ones loses its oldest, and panics last. Default 100,000.</summary>
     public int IncidentsMax { get; init; } = 100_000;
 
     /// <summary>Pages of 4 KiB in the write-ahead log before they are copied into the database. Default

@@ -31,7 +31,8 @@ internal sealed class HistoryRecorder(SiteHistory history)
             var kept = ClosedMax + book.Lives.Count;
             if (book.Incidents.Count > incidentsAfterTrim + kept)
             {
-                book = book.Without(book.Incidents.Values.Where(IsSettled).SkipLast(kept).Select(static one => one.Id));
+                var settled = FairShare.Order(book.NewestFirst().Where(IsSettled), static one => one.Victim);
+                book = book.Without(settled.Skip(kept).Select(static one => one.Id));
                 incidentsAfterTrim = book.Incidents.Count;
             }
         }
@@ -56,8 +57,7 @@ internal sealed class HistoryRecorder(SiteHistory history)
         var extent = history.Extent with { Index = Math.Max(history.Extent.Index, replayed) };
         var isFirst = before.Newest == 0 || before.Cluster != extent.Cluster;
 
-        // A snapshot keeps at least this many of the newest closed outages: see IncidentBook.Retain.
-        var oldestCertain = book.NewestFirst().Where(static one => one.IsOver).ElementAtOrDefault((ClosedMax - 2) / 2);
+        var oldestCertain = isFirst || replayed > before.Index ? OldestCertain(snapshot) : null;
         if (oldestCertain is { OpenedUnixMs: { } certain } && (isFirst || oldestCertain.Id.Index.Value > before.Index))
         {
             extent = isFirst
@@ -87,6 +87,13 @@ internal sealed class HistoryRecorder(SiteHistory history)
             { Kind: EventKind.Silent } => OutageKind.Interruption,
             _ => OutageKind.FalseAlarm,
         };
+
+    /// <summary>This recorder's own book has only outages, and the rule needs all that the snapshot holds.</summary>
+    private Incident? OldestCertain(Snapshot snapshot) =>
+        RetentionRule.OldestCertain(
+            snapshot.Entries.Aggregate(IncidentBook.Empty, static (all, entry) => all.Apply(entry, Instant.Zero)),
+            ClosedMax
+        );
 
     /// <summary>One that an operator has closed may still turn out to be an interruption.</summary>
     private bool IsSettled(Incident incident) =>

@@ -26,6 +26,28 @@ internal sealed class NodeHistory
     /// <summary>By boot.</summary>
     public List<OutageRow> Outages { get; } = [];
 
+    public int Rows => Boots.Count + Outages.Count;
+
+    /// <summary>Drops the oldest boots with their outages. The current boot stays, with its newest outages.</summary>
+    public void KeepNewest(int rowsMax)
+    {
+        var (boots, outages) = (0, 0);
+        foreach (var span in Spans())
+        {
+            var ofBoot = span.Outages.GetOffsetAndLength(Outages.Count).Length;
+            if (boots > 0 && boots + outages + 1 + ofBoot > rowsMax)
+            {
+                break;
+            }
+
+            boots++;
+            outages += Math.Min(ofBoot, rowsMax - 1);
+        }
+
+        Boots.RemoveRange(0, Boots.Count - boots);
+        Outages.RemoveRange(0, Outages.Count - outages);
+    }
+
     public void Put(BootRow row)
     {
         var at = Boots.FindLastIndex(known => known.Id <= row.Id);

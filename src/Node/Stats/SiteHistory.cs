@@ -7,6 +7,9 @@ namespace ClusterRas.Node.Stats;
 /// <summary>The boots and outages of all nodes, and which of them are not saved yet. Not thread-safe.</summary>
 internal sealed class SiteHistory
 {
+    // Ten years of daily reboots. A node with more is in a loop, and must not shorten the others' history.
+    private const int NodeRowsOrdinary = 8000;
+
     private readonly Dictionary<NodeId, NodeHistory> nodes = [];
     private readonly Dictionary<long, BootRow> changedBoots = [];
     private readonly Dictionary<long, OutageRow> changedOutages = [];
@@ -37,6 +40,8 @@ internal sealed class SiteHistory
         nodes.Values.Min(static node => node.Boots is [var first, ..] ? first.StartUnixMs : (long?)null) is { } oldest
             ? Math.Max(oldest, Extent.CompleteFrom)
             : null;
+
+    private int Rows => nodes.Values.Sum(static node => node.Rows);
 
     public NodeHistory Of(NodeId node) => CollectionsMarshal.GetValueRefOrAddDefault(nodes, node, out _) ??= new();
 
@@ -76,10 +81,18 @@ internal sealed class SiteHistory
         (Extent, NeedsRewrite) = (Extent with { Index = index - 1 }, true);
     }
 
-    /// <summary>Above the limit, drops everything before one time, so that the rates of the remaining period stay right.</summary>
+    /// <summary>Above the limit, drops the oldest rows of the nodes that have very many. If that is not enough, it drops everything
+    /// before one time, so that the rates of the remaining period stay right.</summary>
     public void Trim(int rowsMax)
     {
-        if (nodes.Values.Sum(static node => node.Boots.Count + node.Outages.Count) <= rowsMax)
+        if (Rows <= rowsMax)
+        {
+            return;
+        }
+
+        var wanted = rowsMax / 10 * 9;
+        TrimLargestNodes(wanted);
+        if (Rows <= wanted)
         {
             return;
         }
@@ -89,7 +102,7 @@ internal sealed class SiteHistory
                 node.Spans().Select(static span => span.End).Concat(node.Outages.Select(static row => row.StartUnixMs))
             )
             .OrderDescending()
-            .ElementAt(rowsMax / 10 * 9);
+            .ElementAt(wanted);
         cutoff = Math.Min(cutoff, Extent.Newest);
         foreach (var (id, node) in nodes)
         {
@@ -124,5 +137,28 @@ internal sealed class SiteHistory
         changedOutages.Clear();
         NeedsRewrite = false;
         return (rows, isAll);
+    }
+
+    private void TrimLargestNodes(int wanted)
+    {
+        // The largest share with which all fit.
+        var (share, left, count) = (int.MaxValue, wanted, nodes.Count);
+        foreach (var rows in nodes.Values.Select(static node => node.Rows).Order())
+        {
+            share = left / count--;
+            if (rows > share)
+            {
+                break;
+            }
+
+            left -= rows;
+        }
+
+        share = Math.Max(share, NodeRowsOrdinary);
+        foreach (var node in nodes.Values.Where(node => node.Rows > share))
+        {
+            node.KeepNewest(share);
+            NeedsRewrite = true;
+        }
     }
 }

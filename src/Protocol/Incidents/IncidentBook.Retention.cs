@@ -6,7 +6,7 @@ namespace ClusterRas.Protocol;
 public sealed partial record IncidentBook
 {
     /// <summary>The entries that a snapshot must keep so that replaying them gives this book again.</summary>
-    /// <param name="closedMax">Closed incidents to keep: the newest, of deaths and of what was only noted. As many panics outlast them.</param>
+    /// <param name="closedMax">Closed incidents to keep. As many panics outlast them.</param>
     public (IncidentBook Book, ImmutableHashSet<LogIndex> Retained) Retain(int closedMax)
     {
         var book = Without(Surplus(closedMax)).WithoutOldAgents();
@@ -59,36 +59,33 @@ public sealed partial record IncidentBook
         return this with { Agents = agents, Lives = Lives.RemoveRange(gone) };
     }
 
-    /// <summary>The oldest closed ones, over what is kept. A storm of memory faults pushes out no death: either sort has half, and what the
-    /// other leaves.</summary>
+    /// <summary>The closed ones that <see cref="RetentionRule"/> drops.</summary>
     /// <remarks>Beside them, of each node the last silence that an operator has closed in its present life: else a machine that stays off would be
     /// called silent, and fenced, once more (S6).</remarks>
     private IEnumerable<IncidentId> Surplus(int closedMax)
     {
-        var noted = new List<IncidentId>();
-        var deaths = new List<IncidentId>();
-        foreach (var (id, incident) in Incidents)
+        var noted = new List<Incident>();
+        var deaths = new List<Incident>();
+        foreach (var incident in Incidents.Values)
         {
             if (!incident.IsOngoing && !IsLastQuarantine(incident))
             {
-                (incident.Closed == CloseReason.Noted ? noted : deaths).Add(id);
+                (incident.Closed == CloseReason.Noted ? noted : deaths).Add(incident);
             }
         }
 
-        var deathsKept = Math.Min(deaths.Count, Math.Max(closedMax / 2, closedMax - noted.Count));
         var dismissed = deaths
-            .Select(id => Incidents[id])
             .Where(static incident => incident is { FellSilent: true, Closed: CloseReason.Operator })
             .Where(incident => Lives.GetValueOrDefault(incident.Victim)?.CurrentIndex.Value < incident.ClosedAt?.Value)
             .GroupBy(
                 static incident => incident.Victim,
-                static (_, all) => all.MaxBy(static one => one.ClosedAt?.Value)!.Id
+                static (_, all) => all.MaxBy(static one => one.ClosedAt?.Value)!
             );
-        var panics = deaths.Where(id => IsPanic(Incidents[id])).TakeLast(closedMax);
-        return deaths
-            .SkipLast(deathsKept)
-            .Except(dismissed.Concat(panics))
-            .Concat(noted.SkipLast(closedMax - deathsKept));
+        var panics = RetentionRule.KeptPanics(this, deaths.FindAll(IsPanic), closedMax);
+        return RetentionRule
+            .Surplus(this, deaths, noted, closedMax)
+            .Select(static incident => incident.Id)
+            .Except(dismissed.Concat(panics).Select(static incident => incident.Id));
     }
 
     /// <summary>Without it, the failures before the release would count again.</summary>
@@ -97,7 +94,7 @@ public sealed partial record IncidentBook
         && Lives.ContainsKey(record.Node)
         && Conditions.LastQuarantineOf(record.Node) == record;
 
-    /// <summary>Reported as one, or shown to be one by its dump or stack trace. Only newer panics evict it.</summary>
+    /// <summary>Reported as one, or shown to be one by its dump or stack trace. Only other panics evict it.</summary>
     private static bool IsPanic(Incident incident) =>
         !incident.IsDrill
         && (

@@ -180,6 +180,25 @@ public sealed class HistoryTests
     }
 
     [Fact]
+    public void Trim_TakesFromANodeInARebootLoop_AndLeavesTheOthers()
+    {
+        var looping = KnownSite.Agent(2);
+        At(1).Open(Node, EventKind.Panic);
+        At(2).Boot(Node, "old");
+        Report();
+        var rows = history.Of(Node).Rows;
+        for (var id = 1000; id < 13_000; id++)
+        {
+            history.Put(new BootRow(id, looping, new((UInt128)id), Zero + (3 * Hour) + id, null, null));
+        }
+
+        history.Trim(10_000);
+
+        (history.Of(Node).Rows, history.Of(looping).Rows, history.Extent.CompleteFrom).ShouldBe((rows, 9000 - rows, 0));
+        history.Of(looping).Boots[^1].Id.ShouldBe(12_999);
+    }
+
+    [Fact]
     public void SavedAndReloadedAgainAndAgain_EqualsOneRun()
     {
         var (site, folder) = (new SyntheticSite(10), Directory.CreateTempSubdirectory());

@@ -1,0 +1,88 @@
+namespace ClusterRas.Protocol;
+
+/// <summary>Chooses the closed incidents that a snapshot drops (docs/concepts.md).</summary>
+/// <remarks>Replicas compact at different times. The result does not depend on that, and the rule changes only with the feature level.</remarks>
+public static class RetentionRule
+{
+    // One more closed incident is retained for each agent, as far as a snapshot has room.
+    private const int ForAgentsMax = 10_000;
+
+    // The newest twentieth stays whoever holds it: retries, late evidence and the quarantine rule look for recent incidents.
+    private const int RecentDivisor = 20;
+
+    /// <summary>The newest closed outage before which a snapshot may have dropped others; null: it has dropped none.</summary>
+    /// <param name="closedMax">The cluster's <see cref="ProtocolOptions.ClosedIncidentsMax"/>.</param>
+    public static Incident? OldestCertain(IncidentBook book, int closedMax)
+    {
+        var outages = book.NewestFirst().Where(static one => one.IsOver).ToList();
+        var byAge = outages.ElementAtOrDefault((closedMax - 2) / 2);
+        var byShare = IsFair(book) ? OldestCertainByShare(book, outages, Limit(book, closedMax)) : null;
+        return new[] { byAge, byShare }.MaxBy(static one => one?.Id.Index.Value);
+    }
+
+    /// <summary>The number of closed incidents that this cluster retains.</summary>
+    internal static int Limit(IncidentBook book, int closedMax) =>
+        closedMax + Math.Min(book.Agents.Active.Count, ForAgentsMax);
+
+    /// <summary>The outages and the noted events that are over the limit. Both lists are oldest first.</summary>
+    internal static IEnumerable<Incident> Surplus(
+        IncidentBook book,
+        List<Incident> outages,
+        List<Incident> noted,
+        int limit
+    )
+    {
+        if (!IsFair(book))
+        {
+            // Each sort has half, and what the other leaves.
+            var outagesKept = Math.Min(outages.Count, Math.Max(limit / 2, limit - noted.Count));
+            return outages.SkipLast(outagesKept).Concat(noted.SkipLast(limit - outagesKept));
+        }
+
+        var recent = limit / RecentDivisor;
+        var shared = limit - Math.Min(recent, outages.Count) - Math.Min(recent, noted.Count);
+        var older = outages.SkipLast(recent).Concat(noted.SkipLast(recent));
+        return InOrderOfKeeping(older).Skip(shared);
+    }
+
+    /// <summary>The panics that stay even if they are surplus. The list is oldest first.</summary>
+    internal static IEnumerable<Incident> KeptPanics(IncidentBook book, List<Incident> panics, int limit)
+    {
+        if (!IsFair(book))
+        {
+            return panics.TakeLast(limit);
+        }
+
+        var recent = limit / RecentDivisor;
+        return panics.TakeLast(recent).Concat(InOrderOfKeeping(panics.SkipLast(recent)).Take(limit - recent));
+    }
+
+    private static bool IsFair(IncidentBook book) => book.FeatureLevel >= FeatureLevels.Inventory;
+
+    private static IEnumerable<Incident> InOrderOfKeeping(IEnumerable<Incident> incidents) =>
+        FairShare.Order(incidents.OrderByDescending(static one => one.Id.Index.Value), HolderOf);
+
+    /// <summary>A node's outages and its noted events are two holders, so that its memory faults do not evict its reboots.</summary>
+    private static (int Node, bool IsNoted) HolderOf(Incident incident) =>
+        (incident.Victim.Value, incident.Closed == CloseReason.Noted);
+
+    /// <param name="outages">Newest first.</param>
+    private static Incident? OldestCertainByShare(IncidentBook book, List<Incident> outages, int limit)
+    {
+        var closed = book.Incidents.Values.Where(static one => !one.IsOngoing).ToList();
+        if (closed.Count < limit || outages.Count == 0)
+        {
+            return null;
+        }
+
+        // Only a node that holds a whole share can have lost any.
+        var recent = limit / RecentDivisor;
+        var share = Math.Max(1, (limit - (2 * recent)) / Math.Max(1, closed.DistinctBy(HolderOf).Count()));
+        var lastOfShare = outages
+            .GroupBy(static one => one.Victim)
+            .Select(ofNode => ofNode.ElementAtOrDefault(share - 1))
+            .MaxBy(static one => one?.Id.Index.Value);
+        var lastRecent = outages[Math.Clamp(recent - 1, 0, outages.Count - 1)];
+        return lastOfShare is null ? null : new[] { lastOfShare, lastRecent }.MinBy(static one => one.Id.Index.Value);
+    }
+}

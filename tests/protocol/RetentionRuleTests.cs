@@ -1,0 +1,139 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol.Tests;
+
+public class RetentionRuleTests
+{
+    private const int Limit = 100;
+    private const int Quiet = 1;
+    private const int Noisy = 2;
+
+    private static readonly EventKind[] Kinds = [EventKind.OutOfMemory, EventKind.KernelReboot, EventKind.Panic];
+
+    private IncidentBook book = IncidentBook.Empty with { FeatureLevel = FeatureLevels.Inventory };
+    private long index;
+
+    [Theory]
+    [InlineData(EventKind.OutOfMemory)]
+    [InlineData(EventKind.KernelReboot)]
+    [InlineData(EventKind.Panic)]
+    public void AFlood_EvictsOnlyTheFloodersIncidents(EventKind flood)
+    {
+        Repeat(30, () => Add(Quiet, Kinds[index % 3]));
+        var history = Of(Quiet);
+
+        Repeat(
+            10,
+            () =>
+            {
+                Repeat(Limit, () => Add(Noisy, flood));
+                book = book.Retain(Limit).Book;
+            }
+        );
+
+        Of(Quiet).ShouldBe(history);
+        book.Incidents.Count.ShouldBeInRange(Limit, 2 * Limit);
+    }
+
+    [Fact]
+    public void AFloodOfNotedEvents_DoesNotHalveTheOthersOutages()
+    {
+        Repeat(80, () => Add(10 + (int)(index % 16), EventKind.KernelReboot));
+        Repeat(500, () => Add(Noisy, EventKind.MemoryFault));
+        book = book.Retain(Limit).Book;
+
+        Of(Noisy).Count.ShouldBe(20);
+        book.Incidents.Count.ShouldBe(Limit);
+    }
+
+    [Fact]
+    public void BelowItsFeatureLevel_TheOldestGo_AsOnOlderReplicas()
+    {
+        book = book with { FeatureLevel = FeatureLevels.Conditions };
+        Add(Quiet, EventKind.OutOfMemory);
+        Repeat(Limit, () => Add(Noisy, EventKind.OutOfMemory));
+        book = book.Retain(Limit).Book;
+
+        Of(Quiet).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void WithMoreNodesThanRoom_ANodesRecentFailuresStay()
+    {
+        Repeat(3 * Limit, () => Add(10 + (int)index, EventKind.KernelReboot));
+        Repeat(3, () => Add(Noisy, EventKind.KernelReboot));
+        book = book.Retain(Limit).Book;
+
+        Of(Noisy).Count.ShouldBe(3);
+    }
+
+    [Fact]
+    public void ReplicasThatCompactAtDifferentTimes_KeepTheSame_AndKnowWhatMayBeMissing()
+    {
+        for (var seed = 1; seed <= 30; seed++)
+        {
+            var random = new Random(seed);
+            var (nodes, limit) = (random.Next(1, 80), random.Next(10, 70));
+            var often = book = IncidentBook.Empty with { FeatureLevel = FeatureLevels.Inventory };
+            Repeat(
+                300,
+                () =>
+                {
+                    var node = random.Next(3) == 0 ? random.Next(nodes) : random.Next(2);
+                    often = Add(node, Kinds[random.Next(3)]).Aggregate(often, Apply);
+                    often = random.Next(20) == 0 ? often.Retain(limit).Book : often;
+                }
+            );
+
+            var kept = book.Retain(limit).Book;
+            often.Retain(limit).Book.Incidents.Keys.ShouldBe(kept.Incidents.Keys, $"seed {seed}");
+            var certainFrom = RetentionRule.OldestCertain(kept, limit)?.Id.Index.Value ?? 0;
+            book.Incidents.Values.Where(one => one.IsOver && one.Id.Index.Value >= certainFrom)
+                .ShouldAllBe(one => kept.Incidents.ContainsKey(one.Id), $"seed {seed}");
+        }
+    }
+
+    [Fact]
+    public void TenThousandNodesThatFailAtOnce_AllKeepTheirIncident()
+    {
+        const int nodes = 10_000;
+        Repeat(11_000, () => Add(Noisy, EventKind.KernelReboot));
+        for (var node = 100; node < 100 + nodes; node++)
+        {
+            Add(node, EventKind.KernelReboot);
+        }
+
+        book = book.Retain(11_000).Book;
+
+        (book.Incidents.Count, Of(Noisy).Count).ShouldBe((11_000, 1000));
+    }
+
+    private static IncidentBook Apply(IncidentBook book, Entry entry) => book.Apply(entry, Instant.Zero);
+
+    private static void Repeat(int times, Action action)
+    {
+        for (var count = 0; count < times; count++)
+        {
+            action();
+        }
+    }
+
+    private List<IncidentId> Of(int node) =>
+        [.. book.Incidents.Values.Where(one => one.Victim.Value == node).Select(one => one.Id)];
+
+    /// <summary>Opens and closes an incident, and returns the entries.</summary>
+    private List<Entry> Add(int node, EventKind kind)
+    {
+        var life = new Life(new BootId((UInt128)index + 1), 1);
+        List<Entry> entries = [Next(new EntryPayload.Opened(new NodeId(node), life, 0, kind, null, 0, null, []))];
+        if (!kind.IsOnlyNoted())
+        {
+            entries.Add(Next(new EntryPayload.Closed(new(entries[0].Index), CloseReason.Rebooted, "")));
+        }
+
+        book = entries.Aggregate(book, Apply);
+        return entries;
+    }
+
+    private Entry Next(EntryPayload payload) => new(new LogIndex(++index), new Term(1), payload);
+}
