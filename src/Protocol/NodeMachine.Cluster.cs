@@ -19,9 +19,11 @@ public sealed partial class NodeMachine
 
     void ILogListener.OnCommitted(EquatableArray<Entry> entries)
     {
+        List<IncidentId> dropped = [];
         foreach (var entry in entries)
         {
             var before = Book;
+            dropped.AddRange(RetentionRule.DroppedBy(entry, before, options.ClosedIncidentsMax));
             state.Committed = Book.Apply(
                 entryClock.WithEstimate(entry, raft.Term, raft.IsLeader, outlet.Now),
                 outlet.Now
@@ -47,6 +49,11 @@ public sealed partial class NodeMachine
         TakeCommittedMap();
         master.OnCommitted(entries);
         GrantCommitted();
+        if (dropped.Count > 0)
+        {
+            master.Forget(Book, [.. dropped.Select(id => Book.Incidents[id])]);
+            state.Committed = Book.Without(dropped);
+        }
 
         // A snapshot costs time in proportion to the site, so a large one takes it less often.
         if (raft.CommittedInMemory > options.LogEntriesMax + (EntriesPerAgent * Book.Agents.Active.Count))

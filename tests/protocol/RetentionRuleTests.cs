@@ -58,6 +58,18 @@ public class RetentionRuleTests
     }
 
     [Fact]
+    public void TheEntryThatRaisesTheLevel_DropsWhatAnotherReplicaMayHaveDropped()
+    {
+        book = book with { FeatureLevel = FeatureLevels.Conditions };
+        Add(Quiet, EventKind.OutOfMemory);
+        Repeat(Limit, () => Add(Noisy, EventKind.OutOfMemory));
+        var raise = Next(new EntryPayload.FeatureLevelRaised(FeatureLevels.Inventory));
+
+        RetentionRule.DroppedBy(raise, book, Limit).ShouldBe(Of(Quiet));
+        RetentionRule.DroppedBy(raise, Apply(book, raise), Limit).ShouldBeEmpty();
+    }
+
+    [Fact]
     public void WithMoreNodesThanRoom_ANodesRecentFailuresStay()
     {
         Repeat(3 * Limit, () => Add(10 + (int)index, EventKind.KernelReboot));

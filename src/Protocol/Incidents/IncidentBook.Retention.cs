@@ -62,7 +62,7 @@ public sealed partial record IncidentBook
     /// <summary>The closed ones that <see cref="RetentionRule"/> drops.</summary>
     /// <remarks>Beside them, of each node the last silence that an operator has closed in its present life: else a machine that stays off would be
     /// called silent, and fenced, once more (S6).</remarks>
-    private IEnumerable<IncidentId> Surplus(int closedMax)
+    internal IEnumerable<IncidentId> Surplus(int closedMax)
     {
         var noted = new List<Incident>();
         var deaths = new List<Incident>();

@@ -20,6 +20,12 @@ public static class RetentionRule
         return new[] { byAge, byShare }.MaxBy(static one => one?.Id.Index.Value);
     }
 
+    /// <summary>The entry that changes the rule applies the old one a last time, so that all replicas go on from the same incidents.</summary>
+    internal static IEnumerable<IncidentId> DroppedBy(Entry entry, IncidentBook before, int closedMax) =>
+        entry.Payload is EntryPayload.FeatureLevelRaised { Level: >= FeatureLevels.Inventory } && !IsFair(before)
+            ? before.Surplus(Limit(before, closedMax))
+            : [];
+
     /// <summary>The number of closed incidents that this cluster retains.</summary>
     internal static int Limit(IncidentBook book, int closedMax) =>
         closedMax + Math.Min(book.Agents.Active.Count, ForAgentsMax);

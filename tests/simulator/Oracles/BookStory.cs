@@ -19,10 +19,17 @@ internal sealed class BookStory(ProtocolOptions options)
 
         whole = log.From(told.Next)
             .TakeWhile(entry => entry.Index.CompareTo(last) <= 0)
-            .Aggregate(whole, static (book, entry) => book.Apply(entry, Instant.Zero));
+            .Aggregate(whole, (book, entry) => Before(entry, book).Apply(entry, Instant.Zero));
         told = last;
         return whole;
     }
+
+    // What the old rule of retention has dropped stays dropped under the new one.
+    private IncidentBook Before(Entry entry, IncidentBook book) =>
+        entry.Payload is EntryPayload.FeatureLevelRaised { Level: >= FeatureLevels.Inventory }
+        && book.FeatureLevel < FeatureLevels.Inventory
+            ? book.Without(book.Incidents.Keys.Except(Retained(book).Select(incident => incident.Id)))
+            : book;
 
     /// <summary>What a book says otherwise than the log up to this place; null: nothing.</summary>
     public string? Difference(LogIndex upTo, IncidentBook book, CommittedLog log)
@@ -85,19 +92,42 @@ internal sealed class BookStory(ProtocolOptions options)
                     )
                 )
             )
-            .TakeLast(options.ClosedIncidentsMax)
-            .Select(incident => incident.Id)
-            .ToHashSet();
+            .ToList();
+        var isByShare = book.FeatureLevel >= FeatureLevels.Inventory;
+        var keptPanics = isByShare
+            ? KeptByShare(panics)
+            : [.. panics.TakeLast(options.ClosedIncidentsMax).Select(incident => incident.Id)];
+        var keptByShare = isByShare ? KeptByShare([.. book.Incidents.Values.Where(incident => !incident.IsOpen)]) : [];
+        bool IsNew(Incident incident) =>
+            incident.Closed == CloseReason.Noted ? surplusOfNoted-- <= 0 : surplusOfOthers-- <= 0;
         return book.Incidents.Values.Where(incident =>
             incident.IsOpen
-            || (incident.Closed == CloseReason.Noted ? surplusOfNoted-- <= 0 : surplusOfOthers-- <= 0)
-            || panics.Contains(incident.Id)
+            || (isByShare ? keptByShare.Contains(incident.Id) : IsNew(incident))
+            || keptPanics.Contains(incident.Id)
             || (
                 IsDismissed(incident)
                 && IsOfPresentLife(incident, book)
                 && !book.Incidents.Values.Any(other => IsDismissedLater(other, incident))
             )
         );
+    }
+
+    // From the inventory's level on: the newest twentieth of each sort stays, and the largest holder of the rest loses its oldest.
+    private HashSet<IncidentId> KeptByShare(List<Incident> closed)
+    {
+        var holders = closed
+            .GroupBy(incident => incident.Closed == CloseReason.Noted)
+            .SelectMany(sort => sort.SkipLast(options.ClosedIncidentsMax / 20).GroupBy(incident => incident.Victim))
+            .Select(held => new Queue<IncidentId>(held.Select(incident => incident.Id)))
+            .ToList();
+        var kept = closed.Select(incident => incident.Id).ToHashSet();
+        while (kept.Count > options.ClosedIncidentsMax)
+        {
+            var largest = holders.Where(held => held.Count > 0).MaxBy(held => (held.Count, -held.Peek().Index.Value));
+            kept.Remove(largest!.Dequeue());
+        }
+
+        return kept;
     }
 
     private static bool IsDismissed(Incident incident) =>
