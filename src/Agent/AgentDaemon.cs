@@ -18,6 +18,10 @@ internal static class AgentDaemon
         using var signal = new StopSignal(log);
         log.AgentStarted(RasdHost.Version, options.Name);
         CreateDataDirectory(options.DataFolder, log);
+        if (!options.AwaitsName)
+        {
+            InheritedFiles.Sort(options.DataFolder, options.Name, log);
+        }
 
         var (session, names, contact) = (new CurrentSession(options), new ServerNames(), new ServerContact());
         AgentStatus? status = null;
@@ -46,6 +50,8 @@ internal static class AgentDaemon
             return 1;
         }
 
+        var isRenamed = false;
+
         // Workers stop in reverse order, so the sources can still report and the heartbeats end last.
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         builder
@@ -72,6 +78,7 @@ internal static class AgentDaemon
                 "doctor",
                 (_, stop) => new AgentDoctor(options, session, contact, servers, heartbeats).RunAsync(stop)
             )
+            .AddWorker("host name", (_, stop) => FollowHostNameAsync(stop))
             .AddSystemdWatchdog(_ => WhenRunningAsync(heartbeats))
             .AddLocalSources(
                 options,
@@ -79,7 +86,20 @@ internal static class AgentDaemon
                 !hasJoinedBefore
             );
         using var host = builder.Build();
-        return await RasdHost.RunAsync(host, signal, log).ConfigureAwait(false);
+        var code = await RasdHost.RunAsync(host, signal, log).ConfigureAwait(false);
+        return isRenamed ? HostNameWatch.ExitCode : code;
+
+        async Task FollowHostNameAsync(CancellationToken stop)
+        {
+            if (
+                options.IsNamedByHost
+                && await HostNameWatch.WaitForOtherAsync(options.Name, session, stop).ConfigureAwait(false) is { } name
+            )
+            {
+                log.AgentRenamed(options.Name, name);
+                isRenamed = signal.Raise();
+            }
+        }
 
         void SaveState()
         {

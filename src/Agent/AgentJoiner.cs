@@ -95,6 +95,7 @@ internal sealed class AgentJoiner(
         if (
             JsonSerializer.Deserialize(bytes, AgentJson.Default.StoredJoin) is not { } found
             || found.Name != options.Name
+            || options.AwaitsName
         )
         {
             return null;
@@ -205,6 +206,11 @@ internal sealed class AgentJoiner(
 
     private async Task JoinAsync(CancellationToken stop)
     {
+        if (options.AwaitsName)
+        {
+            throw new IOException($"the host name is still {options.Name}; set it, or set name in agent.json");
+        }
+
         var addresses = Addresses;
         var request = new V1.AgentJoinRequest
         {
@@ -218,7 +224,11 @@ internal sealed class AgentJoiner(
         {
             reply = session.Last is { } last ? await CallAsync(last.Reply.Credential).ConfigureAwait(false) : null;
         }
-        catch (RpcException error) when (ServerClient.IsRefusal(error) && File.Exists(options.TokenPath))
+        catch (RpcException error)
+            when (ServerClient.IsRefusal(error)
+                && error.StatusCode != StatusCode.FailedPrecondition
+                && File.Exists(options.TokenPath)
+            )
         {
             // The credential has expired, or the node was removed: the token decides.
         }
@@ -253,6 +263,15 @@ internal sealed class AgentJoiner(
     private void NoteFailure(Exception error)
     {
         var isRefusal = error is CredentialException || (error is RpcException call && ServerClient.IsRefusal(call));
+        if (
+            session.Value is null
+            && error is RpcException answer
+            && rails.TryBound(answer.Trailers.GetValue(BoundAddresses.Trailer))
+        )
+        {
+            return;
+        }
+
         Problem = Spelling.Plain(error is RpcException failed ? failed.Status.Detail : error.Message, 1000);
         IsRefused |= isRefusal;
         notBeforeMs =

@@ -50,6 +50,24 @@ internal static partial class AgentLog
     )]
     public static partial void AgentJoinRefused(this ILogger log, string reason);
 
+    /// <summary group="Agents">The host name has changed before the agent has joined. It exits with 75, and systemd
+    /// starts it again.</summary>
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        EventName = "agent.renamed",
+        Message = "The host name has changed from {Before} to {Name}; exiting, to be started again with it"
+    )]
+    public static partial void AgentRenamed(this ILogger log, string before, string name);
+
+    /// <summary group="Agents">The data directory is that of another node, as on a cloned disk. Its unsent reports,
+    /// conditions and unfinished boots are not reported for this one.</summary>
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        EventName = "agent.files_set_aside",
+        Message = "The data directory was written by {Owner}; moved that node's files to {Path}"
+    )]
+    public static partial void AgentFilesSetAside(this ILogger log, string owner, string path);
+
     /// <summary group="Agents">The servers refused a report, or 256 were waiting for them. Reboots are dropped
     /// last.</summary>
     /// <remarks>Look for the event in this node's journal.</remarks>

@@ -13,6 +13,7 @@ internal sealed record AgentOptions : LocalOptions
     {
         var values = settings.Values;
         Name = values.Get(AgentFile.Name) ?? HostName.FirstLabel(settings.HostName!);
+        IsNamedByHost = values.Get(AgentFile.Name) is null;
         Servers = values.Get(AgentFile.Servers);
         Listen = values.Get(AgentFile.Listen);
         CaPath = values.Get(AgentFile.Ca)!;
@@ -20,6 +21,12 @@ internal sealed record AgentOptions : LocalOptions
     }
 
     public string Name { get; }
+
+    /// <summary><see cref="Name"/> is the host name at the start.</summary>
+    public bool IsNamedByHost { get; }
+
+    /// <summary>The machine has no host name yet, so the agent must not join.</summary>
+    public bool AwaitsName => IsNamedByHost && HostNameWatch.IsPlaceholder(Name);
 
     public ImmutableArray<HostPort> Servers { get; }
 

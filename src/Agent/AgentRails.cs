@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.NetworkInformation;
 using ClusterRas.Fabric;
 using ClusterRas.Options;
 
@@ -14,6 +15,9 @@ internal sealed class AgentRails(AgentOptions options, ServerNames names, IHostN
 
     // The configured servers do not say which rail they are on; those of a join do.
     private bool isOrdered;
+
+    // Taken at a server's word. They are tried once, in case they no longer reach the servers.
+    private ImmutableArray<HostPort> bound = [];
 
     /// <summary>Empty: there has been no route to a server yet.</summary>
     public Rail[] All => all;
@@ -31,6 +35,12 @@ internal sealed class AgentRails(AgentOptions options, ServerNames names, IHostN
         {
             Open(options.Listen);
             return;
+        }
+
+        if (!bound.IsEmpty && !isOrdered)
+        {
+            Open(bound);
+            isOrdered = true;
         }
 
         var found = Enumerable
@@ -51,6 +61,42 @@ internal sealed class AgentRails(AgentOptions options, ServerNames names, IHostN
         {
             Open([source]);
         }
+    }
+
+    /// <summary>After a failed join: returns to the addresses that the name is bound to, if this machine still has them.</summary>
+    /// <remarks>With several addresses on a link, the routes prefer whichever was added first in this boot.</remarks>
+    /// <param name="listed">From the server's refusal; null: it named none.</param>
+    /// <returns>Whether to ask again at once.</returns>
+    public bool TryBound(string? listed)
+    {
+        if (!bound.IsEmpty)
+        {
+            (bound, isOrdered) = ([], false);
+            return false;
+        }
+
+        if (listed is null || !options.Listen.IsEmpty)
+        {
+            return false;
+        }
+
+        // Not IsLocal: with ip_nonlocal_bind, any address passes that test.
+        var own = NetworkInterface
+            .GetAllNetworkInterfaces()
+            .SelectMany(static link => link.GetIPProperties().UnicastAddresses)
+            .Select(static unicast => unicast.Address)
+            .ToHashSet();
+        bound =
+        [
+            .. listed
+                .Split(' ')
+                .Take(Limits.DieCountMax)
+                .Select(AgentFile.ParseAddress)
+                .OfType<HostPort>()
+                .Where(address => !address.IsName && own.Contains(IPAddress.Parse(address.Host))),
+        ];
+        isOrdered &= bound.IsEmpty;
+        return !bound.IsEmpty;
     }
 
     /// <summary>The rail of the route to a server, or else the first one of its family; null: none.</summary>

@@ -19,13 +19,15 @@ internal sealed class ReportSpool
     /// <summary>Twice what the kmsg source keeps pending in one boot.</summary>
     public const int ReportsMax = 256;
 
+    public const string FileName = "agent-spool.json";
+
     private readonly Lock gate = new();
     private readonly ILogger log;
     private volatile ImmutableList<SpooledReport> reports;
 
     public ReportSpool(string directory, ILogger log)
     {
-        (File, this.log) = (new(directory, "agent-spool.json", log), log);
+        (File, this.log) = (new(directory, FileName, log), log);
         var found = File.Read(static bytes => JsonSerializer.Deserialize(bytes, AgentJson.Default.SpooledReportArray));
         reports = [.. (found ?? []).Where(static one => one?.Report.Kind.IsReportable() == true).Take(ReportsMax)];
     }

@@ -93,6 +93,7 @@ internal sealed class HelpPage : SynchronousCommandLineAction
             "rasctl nodes" or "rasctl nodes list" or "rasctl nodes label" or "rasctl nodes remove" => Commands
                 .NodesCommands
                 .Help,
+            "rasctl nodes refused" or "rasctl nodes approve" => Commands.NodesCommands.Help,
             "rasctl health" => (
                 [
                     ("rasctl health", "as a Nagios or Icinga check"),

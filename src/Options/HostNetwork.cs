@@ -23,6 +23,11 @@ public sealed class HostNetwork : IHostNetwork
     private const int AfInet = 2;
     private const int SockStream = 1;
 
+    // IPV6_ADDR_PREFERENCES and IPV6_PREFER_SRC_PUBLIC of RFC 5014.
+    private const int Ipv6Level = 41;
+    private const int AddressPreferences = 72;
+    private const int PreferPublicSource = 2;
+
     /// <inheritdoc />
     public IPAddress[] Resolve(string name)
     {
@@ -57,9 +62,20 @@ public sealed class HostNetwork : IHostNetwork
     public bool IsLocal(IPAddress address) =>
         LocalAddress(address, socket => socket.Bind(new IPEndPoint(address, 0))) is not null;
 
-    /// <summary>Connecting a UDP socket selects a route and sends nothing.</summary>
+    /// <summary>Connecting a UDP socket selects a route and sends nothing. A temporary IPv6 address is the last choice.</summary>
     public IPAddress? SourceFor(IPAddress peer) =>
-        LocalAddress(peer, socket => socket.Connect(peer, Fabric.TopologyDie.GrpcPortDefault));
+        LocalAddress(
+            peer,
+            socket =>
+            {
+                if (peer.AddressFamily == AddressFamily.InterNetworkV6)
+                {
+                    socket.SetRawSocketOption(Ipv6Level, AddressPreferences, BitConverter.GetBytes(PreferPublicSource));
+                }
+
+                socket.Connect(peer, Fabric.TopologyDie.GrpcPortDefault);
+            }
+        );
 
     private static IPAddress? LocalAddress(IPAddress address, Action<Socket> attach)
     {

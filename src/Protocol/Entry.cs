@@ -249,7 +249,11 @@ public abstract record EntryPayload
     /// <summary>An agent is new, or has new addresses. From <see cref="FeatureLevels.Agents"/>, like the next three.</summary>
     /// <param name="Token">The serial of its join token.</param>
     public sealed record AgentRegistered(NodeId Node, string Name, EquatableArray<HostPort> Addresses, string Token)
-        : EntryPayload;
+        : EntryPayload
+    {
+        /// <summary>What that token allows.</summary>
+        public AgentTerms Terms { get; init; }
+    }
 
     /// <summary>A request, never an entry: the master appends <see cref="AgentRegistered"/> and <see cref="Joined"/> as needed.</summary>
     /// <param name="Source">The IP address that the agent's call came from.</param>
@@ -264,10 +268,29 @@ public abstract record EntryPayload
         LogIndex After,
         NodeId? Holder,
         string Token
-    ) : EntryPayload;
+    ) : EntryPayload
+    {
+        /// <summary>What that token allows.</summary>
+        public AgentTerms Terms { get; init; }
+
+        /// <summary>An operator lets this machine in. Needs <see cref="FeatureLevels.Inventory"/>.</summary>
+        public bool IsApproved { get; init; }
+    }
+
+    /// <summary>A machine asks to join and is refused. From <see cref="FeatureLevels.Inventory"/>.</summary>
+    /// <param name="SinceUnixMs">When this name was first refused from this address; 0: not known.</param>
+    public sealed record JoinRefused(AgentJoinRequested Request, JoinRefusal Refusal, long SinceUnixMs) : EntryPayload
+    {
+        /// <summary>The machine no longer asks.</summary>
+        public bool IsOver { get; init; }
+    }
 
     /// <summary>These agents are no longer monitored, and their names are free.</summary>
-    public sealed record AgentsRemoved(EquatableArray<NodeId> Nodes, Warrant Warrant) : EntryPayload;
+    public sealed record AgentsRemoved(EquatableArray<NodeId> Nodes, Warrant Warrant) : EntryPayload
+    {
+        /// <summary>The master removed them, so it is not in the audit log. Needs <see cref="FeatureLevels.Inventory"/>.</summary>
+        public bool IsExpiry { get; init; }
+    }
 
     /// <summary>These members and agents have exactly these labels from here on.</summary>
     /// <param name="Labels">Sorted by key.</param>

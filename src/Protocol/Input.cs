@@ -96,6 +96,9 @@ public abstract record Input
     /// <param name="At">When that was true.</param>
     public sealed record AgentsObserved(AgentObservation Seen, Instant At) : Input;
 
+    /// <summary>A machine has asked this server to join with a node's name. It is a sign of life, whatever the answer.</summary>
+    public sealed record NameClaimed(NodeId Node, BootId Boot) : Input;
+
     /// <summary>Nobody waits for this wish any more: it is not asked for again.</summary>
     public sealed record Withdrawn(ulong Nonce) : Input;
 

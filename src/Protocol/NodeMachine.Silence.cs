@@ -57,6 +57,12 @@ public sealed partial class NodeMachine
     {
         agents.Note(self, observed.Seen, observed.At);
         deaths.Note(observed.Seen);
+        if (raft.IsReady)
+        {
+            admission.Review();
+            expiry.Review();
+        }
+
         if (raft.Leader is { } leader && leader != self && Book.FeatureLevel >= FeatureLevels.Agents)
         {
             // An observation that waited in this node's queue is as old as one that waited in the network.

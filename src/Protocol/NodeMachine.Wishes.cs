@@ -94,6 +94,8 @@ public sealed partial class NodeMachine
             {
                 EntryPayload.StopPlanned stop => backend.OnDrainRequest(stop),
                 EntryPayload.MapChanged changed => mapDesk.OnWish(changed),
+                EntryPayload.AgentJoinRequested join => admission.Refusal(join) ?? master.OnWish(join),
+                EntryPayload.JoinRefused refused => admission.OnRefused(refused),
                 _ => master.OnWish(wish),
             };
 
@@ -203,6 +205,7 @@ public sealed partial class NodeMachine
             EntryPayload.AgentJoinRequested or EntryPayload.AgentsRemoved or EntryPayload.NodesLabelled =>
                 AgentRules.Holds(Book, wish),
             EntryPayload.ConditionRequested request => ConditionController.Holds(Book, request),
+            EntryPayload.JoinRefused refused => Book.RefusedJoins.Holds(refused),
             EntryPayload.Revoked revoked => Revocations.Holds(revoked),
             EntryPayload.BootDescribed described => Book.Boots.Holds(described),
             EntryPayload.Opened { IsFoundAtBoot: true } ended => UncleanEnd.Find(Book, ended.Victim, ended.Life)

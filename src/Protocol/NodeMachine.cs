@@ -50,6 +50,8 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
     private readonly EntryClock entryClock = new();
     private readonly MasterMachine master;
     private readonly DeathJudge deaths;
+    private readonly AgentAdmission admission;
+    private readonly AgentExpiry expiry;
     private readonly MapDesk mapDesk;
     private readonly FeatureLevelGate features;
     private readonly LocalReclaim reclaim;
@@ -104,6 +106,8 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
         var liveness = new SiteLiveness(new MemberLiveness(context, watch, backend), agents);
         master = new MasterMachine(self.Node, map, nodes, liveness, options, outlet, raft, state, this);
         deaths = new DeathJudge(self.Node, map, peers, raft, state, liveness, entryClock, outlet, nonce);
+        admission = new AgentAdmission(state, map, raft, agents, entryClock, outlet);
+        expiry = new AgentExpiry(state, raft, agents, admission.PresenceOf, entryClock, outlet);
         features = new FeatureLevelGate(self, map, backend, peers);
         mapDesk = new MapDesk(map, raft, state, backend.TopologyRules);
         reporter = new ReporterMachine(self.Node, self.Life, stored, options, outlet, now)
@@ -263,6 +267,9 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
                 break;
             case Input.AgentsObserved observed:
                 OnAgentsObserved(observed);
+                break;
+            case Input.NameClaimed:
+                // DeathJudge has noted it.
                 break;
             case Input.Withdrawn withdrawn:
                 wishes.Remove(withdrawn.Nonce);

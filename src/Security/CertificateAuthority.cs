@@ -135,6 +135,12 @@ public sealed class CertificateAuthority(X509Certificate2 issuer, string cluster
             claims["networks"] = string.Join(' ', credential.Scope?.Networks ?? []);
         }
 
+        if (credential.Scope is { DynamicAddresses: true } scope)
+        {
+            claims["dynamic_addresses"] = true;
+            claims["expire_after"] = scope.ExpireAfterSeconds;
+        }
+
         return claims;
     }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json.Serialization;
 
 namespace ClusterRas.Security;
 
@@ -7,6 +8,17 @@ namespace ClusterRas.Security;
 /// <param name="Networks">In CIDR notation.</param>
 public sealed record JoinScope(IReadOnlyList<string> Names, IReadOnlyList<string> Networks)
 {
+    /// <summary>The longest <see cref="ExpireAfterSeconds"/>: a year.</summary>
+    public const long ExpireAfterSecondsMax = 366 * 86_400;
+
+    /// <summary>A node that is down may return from another address, or take the address of a node that is down.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool DynamicAddresses { get; init; }
+
+    /// <summary>A node that has been down for this long is removed; 0: never.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long ExpireAfterSeconds { get; init; }
+
     /// <summary>Whether a node may have this name.</summary>
     public bool Admits(string name) => Names.Count == 0 || Names.Any(pattern => NamePattern.Matches(pattern, name));
 

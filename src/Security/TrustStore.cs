@@ -117,10 +117,31 @@ public sealed class TrustStore
 
     /// <summary>Checks a token: a JWT signed by one of the CAs.</summary>
     /// <exception cref="CredentialException">It is not valid.</exception>
-    public async Task<Credential> VerifyAsync(string token)
+    public async Task<Credential> VerifyAsync(string token) =>
+        RequireCurrent(await ReadAsync(token, tokens.Value).ConfigureAwait(false), "token");
+
+    /// <summary>What a join token says if one of the CAs has signed it, even if it has expired or is revoked. It grants nothing.</summary>
+    /// <returns>Null: it is no join token of this cluster.</returns>
+    public async Task<Credential?> ReadLapsedJoinTokenAsync(string token)
+    {
+        var anyTime = tokens.Value.Clone();
+        anyTime.ValidateLifetime = false;
+        try
+        {
+            return await ReadAsync(token, anyTime).ConfigureAwait(false) is { Role: AccessRole.Join } join
+                ? join
+                : null;
+        }
+        catch (CredentialException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<Credential> ReadAsync(string token, TokenValidationParameters rules)
     {
         var handler = new JsonWebTokenHandler { MaximumTokenSizeInBytes = JoinTokenCharsMax };
-        var result = await handler.ValidateTokenAsync(token, tokens.Value).ConfigureAwait(false);
+        var result = await handler.ValidateTokenAsync(token, rules).ConfigureAwait(false);
         if (
             result is { IsValid: true, SecurityToken: JsonWebToken jwt }
             && jwt.TryGetPayloadValue("role", out string? name)
@@ -128,8 +149,10 @@ public sealed class TrustStore
             && Credential.IsName(jwt.Subject)
         )
         {
-            var scope = role == AccessRole.Join ? new JoinScope(ListOf(jwt, "names"), ListOf(jwt, "networks")) : null;
-            return RequireCurrent(new(cluster!, role, jwt.Subject, jwt.Id, jwt.ValidTo) { Scope = scope }, "token");
+            return new(cluster!, role, jwt.Subject, jwt.Id, jwt.ValidTo)
+            {
+                Scope = role == AccessRole.Join ? ScopeOf(jwt) : null,
+            };
         }
 
         throw new CredentialException(
@@ -137,6 +160,17 @@ public sealed class TrustStore
                 ? $"the token expired at {expired.Expires:u}"
                 : "the token is incomplete or was not issued for this cluster"
         );
+    }
+
+    private static JoinScope ScopeOf(JsonWebToken jwt)
+    {
+        var isDynamic = jwt.TryGetPayloadValue("dynamic_addresses", out bool allowed) && allowed;
+        var seconds = isDynamic && jwt.TryGetPayloadValue("expire_after", out long given) ? given : 0;
+        return new(ListOf(jwt, "names"), ListOf(jwt, "networks"))
+        {
+            DynamicAddresses = isDynamic,
+            ExpireAfterSeconds = Math.Clamp(seconds, 0, JoinScope.ExpireAfterSecondsMax),
+        };
     }
 
     // Required, so that a limit in another format does not read as no limit.

@@ -57,6 +57,7 @@ internal static class EnumNames
             HandlerOutcome outcome => (V1.HandlerOutcome)outcome,
             NoticeMoment moment => (V1.NoticeMoment)moment,
             NoticeStage stage => (V1.NoticeStage)stage,
+            JoinRefusalCause cause => (V1.JoinRefusalCause)cause,
             GroupCause cause => (V1.GroupCause)cause,
             ConditionClearing clearing => (V1.ConditionClearing)clearing,
             PanicReportingState state => (V1.PanicReportingState)state,

@@ -122,10 +122,13 @@ public sealed class AgentJoinTests : IDisposable
         (await one.CallAsync(client => client.GetHistoryAsync(new()))).Outages.ShouldBe(before.Outages);
         (await two.CallAsync(client => client.GetHistoryAsync(new()))).Outages.ShouldBeEmpty();
 
-        // Only its credential lets a node move.
+        // Something answers at its old address, so it moves only with an approval, which any server can give.
         var ended = two.Joined.Life;
         (two.Host, two.Boot) = (Host(9, 22), AgentCaller.NewBoot());
         await RefusedAsync(two.JoinAsync(token), StatusCode.FailedPrecondition, "bound to other addresses");
+        var admin = await files.TokenAsync("anna", "admin");
+        await UntilRefusedAsync(admin, 3, "cn002", two.Host, JoinRefusalCause.Moved);
+        await cluster.UntilAsync("the approval", () => TryApproveAsync(admin, "cn002"));
         (await two.JoinAsync(two.Joined.Credential)).Node.ShouldBe(33u);
         await two.CallAsync(client => client.RecordUncleanEndAsync(new() { Ended = ended, AgeMs = 1000 }));
         (await two.JoinAsync(token)).History.Outages.ShouldHaveSingleItem().FoundAtBoot.ShouldBeTrue();
@@ -171,6 +174,14 @@ public sealed class AgentJoinTests : IDisposable
             await RefusedAsync(other.JoinOnceAsync(bearer), StatusCode.Unauthenticated, reason);
         }
 
+        // Of these, only the tokens that this cluster has signed leave a record.
+        var viewer = ours.SignToken(ours.NewCredential(AccessRole.Viewer, "x", TimeSpan.FromDays(1)));
+        await UntilRefusedAsync(viewer, 1, "cn002", other.Host, JoinRefusalCause.Token);
+        await RefusedAsync(
+            other.CallOnceAsync(1, revoked, channel => new Agents.AgentsClient(channel).GetHistoryAsync(new())),
+            StatusCode.Unauthenticated,
+            "revoked"
+        );
         await RefusedAsync(
             other.JoinOnceAsync(ours.SignToken(ours.NewCredential(AccessRole.Admin, "x", TimeSpan.FromDays(1)))),
             StatusCode.PermissionDenied,
@@ -233,6 +244,17 @@ public sealed class AgentJoinTests : IDisposable
                 StatusCode.Unavailable,
                 "still sending heartbeats"
             );
+
+            // It is heard after a clone has asked, so these are two machines.
+            var clone = Agent("cn001", 3);
+            await cluster.UntilAsync(
+                "the clone is known as one",
+                async () =>
+                    (
+                        await Should.ThrowAsync<RpcException>(clone.JoinOnceAsync(joined.Credential))
+                    ).Status.Detail.Contains("two machines", StringComparison.Ordinal)
+            );
+            await UntilRefusedAsync(viewer, 1, "cn001", clone.Host, JoinRefusalCause.Duplicate);
         }
 
         (await live.JoinAsync(token)).Life.ShouldBe(joined.Life);
@@ -314,6 +336,39 @@ public sealed class AgentJoinTests : IDisposable
             Attachment = new() { Type = type, Source = source },
             Text = "oops",
         };
+
+    private Task UntilRefusedAsync(string bearer, int server, string name, string host, JoinRefusalCause cause) =>
+        cluster.UntilAsync(
+            $"n{server} lists the refusal of {name}",
+            async () =>
+            {
+                var reply = await Agent("client", 250)
+                    .CallOnceAsync(
+                        server,
+                        bearer,
+                        channel => new Nodes.NodesClient(channel).ListRefusedJoinsAsync(new())
+                    );
+                return reply.Joins.Any(join => (join.Name, join.Source, join.Cause) == (name, host, cause));
+            }
+        );
+
+    private async Task<bool> TryApproveAsync(string bearer, string name)
+    {
+        try
+        {
+            await Agent("client", 250)
+                .CallOnceAsync(
+                    3,
+                    bearer,
+                    channel => new Nodes.NodesClient(channel).ApproveJoinsAsync(new() { Hosts = name, By = "anna" })
+                );
+            return true;
+        }
+        catch (RpcException error) when (error.Status.Detail.Contains("may still be running", StringComparison.Ordinal))
+        {
+            return false;
+        }
+    }
 
     private async Task StartAsync(int servers, params string[] options)
     {

@@ -63,6 +63,8 @@ public class AgentRegistryTests
     {
         var node = site.Join("cn1", "10.9.0.1");
 
+        site.See(node, AgentState.Unreachable);
+        site.Run(1);
         site.Ask(site.Request("cn1", "10.9.0.7", boot: 2) with { Holder = node }).ShouldBe("");
 
         site.Book.Agents.At("10.9.0.7").ShouldBe([node]);

@@ -63,7 +63,8 @@ internal sealed class AgentSite
     /// <returns>The refusal; empty: committed.</returns>
     public string Ask(EntryPayload request) => Answer(asked => new Input.Asked(asked, request));
 
-    public string AskDeath(IncidentId incident) => Answer(asked => new Input.DeathAsked(new(asked, incident, 600_000)));
+    public string AskDeath(IncidentId incident, int? server = null) =>
+        Answer(asked => new Input.DeathAsked(new(asked, incident, 600_000)), server);
 
     /// <summary>From now on these servers, or all, find the agent so. Null: they hear it.</summary>
     public void See(NodeId node, AgentState? state, params int[] servers)
@@ -115,9 +116,9 @@ internal sealed class AgentSite
         );
     }
 
-    private string Answer(Func<ulong, Input> input)
+    private string Answer(Func<ulong, Input> input, int? at = null)
     {
-        var (asked, from, server) = (++nonce, Cluster.Effects.Count, Follower);
+        var (asked, from, server) = (++nonce, Cluster.Effects.Count, at ?? Follower);
         Cluster.Give(server, input(asked));
         for (var round = 0; round < 200; round++)
         {

@@ -185,6 +185,20 @@ public static class Samples
             new NodeId(40),
             "0a1b"
         ),
+        new EntryPayload.AgentRegistered(new NodeId(40), "cn1", [AgentAddress], "0a1b") { Terms = new(true, 600_000) },
+        new EntryPayload.JoinRefused(
+            new("cn1", [AgentAddress], "10.0.0.1", new BootId(7), default, null, "0a1b")
+            {
+                Terms = new(true, 0),
+                IsApproved = true,
+            },
+            JoinRefusal.OfDuplicate("cn1"),
+            1_800_000_000_000
+        )
+        {
+            IsOver = true,
+        },
+        new EntryPayload.AgentsRemoved([new NodeId(40)], new Warrant("rasd", "absent", 5)) { IsExpiry = true },
         new EntryPayload.AgentsRemoved([new NodeId(40), new NodeId(70_000)], new Warrant("anna", "retired", 5)),
         new EntryPayload.NodesLabelled(
             [new NodeId(0), new NodeId(40)],

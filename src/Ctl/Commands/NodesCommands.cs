@@ -20,6 +20,8 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                 ("rasctl nodes --state panicked --state silent", "the nodes that have failed"),
                 ("rasctl nodes label 'cn[001-040]' rack=r1 spare-", "set one label and remove another"),
                 ("rasctl nodes --label rack=r1 --hostlist", "cn[001-040], for pdsh or rasctl maintenance"),
+                ("rasctl nodes refused", "the machines that cannot join, and why"),
+                ("rasctl nodes approve cn017", "let a refused agent join from its new address"),
                 ("rasctl nodes remove 'cn[039-040]'", "stop monitoring two agents that are off"),
             ],
             ""
@@ -42,6 +44,8 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
         nodes.Add(Clear());
         nodes.Add(Quarantine(isRelease: false));
         nodes.Add(Quarantine(isRelease: true));
+        nodes.Add(new RefusedJoinsCommand(asking, surroundings).Create());
+        nodes.Add(Approve());
         nodes.Add(Remove());
         return nodes;
     }
@@ -168,12 +172,61 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
         return command;
     }
 
+    private Command Approve()
+    {
+        var hosts = new Argument<string>("HOSTLIST")
+        {
+            Description = "Names from rasctl nodes refused, such as cn[001-100]",
+        };
+        var address = new Option<string?>("--address")
+        {
+            Description = "Only the machine that asks from this address",
+            HelpName = "IP",
+        };
+        var signing = new Signing();
+        var command = new Command(
+            "approve",
+            "Let refused agents join. They keep history, labels, maintenance and quarantine."
+        )
+        {
+            hosts,
+            address,
+        };
+        signing.AddTo(command);
+        command.SetAction(
+            async (parsed, stop) =>
+            {
+                var request = new ApproveJoinsRequest
+                {
+                    Hosts = HostArgument.Checked(parsed.GetRequiredValue(hosts)),
+                    Address = parsed.GetValue(address) ?? "",
+                    By = signing.By(parsed),
+                    Why = signing.Why(parsed),
+                };
+                if (parsed.GetValue(address) is "")
+                {
+                    throw RefusedException.Usage("--address is empty; expected an IP address.");
+                }
+
+                var reply = await CallAsync(
+                        parsed,
+                        (client, options) => client.ApproveJoinsAsync(request, options),
+                        stop
+                    )
+                    .ConfigureAwait(false);
+                return Write(parsed, "approved", reply.Hosts, reply.Count);
+            }
+        );
+        return command;
+    }
+
     private Command Remove()
     {
         var hosts = new Argument<string>("HOSTLIST") { Description = "Agents, such as cn[001-100]" };
         var force = new Option<bool>("--force")
         {
-            Description = "Also remove running agents. They join again while their token is valid",
+            Description =
+                "Also remove quarantined agents, and running ones, which join again while their token is valid",
         };
         var signing = new Signing();
         var command = new Command("remove", "Stop monitoring agents, close their incidents and free their names.")
@@ -198,6 +251,11 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                         stop
                     )
                     .ConfigureAwait(false);
+                if (reply.QuarantinedHosts.Length > 0)
+                {
+                    surroundings.Note($"this ends the quarantine of {Printable.Of(reply.QuarantinedHosts)}.");
+                }
+
                 return Write(parsed, "removed", reply.Hosts, reply.Count);
             }
         );

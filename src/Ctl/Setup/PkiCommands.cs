@@ -23,6 +23,8 @@ internal sealed class PkiCommands(AskingOptions asking, Surroundings surrounding
             shared.Role,
             scope.Names,
             scope.Networks,
+            scope.DynamicAddresses,
+            scope.ExpireAfter,
             shared.Days,
         };
         return new("token", "Tokens for the console, Prometheus, API clients and agents.")

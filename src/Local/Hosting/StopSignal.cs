@@ -13,6 +13,10 @@ internal sealed class StopSignal : IDisposable
 
     public Task Received => received.Task;
 
+    /// <summary>Stops the process as a signal would.</summary>
+    /// <returns>False: it is stopping already.</returns>
+    public bool Raise() => received.TrySetResult();
+
     public void Dispose() => Array.ForEach(registrations, registration => registration.Dispose());
 
     private PosixSignalRegistration On(PosixSignal signal, ILogger log) =>

@@ -19,9 +19,10 @@ internal static partial class AgentJoinLog
         string version
     );
 
-    /// <summary group="Agents">A machine has a valid token or credential, but may not join with this name and these
+    /// <summary group="Agents">A machine has a token or credential of this cluster, but may not join with this name and these
     /// addresses.</summary>
-    /// <remarks>If the node has moved, remove it with rasctl nodes remove. If the token is too narrow, create another.</remarks>
+    /// <remarks>See rasctl nodes refused. If the node has moved, run rasctl nodes approve. If the token is too narrow or has
+    /// expired, create another.</remarks>
     [LoggerMessage(
         Level = LogLevel.Warning,
         EventName = "agents.refused",

@@ -6,6 +6,7 @@ using ClusterRas.Node.Security;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Protocol;
 using Google.Protobuf;
+using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Agents;
@@ -16,6 +17,8 @@ internal sealed class AgentJoins(
     CurrentMap map,
     StatusFeed feed,
     ClusterClient cluster,
+    CoreGateway core,
+    JoinRefusals refusals,
     ILoggerFactory logs
 ) : IDisposable
 {
@@ -24,6 +27,7 @@ internal sealed class AgentJoins(
     // The core scans its pending requests at every step.
     private readonly ConcurrencyLimiter joins = AgentCall.Limiter(running: 64, waiting: 512);
     private readonly AgentRateLimit rate = new("new boots or addresses");
+    private readonly DuplicateWatch duplicates = new();
     private readonly ILogger log = logs.CreateLogger("agents");
 
     public void Dispose() => joins.Dispose();
@@ -36,8 +40,23 @@ internal sealed class AgentJoins(
     )
     {
         var request = Read(wire, caller, source);
-        RequireScope(request, caller);
+        if (map.Nodes.FindNode(request.Name) is { } claimed)
+        {
+            core.Post(new Input.NameClaimed(claimed.Id, request.Boot));
+        }
+
+        if (TokenProblem(request, caller) is { } problem)
+        {
+            var code = caller.Credential is null ? StatusCode.Unauthenticated : StatusCode.PermissionDenied;
+            throw await RefuseAsync(request, new(JoinRefusalCause.Token, problem), code, stop).ConfigureAwait(false);
+        }
+
         AgentCall.RequireMaster(map);
+        if (await RefusalAsync(request, stop).ConfigureAwait(false) is { } refusal)
+        {
+            throw await RefuseAsync(request, refusal, StatusCode.FailedPrecondition, stop).ConfigureAwait(false);
+        }
+
         if (ReplyIfJoined(request) is { } renewed)
         {
             return renewed;
@@ -51,7 +70,7 @@ internal sealed class AgentJoins(
         return reply;
     }
 
-    private static EntryPayload.AgentJoinRequested Read(V1.AgentJoinRequest wire, Caller caller, IPAddress source)
+    private EntryPayload.AgentJoinRequested Read(V1.AgentJoinRequest wire, Caller caller, IPAddress source)
     {
         if (!DnsLabel.IsValid(wire.Name))
         {
@@ -77,8 +96,20 @@ internal sealed class AgentJoins(
             throw AgentCall.Invalid("an agent has one or two different IP addresses; both or neither may be loopback");
         }
 
-        var token = caller.Agent is null ? caller.Credential!.Serial : "";
-        return new(wire.Name, addresses, AgentCall.HostOf(source), new(boot), default, caller.Agent?.Node, token);
+        var token = caller.Agent is null ? caller.Credential : null;
+        var scope = map.Book.FeatureLevel >= FeatureLevels.Inventory ? token?.Scope : null;
+        return new(
+            wire.Name,
+            addresses,
+            AgentCall.HostOf(source),
+            new(boot),
+            default,
+            caller.Agent?.Node,
+            token?.Serial ?? ""
+        )
+        {
+            Terms = scope is null ? default : new(scope.DynamicAddresses, scope.ExpireAfterSeconds * 1000),
+        };
     }
 
     private static HostPort ReadAddress(string text) =>
@@ -91,24 +122,67 @@ internal sealed class AgentJoins(
                 "an address must be IP:PORT, and not a wildcard, multicast, link-local or IPv4-mapped one"
             );
 
-    private void RequireScope(EntryPayload.AgentJoinRequested request, Caller caller)
+    private static string? TokenProblem(EntryPayload.AgentJoinRequested request, Caller caller)
     {
-        var (holder, scope) = (caller.Name, caller.Credential!.Scope);
+        if (caller.Credential is not { Name: var holder, Scope: var scope })
+        {
+            return caller.Failure;
+        }
+
+        if (caller.Agent is { } agent && agent.Name != request.Name)
+        {
+            return $"the credential is that of {holder}, not of {request.Name}";
+        }
+
+        if (scope?.Admits(request.Name) == false)
+        {
+            return $"the join token {holder} does not admit the name {request.Name}";
+        }
+
         var outside = request
             .Addresses.Select(static address => address.Host)
             .Prepend(request.Source)
             .FirstOrDefault(host => scope?.Admits(IPAddress.Parse(host.Split('%')[0])) == false);
-        var reason =
-            caller.Agent is { } agent && agent.Name != request.Name
-                ? $"the credential is that of {holder}, not of {request.Name}"
-            : scope?.Admits(request.Name) == false ? $"the join token {holder} does not admit the name {request.Name}"
-            : outside is not null ? $"the join token {holder} does not admit the address {outside}"
-            : null;
-        if (reason is not null)
+        return outside is null ? null : $"the join token {holder} does not admit the address {outside}";
+    }
+
+    /// <summary>What this server can decide without the master; null: nothing speaks against the join.</summary>
+    private async Task<JoinRefusal?> RefusalAsync(EntryPayload.AgentJoinRequested request, CancellationToken stop)
+    {
+        var book = map.Book;
+        if (book.FeatureLevel < FeatureLevels.Agents)
         {
-            log.AgentRefused(request.Name, request.Source, reason);
-            throw AgentCall.Denied(reason);
+            // A new cluster raises its level shortly after it has elected a master.
+            throw AgentCall.Unavailable($"agents need feature level {FeatureLevels.Agents}; see rasctl status");
         }
+
+        var refusal = AgentRules.Refusal(book, map.Topology, request);
+        var mayBeDuplicate = refusal is null or { IsApprovable: true, Cause: not JoinRefusalCause.Duplicate };
+        if (mayBeDuplicate && book.Agents.Find(request.Name) is { Node: var node } && IsOtherBoot(book))
+        {
+            var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+            if (IsOtherBoot(status.Book) && duplicates.IsDuplicate(status, node, request.Boot))
+            {
+                return JoinRefusal.OfDuplicate(request.Name);
+            }
+        }
+
+        return refusal;
+
+        bool IsOtherBoot(IncidentBook state) =>
+            state.Agents.Find(request.Name) is { } agent
+            && state.Lives.GetValueOrDefault(agent.Node)?.Current.Boot != request.Boot;
+    }
+
+    private async Task<RpcException> RefuseAsync(
+        EntryPayload.AgentJoinRequested request,
+        JoinRefusal refusal,
+        StatusCode code,
+        CancellationToken stop
+    )
+    {
+        await refusals.RecordAsync(request, refusal, stop).ConfigureAwait(false);
+        return Refuse(request, refusal.Reason, code);
     }
 
     private async Task<V1.AgentJoinReply> CommitAsync(EntryPayload.AgentJoinRequested request, CancellationToken stop)
@@ -120,7 +194,9 @@ internal sealed class AgentJoins(
             var result = await cluster.CommitAsync(PrepareAsync, CommitPolicy.Repeatable, stop).ConfigureAwait(false);
             if (!result.IsCommitted)
             {
-                throw Refuse(request, result.Reason);
+                throw result.Reason == AgentRules.Undecided
+                    ? AgentCall.Unavailable(result.Reason)
+                    : Refuse(request, result.Reason);
             }
         }
 
@@ -162,12 +238,6 @@ internal sealed class AgentJoins(
     private V1.AgentJoinReply? ReplyIfJoined(EntryPayload.AgentJoinRequested request)
     {
         var (book, servers) = (map.Book, map.Topology);
-        if (book.FeatureLevel < FeatureLevels.Agents)
-        {
-            // A new cluster raises its level shortly after it has elected a master.
-            throw AgentCall.Unavailable($"agents need feature level {FeatureLevels.Agents}; see rasctl status");
-        }
-
         return AgentRules.WhyNot(book, servers, request) is { } reason ? throw Refuse(request, reason)
             : book.Agents.Find(request.Name) is { } agent
             && agent.Addresses == request.Addresses
@@ -177,10 +247,25 @@ internal sealed class AgentJoins(
             : null;
     }
 
-    private Grpc.Core.RpcException Refuse(EntryPayload.AgentJoinRequested request, string reason)
+    private RpcException Refuse(
+        EntryPayload.AgentJoinRequested request,
+        string reason,
+        StatusCode code = StatusCode.FailedPrecondition
+    )
     {
         log.AgentRefused(request.Name, request.Source, reason);
-        return AgentCall.Refused(reason);
+        Metadata trailers = [];
+        if (
+            code == StatusCode.FailedPrecondition
+            && map.Book.Agents.Find(request.Name) is { } known
+            && !known.Addresses.Any(address => address.Host == request.Source)
+        )
+        {
+            // The machine may still have these, behind another address that its routes now prefer.
+            trailers.Add(BoundAddresses.Trailer, string.Join(' ', known.Addresses));
+        }
+
+        return new(new Status(code, reason), trailers);
     }
 
     private V1.AgentJoinReply Reply(IncidentBook book, Topology servers, AgentRecord agent, NodeLives lives)

@@ -168,7 +168,11 @@ internal sealed class AgentTable(
             PanicReporting = PanicReporting.Remove(node);
         }
 
-        agent.Addresses = record.Addresses.Count > servers.DieCount ? [record.Addresses[0]] : record.Addresses;
+        // Whatever answers at an address that another node has taken says nothing about this one.
+        agent.Addresses =
+        [
+            .. record.Addresses.Take(servers.DieCount).Where(address => book.Agents.Has(node, address.Host)),
+        ];
         return agent;
     }
 }

@@ -20,7 +20,9 @@ internal sealed class AgentsService(
     public override Task<V1.AgentJoinReply> Join(V1.AgentJoinRequest request, ServerCallContext context) =>
         joins.JoinAsync(
             request,
-            CallerOf(context),
+            context.GetHttpContext().Features.Get<Caller>() is { LapsedToken: not null } lapsed
+                ? lapsed
+                : CallerOf(context),
             context.GetHttpContext().Features.GetRequiredFeature<CallerConnection>().Address,
             context.CancellationToken
         );

@@ -17,7 +17,11 @@ internal static class AccessRules
                     .RequireAssertion(check =>
                         check.Resource is HttpContext http
                         && RoleFor(http) is { } role
-                        && (Caller.Of(http).Has(role) || (AdmitsNodes(http) && Caller.Of(http).Has(AccessRole.Node)))
+                        && (
+                            Caller.Of(http).Has(role)
+                            || (AdmitsNodes(http) && Caller.Of(http).Has(AccessRole.Node))
+                            || IsLapsedJoin(http, role)
+                        )
                     )
                     .Build()
             );
@@ -45,10 +49,10 @@ internal static class AccessRules
             ["clusterras.v1.SerialConsoles", "SendSysRq"] => AccessRole.Operator,
             ["clusterras.v1.SerialConsoles", "SendDestructiveSysRq" or "AttachConsole"] => AccessRole.Admin,
             ["clusterras.v1.SerialRelay", _] => AccessRole.Node,
-            ["clusterras.v1.Nodes", "ListNodes"] => AccessRole.Viewer,
+            ["clusterras.v1.Nodes", "ListNodes" or "ListRefusedJoins"] => AccessRole.Viewer,
             ["clusterras.v1.Nodes", "LabelNodes" or "QuarantineNodes" or "ReleaseNodes" or "ClearConditions"] =>
                 AccessRole.Operator,
-            ["clusterras.v1.Nodes", "RemoveNodes"] => AccessRole.Admin,
+            ["clusterras.v1.Nodes", "RemoveNodes" or "ApproveJoins"] => AccessRole.Admin,
             ["clusterras.v1.Notifications", "Test"] => AccessRole.Operator,
             ["clusterras.v1.Cluster", "ConfirmDeath"] => AccessRole.Viewer,
             ["clusterras.v1.Cluster", var method] => RoleForCluster(method),
@@ -58,6 +62,10 @@ internal static class AccessRules
                 AccessRole.Viewer,
             _ => null,
         };
+
+    /// <summary>The Join RPC refuses these itself, once it has read which node is asking.</summary>
+    private static bool IsLapsedJoin(HttpContext context, AccessRole needed) =>
+        needed == AccessRole.Join && Caller.Of(context).LapsedToken is not null;
 
     /// <summary>The viewer RPCs that one node may also call on another.</summary>
     private static bool AdmitsNodes(HttpContext context) =>

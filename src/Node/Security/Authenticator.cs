@@ -85,7 +85,9 @@ internal sealed class Authenticator(
             }
             catch (CredentialException error)
             {
-                return new(null, error.Message);
+                var isJoin = token is not null && context.Request.Path == "/clusterras.v1.Agents/Join";
+                var lapsed = isJoin ? await trust.ReadLapsedJoinTokenAsync(token!).ConfigureAwait(false) : null;
+                return new(null, error.Message) { LapsedToken = lapsed };
             }
         }
 

@@ -29,6 +29,9 @@ internal sealed record Caller(Credential? Credential, string Failure = "")
     /// <summary>The node whose agent credential it presented.</summary>
     public Agents.AgentIdentity? Agent { get; init; }
 
+    /// <summary>The expired or revoked join token that it presented to join. The call is refused, but the attempt is recorded.</summary>
+    public Credential? LapsedToken { get; init; }
+
     /// <summary>It presented a join token or an agent credential.</summary>
     public bool IsAgent => Credential?.Role.IsForAgents() == true;
 

@@ -1,4 +1,5 @@
 using ClusterRas.Master.Handlers;
+using ClusterRas.Node.Agents;
 using ClusterRas.Transport.Grpc;
 using ClusterRas.Views;
 using Grpc.Reflection;
@@ -45,7 +46,7 @@ internal static class ApiRegistration
                 provider.GetRequiredService<HandlerRoster>(),
                 new SubscribedHandlers(TimeProvider.System)
             ))
-            .AddSingleton<Agents.AgentJoins>()
+            .AddAgentIdentity()
             .AddSingleton<Agents.AgentReports>()
             .AddSingleton<Agents.AgentEvidence>()
             .AddSingleton<HealthService>()

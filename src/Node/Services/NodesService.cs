@@ -7,8 +7,12 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Services;
 
 /// <summary>Lists, labels, quarantines and removes servers and agents.</summary>
-internal sealed class NodesService(StatusFeed feed, ClusterClient cluster, Conditions.ConditionActions conditions)
-    : V1.Nodes.NodesBase
+internal sealed class NodesService(
+    StatusFeed feed,
+    ClusterClient cluster,
+    Conditions.ConditionActions conditions,
+    Agents.JoinApprovals approvals
+) : V1.Nodes.NodesBase
 {
     // Well below the audit log's length, in which a server finds that its request was committed.
     private const int EntriesAtOnce = 32;
@@ -48,8 +52,23 @@ internal sealed class NodesService(StatusFeed feed, ClusterClient cluster, Condi
         var agents = Removable(status, request);
         var entry = new EntryPayload.AgentsRemoved(agents, ClusterService.Signed(request.By, request.Why));
         await cluster.CommitOrThrowAsync(entry, context.CancellationToken).ConfigureAwait(false);
-        return new() { Hosts = HostList.Compress(agents.Select(status.Nodes.NameOf)), Count = (uint)agents.Count };
+        return new()
+        {
+            Hosts = HostList.Compress(agents.Select(status.Nodes.NameOf)),
+            Count = (uint)agents.Count,
+            QuarantinedHosts = HostList.Compress(
+                agents.Where(status.Book.Conditions.IsQuarantined).Select(status.Nodes.NameOf)
+            ),
+        };
     }
+
+    public override Task<V1.ListRefusedJoinsReply> ListRefusedJoins(
+        V1.ListRefusedJoinsRequest request,
+        ServerCallContext context
+    ) => Task.FromResult(approvals.List(request));
+
+    public override Task<V1.ChangedNodes> ApproveJoins(V1.ApproveJoinsRequest request, ServerCallContext context) =>
+        approvals.ApproveAsync(request, context.CancellationToken);
 
     public override Task<V1.ChangedNodes> QuarantineNodes(V1.QuarantineRequest request, ServerCallContext context) =>
         conditions.QuarantineAsync(request, context.CancellationToken);
@@ -113,6 +132,10 @@ internal sealed class NodesService(StatusFeed feed, ClusterClient cluster, Condi
         Refuse(
             node => !request.Force && status.HealthOf(node) is not (NodeHealth.AgentDown or NodeHealth.Unheard),
             "rasd may still be running there; stop it first, or use --force"
+        );
+        Refuse(
+            node => !request.Force && status.Book.Conditions.IsQuarantined(node),
+            "that would end a quarantine. Use rasctl nodes approve if the machine has moved, or --force if it is gone"
         );
         return nodes;
 

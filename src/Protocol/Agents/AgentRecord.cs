@@ -13,6 +13,9 @@ public sealed record AgentRecord(
     LogIndex Index
 )
 {
+    /// <summary>What that token allows.</summary>
+    public AgentTerms Terms { get; init; }
+
     /// <summary>The entry that removed it; null: it is monitored.</summary>
     public LogIndex? RemovedAt { get; init; }
 }

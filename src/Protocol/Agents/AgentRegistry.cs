@@ -39,8 +39,11 @@ public sealed record AgentRegistry
     /// <summary>The monitored agent of this name; null: none.</summary>
     public AgentRecord? Find(string name) => ByName.TryGetValue(name, out var node) ? Active[node] : null;
 
-    /// <summary>The monitored agents that have this IP address. Several have it only after one has moved with its credential.</summary>
+    /// <summary>The monitored agents that are registered with this IP address. If there are several, the last has taken it from the others.</summary>
     public ImmutableArray<NodeId> At(string host) => ByHost.GetValueOrDefault(host, []);
+
+    /// <summary>The agent is registered with this IP address, and no other has taken it since.</summary>
+    public bool Has(NodeId node, string host) => At(host) is [.., var last] && last == node;
 
     /// <summary>The labels of a member or an agent, sorted by key.</summary>
     public EquatableArray<NodeLabel> LabelsOf(NodeId node) => Labels.GetValueOrDefault(node).Labels;
@@ -93,7 +96,10 @@ public sealed record AgentRegistry
 
         return this with
         {
-            Active = Active.SetItem(node, new(node, entry.Name, entry.Addresses, entry.Token, index)),
+            Active = Active.SetItem(
+                node,
+                new(node, entry.Name, entry.Addresses, entry.Token, index) { Terms = entry.Terms }
+            ),
             ByName = ByName.SetItem(entry.Name, node),
             ByHost = hosts,
             NextId = new(Math.Max(NextId.Value, node.Value + 1)),

@@ -8,57 +8,27 @@ public static class AgentRules
     /// <summary>The refusal of a request that may succeed if it is made again from the current state.</summary>
     public const string Retry = AttachmentRules.Retry;
 
+    /// <summary>The answer while it is not known whether the machine that had a name or address is down. The agent asks again.</summary>
+    public const string Undecided =
+        "the node that had this name or address may still be running; ask again in a few seconds";
+
     /// <summary>Why the state rules out a join; null: it does not. Any server can check this before it asks the master.</summary>
-    public static string? WhyNot(IncidentBook book, Topology members, EntryPayload.AgentJoinRequested request)
-    {
-        var (name, known) = (request.Name, book.Agents.Find(request.Name));
-        if (book.FeatureLevel < FeatureLevels.Agents || members.Tuning[ClusterOption.AgentPort] == 0)
-        {
-            return "this cluster takes no agents: set limits.agent_port in its topology";
-        }
+    public static string? WhyNot(IncidentBook book, Topology members, EntryPayload.AgentJoinRequested request) =>
+        Refusal(book, members, request)?.Reason;
 
-        if (members.FindNode(name) is not null)
-        {
-            return $"{name} is a server of this cluster: give the agent another name";
-        }
+    /// <summary>The same with its cause. Only the master knows whether other nodes are down, so this assumes that they are.</summary>
+    public static JoinRefusal? Refusal(IncidentBook book, Topology members, EntryPayload.AgentJoinRequested request) =>
+        Refusal(book, members, request, static _ => AgentPresence.Gone);
 
-        if (!request.Addresses.Any(address => address.Host == request.Source))
-        {
-            return $"{name} connects from {request.Source}, which is not one of its addresses: agents cannot join through NAT";
-        }
-
-        if (known is not null && book.Lives.GetValueOrDefault(known.Node)?.Previous?.Boot == request.Boot)
-        {
-            return $"boot {request.Boot} of {name} has ended: another machine has joined with this name";
-        }
-
-        if (request.Holder is { } holder && known?.Node != holder)
-        {
-            return $"the credential is not that of {name}, or the node was removed";
-        }
-
-        if (
-            request.Holder is null
-            && known is not null
-            && !known.Addresses.Any(address => address.Host == request.Source)
-        )
-        {
-            return $"the name {name} is bound to other addresses: if the machine has moved, run rasctl nodes remove {name}";
-        }
-
-        // A node with a credential may move to an address that another has left, since its call comes from there.
-        foreach (var address in request.Addresses.Where(one => request.Holder is null || one.Host != request.Source))
-        {
-            if (book.Agents.At(address.Host) is { IsEmpty: false } owners && !owners.Contains(known?.Node ?? default))
-            {
-                return $"{address.Host} belongs to another node: find it with rasctl nodes, and remove it if it is gone";
-            }
-        }
-
-        return known is null && book.Agents.Active.Count >= Limits.AgentCountMax
-            ? $"the cluster has {Limits.AgentCountMax} agents, which is the limit"
-            : null;
-    }
+    internal static JoinRefusal? Refusal(
+        IncidentBook book,
+        Topology members,
+        EntryPayload.AgentJoinRequested request,
+        Func<NodeId, AgentPresence> presenceOf
+    ) =>
+        Misconfiguration(book, members, request) is { } reason
+            ? new(JoinRefusalCause.Configuration, reason)
+            : IdentityRules.Refusal(book, request, presenceOf);
 
     /// <summary>The state shows what was requested.</summary>
     internal static bool Holds(IncidentBook book, EntryPayload request) =>
@@ -89,6 +59,38 @@ public static class AgentRules
             _ => "one of the nodes has been removed",
         };
 
+    private static string? Misconfiguration(
+        IncidentBook book,
+        Topology members,
+        EntryPayload.AgentJoinRequested request
+    )
+    {
+        var name = request.Name;
+        if (book.FeatureLevel < FeatureLevels.Agents || members.Tuning[ClusterOption.AgentPort] == 0)
+        {
+            return "this cluster takes no agents: set limits.agent_port in its topology";
+        }
+
+        if (members.FindNode(name) is not null)
+        {
+            return $"{name} is a server of this cluster: give the agent another name";
+        }
+
+        if (name == "localhost" && book.Agents.Find(name) is null)
+        {
+            return "localhost is not a node's name: set the host name before the agent starts, or upgrade the agent";
+        }
+
+        if (!request.Addresses.Any(address => address.Host == request.Source))
+        {
+            return $"{name} connects from {request.Source}, which is not one of its addresses: agents cannot join through NAT";
+        }
+
+        return book.Agents.Find(name) is null && book.Agents.Active.Count >= Limits.AgentCountMax
+            ? $"the cluster has {Limits.AgentCountMax} agents, which is the limit"
+            : null;
+    }
+
     private static string Join(ClusterState state, IReplicatedLog log, EntryPayload.AgentJoinRequested request)
     {
         var known = state.Appended.Agents.Find(request.Name);
@@ -103,9 +105,17 @@ public static class AgentRules
         }
 
         var token = request.Holder is null ? request.Token : known!.Token;
+        var hasTerms = state.Committed.FeatureLevel >= FeatureLevels.Inventory;
+        var terms = hasTerms ? IdentityRules.TermsOf(request, known) : default;
+        var isRegistered =
+            known?.Addresses == request.Addresses
+            && known.Terms == terms
+            && known.Addresses.All(address => state.Appended.Agents.Has(node, address.Host));
         if (
-            (known is null || known.Addresses != request.Addresses)
-            && !log.Propose(new EntryPayload.AgentRegistered(node, request.Name, request.Addresses, token))
+            !isRegistered
+            && !log.Propose(
+                new EntryPayload.AgentRegistered(node, request.Name, request.Addresses, token) { Terms = terms }
+            )
         )
         {
             return Retry;

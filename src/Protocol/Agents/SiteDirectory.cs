@@ -35,8 +35,8 @@ public sealed class SiteDirectory(Topology members, EquatableArray<FormerNode> f
         members.FindHost(hostName)
         ?? (
             HostPort.TryParse(hostName, TopologyDie.GrpcPortDefault, out var address) && !address.IsName
-                ? agents.At(address.Host) is [var only]
-                    ? FindNode(only)
+                ? agents.At(address.Host) is [.., var latest]
+                    ? FindNode(latest)
                     : null
                 : Describe(agents.Find(HostName.FirstLabel(hostName)))
         );

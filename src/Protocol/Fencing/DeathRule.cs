@@ -1,3 +1,5 @@
+using ClusterRas.Fabric;
+
 namespace ClusterRas.Protocol;
 
 /// <summary>One node's <see cref="LifeSigns"/>, taken between two instants of the reader's clock.</summary>
@@ -64,12 +66,31 @@ internal static class DeathRule
             : own.Exists(one => one.NotBefore(one.Signs.HeardAgoMs) > panic + LastFrameWithin)
                 ? "it sent heartbeats after its panic report"
             : all.Any(static one => one.Signs.HasMovedOn)
-                ? "a kernel that cannot be its current crash kernel has answered at its address"
+                ? "a kernel that cannot be its current crash kernel has answered at its address or asked to join"
             : own.Exists(one => one.NotBefore(one.Signs.AnswersForMs) > crashKernel + CrashKernelAnswersWithin)
                 ? "a kernel began to answer at its address long after its crash kernel reported"
             : null;
 
         bool IsLater(BootId other) => other != default && other != boot && other != lives.Previous?.Boot;
+    }
+
+    /// <summary>Why an agent's name or address no longer stands for the boot that has failed.</summary>
+    public static string? Contest(IncidentBook book, NodeId node)
+    {
+        if (book.Agents.Active.GetValueOrDefault(node) is not { } agent)
+        {
+            return null;
+        }
+
+        var boot = book.Lives[node].Current.Boot;
+        if (book.RefusedJoins.Of(agent.Name).FirstOrDefault(join => join.Request.Boot != boot) is { } other)
+        {
+            return $"another boot has asked to join with its name, from {other.Request.Source}";
+        }
+
+        return agent.Addresses.All(address => book.Agents.Has(node, address.Host))
+            ? null
+            : "another node has taken its address";
     }
 
     /// <summary>What is missing for a proof that nothing has withdrawn.</summary>

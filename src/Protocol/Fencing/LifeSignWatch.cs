@@ -11,6 +11,7 @@ internal sealed class LifeSignWatch(ILiveness liveness, Outlet outlet)
 
     private readonly Dictionary<LinkId, Instant> refusedSince = [];
     private readonly Dictionary<NodeId, Instant> movedOnAt = [];
+    private readonly Dictionary<NodeId, (BootId Boot, Instant At)> claims = [];
     private readonly Dictionary<(NodeId Node, ReportDoor Origin), (BootId Boot, Instant At)> panics = [];
 
     public void Note(Input input)
@@ -26,6 +27,10 @@ internal sealed class LifeSignWatch(ILiveness liveness, Outlet outlet)
                 break;
             case Input.FromStore { News: StoreEvent.Signalled signalled }:
                 MovedOn(signalled.Signal.Node, outlet.Now - StoreDelay);
+                break;
+            case Input.NameClaimed claimed:
+                claims[claimed.Node] = (claimed.Boot, outlet.Now);
+                MovedOn(claimed.Node, outlet.Now);
                 break;
             case Input.Raised raised:
                 Note(raised.Report);
@@ -79,7 +84,7 @@ internal sealed class LifeSignWatch(ILiveness liveness, Outlet outlet)
         }
 
         return new LifeSigns(
-            boot,
+            claims.TryGetValue(node, out var claim) && !(heard > claim.At) ? claim.Boot : boot,
             Ago(heard),
             Ago(Earlier(PanicAt(node, boot, ReportDoor.KernelModule), crashKernel)),
             Ago(crashKernel),

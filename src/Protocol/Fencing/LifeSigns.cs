@@ -1,12 +1,12 @@
 namespace ClusterRas.Protocol;
 
 /// <summary>What one <c>rasd</c> process has seen of a node. Times are milliseconds before it was asked; null: never.</summary>
-/// <param name="Boot">The boot that it heard last; zero: none.</param>
+/// <param name="Boot">The boot that it heard last, or that has asked to join since; zero: none.</param>
 /// <param name="HeardAgoMs">When that boot sent its last frame.</param>
 /// <param name="PanicAgoMs">When that boot signed its first panic report.</param>
 /// <param name="CrashKernelAgoMs">When its crash kernel did.</param>
 /// <param name="AnswersForMs">Since when some kernel has refused connections at the node's address, after that last frame.</param>
-/// <param name="HasMovedOn">After that last frame such refusals began and ended, or a <c>rasd</c> answered.</param>
+/// <param name="HasMovedOn">After that last frame such refusals began and ended, or a <c>rasd</c> answered or asked to join.</param>
 public sealed record LifeSigns(
     BootId Boot,
     long? HeardAgoMs,

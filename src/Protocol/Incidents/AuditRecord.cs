@@ -59,7 +59,7 @@ public sealed record AuditRecord
                 or EntryPayload.Muted
                 or EntryPayload.Unmuted
                 or EntryPayload.Audited
-                or EntryPayload.AgentsRemoved
+                or EntryPayload.AgentsRemoved { IsExpiry: false }
                 or EntryPayload.NodesLabelled
                 or EntryPayload.HoldDecided { Warrant: not null }
                 or EntryPayload.Closed { Reason: CloseReason.Operator };

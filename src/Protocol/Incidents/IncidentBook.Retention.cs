@@ -47,6 +47,7 @@ public sealed partial record IncidentBook
         retained.UnionWith(book.Handlers.Values.Select(handler => handler.Index));
         retained.UnionWith(book.NoticeRules.Retained);
         retained.UnionWith(book.Revocations.Retained);
+        retained.UnionWith(book.RefusedJoins.Retained);
         return (book, retained.ToImmutable());
     }
 

@@ -38,6 +38,9 @@ public sealed partial record IncidentBook
     /// <summary>The agents, and the labels of all nodes.</summary>
     public AgentRegistry Agents { get; init; } = AgentRegistry.Empty;
 
+    /// <summary>The machines that ask to join as agents and are refused.</summary>
+    public RefusedJoins RefusedJoins { get; private init; } = RefusedJoins.Empty;
+
     /// <summary>The lives of all nodes that ever joined.</summary>
     public ImmutableSortedDictionary<NodeId, NodeLives> Lives { get; init; } =
         ImmutableSortedDictionary<NodeId, NodeLives>.Empty;
@@ -91,6 +94,8 @@ public sealed partial record IncidentBook
     public IncidentBook Apply(Entry entry, Instant now)
     {
         var next = Told(entry, now).Dated(entry, this);
+        var refused = RefusedJoins.Apply(entry, Agents);
+        next = ReferenceEquals(refused, RefusedJoins) ? next : next with { RefusedJoins = refused };
         var audit = Audit.Apply(entry);
         return ReferenceEquals(audit, Audit) ? next : next with { Audit = audit };
     }

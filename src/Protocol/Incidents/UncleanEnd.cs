@@ -44,6 +44,7 @@ public static class UncleanEnd
                 ? "this needs feature level 5; upgrade the nodes that rasctl status names"
             : ended.Boot == default || !appended.Lives.TryGetValue(node, out var lives) ? "the boot is unknown"
             : ended.Boot == lives.Current.Boot ? "the boot has not ended"
+            : node.IsAgent && lives.Previous is null ? "this is the node's first boot; its disk may be a copy"
             : Find(appended, node, ended) is not null ? ""
             : propose(Request(node, ended, request.AgeMs) with { Claim = claim }) ? ""
             : AttachmentRules.Retry;

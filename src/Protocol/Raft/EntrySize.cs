@@ -34,6 +34,7 @@ public static class EntrySize
             EntryPayload.Recovered recovered => recovered.Lost.Count * ItemBytes,
             EntryPayload.Audited audited => ((audited.Action.Length + audited.Detail.Length) * CharacterBytes)
                 + (audited.MoreNodes.Count * NumberBytes),
+            EntryPayload.JoinRefused refused => refused.Refusal.Reason.Length * CharacterBytes,
             EntryPayload.HoldDecided hold => hold.Incidents.Count * NumberBytes,
             EntryPayload.Muted muted => muted.MoreNodes.Count * NumberBytes,
             EntryPayload.AgentsRemoved removed => removed.Nodes.Count * NumberBytes,

@@ -16,6 +16,7 @@ internal static class AgentEntries
             Name = entry.Name,
             Addresses = { entry.Addresses.Select(static address => address.ToString()) },
             Token = entry.Token,
+            Terms = JoinEntries.Write(entry.Terms),
         };
 
     public static EntryPayload.AgentRegistered Read(V1.AgentRegistered wire, ref FieldCheck check) =>
@@ -24,7 +25,10 @@ internal static class AgentEntries
             check.Name(wire.Name, "name"),
             Addresses(wire.Addresses, ref check),
             check.Text(wire.Token, "token")
-        );
+        )
+        {
+            Terms = JoinEntries.Read(wire.Terms, ref check),
+        };
 
     public static V1.AgentJoinRequested Write(EntryPayload.AgentJoinRequested request) =>
         new()
@@ -37,6 +41,8 @@ internal static class AgentEntries
             After = (ulong)request.After.Value,
             Holder = (uint)(request.Holder?.Value ?? 0),
             Token = request.Token,
+            Terms = JoinEntries.Write(request.Terms),
+            Approved = request.IsApproved,
         };
 
     public static EntryPayload.AgentJoinRequested Read(V1.AgentJoinRequested wire, ref FieldCheck check) =>
@@ -48,13 +54,22 @@ internal static class AgentEntries
             check.Index(wire.After, "after"),
             wire.Holder == 0 ? null : check.Agent(wire.Holder, "holder"),
             check.Text(wire.Token, "token")
-        );
+        )
+        {
+            Terms = JoinEntries.Read(wire.Terms, ref check),
+            IsApproved = wire.Approved,
+        };
 
     public static V1.AgentsRemoved Write(EntryPayload.AgentsRemoved entry, V1.Warrant warrant) =>
-        new() { Nodes = { entry.Nodes.Select(static node => (uint)node.Value) }, Warrant = warrant };
+        new()
+        {
+            Nodes = { entry.Nodes.Select(static node => (uint)node.Value) },
+            Warrant = warrant,
+            Expiry = entry.IsExpiry,
+        };
 
     public static EntryPayload.AgentsRemoved Read(V1.AgentsRemoved wire, Warrant warrant, ref FieldCheck check) =>
-        new(Nodes(wire.Nodes, ref check), warrant);
+        new(Nodes(wire.Nodes, ref check), warrant) { IsExpiry = wire.Expiry };
 
     public static V1.NodesLabelled Write(EntryPayload.NodesLabelled entry, V1.Warrant warrant) =>
         new()

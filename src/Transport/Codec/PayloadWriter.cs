@@ -91,6 +91,7 @@ internal static class PayloadWriter
             },
             EntryPayload.AgentRegistered agent => new() { AgentRegistered = AgentEntries.Write(agent) },
             EntryPayload.AgentJoinRequested join => new() { AgentJoinRequested = AgentEntries.Write(join) },
+            EntryPayload.JoinRefused refused => new() { JoinRefused = JoinEntries.Write(refused) },
             EntryPayload.AgentsRemoved removed => new()
             {
                 AgentsRemoved = AgentEntries.Write(removed, Write(removed.Warrant)),

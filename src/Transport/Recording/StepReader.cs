@@ -111,6 +111,11 @@ internal static class StepReader
                     AgentEntries.Read(wire.AgentsObserved.Seen ?? new(), ref check),
                     new Instant(wire.AgentsObserved.AtNs)
                 );
+            case V1.RecordedStep.InputOneofCase.NameClaimed:
+                return new Input.NameClaimed(
+                    check.Monitored(true, wire.NameClaimed.Node, "node"),
+                    new BootId(new UInt128(wire.NameClaimed.BootHigh, wire.NameClaimed.BootLow))
+                );
             case V1.RecordedStep.InputOneofCase.DeathAsked:
                 return new Input.DeathAsked(FencingMessages.Read(wire.DeathAsked, ref check));
             case V1.RecordedStep.InputOneofCase.WithdrawnNonce:

@@ -123,6 +123,14 @@ internal static class StepWriter
                     AtNs = observed.At.Nanoseconds,
                 };
                 break;
+            case Input.NameClaimed claimed:
+                into.NameClaimed = new()
+                {
+                    Node = (uint)claimed.Node.Value,
+                    BootHigh = LogWriter.High(claimed.Boot.Value),
+                    BootLow = LogWriter.Low(claimed.Boot.Value),
+                };
+                break;
             case Input.DeathAsked death:
                 into.DeathAsked = FencingMessages.Write(death.Query);
                 break;

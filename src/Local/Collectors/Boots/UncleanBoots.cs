@@ -113,8 +113,12 @@ internal sealed partial class UncleanBoots(
                 .FirstAsync(status => status.Book.Lives.GetValueOrDefault(status.Node)?.Current == life, stop)
                 .ConfigureAwait(false);
             var previous = joined.Book.Lives[joined.Node].Previous;
+
+            // An agent notes a boot only once it has joined, so a file without its previous boot is from a copied disk.
+            var isCopied =
+                joined.Node.IsAgent && !boots.Exists(boot => boot.Life == default || boot.Life.Boot == previous?.Boot);
             Task? lateReports = null;
-            foreach (var boot in boots)
+            foreach (var boot in isCopied ? [] : boots)
             {
                 if (
                     (boot.Life == default ? previous : boot.Life) is { } ended

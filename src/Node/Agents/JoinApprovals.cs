@@ -1,0 +1,136 @@
+using System.Net;
+using ClusterRas.Fabric;
+using ClusterRas.Node.Services;
+using ClusterRas.Protocol;
+using Grpc.Core;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Node.Agents;
+
+/// <summary>Lists refused joins, and commits those that an operator approves. The agent gets its keys at its next attempt.</summary>
+internal sealed class JoinApprovals(CurrentMap map, ClusterClient cluster)
+{
+    private const int JoinsAtOnce = 32;
+    private const int PageMax = 1000;
+
+    public V1.ListRefusedJoinsReply List(V1.ListRefusedJoinsRequest request)
+    {
+        var (book, hosts) = (map.Book, request.Hosts.Length == 0 ? null : NodeResolver.Parse(request.Hosts));
+        var names = book
+            .RefusedJoins.Names.Where(name => string.CompareOrdinal(name, request.After) > 0)
+            .Where(name => hosts?.Contains(name) != false)
+            .Take(PageMax + 1)
+            .ToList();
+        return new()
+        {
+            Joins = { names.Take(PageMax).SelectMany(book.RefusedJoins.Of).Select(join => View(book, join)) },
+            More = names.Count > PageMax,
+        };
+    }
+
+    public async Task<V1.ChangedNodes> ApproveAsync(V1.ApproveJoinsRequest request, CancellationToken stop)
+    {
+        var warrant = ClusterService.Signed(request.By, request.Why);
+        AgentCall.RequireMaster(map);
+        var joins = Approvable(map.Book, request);
+        var (approved, failure) = (new List<string>(), "");
+        foreach (var batch in joins.Chunk(JoinsAtOnce))
+        {
+            var results = await Task.WhenAll(batch.Select(join => CommitAsync(join, stop))).ConfigureAwait(false);
+            approved.AddRange(batch.Where((_, at) => results[at].IsCommitted).Select(static join => join.Name));
+            if (Array.FindIndex(results, static result => !result.IsCommitted) is >= 0 and var first)
+            {
+                failure = $"cannot approve {batch[first].Name}: {results[first].Reason}";
+                break;
+            }
+        }
+
+        // Afterwards, because a new name gets its node id only when it joins.
+        if (approved.Select(map.Find).OfType<NodeId>().ToList() is [var node, .. var others])
+        {
+            var detail = joins is [var only] ? $"at {only.Source}" : "at their new addresses";
+            var audit = new EntryPayload.Audited("approve", node, detail, warrant) { MoreNodes = [.. others] };
+            await cluster.CommitOrThrowAsync(audit, CancellationToken.None).WaitAsync(stop).ConfigureAwait(false);
+        }
+
+        var done = approved.Count == 0 ? "Nothing was approved" : $"Approved only {NodeResolver.Shown(approved)}";
+        return failure.Length > 0
+            ? throw AgentCall.Refused($"{failure}. {done}")
+            : new() { Hosts = HostList.Compress(approved), Count = (uint)approved.Count };
+    }
+
+    /// <summary>One waiting join for each selected name.</summary>
+    /// <exception cref="RpcException">The selection is empty or ambiguous, or one of the refusals cannot be approved.</exception>
+    internal static List<EntryPayload.AgentJoinRequested> Approvable(IncidentBook book, V1.ApproveJoinsRequest request)
+    {
+        if (book.FeatureLevel < FeatureLevels.Inventory)
+        {
+            throw AgentCall.Refused(FeatureLevels.Refusal(FeatureLevels.Inventory));
+        }
+
+        var (hosts, source) = (NodeResolver.Parse(request.Hosts), SourceOf(request.Address));
+        var waiting = book
+            .RefusedJoins.All.Where(join => hosts.Contains(join.Request.Name))
+            .Where(join => source is null || join.Request.Source == source)
+            .ToList();
+        if (waiting.Count == 0)
+        {
+            throw new RpcException(
+                new(StatusCode.NotFound, "no refused join matches; rasctl nodes refused lists them")
+            );
+        }
+
+        if (
+            waiting.GroupBy(static join => join.Request.Name).FirstOrDefault(static same => same.Count() > 1) is
+            { } rivals
+        )
+        {
+            var sources = string.Join(" and ", rivals.Select(static join => join.Request.Source));
+            throw AgentCall.Refused(
+                $"{rivals.Key} asks from {sources}: choose one with --address. Nothing was approved"
+            );
+        }
+
+        return waiting.Find(static join => !join.Refusal.IsApprovable) is { } wrong
+            ? throw AgentCall.Refused(
+                $"an approval does not help {wrong.Request.Name}: {wrong.Refusal.Reason}. Nothing was approved"
+            )
+            : waiting.ConvertAll(static join => join.Request);
+    }
+
+    private static string? SourceOf(string address)
+    {
+        if (address.Length == 0)
+        {
+            return null;
+        }
+
+        return HostPort.TryParse(address, TopologyDie.GrpcPortDefault, out var place) && !place.IsName
+            ? place.Host
+            : throw AgentCall.Invalid("the address must be an IP address that rasctl nodes refused shows");
+    }
+
+    private static V1.RefusedJoin View(IncidentBook book, EntryPayload.JoinRefused join) =>
+        new()
+        {
+            Name = join.Request.Name,
+            Source = IPAddress.TryParse(join.Request.Source, out var source) ? source.ToString() : join.Request.Source,
+            Cause = (V1.JoinRefusalCause)join.Refusal.Cause,
+            Reason = join.Refusal.Reason,
+            SinceUnixMs = (ulong)Math.Max(0, join.SinceUnixMs),
+            Approvable = join.Refusal.IsApprovable,
+            BoundAddresses =
+            {
+                (book.Agents.Find(join.Request.Name)?.Addresses ?? []).Select(static address => address.ToString()),
+            },
+        };
+
+    private Task<CommitResult> CommitAsync(EntryPayload.AgentJoinRequested join, CancellationToken stop)
+    {
+        // Fixed before the first attempt, so that a repetition cannot end a boot that has joined since.
+        var book = map.Book;
+        var lives = book.Agents.Find(join.Name) is { } known ? book.Lives.GetValueOrDefault(known.Node) : null;
+        var request = join with { IsApproved = true, After = lives?.CurrentIndex ?? default };
+        return cluster.CommitAsync(request, CommitPolicy.Repeatable.Within(AgentCall.CommitWithin), stop);
+    }
+}

@@ -1,0 +1,190 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The master's part in identity: it applies <see cref="IdentityRules"/> to what all servers observe, and keeps
+/// <see cref="RefusedJoins"/> current.</summary>
+/// <remarks>Repeated attempts are noted only in memory, so a machine that stays refused costs one entry.</remarks>
+internal sealed class AgentAdmission(
+    ClusterState state,
+    MapInForce map,
+    IReplicatedLog log,
+    ILiveness liveness,
+    EntryClock clock,
+    Outlet outlet
+)
+{
+    // Refusals must leave room in the log for panics.
+    private const int EntriesPerReview = 50;
+    private const int UncommittedMax = 128;
+    private const int CallersMax = 2 * Limits.AgentCountMax;
+
+    /// <summary>A refused agent asks again within a minute.</summary>
+    private static readonly TimeSpan AttemptLasts = TimeSpan.FromMinutes(3);
+
+    private static readonly TimeSpan SweepEvery = TimeSpan.FromSeconds(10);
+
+    private readonly Dictionary<(string Name, string Source), Instant> attempts = [];
+    private readonly Dictionary<string, (string Name, Instant At)> callers = [];
+    private (Term Term, Instant At) leading;
+    private Instant sweepAt;
+    private int budget = EntriesPerReview;
+
+    private bool HasRoom => budget > 0 && log.LastIndex.Value - log.CommitIndex.Value < UncommittedMax;
+
+    /// <summary>Why the master refuses a join; null: it does not.</summary>
+    public string? Refusal(EntryPayload.AgentJoinRequested request)
+    {
+        if (AgentRules.Holds(state.Appended, request))
+        {
+            return null;
+        }
+
+        NoteCaller(request);
+        var refusal = AgentRules.Refusal(state.Appended, map.Topology, request, PresenceOf);
+        if (refusal is not null && refusal != IdentityRules.Undecided && !request.IsApproved)
+        {
+            _ = Record(new(request, refusal, clock.UnixMs(outlet.Now) ?? 0));
+        }
+
+        return refusal?.Reason;
+    }
+
+    /// <summary>Takes a refusal that a server has decided by itself.</summary>
+    /// <returns>Why it is not recorded; empty: it is.</returns>
+    public string OnRefused(EntryPayload.JoinRefused refused)
+    {
+        if (refused.Refusal.Cause != JoinRefusalCause.Token)
+        {
+            if (AgentRules.Holds(state.Appended, refused.Request))
+            {
+                return "the machine has joined since";
+            }
+
+            NoteCaller(refused.Request);
+        }
+
+        return Record(refused with { IsOver = false });
+    }
+
+    /// <summary>What the servers know of the machine that last joined as this agent.</summary>
+    public AgentPresence PresenceOf(NodeId node)
+    {
+        var book = state.Appended;
+        if (book.Lives.GetValueOrDefault(node) is not { } lives)
+        {
+            return AgentPresence.Gone;
+        }
+
+        if (lives.Current != liveness.ToldLife(node))
+        {
+            return AgentPresence.Undecided;
+        }
+
+        if (liveness.IsHeard(node))
+        {
+            return AgentPresence.Heard;
+        }
+
+        return liveness.Silence(node) switch
+        {
+            SilenceVerdict.Heard => AgentPresence.Undecided,
+            SilenceVerdict.AgentDown when book.OpenFatal(node) is null && !HasLostAddress(book.Agents.Active[node]) =>
+                AgentPresence.Answers,
+            _ => AgentPresence.Gone,
+        };
+
+        bool HasLostAddress(AgentRecord agent)
+        {
+            var livedAt = liveness.LivedAt(node, lives.Current) ?? lives.JoinedAt;
+            return agent.Addresses.Any(address =>
+                !book.Agents.Has(node, address.Host)
+                || (callers.TryGetValue(address.Host, out var last) && last.Name != agent.Name && last.At > livedAt)
+            );
+        }
+    }
+
+    /// <summary>As master, about once a second: ends the records of machines that no longer ask.</summary>
+    public void Review()
+    {
+        var now = outlet.Now;
+        budget = EntriesPerReview;
+        leading = leading.Term == log.Term ? leading : (log.Term, now);
+        if (now < sweepAt)
+        {
+            return;
+        }
+
+        sweepAt = now + SweepEvery;
+        Prune(attempts, static at => at);
+        Prune(callers, static caller => caller.At);
+        foreach (var refused in now - leading.At > AttemptLasts ? state.Appended.RefusedJoins.All : [])
+        {
+            if (!attempts.ContainsKey(KeyOf(refused)) && !TryAppend(refused with { IsOver = true }))
+            {
+                sweepAt = now;
+                return;
+            }
+        }
+    }
+
+    private static (string, string) KeyOf(EntryPayload.JoinRefused refused) =>
+        (refused.Request.Name, refused.Request.Source);
+
+    /// <summary>A call from an address shows that no other name has it now, which lets machines swap addresses.</summary>
+    private void NoteCaller(EntryPayload.AgentJoinRequested request)
+    {
+        if (!request.IsApproved && (callers.Count < CallersMax || callers.ContainsKey(request.Source)))
+        {
+            callers[request.Source] = (request.Name, outlet.Now);
+        }
+    }
+
+    private string Record(EntryPayload.JoinRefused refused)
+    {
+        if (state.Committed.FeatureLevel < FeatureLevels.Inventory)
+        {
+            return FeatureLevels.Refusal(FeatureLevels.Inventory);
+        }
+
+        var all = state.Appended.RefusedJoins;
+        var known = all.Find(refused.Request);
+        var isFull =
+            all.Count >= RefusedJoins.CountMax || all.Of(refused.Request.Name).Count() >= RefusedJoins.PerNameMax;
+        if (known is null && isFull)
+        {
+            return "too many refused joins are recorded";
+        }
+
+        var isRecorded = all.Holds(refused) || TryAppend(refused with { SinceUnixMs = (known ?? refused).SinceUnixMs });
+        if (isRecorded || known is not null)
+        {
+            attempts[KeyOf(refused)] = outlet.Now;
+        }
+
+        return isRecorded ? "" : AgentRules.Retry;
+    }
+
+    private bool TryAppend(EntryPayload.JoinRefused entry)
+    {
+        if (!HasRoom)
+        {
+            return false;
+        }
+
+        budget--;
+        return log.Propose(entry);
+    }
+
+    private void Prune<TKey, TValue>(Dictionary<TKey, TValue> table, Func<TValue, Instant> timeOf)
+        where TKey : notnull
+    {
+        foreach (var (key, value) in table)
+        {
+            if (outlet.Now - timeOf(value) > AttemptLasts)
+            {
+                table.Remove(key);
+            }
+        }
+    }
+}

@@ -1,0 +1,148 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>What the servers know of the machine that last joined with a name.</summary>
+internal enum AgentPresence
+{
+    /// <summary>It sends heartbeats.</summary>
+    Heard,
+
+    /// <summary>The servers have not listened or probed for long enough.</summary>
+    Undecided,
+
+    /// <summary>It is not heard, but something answers at its address: its agent may only be stopped.</summary>
+    Answers,
+
+    /// <summary>It is not heard, and has failed, does not answer, or has lost its address to another machine.</summary>
+    Gone,
+}
+
+/// <summary>Which machine may have a name and an address (docs/agents.md). Pure.</summary>
+internal static class IdentityRules
+{
+    /// <summary>Not a refusal of the machine, which should ask again soon.</summary>
+    public static readonly JoinRefusal Undecided = new(JoinRefusalCause.NameInUse, AgentRules.Undecided);
+
+    /// <returns>Null: the machine may have the name and the addresses.</returns>
+    public static JoinRefusal? Refusal(
+        IncidentBook book,
+        EntryPayload.AgentJoinRequested request,
+        Func<NodeId, AgentPresence> presenceOf
+    )
+    {
+        var known = book.Agents.Find(request.Name);
+        if (request.Holder is { } holder && known?.Node != holder)
+        {
+            return new(
+                JoinRefusalCause.Token,
+                $"the credential is not that of {request.Name}, or the node was removed"
+            );
+        }
+
+        return (known is null ? null : NameRefusal(book, known, request, presenceOf))
+            ?? request
+                .Addresses.Select(address => AddressRefusal(book, known, request, address.Host, presenceOf))
+                .FirstOrDefault(static refusal => refusal is not null);
+    }
+
+    /// <summary>A credential keeps the terms of the token that the node last joined with.</summary>
+    public static AgentTerms TermsOf(EntryPayload.AgentJoinRequested request, AgentRecord? known) =>
+        request.Holder is null ? request.Terms : known!.Terms;
+
+    private static JoinRefusal? NameRefusal(
+        IncidentBook book,
+        AgentRecord known,
+        EntryPayload.AgentJoinRequested request,
+        Func<NodeId, AgentPresence> presenceOf
+    )
+    {
+        var (name, lives) = (known.Name, book.Lives.GetValueOrDefault(known.Node));
+        var isCurrentBoot = lives?.Current.Boot == request.Boot;
+        if (request.IsApproved)
+        {
+            return presenceOf(known.Node) switch
+            {
+                AgentPresence.Heard => new(JoinRefusalCause.NameInUse, $"{name} still sends heartbeats: stop it first"),
+                AgentPresence.Undecided => Undecided,
+                _ => null,
+            };
+        }
+
+        if (!isCurrentBoot && lives?.Previous?.Boot == request.Boot)
+        {
+            return new(
+                JoinRefusalCause.Duplicate,
+                $"boot {request.Boot} of {name} has ended: another machine has joined with this name"
+            );
+        }
+
+        if (!isCurrentBoot && book.RefusedJoins.IsDuplicate(request))
+        {
+            return JoinRefusal.OfDuplicate(name);
+        }
+
+        var isAtHome = known.Addresses.Any(address => address.Host == request.Source);
+        if (isAtHome || (isCurrentBoot && request.Holder is not null))
+        {
+            return null;
+        }
+
+        if (request.Holder is null && !request.Terms.HasDynamicAddresses)
+        {
+            return new(
+                JoinRefusalCause.Moved,
+                $"the name {name} is bound to other addresses: if the machine has moved, run rasctl nodes approve {name}"
+            );
+        }
+
+        // A cloned disk has the credential too, so it proves no more than the token does.
+        return presenceOf(known.Node) switch
+        {
+            AgentPresence.Gone => null,
+            AgentPresence.Answers => new(
+                JoinRefusalCause.NameInUse,
+                $"a machine still answers at the last address of {name}: if that is not {name}, run rasctl nodes approve {name}"
+            ),
+            _ => Undecided,
+        };
+    }
+
+    private static JoinRefusal? AddressRefusal(
+        IncidentBook book,
+        AgentRecord? known,
+        EntryPayload.AgentJoinRequested request,
+        string host,
+        Func<NodeId, AgentPresence> presenceOf
+    )
+    {
+        var owners = book.Agents.At(host);
+
+        // A node with a credential may move to an address that another has left, since its call comes from there.
+        var isProven = request.Holder is not null && host == request.Source;
+        if (owners.IsEmpty || isProven || (known is not null && owners.Contains(known.Node)))
+        {
+            return null;
+        }
+
+        if (request.IsApproved || TermsOf(request, known).HasDynamicAddresses)
+        {
+            switch (presenceOf(owners[^1]))
+            {
+                case AgentPresence.Gone:
+                case AgentPresence.Answers when request.IsApproved:
+                    return null;
+                case AgentPresence.Undecided:
+                    return Undecided;
+                default:
+                    break;
+            }
+        }
+
+        var owner = book.Agents.Active[owners[^1]].Name;
+        return new(
+            JoinRefusalCause.AddressTaken,
+            $"{host} belongs to another node, {owner}: once that is down, run rasctl nodes approve {request.Name}"
+        );
+    }
+}

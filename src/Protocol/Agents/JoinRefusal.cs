@@ -1,0 +1,37 @@
+namespace ClusterRas.Protocol;
+
+/// <summary>Why a machine may not join. The numbers are those of log.proto.</summary>
+public enum JoinRefusalCause
+{
+    /// <summary>Its token has expired, is revoked, or does not admit its name or address.</summary>
+    Token = 1,
+
+    /// <summary>It has a server's name, connects through NAT, or would exceed the limit on agents.</summary>
+    Configuration = 2,
+
+    /// <summary>Its name is bound to other addresses.</summary>
+    Moved = 3,
+
+    /// <summary>One of its addresses belongs to another node.</summary>
+    AddressTaken = 4,
+
+    /// <summary>A machine still answers at the addresses that its name had.</summary>
+    NameInUse = 5,
+
+    /// <summary>It has run at the same time as the machine that has its name.</summary>
+    Duplicate = 6,
+}
+
+/// <summary>A cause, and the text for the operator.</summary>
+public sealed record JoinRefusal(JoinRefusalCause Cause, string Reason)
+{
+    /// <summary>An operator can let the machine in; the other causes must be repaired.</summary>
+    public bool IsApprovable => Cause >= JoinRefusalCause.Moved;
+
+    /// <summary>For a second machine that runs with a node's name.</summary>
+    public static JoinRefusal OfDuplicate(string name) =>
+        new(
+            JoinRefusalCause.Duplicate,
+            $"two machines claim the name {name}: rename this one, or stop the other and run rasctl nodes approve {name}"
+        );
+}

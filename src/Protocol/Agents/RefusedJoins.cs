@@ -1,0 +1,94 @@
+using System.Collections.Immutable;
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The machines that keep asking to join and are refused, one record for each name and source address. Immutable.</summary>
+/// <remarks>A record ends when the name joins, or when the master has seen no attempt for a few minutes.</remarks>
+public sealed record RefusedJoins
+{
+    /// <summary>The master records no more than this, and no more than <see cref="PerNameMax"/> for one name.</summary>
+    public const int CountMax = Limits.AgentCountMax;
+
+    /// <summary>See <see cref="CountMax"/>.</summary>
+    public const int PerNameMax = 4;
+
+    /// <summary>Of a log without refusals.</summary>
+    public static readonly RefusedJoins Empty = new();
+
+    /// <summary>The number of records.</summary>
+    public int Count { get; private init; }
+
+    /// <summary>The names that have a record, in ordinal order. Some may be those of running nodes.</summary>
+    public IEnumerable<string> Names => ByName.Keys;
+
+    /// <summary>Every record, by name.</summary>
+    public IEnumerable<EntryPayload.JoinRefused> All => Rows.Select(static row => row.Join);
+
+    /// <summary>The entries that a snapshot must keep.</summary>
+    internal IEnumerable<LogIndex> Retained => Rows.Select(static row => row.Index);
+
+    private ImmutableSortedDictionary<string, ImmutableArray<Row>> ByName { get; init; } =
+        ImmutableSortedDictionary.Create<string, ImmutableArray<Row>>(StringComparer.Ordinal);
+
+    private IEnumerable<Row> Rows => ByName.Values.SelectMany(static rows => rows);
+
+    /// <summary>The records of one name, the newest last.</summary>
+    public IEnumerable<EntryPayload.JoinRefused> Of(string name) => RowsOf(name).Select(static row => row.Join);
+
+    /// <summary>The record with this request's name and source address; null: none.</summary>
+    public EntryPayload.JoinRefused? Find(EntryPayload.AgentJoinRequested request) =>
+        Of(request.Name).FirstOrDefault(known => known.Request.Source == request.Source);
+
+    /// <summary>This boot is known to be a second machine with its name.</summary>
+    public bool IsDuplicate(EntryPayload.AgentJoinRequested request) =>
+        Of(request.Name)
+            .Any(known => known.Refusal.Cause == JoinRefusalCause.Duplicate && known.Request.Boot == request.Boot);
+
+    /// <summary>Recording this would change nothing. A duplicate stays one for the rest of its boot.</summary>
+    internal bool Holds(EntryPayload.JoinRefused refused) =>
+        Find(refused.Request) is { } known
+        && known.Request.Boot == refused.Request.Boot
+        && (
+            known.Refusal.Cause == JoinRefusalCause.Duplicate
+            || (known.Refusal == refused.Refusal && known.Request.Addresses == refused.Request.Addresses)
+        );
+
+    /// <param name="agents">As they are before the entry.</param>
+    internal RefusedJoins Apply(Entry entry, AgentRegistry agents) =>
+        entry.Payload switch
+        {
+            EntryPayload.JoinRefused refused => Record(refused, entry.Index),
+            _ when Count == 0 => this,
+            EntryPayload.Joined joined when agents.Active.TryGetValue(joined.Node, out var agent) => Without(
+                agent.Name,
+                known => known.Refusal.Cause != JoinRefusalCause.Duplicate || known.Request.Boot == joined.Life.Boot
+            ),
+            EntryPayload.AgentRegistered agent => Without(
+                agent.Name,
+                known => agent.Addresses.Any(address => address.Host == known.Request.Source)
+            ),
+            _ => this,
+        };
+
+    private ImmutableArray<Row> RowsOf(string name) => ByName.GetValueOrDefault(name, []);
+
+    private RefusedJoins Record(EntryPayload.JoinRefused refused, LogIndex index)
+    {
+        var (name, source) = (refused.Request.Name, refused.Request.Source);
+        var others = RowsOf(name).RemoveAll(row => row.Join.Request.Source == source);
+        return With(name, refused.IsOver ? others : others.Add(new(refused, index)));
+    }
+
+    private RefusedJoins Without(string name, Func<EntryPayload.JoinRefused, bool> isOver) =>
+        ByName.TryGetValue(name, out var rows) ? With(name, rows.RemoveAll(row => isOver(row.Join))) : this;
+
+    private RefusedJoins With(string name, ImmutableArray<Row> rows) =>
+        new()
+        {
+            ByName = rows.IsEmpty ? ByName.Remove(name) : ByName.SetItem(name, rows),
+            Count = Count - RowsOf(name).Length + rows.Length,
+        };
+
+    private readonly record struct Row(EntryPayload.JoinRefused Join, LogIndex Index);
+}

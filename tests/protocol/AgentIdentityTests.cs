@@ -1,0 +1,198 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol.Tests;
+
+public class AgentIdentityTests
+{
+    private static readonly AgentTerms Dynamic = new(HasDynamicAddresses: true, 0);
+    private static readonly Warrant Anna = new("anna", "", 0);
+
+    private readonly AgentSite site = new();
+
+    public AgentIdentityTests() =>
+        site.Cluster.RunUntil(() => site.Book.FeatureLevel >= FeatureLevels.Inventory).ShouldBeTrue();
+
+    private RefusedJoins Refused => site.Cluster.Machines[site.Follower].Book.RefusedJoins;
+
+    [Fact]
+    public void NameOrAddress_InUse_IsNeverTaken()
+    {
+        var node = site.Join("cn1", "10.9.0.1");
+        var cases =
+            from presence in Enum.GetValues<AgentPresence>()
+            from isDynamic in new[] { false, true }
+            from isApproved in new[] { false, true }
+            select (presence, isDynamic, isApproved);
+        foreach (var (presence, isDynamic, isApproved) in cases)
+        {
+            var isOverruled = isApproved && presence == AgentPresence.Answers;
+            var isGone = presence == AgentPresence.Gone;
+            var withToken = isOverruled || (isGone && (isDynamic || isApproved));
+            var moved = site.Request("cn1", "10.9.0.2", boot: 2);
+
+            IsAdmitted(moved).ShouldBe(withToken);
+            IsAdmitted(site.Request("cn2", "10.9.0.1", boot: 2)).ShouldBe(withToken);
+            IsAdmitted(moved with { Holder = node }).ShouldBe(isOverruled || isGone);
+
+            bool IsAdmitted(EntryPayload.AgentJoinRequested request) =>
+                IdentityRules.Refusal(
+                    site.Book,
+                    request with
+                    {
+                        Terms = new(isDynamic, 0),
+                        IsApproved = isApproved,
+                    },
+                    _ => presence
+                )
+                    is null;
+        }
+    }
+
+    [Fact]
+    public void MovedNode_Waits_AndIsApprovedAsItself()
+    {
+        var node = site.Join("cn1", "10.9.0.1");
+        site.Ask(new EntryPayload.NodesLabelled([node], [new("rack", "r1")], Anna)).ShouldBe("");
+        Quarantine(node);
+        var moved = site.Request("cn1", "10.9.0.2", boot: 2);
+        site.Ask(moved).ShouldContain("rasctl nodes approve cn1");
+        site.Run(0.5);
+        var index = site.Cluster.Status(0).CommitIndex;
+        site.Ask(moved).ShouldNotBeEmpty();
+        site.Run(0.5);
+
+        site.Cluster.Status(0).CommitIndex.ShouldBe(index, "a repeated attempt writes nothing");
+        Refused.All.ShouldHaveSingleItem().Refusal.Cause.ShouldBe(JoinRefusalCause.Moved);
+        site.Ask(moved with { IsApproved = true }).ShouldContain("still sends heartbeats");
+
+        See(node, AgentState.Unreachable);
+        site.Ask(moved with { IsApproved = true }).ShouldBe("");
+
+        site.Book.Agents.Active[node].Addresses.ShouldBe(moved.Addresses);
+        site.Book.OutagesOf(node).ShouldHaveSingleItem().Closed.ShouldBe(CloseReason.Rebooted);
+        site.Book.Conditions.IsQuarantined(node).ShouldBeTrue();
+        site.Book.Agents.LabelsOf(node).Count.ShouldBe(1);
+        Refused.Count.ShouldBe(0);
+    }
+
+    [Fact]
+    public void ClonedCredential_DoesNotTakeTheNameOfAStoppedAgent()
+    {
+        var node = site.Join("cn1", "10.9.0.1");
+        var clone = site.Request("cn1", "10.9.0.2", boot: 2) with { Holder = node };
+        site.Ask(clone).ShouldBe(AgentRules.Undecided);
+
+        See(node, AgentState.Refused);
+
+        site.Ask(clone).ShouldContain("still answers");
+        site.Book.Lives[node].Previous.ShouldBeNull();
+    }
+
+    [Fact]
+    public void Duplicate_StaysRefused_WhileTheOriginalReboots()
+    {
+        var node = site.Join("cn1", "10.9.0.1");
+        var clone = site.Request("cn1", "10.9.0.2", boot: 9) with { Holder = node };
+        site.Ask(new EntryPayload.JoinRefused(clone, JoinRefusal.OfDuplicate("cn1"), 5)).ShouldBe("");
+        See(node, AgentState.Unreachable);
+
+        site.Ask(clone).ShouldContain("two machines");
+        site.Join("cn1", "10.9.0.1", boot: 2).ShouldBe(node);
+
+        Refused.IsDuplicate(clone).ShouldBeTrue();
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void ShuffledAddresses_EachNodeReturnsAsItself(int seed)
+    {
+        var (random, hosts) = (new Random(seed), Enumerable.Range(1, 8).Select(at => $"10.9.0.{at}").ToArray());
+        var nodes = hosts.Select((host, at) => site.Join($"cn{at}", host)).ToList();
+
+        // Every address answers again before anybody was missed.
+        nodes.ForEach(node => site.See(node, AgentState.Accepted));
+        site.Run(4);
+        random.Shuffle(hosts);
+        foreach (var at in Enumerable.Range(0, 2).SelectMany(_ => Enumerable.Range(0, 8).OrderBy(_ => random.Next())))
+        {
+            if (site.Ask(site.Request($"cn{at}", hosts[at], boot: 2) with { Terms = Dynamic }).Length == 0)
+            {
+                site.See(nodes[at], null);
+            }
+        }
+
+        hosts.Select(host => site.Book.Agents.At(host).Single()).ShouldBe(nodes);
+        site.Book.Incidents.ShouldBeEmpty();
+        Refused.Count.ShouldBe(0);
+    }
+
+    [Fact]
+    public void Refusals_AreBounded_SurviveASnapshot_AndEndWhenNobodyAsks()
+    {
+        site.Join("cn1", "10.9.0.1");
+        var claims = Enumerable.Range(2, 6).Select(at => site.Request("cn1", $"10.9.0.{at}", boot: at)).ToList();
+        claims.ForEach(claim => site.Ask(claim).ShouldContain("bound to other addresses"));
+        Refused.Count.ShouldBe(RefusedJoins.PerNameMax);
+
+        for (var minute = 0; minute < 4; minute++)
+        {
+            site.Ask(claims[1]);
+            site.Run(50);
+        }
+
+        Refused.All.ShouldHaveSingleItem().Request.Source.ShouldBe(claims[1].Source);
+        var retained = site.Book.Retain(10).Retained;
+        var kept = site.Cluster.Disks[site.Cluster.Master].Entries.Where(entry => retained.Contains(entry.Index));
+        KeeperBed.Fold([.. kept]).RefusedJoins.All.ShouldBe(Refused.All);
+    }
+
+    [Fact]
+    public void AbsentNode_Expires_UnlessItIsKeptOrMayRun()
+    {
+        string[] names = ["gone", "fixed", "quarantined", "serviced", "stopped", "running"];
+        var nodes = names.Select(Join).ToList();
+        Quarantine(nodes[2]);
+        site.Ask(new EntryPayload.Muted(nodes[3], [], long.MaxValue / 2, IsMaintenance: true, Anna)).ShouldBe("");
+        nodes[..4].ForEach(node => site.See(node, AgentState.Unreachable));
+        site.See(nodes[4], AgentState.Refused);
+        var acts = site.Book.Audit.Acts.Count;
+
+        site.Run(20);
+        site.Book.Agents.Former.ShouldBeEmpty();
+        site.Run(20);
+
+        site.Book.Agents.Former.Keys.ShouldBe([nodes[0]]);
+        site.Book.Audit.Acts.Count.ShouldBe(acts);
+
+        NodeId Join(string name, int at)
+        {
+            var terms = Dynamic with { ExpiresAfterMs = name == "fixed" ? 0 : 30_000 };
+            site.Ask(site.Request(name, $"10.9.0.{at + 1}") with { Terms = terms }).ShouldBe("");
+            return site.Book.Agents.Find(name)!.Node;
+        }
+    }
+
+    [Fact]
+    public void FirstBoot_HasNoEarlierCrash_AndNoNodeIsCalledLocalhost()
+    {
+        var (golden, clone) = (site.Join("cn1", "10.9.0.1"), site.Join("cn2", "10.9.0.2", boot: 2));
+
+        site.Ask(UncleanEnd.Request(clone, site.Book.Lives[golden].Current, 1000)).ShouldContain("first boot");
+        site.Ask(site.Request("localhost", "10.9.0.3")).ShouldContain("host name");
+    }
+
+    private void See(NodeId node, AgentState state)
+    {
+        site.See(node, state);
+        site.Run(4);
+    }
+
+    private void Quarantine(NodeId node)
+    {
+        var after = site.Cluster.Status(0).CommitIndex;
+        site.Ask(new EntryPayload.ConditionRequested(node, Condition.OfQuarantine("test"), false, after, "anna"))
+            .ShouldBe("");
+    }
+}
