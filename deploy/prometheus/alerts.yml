@@ -99,7 +99,7 @@ groups:
       - alert: ClusterRasLinkLossy
         expr: >-
           instance:clusterras_link_loss_ratio:named > 0.2 unless on (job, cluster, cluster_name, peer)
-          label_replace(instance:clusterras_node_state:named{state=~"told|silent"} == 1 or node:clusterras_node_maintenance:max,
+          label_replace(instance:clusterras_node_state:named{state=~"told|silent|off|shutting down"} == 1 or node:clusterras_node_maintenance:max,
           "peer", "$1", "node", "(.*)")
           unless on (job, cluster, instance) clusterras_in_maintenance == 1
         for: 30s
@@ -111,7 +111,7 @@ groups:
         expr: >-
           max by (job, cluster, cluster_name, node, state)
           (instance:clusterras_panic_reporting_state:named{state!~"armed|unverified|degraded|send_only|disabled|unknown"}) == 1
-          unless on (job, cluster, cluster_name, node) instance:clusterras_node_state:named{state=~"told|silent"} == 1
+          unless on (job, cluster, cluster_name, node) instance:clusterras_node_state:named{state=~"told|silent|off|shutting down"} == 1
           unless on (job, cluster, cluster_name, node) node:clusterras_node_maintenance:max
         for: 5m
         labels: { severity: warning }

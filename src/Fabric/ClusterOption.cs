@@ -293,6 +293,18 @@ public sealed record ClusterOption(
         "unrelated failures add up"
     );
 
+    /// <summary>Whether a node that was powered off in order is no problem.</summary>
+    public static readonly ClusterOption NodesMaySleep = new(
+        Limits,
+        "nodes_may_sleep",
+        0,
+        0,
+        1,
+        "1 if the site powers idle nodes off, so that a node that is off is no warning",
+        "health warns of every node that saves power",
+        "nobody notices a node that was powered off by mistake"
+    );
+
     /// <summary>All of them, in the order in which they are written.</summary>
     public static ImmutableArray<ClusterOption> All { get; } =
     [
@@ -318,6 +330,7 @@ public sealed record ClusterOption(
         AgentPort,
         QuarantineFailures,
         QuarantineHours,
+        NodesMaySleep,
     ];
 
     /// <summary>What its value must be, for problems.</summary>

@@ -8,6 +8,7 @@ using ClusterRas.Node.Collectors.Machines;
 using ClusterRas.Node.Collectors.Power;
 using ClusterRas.Node.Collectors.Serial;
 using ClusterRas.Node.Conditions;
+using ClusterRas.Node.Inventory;
 using ClusterRas.Node.Security;
 using ClusterRas.Node.Services;
 using ClusterRas.Node.Sources;
@@ -81,6 +82,7 @@ internal static class Daemon
             .AddShutdownWait(signal)
             .AddKernelModule(options, state.Listening)
             .AddAgentMonitor(options, state.Listening)
+            .AddInventory(options)
             .AddDumpStores(options)
             .AddDumpAnalysis(options.DumpAnalysis)
             .AddKernelLogs(options, state.Listening)

@@ -19,6 +19,16 @@ internal static class CoreOptions
         "rasd does not start; peers reject a node whose topology differs from theirs"
     ).AsOptional(NodeOptionKind.Path);
 
+    public static readonly ValueOption<string?> Inventory = new NodeOption(
+        "inventory",
+        "--inventory FILE",
+        "the site's nodes; at its start the server declares those that the cluster has never had",
+        "the path of the file inventory.txt from rasctl init",
+        "none",
+        "\"/etc/clusterras/inventory.txt\"",
+        "an agent that never joins is not missed, unless rasctl nodes add has declared it"
+    ).AsOptional(NodeOptionKind.Path, Declare.NotEmpty);
+
     public static readonly ValueOption<string?> Node = new NodeOption(
         "node",
         "--node NAME",
@@ -311,6 +321,7 @@ internal static class CoreOptions
     public static ImmutableArray<NodeOption> All { get; } =
     [
         Topology,
+        Inventory,
         Node,
         Data,
         Vote,

@@ -297,6 +297,21 @@ public abstract record EntryPayload
     public sealed record NodesLabelled(EquatableArray<NodeId> Nodes, EquatableArray<NodeLabel> Labels, Warrant Warrant)
         : EntryPayload;
 
+    /// <summary>These agents are expected, and have not joined yet. From <see cref="FeatureLevels.Inventory"/>.</summary>
+    /// <param name="First">The id of the first; the others follow. Zero in a request, since the master assigns the ids.</param>
+    public sealed record NodesDeclared(NodeId First, EquatableArray<DeclaredNode> Nodes, Warrant Warrant) : EntryPayload
+    {
+        /// <summary>Most nodes of one entry.</summary>
+        public const int NodesPerEntryMax = 4096;
+
+        /// <summary>No operator asks for it, so the master leaves out the names of removed agents.</summary>
+        public bool KeepsRemovals { get; init; }
+
+        /// <summary>In the order of <see cref="Nodes"/>.</summary>
+        public IEnumerable<NodeId> Ids() =>
+            Enumerable.Range(First.Value, Nodes.Count).Select(static id => new NodeId(id));
+    }
+
     /// <summary>A condition has a new count or reason, or is cleared. From <see cref="FeatureLevels.Conditions"/>.</summary>
     /// <param name="Condition">Whole, so that a snapshot needs only the latest change.</param>
     /// <param name="By">The operator who cleared it; empty: none did.</param>

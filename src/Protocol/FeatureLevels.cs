@@ -34,18 +34,19 @@ public static class FeatureLevels
     public const int Supported = Inventory;
 
     /// <summary>The level that a node supports if it can read a topology with these options.</summary>
-    public static int NeededBy(Fabric.Tuning tuning) =>
-        tuning.Said.Any(static said =>
-            said.Option == Fabric.ClusterOption.QuarantineFailures
-            || said.Option == Fabric.ClusterOption.QuarantineHours
-        )
-            ? Conditions
-        : tuning[Fabric.ClusterOption.AgentPort] != 0 ? Agents
-        : tuning.Said.Any(static said =>
-            said.Option == Fabric.ClusterOption.SilentNodesMax || said.Option == Fabric.ClusterOption.HandlerCallsMax
-        )
-            ? Safeguards
-        : Initial;
+    public static int NeededBy(Fabric.Tuning tuning)
+    {
+        return tuning switch
+        {
+            _ when Sets(Fabric.ClusterOption.NodesMaySleep) => Inventory,
+            _ when Sets(Fabric.ClusterOption.QuarantineFailures, Fabric.ClusterOption.QuarantineHours) => Conditions,
+            _ when tuning[Fabric.ClusterOption.AgentPort] != 0 => Agents,
+            _ when Sets(Fabric.ClusterOption.SilentNodesMax, Fabric.ClusterOption.HandlerCallsMax) => Safeguards,
+            _ => Initial,
+        };
+
+        bool Sets(params Fabric.ClusterOption[] options) => tuning.Said.Any(said => options.Contains(said.Option));
+    }
 
     /// <summary>A master below <see cref="Conditions"/> could not even decode this request.</summary>
     internal static bool NeedsConditions(EntryPayload request) =>

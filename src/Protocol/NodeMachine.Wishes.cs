@@ -204,6 +204,7 @@ public sealed partial class NodeMachine
             EntryPayload.Attached or EntryPayload.Audited => AttachmentRules.Holds(Book, wish),
             EntryPayload.AgentJoinRequested or EntryPayload.AgentsRemoved or EntryPayload.NodesLabelled =>
                 AgentRules.Holds(Book, wish),
+            EntryPayload.NodesDeclared declared => InventoryRules.Holds(Book, map.Topology, declared),
             EntryPayload.ConditionRequested request => ConditionController.Holds(Book, request),
             EntryPayload.JoinRefused refused => Book.RefusedJoins.Holds(refused),
             EntryPayload.Revoked revoked => Revocations.Holds(revoked),

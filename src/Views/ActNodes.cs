@@ -33,6 +33,7 @@ public static class ActNodes
             EntryPayload.Audited audited => [audited.Node, .. audited.MoreNodes],
             EntryPayload.AgentsRemoved removed => removed.Nodes,
             EntryPayload.NodesLabelled labelled => labelled.Nodes,
+            EntryPayload.NodesDeclared declared => [.. declared.Ids()],
             _ => [],
         };
 }

@@ -51,6 +51,11 @@ internal static class ActView
                 shown.NodeName = ActNodes.Of(removed, view.Name);
                 Sign(shown, removed.Warrant);
                 break;
+            case EntryPayload.NodesDeclared declared:
+                shown.Kind = V1.ActKind.Add;
+                shown.NodeName = ActNodes.Of(declared, view.Name);
+                Sign(shown, declared.Warrant);
+                break;
             case EntryPayload.NodesLabelled labelled:
                 shown.Kind = V1.ActKind.Label;
                 (shown.NodeName, shown.Detail) = (ActNodes.Of(labelled, view.Name), ActNodes.Labels(labelled));

@@ -7,7 +7,11 @@ namespace ClusterRas.Console.View;
 
 /// <summary>The agents that are in one state.</summary>
 /// <param name="Hosts">A host list, cut after about <see cref="AgentSummary.HostsLengthMax"/> characters; empty if the state is no problem.</param>
-public sealed record AgentGroup<TState>(TState State, int Count, string Hosts);
+public sealed record AgentGroup<TState>(TState State, int Count, string Hosts)
+{
+    /// <summary>Of <see cref="Count"/>, those whose absence is planned. <see cref="Hosts"/> leaves them out.</summary>
+    public int Planned { get; init; }
+}
 
 /// <summary>All agents in a few lines. Its size does not depend on their number.</summary>
 /// <param name="States">The states that any agent is in.</param>
@@ -21,6 +25,9 @@ public sealed record AgentSummary(
     /// <summary>Where a group's host list is cut.</summary>
     public const int HostsLengthMax = 120;
 
+    // A shutdown comes to hang without any other change.
+    private static readonly TimeSpan CachedFor = TimeSpan.FromSeconds(10);
+
     // Watchers, the console and the health judgement read each status several times.
     private static readonly ConditionalWeakTable<AgentRegistry, Cached> Last = [];
 
@@ -28,18 +35,28 @@ public sealed record AgentSummary(
     public static AgentSummary? Of(NodeStatus status)
     {
         var book = status.Book;
-        if (book.Agents.Active.IsEmpty && status.Map.Topology.Tuning[ClusterOption.AgentPort] == 0)
+        if (book.Agents.Count == 0 && status.Map.Topology.Tuning[ClusterOption.AgentPort] == 0)
         {
             return null;
         }
 
-        object?[] inputs = [book.Lives, book.Incidents, status.AgentsSeen, status.PanicReporting.Agents];
+        var absences = new PlannedAbsences(status);
+        object?[] inputs =
+        [
+            book.Lives,
+            book.Incidents,
+            status.AgentsSeen,
+            status.PanicReporting.Agents,
+            status.Map.Topology,
+            .. absences.Maintenances,
+        ];
         if (
             !Last.TryGetValue(book.Agents, out var cached)
+            || (status.At - cached.At).Duration() > CachedFor
             || !cached.Inputs.SequenceEqual(inputs, ReferenceEqualityComparer.Instance)
         )
         {
-            Last.AddOrUpdate(book.Agents, cached = new(inputs, Summarize(status)));
+            Last.AddOrUpdate(book.Agents, cached = new(inputs, status.At, Summarize(status, absences)));
         }
 
         return cached.Summary;
@@ -47,6 +64,9 @@ public sealed record AgentSummary(
 
     /// <summary>The agents that are up on every rail.</summary>
     public int Up => States.FirstOrDefault(static group => group.State == NodeState.Up)?.Count ?? 0;
+
+    /// <summary>The agents that are not up, without those whose absence is planned.</summary>
+    public int NeedingAttention => Count - Up - States.Sum(static group => group.Planned);
 
     /// <summary>At most one problem for each cause, however many agents have it.</summary>
     public IEnumerable<HealthProblem> Problems()
@@ -59,7 +79,9 @@ public sealed record AgentSummary(
             {
                 Message = string.Join(
                     "; ",
-                    same.Select(static group => $"{Agents(group.Count)} {Words(group.State)}: {group.Hosts}")
+                    same.Select(static group =>
+                        $"{Agents(group.Count - group.Planned)} {Words(group.State)}: {group.Hosts}"
+                    )
                 ),
                 Fix = $"{same.Key.Fix}; list them with rasctl nodes{filter}",
             };
@@ -93,6 +115,18 @@ public sealed record AgentSummary(
         {
             NodeState.Degraded => HealthProblem.Warning("agents_degraded", null, "", "check their links"),
             NodeState.AgentDown => HealthProblem.Warning("agents_down", null, "", "start rasd-agent on them"),
+            NodeState.NeverJoined => HealthProblem.Warning(
+                "agents_never_joined",
+                null,
+                "",
+                "start rasd-agent on them, put them in maintenance, or run rasctl nodes remove"
+            ),
+            NodeState.Off or NodeState.ShuttingDown => HealthProblem.Warning(
+                "agents_off",
+                null,
+                "",
+                HealthJudgement.OffFix
+            ),
             NodeState.Unknown or NodeState.Unreachable => HealthProblem.Warning(
                 "agents_unreachable",
                 null,
@@ -111,26 +145,26 @@ public sealed record AgentSummary(
             _ => EnumNames.Text(state),
         };
 
-    private static AgentSummary Summarize(NodeStatus status)
+    private static AgentSummary Summarize(NodeStatus status, PlannedAbsences absences)
     {
         var states = new Tally<NodeState>(static state => state != NodeState.Up);
         var reporting = new Tally<PanicReportingState>(static state =>
             PanicReportingPicture.OfAgents(state).Level is Level.Weak or Level.Bad
         );
-        foreach (var (node, agent) in status.Book.Agents.Active)
+        foreach (var (node, agent) in status.Book.Agents.Active.Concat(status.Book.Agents.Expected))
         {
             var state = status.StateOf(node);
-            states.Add(state, agent.Name);
+            states.Add(state, agent.Name, absences.Covers(node, state));
             if (state.IsRunning())
             {
                 reporting.Add(status.PanicReporting.Of(node), agent.Name);
             }
         }
 
-        return new(status.Book.Agents.Active.Count, states.Groups(), reporting.Groups());
+        return new(status.Book.Agents.Count, states.Groups(), reporting.Groups());
     }
 
-    private sealed record Cached(object?[] Inputs, AgentSummary Summary);
+    private sealed record Cached(object?[] Inputs, Instant At, AgentSummary Summary);
 
     /// <summary>Counts agents by state, and keeps their names only for the states that are problems.</summary>
     private sealed class Tally<TState>(Func<TState, bool> isProblem)
@@ -138,10 +172,14 @@ public sealed record AgentSummary(
     {
         private readonly Dictionary<TState, (int Count, List<string>? Names)> groups = [];
 
-        public void Add(TState state, string name)
+        public void Add(TState state, string name, bool isPlanned = false)
         {
             var (count, names) = groups.TryGetValue(state, out var known) ? known : (0, isProblem(state) ? [] : null);
-            names?.Add(name);
+            if (!isPlanned)
+            {
+                names?.Add(name);
+            }
+
             groups[state] = (count + 1, names);
         }
 
@@ -153,7 +191,10 @@ public sealed record AgentSummary(
                         group.Key,
                         group.Value.Count,
                         HostList.Compress(group.Value.Names ?? [], HostsLengthMax)
-                    )),
+                    )
+                    {
+                        Planned = group.Value.Count - group.Value.Names?.Count ?? 0,
+                    }),
             ];
     }
 }

@@ -51,6 +51,9 @@ public static class HealthPicture
             status.Book.OpenFatal(node.Id)?.Id.Index.Value
         )
         {
+            IsOff = status.StateOf(node.Id) == NodeState.Off,
+            IsShuttingDown = status.StateOf(node.Id) == NodeState.ShuttingDown,
+            IsAbsencePlanned = new PlannedAbsences(status).Covers(node.Id, status.StateOf(node.Id)),
             PanicReporting = PanicReportingPicture.Of(status, node.Id) is { Level: Level.Weak or Level.Bad } view
                 ? (view.Reason, view.Fix)
                 : null,

@@ -1,3 +1,4 @@
+using ClusterRas.Master.Notifications;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Views;
@@ -18,6 +19,8 @@ internal sealed class IncidentAccount(Incident incident, Func<uint, string, stri
             { Condition.Type: Protocol.Condition.Quarantine } => $"{Victim} was quarantined",
             { Condition: { } set } => $"{Victim} reported the {EnumNames.Text(set.Severity)} condition {set.Type}",
             { Kind: EventKind.Silent, FoundAtBoot: true } => $"{Victim} rebooted without a report",
+            _ when Shutdown == ShutdownKind.PowerOff => $"{Victim} announced a power-off",
+            _ when Shutdown == ShutdownKind.Halt => $"{Victim} announced a halt",
             _ => TitleOf(incident.Kind, Victim, incident.Drill),
         };
 
@@ -61,6 +64,11 @@ internal sealed class IncidentAccount(Incident incident, Func<uint, string, stri
                 : $"{seen}; no reply to probes through {string.Join(", ", silence.AskedNodeNames)}";
         }
     }
+
+    private ShutdownKind? Shutdown =>
+        incident is { Kind: EventKind.KernelReboot, Drill: false }
+            ? Protocol.Shutdowns.KindOf(incident.Reports.Select(static report => report.Text))
+            : null;
 
     public static string TitleOf(EventKind kind, string node, bool isDrill) =>
         isDrill

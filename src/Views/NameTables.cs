@@ -97,6 +97,9 @@ internal static class NameTables
         new(NodeState.Panicked, "panicked"),
         new(NodeState.Rebooting, "rebooting"),
         new(NodeState.PoweredOff, "powered_off", Console: "powered_off"),
+        new(NodeState.ShuttingDown, "shutting_down", Console: "shutting_down"),
+        new(NodeState.Off, "off"),
+        new(NodeState.NeverJoined, "never_joined", Console: "never_joined"),
         new(NodeRole.Server, "server"),
         new(NodeRole.Agent, "agent"),
         new(Health.Unknown, "unknown"),
@@ -165,6 +168,7 @@ internal static class NameTables
         new(ActKind.Init, "init"),
         new(ActKind.Label, "label"),
         new(ActKind.Remove, "remove"),
+        new(ActKind.Add, "add"),
     ];
 
     /// <summary>The attachment types that are not shown as they are stored. The short name fits rasctl's timeline.</summary>

@@ -55,6 +55,9 @@ public sealed record NextStep(string Text, string Command = "")
                 $"rasctl events release {incident.Id}"
             ),
             { Kind: EventKind.PowerOff } => new("None, if this shutdown was planned."),
+            _ when Shutdowns.StaysDown(incident) => new(
+                $"None, if this shutdown was planned. The incident closes when {node} is powered on again."
+            ),
             _ when Has(incident, AttachmentTypes.Action, ActionNames.PowerCycle) => new(
                 $"Recovery has tried a power cycle, and does not repeat it. If {node} does not rejoin, check its console."
             ),

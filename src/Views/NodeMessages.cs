@@ -51,7 +51,7 @@ internal static class NodeMessages
             Labels =
             {
                 status
-                    .Book.Agents.LabelsOf(node.Id)
+                    .Nodes.LabelsOf(node.Id)
                     .Select(static label => new V1.NodeLabel { Key = label.Key, Value = label.Value }),
             },
             Conditions = { status.Book.Conditions.ActiveOf(node.Id).Select(ConditionMessages.Of) },

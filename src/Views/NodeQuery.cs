@@ -53,7 +53,7 @@ public sealed record NodeQuery
     public NodePage Run(NodeStatus status)
     {
         var (site, page, more) = (status.Nodes, new List<TopologyNode>(), false);
-        var counts = new int[(int)NodeState.PoweredOff + 1];
+        var counts = new int[(int)Enum.GetValues<NodeState>().Max() + 1];
         foreach (var (name, id) in Sorted.GetValue(site, Sort))
         {
             if (!Matches(status, name, id))
@@ -74,7 +74,7 @@ public sealed record NodeQuery
             }
             else if (page.Count > 0 || After.Length == 0 || Compare(name, After) > 0)
             {
-                page.Add(site.FindNode(id)!);
+                page.Add(site.Listed(id)!);
             }
         }
 
@@ -96,6 +96,7 @@ public sealed record NodeQuery
         [
             .. site.Members.Nodes.Select(static node => (node.Name, node.Id)),
             .. site.Agents.Active.Values.Select(static agent => (agent.Name, agent.Node)),
+            .. site.Agents.Expected.Values.Select(static agent => (agent.Name, agent.Node)),
         ];
         Array.Sort(nodes, static (left, right) => Compare(left.Name, right.Name));
         return nodes;
@@ -121,7 +122,7 @@ public sealed record NodeQuery
         foreach (var wanted in Labels)
         {
             var isFound = false;
-            foreach (var label in status.Book.Agents.LabelsOf(id))
+            foreach (var label in status.Nodes.LabelsOf(id))
             {
                 isFound |= label.Key == wanted.Key && (wanted.Value.Length == 0 || label.Value == wanted.Value);
             }

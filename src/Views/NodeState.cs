@@ -31,33 +31,31 @@ public enum NodeState
     /// <summary>It has reported a reboot.</summary>
     Rebooting = 8,
 
-    /// <summary>It has reported a power-off.</summary>
+    /// <summary>It has reported a request to power off.</summary>
     PoweredOff = 9,
+
+    /// <summary>It has announced a power-off or halt, and its host still answers.</summary>
+    ShuttingDown = 20,
+
+    /// <summary>It was powered off or halted in order.</summary>
+    Off = 21,
+
+    /// <summary>An agent of the inventory that has not joined yet.</summary>
+    NeverJoined = 22,
 }
 
 /// <summary>Derives and names a <see cref="NodeState"/>.</summary>
 public static class NodeStates
 {
-    /// <summary>The state of a server or agent. Allocates nothing for an agent.</summary>
+    /// <summary>The state of a server or agent. Allocates nothing for an agent that is up.</summary>
     public static NodeState StateOf(this NodeStatus status, NodeId node) =>
-        status.Book.OpenFatal(node)?.Kind switch
+        status.Book.OpenFatal(node) switch
         {
-            EventKind.Panic => NodeState.Panicked,
-            EventKind.KernelReboot => NodeState.Rebooting,
-            EventKind.PowerOff => NodeState.PoweredOff,
-            not null => NodeState.Silent,
-            null => (
-                node.IsAgent
-                    ? status.AgentsSeen?.HealthOf(node, status.Book.Lives.GetValueOrDefault(node))
-                    : status.HealthOf(node)
-            ) switch
-            {
-                NodeHealth.Up => NodeState.Up,
-                NodeHealth.Degraded => NodeState.Degraded,
-                NodeHealth.AgentDown => NodeState.AgentDown,
-                NodeHealth.Unheard => NodeState.Unreachable,
-                _ => NodeState.Unknown,
-            },
+            null => WithoutIncident(status, node),
+            { Kind: EventKind.Panic } => NodeState.Panicked,
+            { Kind: EventKind.PowerOff } => NodeState.PoweredOff,
+            { Kind: EventKind.KernelReboot } shutdown => InShutdown(status, shutdown),
+            _ => NodeState.Silent,
         };
 
     /// <summary>Its heartbeats arrive, and it has no open failure.</summary>
@@ -75,8 +73,69 @@ public static class NodeStates
         state switch
         {
             NodeState.Up => Level.Good,
-            NodeState.Degraded => Level.Weak,
-            NodeState.Unknown => Level.Unknown,
+            NodeState.Degraded or NodeState.ShuttingDown or NodeState.NeverJoined => Level.Weak,
+            NodeState.Unknown or NodeState.Off => Level.Unknown,
             _ => Level.Bad,
         };
+
+    private static NodeState InShutdown(NodeStatus status, Incident shutdown)
+    {
+        if (!Shutdowns.StaysDown(shutdown))
+        {
+            return NodeState.Rebooting;
+        }
+
+        // logind only announces it, and a shutdown can hang. A node can also wake without its rasd.
+        var isComplete = shutdown.FellSilent || Shutdowns.IsComplete(shutdown);
+        var isPast = shutdown.FellSilent || status.At - shutdown.ClaimedAt > PlannedAbsences.ShutdownMax;
+        return ReachabilityOf(status, shutdown.Victim) switch
+        {
+            NodeState.AgentDown when HasLostAnAddress(status.Book.Agents, shutdown.Victim) => NodeState.Off,
+            NodeState.Up or NodeState.Degraded => NodeState.ShuttingDown,
+            NodeState.Unreachable => NodeState.Off,
+            NodeState.AgentDown when isComplete && isPast => NodeState.AgentDown,
+            _ => isComplete ? NodeState.Off : NodeState.ShuttingDown,
+        };
+    }
+
+    /// <summary>What answers there is another agent.</summary>
+    private static bool HasLostAnAddress(AgentRegistry agents, NodeId node) =>
+        agents.Active.TryGetValue(node, out var agent)
+        && agent.Addresses.Any(address => !agents.Has(node, address.Host));
+
+    private static NodeState WithoutIncident(NodeStatus status, NodeId node)
+    {
+        var state = ReachabilityOf(status, node);
+        if (state is not (NodeState.Unreachable or NodeState.Unknown))
+        {
+            return state;
+        }
+
+        if (status.Book.Agents.Expected.ContainsKey(node))
+        {
+            return NodeState.NeverJoined;
+        }
+
+        // Closing its incident does not switch a node on.
+        var isOff =
+            status.Book.OutagesOf(node).LastOrDefault() is { Closed: CloseReason.Operator, IsOutlived: false } last
+            && last.Life == status.Book.Lives.GetValueOrDefault(node)?.Current
+            && Shutdowns.StaysDown(last);
+        return isOff ? NodeState.Off : state;
+    }
+
+    private static NodeState ReachabilityOf(NodeStatus status, NodeId node)
+    {
+        var health = node.IsAgent
+            ? status.AgentsSeen?.HealthOf(node, status.Book.Lives.GetValueOrDefault(node))
+            : status.HealthOf(node);
+        return health switch
+        {
+            NodeHealth.Up => NodeState.Up,
+            NodeHealth.Degraded => NodeState.Degraded,
+            NodeHealth.AgentDown => NodeState.AgentDown,
+            NodeHealth.Unheard => NodeState.Unreachable,
+            _ => NodeState.Unknown,
+        };
+    }
 }

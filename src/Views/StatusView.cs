@@ -37,6 +37,7 @@ internal sealed class StatusView(Func<NodeId, string> nameOf, string version, Fu
             Etcd = status.Store is { } store ? new V1.EtcdView { Problem = store.Problem ?? "" } : null,
             Health = new V1.HealthView { Problems = { HealthPicture.Of(status).Select(Problem) } },
             Agents = NodeMessages.Agents(status),
+            Coverage = Coverage.Of(status),
             Conditions = { ConditionMessages.Groups(status) },
             FeatureLevel = new V1.FeatureLevelView
             {
@@ -237,6 +238,7 @@ internal sealed class StatusView(Func<NodeId, string> nameOf, string version, Fu
             member.Life = Of(lives.Current);
         }
 
+        member.State = (V1.NodeState)status.StateOf(node.Id);
         if (status.Book.OpenFatal(node.Id) is { } open)
         {
             member.OpenIncident = (ulong)open.Id.Index.Value;

@@ -17,7 +17,7 @@ public sealed class SitePictureTests
         string.Join(' ', site.Groups.Select(group => group.Name)).ShouldBe("r3 r2  r1 r4 r5 r6 r7 r8 r9 r10 r11");
         site.Groups[0].Nodes.Skip(18).Take(2).ShouldBe(["cn99", "cn100"]);
         site.Groups[1].Cells.ShouldStartWith("32165636");
-        site.Counts.ShouldBe([1, 1, 1, 2, 0, 1, 437]);
+        site.Counts.ShouldBe([1, 1, 1, 2, 0, 1, 437, 0]);
         site.Attention.Select(node => node.Name).ShouldBe(["cn43", "cn42", "cn41", "cn47"]);
         site.Nodes.ShouldBeEmpty();
     }

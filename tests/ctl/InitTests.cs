@@ -93,6 +93,50 @@ public sealed class InitTests : IDisposable
     }
 
     [Fact]
+    public async Task Init_OfASite_GivesItsServersTheInventoryAndEtcd_AndAddMakesAgents()
+    {
+        File.WriteAllText(
+            $"{folder}/hosts",
+            "name,ip,rack,labels\ns1,10.0.0.1,r1,\ncn[1-2],10.0.1.[1-2],r2,gpu=a100 row=3\n"
+        );
+        File.WriteAllText($"{folder}/secret", "pw\n");
+        var etcd =
+            "--etcd http://etcd1:2379 --etcd http://[fd00::1]:2379 --etcd-user lab --etcd-password-file @/secret";
+        await DoAsync($"init --cluster lab --out @/c --hosts @/hosts --servers s1 --nodes-may-sleep {etcd}");
+
+        (await DoAsync("init --add --out @/c gpu[1-2]")).Out.ShouldContain("nodes add 'gpu[1-2]'");
+        (await DoAsync("init --add --out @/c --role server s2=10.0.0.2")).Error.ShouldContain("hold the cluster key");
+
+        Directory.Exists($"{folder}/c/gpu1").ShouldBeFalse();
+        var scope = await ScopeAsync(
+            $"{folder}/c/agent.bundle",
+            File.ReadAllText($"{folder}/c/agent.bundle/join-token")
+        );
+        "cn1 cn3 gpu2 gpu3".Split(' ').Where(scope.Admits).ShouldBe(["cn1", "gpu2"]);
+        foreach (var server in new[] { $"{folder}/c/s1", $"{folder}/c/s2" })
+        {
+            File.ReadAllLines($"{server}/inventory.txt")[1..]
+                .ShouldBe([
+                    "s1=10.0.0.1 labels=rack=r1",
+                    "cn1=10.0.1.1 labels=gpu=a100,rack=r2,row=3",
+                    "cn2=10.0.1.2 labels=gpu=a100,rack=r2,row=3",
+                    "gpu1",
+                    "gpu2",
+                ]);
+            File.ReadAllText($"{server}/rasd.json")
+                .ShouldContain("\"etcd\": [\"http://etcd1:2379\", \"http://[fd00::1]:2379\"],\n");
+            File.ReadAllText($"{server}/topology.json").ShouldContain("\"nodes_may_sleep\": 1");
+            File.GetUnixFileMode($"{server}/etcd/password").ShouldBe(UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            await DoAsync($"config check {server}/rasd.json");
+        }
+
+        // The servers' file is also a host list.
+        var inventory = $"{folder}/c/ca/inventory.txt";
+        Maps.HostTopology.ReadAgents([], inventory, Assert.Fail)
+            .ShouldBe(Protocol.InventoryFile.Read(File.ReadAllText(inventory)));
+    }
+
+    [Fact]
     public async Task AJoinToken_KeepsItsLimits_ThroughANewCa()
     {
         await DoAsync("init --cluster lab --out @ n[1-2] --servers 1");
@@ -121,6 +165,14 @@ public sealed class InitTests : IDisposable
     [InlineData("init --out @/new n[1-40] n40", "listed twice")]
     [InlineData("init --out @/new n[1-30000]", "more than 20032 hosts")]
     [InlineData("init --add --out @ n[2-5] --servers 3", "only for a new cluster")]
+    [InlineData("init --add --out @ --role agent n2", "takes no agents")]
+    [InlineData("init --add --out @ --etcd http://etcd1:2379 n2=[fd00::2]", "only for a new cluster")]
+    [InlineData("init --out @/new n9 --role agent", "only for --add")]
+    [InlineData("init --out @/new n9 --etcd etcd1", "https://HOST:2379")]
+    [InlineData("init --out @/new n9 --etcd https://etcd1:2379 --etcd-ca @/missing", "etcd_ca")]
+    [InlineData("nodes add", "no nodes given")]
+    [InlineData("nodes add cn[1-3] cn2", "listed twice")]
+    [InlineData("nodes add cn1 --label rack", "expected KEY=VALUE")]
     [InlineData("token create t --role viewer --names n1 --ca @/ca", "only for --role join")]
     [InlineData("token create t --role join --names n1.lab --ca @/ca", "short host names")]
     [InlineData("token create t --role join --names n[3-1] --ca @/ca", "short host names")]

@@ -26,6 +26,7 @@ public sealed class OptionsTests : IDisposable
                 ClusterOption.AgentPort,
                 ClusterOption.QuarantineFailures,
                 ClusterOption.QuarantineHours,
+                ClusterOption.NodesMaySleep,
             ])
         )
         {

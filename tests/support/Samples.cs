@@ -200,6 +200,14 @@ public static class Samples
         },
         new EntryPayload.AgentsRemoved([new NodeId(40)], new Warrant("rasd", "absent", 5)) { IsExpiry = true },
         new EntryPayload.AgentsRemoved([new NodeId(40), new NodeId(70_000)], new Warrant("anna", "retired", 5)),
+        new EntryPayload.NodesDeclared(
+            new NodeId(41),
+            [new("cn2", [AgentAddress], [new("rack", "r1")]), new("cn3", [], [])],
+            new Warrant("anna", "", 5)
+        )
+        {
+            KeepsRemovals = true,
+        },
         new EntryPayload.NodesLabelled(
             [new NodeId(0), new NodeId(40)],
             [new("rack", "r1")],

@@ -231,6 +231,14 @@ public static class ClusterPicture
 
     private static (string, Level) State(NodeStatus status, NodeId node, NodeHealth health)
     {
+        if (status.StateOf(node) is (NodeState.Off or NodeState.ShuttingDown) and var off)
+        {
+            return (
+                Views.EnumNames.Text(off),
+                new PlannedAbsences(status).Covers(node, off) ? Level.Unknown : Level.Weak
+            );
+        }
+
         if (status.Book.OpenFatal(node) is { } open)
         {
             return open.IsTold ? ("told", Level.Bad) : ("silent", Level.Bad);

@@ -19,15 +19,17 @@ internal static class HeadlinePicture
             return new(Level.Bad, Sentence(blocker)) { Fix = blocker.Fix };
         }
 
+        var absences = new PlannedAbsences(status);
         var isBad = members.Exists(member => member.Level == Level.Bad);
         var sentences = members
             .Where(member => isBad ? member.Level == Level.Bad : member.Level != Level.Good)
+            .Where(member => !absences.Covers(new(member.Id), status.StateOf(new(member.Id))))
             .OrderBy(member => member.OpenIncident is null)
             .GroupBy(member => member.Label, member => member.Name)
             .Select(group => Sentence(group.Key, [.. group], status.Of(status.Node)))
             .ToList();
         var agents = AgentSummary.Of(status) is { Count: > 0 } any ? any : null;
-        if (agents?.Count - agents?.Up is > 0 and var others)
+        if (agents?.NeedingAttention is > 0 and var others)
         {
             isBad |= agents!.States.Any(group => group.State.Severity() == Level.Bad);
             sentences.Add(
@@ -52,8 +54,13 @@ internal static class HeadlinePicture
             );
         }
 
+        var coverage = Coverage.Of(status);
+        var up =
+            coverage.Up == coverage.Expected
+                ? $"all {coverage.Up} nodes are up"
+                : $"{coverage.Up} of {coverage.Expected} nodes are up, and the others are away as planned";
         return sentences.Count == 0
-            ? new(Level.Good, $"The cluster is healthy: all {members.Count + (agents?.Count ?? 0)} nodes are up.")
+            ? new(Level.Good, $"The cluster is healthy: {up}.")
             : new(isBad ? Level.Bad : Level.Weak, string.Join(' ', sentences));
     }
 

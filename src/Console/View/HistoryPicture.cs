@@ -81,6 +81,7 @@ public static class HistoryPicture
                 ""
             ),
             EntryPayload.AgentsRemoved removed => ($"removed {ActNodes.Of(removed, status.Of)}", removed.Warrant, ""),
+            EntryPayload.NodesDeclared added => ($"added {ActNodes.Of(added, status.Of)}", added.Warrant, ""),
             EntryPayload.NodesLabelled labelled => (
                 $"set the labels of {ActNodes.Of(labelled, status.Of)} to {ActNodes.Labels(labelled)}",
                 labelled.Warrant,

@@ -93,7 +93,7 @@ public static class IncidentPicture
 
     private static Level LevelOf(Incident incident) =>
         !incident.IsOpen ? Level.Good
-        : incident.Kind.IsFatal() ? Level.Bad
+        : incident.Kind.IsFatal() && !Shutdowns.StaysDown(incident) ? Level.Bad
         : Level.Weak;
 
     private static WindowView? Window(Incident incident)

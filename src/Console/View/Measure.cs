@@ -130,6 +130,15 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
                 status.Map.Topology.Nodes.Select(node => new Sample(Maintenance(status, node.Id), ("node", node.Name)))
         ),
         new(
+            "clusterras.coverage_nodes",
+            "",
+            "Servers and agents that are expected, joined, armed, off, never joined or refused. The groups overlap.",
+            (status, _) =>
+                Views
+                    .Coverage.Counts(Views.Coverage.Of(status))
+                    .Select(group => new Sample(group.Count, ("group", group.Name)))
+        ),
+        new(
             "clusterras.agents",
             "",
             "Agents by state, as this node sees them. Absent in a cluster without agents.",
@@ -285,7 +294,10 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
         var windows = status
             .Book.NoticeRules.Mutes.Values.Where(mute => mute.IsMaintenance && mute.UntilUnixMs > now)
             .ToList();
-        var counts = status.Book.Agents.Active.Keys.CountBy(node => (stateOf(node), IsCovered(node))).ToDictionary();
+        var counts = status
+            .Book.Agents.Active.Keys.Concat(status.Book.Agents.Expected.Keys)
+            .CountBy(node => (stateOf(node), IsCovered(node)))
+            .ToDictionary();
         return from state in Enum.GetValues<TState>()
             from maintenance in (bool[])[false, true]
             select new Sample(

@@ -13,7 +13,11 @@ public sealed record AgentsView(
     int Count,
     IReadOnlyList<NodeGroupView> States,
     IReadOnlyList<NodeGroupView> PanicReporting
-);
+)
+{
+    /// <summary>The coverage line of <c>rasctl status</c>.</summary>
+    public string Coverage { get; init; } = "";
+}
 
 /// <summary>One row of the node list.</summary>
 /// <param name="Role">server or agent.</param>
@@ -70,6 +74,9 @@ public static class NodesPicture
                     select new NodeGroupView(view.State, view.Level, same.Count, same.Hosts),
                 ]
             )
+            {
+                Coverage = Views.Coverage.Line(Views.Coverage.Of(status)),
+            }
             : null;
 
     private static NodeGroupView Group(AgentGroup<NodeState> group) =>
@@ -86,7 +93,7 @@ public static class NodesPicture
             [.. node.Dies.Select(static die => die.Grpc.ToString())],
             NodeQuery.KernelOf(status, node.Id),
             PanicReportingPicture.Of(status, node.Id).State,
-            [.. status.Book.Agents.LabelsOf(node.Id).Select(static label => label.ToString())],
+            [.. status.Nodes.LabelsOf(node.Id).Select(static label => label.ToString())],
             status.Book.OpenFatal(node.Id)?.Id.Index.Value
         )
         {

@@ -13,6 +13,9 @@ internal enum NodeHeat
     Unknown,
     Maintenance,
     Healthy,
+
+    /// <summary>Powered off as planned.</summary>
+    Off,
 }
 
 /// <summary>The nodes that share a rack or a label's value.</summary>
@@ -53,9 +56,10 @@ internal static class SitePicture
     public static SiteView Of(NodeStatus status, string by, string search, long nowUnixMs)
     {
         var maintenance = new MaintenanceWindows(status, nowUnixMs);
+        var absences = new PlannedAbsences(status, nowUnixMs);
         var all = NodeQuery
             .Ordered(status.Nodes)
-            .Select(node => Describe(status, node.Name, node.Id, maintenance))
+            .Select(node => Describe(status, node.Name, node.Id, maintenance, absences))
             .ToList();
         var keys = all.SelectMany(static node => node.Labels)
             .CountBy(static label => label.Key)
@@ -83,7 +87,7 @@ internal static class SitePicture
             attention.Count
         );
 
-        NodeRow Row(SiteNode node) => NodesPicture.Row(status, status.Nodes.FindNode(node.Id)!, maintenance);
+        NodeRow Row(SiteNode node) => NodesPicture.Row(status, status.Nodes.Listed(node.Id)!, maintenance);
     }
 
     private static bool HasProblem(SiteNode node) => node.Heat <= NodeHeat.Unknown;
@@ -95,9 +99,15 @@ internal static class SitePicture
             string.Concat(group.Select(static node => (char)('0' + (int)node.Heat)))
         );
 
-    private static SiteNode Describe(NodeStatus status, string name, NodeId id, MaintenanceWindows maintenance)
+    private static SiteNode Describe(
+        NodeStatus status,
+        string name,
+        NodeId id,
+        MaintenanceWindows maintenance,
+        PlannedAbsences absences
+    )
     {
-        var (state, labels) = (status.StateOf(id), status.Book.Agents.LabelsOf(id));
+        var (state, labels) = (status.StateOf(id), status.Nodes.LabelsOf(id));
         var reporting = PanicReportingPicture.Of(status, id).Level;
         var heat = (state, status.Book.Conditions.SeverityOf(id)) switch
         {
@@ -107,21 +117,19 @@ internal static class SitePicture
                 ? NodeHeat.Quarantined
                 : NodeHeat.Critical,
             (NodeState.Degraded or NodeState.AgentDown, _) or (_, ConditionSeverity.Warning) => NodeHeat.Warning,
+            (NodeState.Off or NodeState.ShuttingDown, _) => absences.Covers(id, state)
+                ? NodeHeat.Off
+                : NodeHeat.Warning,
+            (NodeState.NeverJoined, _) => absences.Covers(id, state) ? NodeHeat.Maintenance : NodeHeat.Unknown,
             (NodeState.Unknown, _) => NodeHeat.Unknown,
             _ when reporting is Level.Weak or Level.Bad => NodeHeat.Warning,
             _ => maintenance.Of(id) is null ? NodeHeat.Healthy : NodeHeat.Maintenance,
         };
-        return new(
-            name,
-            id,
-            state,
-            heat,
-            !id.IsAgent && status.Nodes.FindNode(id)?.Rack is { } rack ? [.. labels, new(Rack, rack)] : labels
-        );
+        return new(name, id, state, heat, labels);
     }
 }
 
-/// <summary>A node as the heat map sees it. A server's rack in the topology is its last label.</summary>
+/// <summary>A node as the heat map sees it.</summary>
 internal sealed record SiteNode(
     string Name,
     NodeId Id,

@@ -12,6 +12,7 @@ export const heats = [
   { name: "unknown", level: "Unknown" },
   { name: "maintenance", level: "Unknown" },
   { name: "healthy", level: "Good" },
+  { name: "off", level: "Unknown" },
 ];
 
 const pitch = 10;
@@ -21,7 +22,7 @@ const wideFrom = 160;
  * The shapes differ, so that nobody has to tell colours apart.
  * @type {Record<string, string>}
  */
-const shapes = { quarantined: "h9v9h-9zm2 2v5h5v-5z", critical: "m4.5-.5l5 5l-5 5l-5-5z", warning: "m4.5 0l4.5 9h-9z", unknown: "m3 3h3v3h-3z", maintenance: "m0 3h9v3h-9z" };
+const shapes = { quarantined: "h9v9h-9zm2 2v5h5v-5z", critical: "m4.5-.5l5 5l-5 5l-5-5z", warning: "m4.5 0l4.5 9h-9z", unknown: "m3 3h3v3h-3z", maintenance: "m0 3h9v3h-9z", off: "h9v9h-9zm1 1v7h7v-7z" };
 
 /** @type {(name: string, places: number[], columns: number) => import("preact").ComponentChild} */
 const cells = (name, places, columns) =>

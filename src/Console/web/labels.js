@@ -29,6 +29,8 @@ const labels = new Map([
   ["agent_down", "rasd down"],
   ["silent", "unresponsive"],
   ["powered_off", "powered off"],
+  ["shutting_down", "shutting down"],
+  ["never_joined", "never joined"],
   ["unheard", "unreachable"],
   ["the map in force", "up to date"],
   ["an earlier map; the node runs with the newer one of its ledger", "outdated; the node uses the newer topology from its ledger"],

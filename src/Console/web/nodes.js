@@ -13,7 +13,7 @@ import { badge, empty, nodeLink, table } from "./words.js";
  */
 /** @typedef {{ nodes: NodeRow[], states: Group[], more: boolean }} Page */
 
-export const states = ["up", "degraded", "unknown", "agent_down", "unreachable", "silent", "panicked", "rebooting", "powered_off"];
+export const states = ["up", "degraded", "unknown", "agent_down", "unreachable", "silent", "panicked", "rebooting", "powered_off", "shutting_down", "off", "never_joined"];
 
 /** @param {string} name */
 export const stateLabel = (name) => label(name).replaceAll("_", " ");

@@ -69,6 +69,7 @@ export function Overview() {
       o.headline.text,
       o.headline.fix && h("span", { class: "fix" }, h("strong", null, "What to do: "), o.headline.fix),
     ),
+    o.agents?.coverage && h("p", { class: "lead coverage" }, h("strong", null, "Coverage: "), o.agents.coverage),
     problems(o.problems),
     o.otherVersions && h("p", { class: "versions" }, badge("Weak", o.otherVersions)),
     o.clockDifferences && h("p", { class: "versions" }, badge("Weak", o.clockDifferences)),

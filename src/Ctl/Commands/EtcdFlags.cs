@@ -29,6 +29,12 @@ internal sealed class EtcdFlags
     public void AddTo(Command command)
     {
         command.Add(config);
+        AddFlagsTo(command);
+    }
+
+    /// <summary>Without <c>--config</c>, for <see cref="ReadFlags"/>.</summary>
+    public void AddFlagsTo(Command command)
+    {
         foreach (var flag in flags.Values)
         {
             command.Add(flag);
@@ -38,15 +44,25 @@ internal sealed class EtcdFlags
     /// <exception cref="RefusedException">No endpoint is configured, or an option or file is unusable.</exception>
     public EtcdSettings Read(ParseResult parsed)
     {
-        var given = flags.ToImmutableDictionary(
-            flag => flag.Key,
-            flag => (parsed.GetValue(flag.Value) ?? []).ToImmutableArray()
-        );
-        var usesDefault = given[EtcdOptions.EtcdUrls.Declaration.Name].IsEmpty && File.Exists(NodeFile.PathDefault);
+        var usesDefault =
+            Given(parsed)[EtcdOptions.EtcdUrls.Declaration.Name].IsEmpty && File.Exists(NodeFile.PathDefault);
         var path = parsed.GetValue(config) ?? (usesDefault ? NodeFile.PathDefault : null);
+        return Read(parsed, path)
+            ?? throw Usage("no etcd endpoint: pass --etcd URL, or --config with a node file that sets etcd");
+    }
+
+    /// <summary>Reads no node file. Null: no flag is given.</summary>
+    /// <exception cref="RefusedException">An option or file is unusable.</exception>
+    public EtcdSettings? ReadFlags(ParseResult parsed) => Read(parsed, path: null);
+
+    private ImmutableDictionary<string, ImmutableArray<string>> Given(ParseResult parsed) =>
+        flags.ToImmutableDictionary(flag => flag.Key, flag => (parsed.GetValue(flag.Value) ?? []).ToImmutableArray());
+
+    private EtcdSettings? Read(ParseResult parsed, string? path)
+    {
         var values = new OptionValues(
             [.. EtcdOptions.All, CoreOptions.Record],
-            new(IsAgent: false, path) { Flags = given }
+            new(IsAgent: false, path) { Flags = Given(parsed) }
         );
         var settings = EtcdSettings.Read(values);
         if (values.Problems is [var first, ..])
@@ -54,8 +70,9 @@ internal sealed class EtcdFlags
             throw Usage(RasdSettings.Describe(first));
         }
 
-        _ = settings ?? throw Usage("no etcd endpoint: pass --etcd URL, or --config with a node file that sets etcd");
-        return EtcdCredentials.Problem(settings) is { } problem ? throw Usage(problem) : settings;
+        return settings is not null && EtcdCredentials.Problem(settings) is { } problem
+            ? throw Usage(problem)
+            : settings;
     }
 
     private static RefusedException Usage(string message) => RefusedException.Usage(Printable.Of(message));

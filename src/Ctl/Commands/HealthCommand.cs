@@ -63,8 +63,12 @@ internal static class HealthCommand
         if (problems.Count == 0)
         {
             var count = status.Members.Count + (status.Agents?.Count ?? 0);
+            var up = status.Coverage?.Up ?? count;
+            var away = up < count ? $", {count - up} away as planned" : "";
             page.Line(
-                Printable.Of($"OK: master is {new NodeNames(status).Of(status.Master)}, {count} of {count} nodes up"),
+                Printable.Of(
+                    $"OK: master is {new NodeNames(status).Of(status.Master)}, {up} of {count} nodes up{away}"
+                ),
                 Tone.Good
             );
         }
@@ -81,6 +85,8 @@ internal static class HealthCommand
                 page.Line($"  fix: {Printable.Of(problem.Fix)}");
             }
         }
+
+        NodesText.WriteCoverage(page, status, "coverage:");
     }
 
     private static string Json(Status status, HealthLevel level, List<HealthProblem> problems) =>
@@ -90,6 +96,7 @@ internal static class HealthCommand
             json.Word("node", status.NodeName);
             StatusJson.WriteMaster(json, status.Master, new NodeNames(status));
             NodesJson.Write(json, status.Agents);
+            NodesJson.Write(json, status.Coverage);
             json.List(
                 "problems",
                 problems,

@@ -18,6 +18,7 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
         (
             [
                 ("rasctl nodes --state panicked --state silent", "the nodes that have failed"),
+                ("rasctl nodes add 'cn[041-080]' --label rack=r2", "expect 40 more agents"),
                 ("rasctl nodes label 'cn[001-040]' rack=r1 spare-", "set one label and remove another"),
                 ("rasctl nodes --label rack=r1 --hostlist", "cn[001-040], for pdsh or rasctl maintenance"),
                 ("rasctl nodes refused", "the machines that cannot join, and why"),
@@ -31,9 +32,10 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
     {
         var nodes = new NodesListCommand(asking, surroundings).Create(
             "nodes",
-            "List, label, quarantine and remove servers and agents."
+            "List, add, label, quarantine and remove servers and agents."
         );
         nodes.Add(new NodesListCommand(asking, surroundings).Create("list", "The same as rasctl nodes."));
+        nodes.Add(new NodesAddCommand(asking, surroundings).Create());
         nodes.Add(Label());
         nodes.Add(
             new NodesListCommand(asking, surroundings, listsConditions: true).Create(

@@ -62,6 +62,24 @@ internal static class NodesJson
         json.WriteEndObject();
     }
 
+    /// <summary>The field <c>coverage</c>, unless the node runs a release without it.</summary>
+    public static void Write(Utf8JsonWriter json, CoverageView? coverage)
+    {
+        if (coverage is null)
+        {
+            return;
+        }
+
+        json.WriteStartObject("coverage");
+        foreach (var (name, count) in Coverage.Counts(coverage))
+        {
+            json.WriteNumber(name, count);
+        }
+
+        json.Word("refusal", coverage.Refusal);
+        json.WriteEndObject();
+    }
+
     private static void Write(Utf8JsonWriter json, string state, uint count)
     {
         json.Word("state", state);

@@ -39,6 +39,7 @@ internal static class StatusJson
         json.Number("supported_feature_level", status.FeatureLevel?.Supported);
         json.WordList("feature_level_held_back_by", status.FeatureLevel?.HeldBackByNodeNames ?? []);
         NodesJson.Write(json, status.Agents);
+        NodesJson.Write(json, status.Coverage);
         json.List("conditions", status.Conditions, Conditions.ConditionOutput.Write);
         if (withLists)
         {

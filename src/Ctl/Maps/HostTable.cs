@@ -210,7 +210,7 @@ internal static class HostTable
                 "name" or "node" or "nodename" or "节点" or "节点名" or "节点名称" => "name",
                 "host" or "hostname" or "fqdn" or "server" or "servername" or "主机名" => "host",
                 "id" or "nodeid" => "id",
-                "cna" or "rack" or "port" => letters,
+                "cna" or "rack" or "port" or "labels" => letters,
                 "panicms" => "panic_ms",
                 "kernelrebootms" => "kernel_reboot_ms",
                 // "Mgmt IP" is used if it is the only address; a BMC's address is not the node's.

@@ -1,6 +1,7 @@
 using System.Text;
 using ClusterRas.Fabric;
 using ClusterRas.Fabric.Drafts;
+using ClusterRas.Protocol;
 
 namespace ClusterRas.Ctl.Maps;
 
@@ -19,8 +20,8 @@ internal static class HostTopology
         string? hostsFile = null
     ) => CreateSite(cluster, hosts, hostsFile, servers: null).Servers;
 
-    /// <summary>The same, with the names of the hosts that <paramref name="servers"/> leaves to be agents.</summary>
-    public static (TopologyReading.Accepted Servers, List<string> Agents) CreateSite(
+    /// <summary>The same, with all hosts. Those that <paramref name="servers"/> leaves out of the topology are agents.</summary>
+    public static (TopologyReading.Accepted Servers, List<DeclaredNode> Hosts) CreateSite(
         string? cluster,
         IReadOnlyList<string> hosts,
         string? hostsFile,
@@ -52,6 +53,29 @@ internal static class HostTopology
             : throw RefusedException.Usage("no hosts to add; give NAME=ADDRESS, e.g. n04=10.0.0.4.");
     }
 
+    /// <summary>The hosts of a list of agents, at least one.</summary>
+    /// <param name="warn">Receives each warning.</param>
+    /// <exception cref="RefusedException">The input is invalid; the message lists every problem.</exception>
+    public static List<DeclaredNode> ReadAgents(IReadOnlyList<string> hosts, string? hostsFile, Action<string> warn)
+    {
+        var draft = new MapDraft(new SourceText(hostsFile ?? "hosts", default).At(0));
+        var inventory = Read(draft, null, hosts, hostsFile, new ServerChoice(wanted: null));
+        var problems = inventory.ReadAgents();
+        if (problems.HasErrors)
+        {
+            throw RefusedException.Usage($"invalid hosts:\n  {string.Join("\n  ", problems.InOrderOfText())}");
+        }
+
+        foreach (var warning in problems.InOrderOfText())
+        {
+            warn(warning.ToString());
+        }
+
+        return inventory.Declarations.Nodes is { Count: > 0 } nodes
+            ? nodes
+            : throw RefusedException.Usage("no nodes given; name them, such as 'cn[041-080]', or use --hosts FILE.");
+    }
+
     /// <summary>Holds automatic actions when more than a tenth of the nodes, and at least two, go silent together.</summary>
     public static Topology WithSilenceHold(Topology topology) =>
         With(topology, ClusterOption.SilentNodesMax, Math.Max(1, topology.Nodes.Length / 10));
@@ -70,7 +94,24 @@ internal static class HostTopology
             )
         );
 
-    private static (TopologyReading.Accepted Servers, List<string> Agents) Build(
+    private static (TopologyReading.Accepted Servers, List<DeclaredNode> Hosts) Build(
+        MapDraft draft,
+        string? cluster,
+        IReadOnlyList<string> hosts,
+        string? hostsFile,
+        ServerChoice? servers
+    )
+    {
+        var inventory = Read(draft, cluster, hosts, hostsFile, servers);
+        var reading = inventory.Build(Limits.NodeCountMax);
+        return
+            reading is TopologyReading.Accepted accepted
+            && reading.All.All(problem => problem.Code != TopologyProblemCode.LinkLocal)
+            ? (accepted, inventory.Declarations.Nodes)
+            : throw RefusedException.Usage($"invalid hosts:\n  {string.Join("\n  ", reading.All)}");
+    }
+
+    private static Inventory Read(
         MapDraft draft,
         string? cluster,
         IReadOnlyList<string> hosts,
@@ -101,11 +142,6 @@ internal static class HostTopology
             inventory.Add(HostLines.ReadArguments(new(host, new SourceText(host, Encoding.UTF8.GetBytes(host)).At(0))));
         }
 
-        var reading = inventory.Build(Limits.NodeCountMax);
-        return
-            reading is TopologyReading.Accepted accepted
-            && reading.All.All(problem => problem.Code != TopologyProblemCode.LinkLocal)
-            ? (accepted, inventory.Agents)
-            : throw RefusedException.Usage($"invalid hosts:\n  {string.Join("\n  ", reading.All)}");
+        return inventory;
     }
 }

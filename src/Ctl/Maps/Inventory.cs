@@ -34,6 +34,7 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options, Server
         "grpc",
         "panic_ms",
         "kernel_reboot_ms",
+        HostDeclarations.LabelsKey,
     ];
 
     /// <summary>With agents.</summary>
@@ -45,8 +46,8 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options, Server
     private readonly List<InventoryEntry> entries = [];
     private Said<string>? grpcPattern = options.Grpc;
 
-    /// <summary>After <see cref="Build"/>: the hosts that are not in the topology.</summary>
-    public List<string> Agents { get; } = [];
+    /// <summary>After <see cref="Build"/> or <see cref="ReadAgents"/>: the hosts' addresses and labels.</summary>
+    public HostDeclarations Declarations { get; } = new(keepsLabels: servers is not null);
 
     /// <summary>The map of an inventory.</summary>
     public static TopologyReading Read(SourceText source, InventoryOptions options, int? nodeCountMax)
@@ -115,7 +116,19 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options, Server
             fields[0].Value.StartsWith("NodeName=", StringComparison.OrdinalIgnoreCase);
     }
 
-    public TopologyReading Build(int? nodeCountMax)
+    /// <summary>Validates every host as an agent.</summary>
+    /// <returns>The errors and warnings.</returns>
+    public ProblemList ReadAgents()
+    {
+        if (TryReadSettings())
+        {
+            _ = ReadDistinct(entries.FindAll(entry => entry.Name is not null));
+        }
+
+        return problems;
+    }
+
+    private bool TryReadSettings()
     {
         if (entries.Count > entryCountMax)
         {
@@ -131,12 +144,22 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options, Server
         // Rows are missing, so the rules would report follow-on errors.
         if (problems.HasErrors)
         {
-            return new TopologyReading.Refused(problems.InOrderOfText());
+            return false;
         }
 
         foreach (var (key, value) in entries.Where(entry => entry.Name is null).SelectMany(entry => entry.Settings))
         {
             ReadCommon(key, value);
+        }
+
+        return true;
+    }
+
+    public TopologyReading Build(int? nodeCountMax)
+    {
+        if (!TryReadSettings())
+        {
+            return new TopologyReading.Refused(problems.InOrderOfText());
         }
 
         var hosts = entries.FindAll(entry => entry.Name is not null);
@@ -161,8 +184,7 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options, Server
         return MapBuilder.Build(draft, problems, nodeCountMax);
     }
 
-    /// <summary>Validates all hosts, adds the servers to the draft and notes the others as agents.</summary>
-    private bool TryAddServers(List<InventoryEntry> hosts, ServerChoice choice)
+    private List<DraftNode> ReadDistinct(List<InventoryEntry> hosts)
     {
         var (nodes, names) = (hosts.ConvertAll(ReadNode), new HashSet<string>());
         foreach (var node in nodes.Where(node => !names.Add(node.Name!.Value)))
@@ -176,6 +198,13 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options, Server
             );
         }
 
+        return nodes;
+    }
+
+    /// <summary>Validates all hosts, and adds the servers to the draft.</summary>
+    private bool TryAddServers(List<InventoryEntry> hosts, ServerChoice choice)
+    {
+        var nodes = ReadDistinct(hosts);
         if (problems.HasErrors)
         {
             return false;
@@ -186,7 +215,6 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options, Server
         {
             if (!chosen.Contains(node))
             {
-                Agents.Add(node.Name!.Value);
                 continue;
             }
 
@@ -241,6 +269,7 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options, Server
             ReadKey(node, key, value);
         }
 
+        Declarations.Add(node, settings.GetValueOrDefault(HostDeclarations.LabelsKey), problems);
         return node;
     }
 

@@ -9,6 +9,7 @@ internal static class CommandExamples
         ("rasctl init --cluster site --hosts hosts.csv --servers 5", "five servers, and agents for the rest"),
         ("rasctl init --add n4=10.0.0.4", "a bundle for one more node"),
         ("rasctl nodes list 'cn[001-040]' --state silent", "the unresponsive nodes of a range"),
+        ("rasctl nodes add --hosts new-rack.csv", "declare agents with their addresses and racks"),
         ("rasctl nodes conditions", "what is wrong with running nodes"),
         ("rasctl nodes quarantine n03 --why \"bad DIMM\"", "keep n03 out of service"),
         ("rasctl nodes release n03 --why \"DIMM replaced\"", "end its quarantine"),

@@ -42,7 +42,7 @@ internal sealed partial class AgentSetup(IReadOnlyList<string> agents)
         );
 
     /// <summary>What was chosen for the operator, and what to consider.</summary>
-    public IEnumerable<string> Notes(Topology servers, bool areServersNamed)
+    public IEnumerable<string> Notes(Topology servers, bool areServersNamed, bool hasEtcd)
     {
         var racks = servers.Nodes.Select(node => node.Rack).OfType<string>().Distinct().ToList();
         if (!areServersNamed)
@@ -57,14 +57,9 @@ internal sealed partial class AgentSetup(IReadOnlyList<string> agents)
             yield return $"The names do not fit one token, so it admits {admitted}. For narrower ones, see rasctl token create --help.";
         }
 
-        if (racks.Count > 0)
+        if (agents.Count >= EtcdFromAgents && !hasEtcd)
         {
-            yield return "Once agents have joined, give them their racks: rasctl nodes label HOSTLIST rack=NAME";
-        }
-
-        if (agents.Count >= EtcdFromAgents)
-        {
-            yield return "For a site of this size, keep the servers' log in etcd; see docs/etcd.md.";
+            yield return "For a site of this size, keep the servers' log in etcd: start again with --etcd URL; see docs/etcd.md.";
         }
     }
 
@@ -82,7 +77,7 @@ internal sealed partial class AgentSetup(IReadOnlyList<string> agents)
                 Bundles.AgentsName
             )} to /etc/clusterras, then systemctl enable --now rasd-agent
                An agent's short host name must be its name here. It needs the servers' TCP port and their UDP port {AgentPort}.
-            3. Check: rasctl --credentials {Path.Combine(directory, Bundles.AdminName)} nodes
+            3. Check: rasctl --credentials {Path.Combine(directory, Bundles.AdminName)} health
             """;
 
     [GeneratedRegex("[0-9]+")]

@@ -21,6 +21,10 @@ internal sealed class Bundles(CaDirectory ca)
 
     public string Admin => Path.Combine(root, AdminName);
 
+    /// <summary>The limits of the last token for the agents' bundle; null: there has been none.</summary>
+    public JoinScope? JoinScope =>
+        ca.ReadIssued().FindLast(one => one.Credential is { Name: JoinTokenHolder, Scope: not null })?.Credential.Scope;
+
     private string Agents => Path.Combine(root, AgentsName);
 
     public string Of(string node) => Path.Combine(root, node is CaName or AdminName ? $"{node}.node" : node);
@@ -32,6 +36,7 @@ internal sealed class Bundles(CaDirectory ca)
         ca.IssueCertificate(TlsOf(node), AccessRole.Node, node, days, extraHosts);
         WriteTopology(Of(node));
         Copy(CaDirectory.ClusterKeyName, Of(node));
+        var extras = new ServerExtras(ca.Path).CopyTo(Of(node));
         SetupFiles.Write(
             Of(node),
             "rasd.json",
@@ -42,7 +47,7 @@ internal sealed class Bundles(CaDirectory ca)
               "topology": "topology.json",
               "cluster_key": "cluster.key",
               "tls": "tls",
-              "data": "/var/lib/clusterras",
+            {{extras}}  "data": "/var/lib/clusterras",
               "sources": ["all"],
               "events": ["all"]
             }
@@ -86,16 +91,12 @@ internal sealed class Bundles(CaDirectory ca)
     /// <returns>The bundle's directory; null: there is none.</returns>
     public string? RenewJoinToken(int days)
     {
-        if (
-            !Directory.Exists(Agents)
-            || ca.ReadIssued().FindLast(one => one.Credential is { Name: JoinTokenHolder, Scope: not null })
-                is not { } last
-        )
+        if (!Directory.Exists(Agents) || JoinScope is not { } scope)
         {
             return null;
         }
 
-        WriteAgents(last.Credential.Scope!, days);
+        WriteAgents(scope, days);
         return Agents;
     }
 

@@ -1,8 +1,10 @@
 using System.CommandLine;
 using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Commands;
 using ClusterRas.Ctl.Maps;
 using ClusterRas.Fabric;
 using ClusterRas.Options;
+using ClusterRas.Protocol;
 using ClusterRas.Security;
 
 namespace ClusterRas.Ctl.Setup;
@@ -36,6 +38,16 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
         Description = $"The directory of the bundles. Default: {Bundles.DirectoryDefault}",
     };
     private readonly Option<bool> add = new("--add") { Description = "Add the nodes to the cluster in --out" };
+    private readonly Option<string?> role = new("--role")
+    {
+        HelpName = "ROLE",
+        Description = "With --add: server or agent. Default: agent, if the cluster takes agents",
+    };
+    private readonly Option<bool> maySleep = new("--nodes-may-sleep")
+    {
+        Description = "The site powers idle nodes off, so a node that is off is no warning",
+    };
+    private readonly EtcdFlags etcd = new();
     private readonly Option<string?> clusterKey = new("--cluster-key")
     {
         HelpName = "FILE",
@@ -59,11 +71,15 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
             servers,
             output,
             add,
+            role,
+            maySleep,
             clusterKey,
             shared.CaCertificate,
             shared.CaKey,
             shared.Days,
         };
+        role.AcceptOnlyFromAmong("server", "agent");
+        etcd.AddFlagsTo(command);
         command.SetAction(parsed =>
             SetupFiles.Run(() =>
             {
@@ -85,7 +101,25 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
             );
         }
 
-        var (topology, agents) = ReadTopology(parsed, existing: null);
+        if (parsed.GetValue(role) is not null)
+        {
+            throw RefusedException.Usage("--role is only for --add; choose a new cluster's servers with --servers.");
+        }
+
+        var store = etcd.ReadFlags(parsed);
+        var (topology, inventory) = ReadTopology(parsed, existing: null);
+        var others = inventory.Select(host => host.Name).Where(name => topology.FindNode(name) is null).ToList();
+        var agents = others.Count > 0 ? new AgentSetup(others) : null;
+        if (inventory.Count > 0)
+        {
+            topology = agents?.Enable(topology) ?? HostTopology.WithSilenceHold(topology);
+        }
+
+        if (parsed.GetValue(maySleep) && !topology.Tuning.Said.Any(said => said.Option == ClusterOption.NodesMaySleep))
+        {
+            topology = HostTopology.With(topology, ClusterOption.NodesMaySleep, 1);
+        }
+
         var authority = shared.AuthorityOf(parsed, topology.Cluster);
         var key =
             parsed.GetValue(clusterKey) is not { } keyPath ? ClusterKeyFile.Generate()
@@ -102,7 +136,19 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
                 SetupFiles.Write(path, CaDirectory.KeyName, authority.Key);
                 using var ca = new CaDirectory(path);
                 ca.Revoke([]);
-                var bundles = new Bundles(ca);
+                var (bundles, extras) = (new Bundles(ca), new ServerExtras(path));
+
+                // A server's rack is in the topology.
+                if (agents is not null || inventory.Exists(host => host.Labels.Any(one => one.Key != NodeLabel.Rack)))
+                {
+                    extras.SaveInventory(inventory);
+                }
+
+                if (store is not null)
+                {
+                    extras.SaveEtcd(store);
+                }
+
                 names.ForEach(name => bundles.WriteNode(name, shared.DaysOf(parsed)));
                 bundles.WriteClient(bundles.Admin, AccessRole.Admin, Bundles.AdminName, shared.DaysOf(parsed));
                 if (agents is not null)
@@ -115,7 +161,14 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
         if (agents is not null)
         {
             var areNamed = parsed.GetValue(servers)?.All(char.IsAsciiDigit) == false;
-            return string.Join('\n', [agents.Steps(topology, directory), keep, .. agents.Notes(topology, areNamed)]);
+            return string.Join(
+                '\n',
+                [
+                    agents.Steps(topology, directory),
+                    keep,
+                    .. agents.Notes(topology, areNamed, hasEtcd: store is not null),
+                ]
+            );
         }
 
         return $"""
@@ -139,8 +192,38 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
             throw RefusedException.Usage($"{unused.Name} is only for a new cluster, not for --add.");
         }
 
+        if (parsed.GetValue(maySleep) || etcd.ReadFlags(parsed) is not null)
+        {
+            throw RefusedException.Usage("--nodes-may-sleep and --etcd are only for a new cluster, not for --add.");
+        }
+
         using var ca = new CaDirectory(Path.Combine(directory, Bundles.CaName));
         SetupOptions.UseNewestTopology(ca, asking.NamedMapPath(parsed), surroundings);
+        var (given, file) = (parsed.GetValue(nodes) ?? [], parsed.GetValue(hosts));
+        var takesAgents = ca.Topology.Tuning[ClusterOption.AgentPort] != 0;
+        var areAgents = parsed.GetValue(role) is { } wanted
+            ? wanted == "agent"
+            : takesAgents && (given.Length > 0 || file is not null);
+        if (!areAgents)
+        {
+            return AddServers(parsed, ca, directory);
+        }
+
+        if (!takesAgents)
+        {
+            throw RefusedException.Usage(
+                "this cluster takes no agents; set limits.agent_port in its topology first (docs/agents.md)."
+            );
+        }
+
+        RequireSameCluster(parsed, ca.Topology, named: null);
+        string[] arguments = file is null ? given : ["--hosts", file, .. given];
+        var agents = HostTopology.ReadAgents(given, file, surroundings.Note);
+        return new AddedAgents(ca, directory).Write(agents, arguments, shared.DaysOf(parsed));
+    }
+
+    private string AddServers(ParseResult parsed, CaDirectory ca, string directory)
+    {
         var before = ca.Topology;
         var (topology, _) = ReadTopology(parsed, before);
         var bundles = new Bundles(ca);
@@ -171,6 +254,13 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
             );
         }
 
+        if (added.Count > 0 && topology.Tuning[ClusterOption.AgentPort] != 0)
+        {
+            surroundings.Note(
+                "these are servers, and their bundles hold the cluster key. To add agents, use --role agent."
+            );
+        }
+
         return added.Count == 0
             ? $"No new nodes. Updated the topology in {directory}."
             : $"""
@@ -184,12 +274,10 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
                 """;
     }
 
-    private (Topology Topology, AgentSetup? Agents) ReadTopology(ParseResult parsed, Topology? existing)
+    private void RequireSameCluster(ParseResult parsed, Topology? existing, Topology? named)
     {
-        var (given, file, name) = (parsed.GetValue(nodes) ?? [], parsed.GetValue(hosts), parsed.GetValue(cluster));
-        var named = asking.NamedMapPath(parsed) is { } path ? MapFiles.Load(path, surroundings) : null;
         if (
-            new[] { existing?.Cluster, named?.Cluster, name }.OfType<string>().Distinct().ToArray()
+            new[] { existing?.Cluster, named?.Cluster, parsed.GetValue(cluster) }.OfType<string>().Distinct().ToArray()
             is [var one, var other, ..]
         )
         {
@@ -198,34 +286,38 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
             );
         }
 
-        var start = named ?? existing;
-        if (start is not null && parsed.GetValue(servers) is not null)
+        if ((named ?? existing) is not null && parsed.GetValue(servers) is not null)
         {
             throw RefusedException.Usage(
-                "--servers is only for a new cluster. To add agents to one, set limits.agent_port and run rasctl token create NAME --role join."
+                "--servers is only for a new cluster. To add agents to one, set limits.agent_port and run rasctl init --add --role agent."
             );
         }
+    }
 
+    /// <returns>The topology; and all hosts of a new cluster, unless it starts from a topology file.</returns>
+    private (Topology Topology, List<DeclaredNode> Hosts) ReadTopology(ParseResult parsed, Topology? existing)
+    {
+        var (given, file, name) = (parsed.GetValue(nodes) ?? [], parsed.GetValue(hosts), parsed.GetValue(cluster));
+        var named = asking.NamedMapPath(parsed) is { } path ? MapFiles.Load(path, surroundings) : null;
+        RequireSameCluster(parsed, existing, named);
+        var start = named ?? existing;
         if (given.Length == 0 && file is null)
         {
             return named is not null
-                ? (named, null)
+                ? (named, [])
                 : throw RefusedException.Usage(
                     "no nodes given.\n  example: rasctl init --cluster lab n1=10.0.0.1 n2=10.0.0.2 n3=10.0.0.3"
                 );
         }
 
-        var (read, others) = start is null
+        var (read, all) = start is null
             ? HostTopology.CreateSite(name, given, file, new ServerChoice(parsed.GetValue(servers)))
-            : (HostTopology.Add(start, given, file), new List<string>());
+            : (HostTopology.Add(start, given, file), []);
         foreach (var warning in read.Warnings)
         {
             surroundings.Note(warning.ToString());
         }
 
-        var agents = others.Count > 0 ? new AgentSetup(others) : null;
-        return start is not null
-            ? (read.Topology, null)
-            : (agents?.Enable(read.Topology) ?? HostTopology.WithSilenceHold(read.Topology), agents);
+        return (read.Topology, all);
     }
 }

@@ -7,14 +7,16 @@ namespace ClusterRas.Ctl.Setup;
 /// <summary>Writes bundle files and directories so that each appears whole or not at all.</summary>
 internal static class SetupFiles
 {
-    /// <summary>Creates or replaces a file. Keys and the join token get mode 0600.</summary>
+    /// <summary>Creates or replaces a file. Keys, the join token and etcd's password get mode 0600.</summary>
     public static void Write(string directory, string name, string text)
     {
         Directory.CreateDirectory(directory);
         AtomicFile.Write(
             Path.Combine(directory, name),
             Encoding.UTF8.GetBytes(text),
-            Path.GetExtension(name) == ".key" || name == Bundles.JoinTokenName ? AtomicFile.OwnerOnly : null
+            Path.GetExtension(name) == ".key" || name is Bundles.JoinTokenName or ServerExtras.EtcdPasswordName
+                ? AtomicFile.OwnerOnly
+                : null
         );
     }
 

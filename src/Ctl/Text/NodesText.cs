@@ -71,6 +71,15 @@ internal static class NodesText
         }
     }
 
+    /// <summary>Only at a site of agents: a smaller cluster's status lists every node.</summary>
+    public static void WriteCoverage(Page page, Status status, string heading)
+    {
+        if (status is { Agents: not null, Coverage: { } coverage })
+        {
+            page.Line(Printable.Of($"{heading} {Coverage.Line(coverage)}"));
+        }
+    }
+
     /// <summary>"9998 up, 2 panicked".</summary>
     public static string Counts(IEnumerable<NodeGroup> states) =>
         string.Join(", ", states.Select(static group => $"{group.Count} {EnumNames.Keyword(group.State)}"));
@@ -81,8 +90,8 @@ internal static class NodesText
         state switch
         {
             NodeState.Up => Tone.Good,
-            NodeState.Degraded => Tone.Uneasy,
-            NodeState.Unknown => Tone.Quiet,
+            NodeState.Degraded or NodeState.ShuttingDown or NodeState.NeverJoined => Tone.Uneasy,
+            NodeState.Unknown or NodeState.Off => Tone.Quiet,
             _ => Tone.Bad,
         };
 }

@@ -32,6 +32,7 @@ internal static class StatusText
 
         WriteVersions(page, status);
         WriteFeatureLevel(page, status);
+        NodesText.WriteCoverage(page, status, "coverage");
         PanicReportingText.Write(page, status, names);
         if (status.Agents is { } agents)
         {
@@ -202,7 +203,9 @@ internal static class StatusText
         {
             sheet.Add(
                 Printable.Of(names.Of(member.Node, member.NodeName)),
-                new Cell(EnumNames.Text(member.Health), ToneOf(member.Health)),
+                member.State == NodeState.Off
+                    ? new Cell(EnumNames.Text(member.State), Tone.Quiet)
+                    : new Cell(EnumNames.Text(member.Health), ToneOf(member.Health)),
                 string.Join(", ", member.Rails.Select(RailOf)),
                 member.Life is { Tag: > 0 } life ? $"{life.Tag}" : "",
                 SeatOf(member),

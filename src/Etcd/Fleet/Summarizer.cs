@@ -66,6 +66,7 @@ public sealed class Summarizer(string release)
         var failure = status.Book.OpenFatal(node.Id);
         var problem = health switch
         {
+            _ when failure is not null && Shutdowns.StaysDown(failure) => "off",
             _ when failure is not null => KindOf(failure),
             NodeHealth.AgentDown => "agent down",
             NodeHealth.Degraded => "degraded",

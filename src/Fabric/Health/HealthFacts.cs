@@ -19,6 +19,15 @@ public enum Reachability
 /// <summary>One node of the topology, as the judging node sees it.</summary>
 public sealed record MemberFacts(string Name, Reachability Reachability, bool DataReplaced, long? OpenIncident)
 {
+    /// <summary>It was powered off or halted in order.</summary>
+    public bool IsOff { get; init; }
+
+    /// <summary>It has announced a power-off or halt, and still answers.</summary>
+    public bool IsShuttingDown { get; init; }
+
+    /// <summary>It is off or shutting down, and is in maintenance or may sleep.</summary>
+    public bool IsAbsencePlanned { get; init; }
+
     /// <summary>Why its kernel would not report a panic as configured, and the fix; null: it would.</summary>
     public (string Reason, string Fix)? PanicReporting { get; init; }
 }

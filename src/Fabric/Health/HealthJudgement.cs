@@ -6,6 +6,9 @@ namespace ClusterRas.Fabric;
 /// <remarks>To add a problem, register a source with <c>AddProblemSource</c> in rasd, and list its code in docs/health.md.</remarks>
 public static class HealthJudgement
 {
+    internal const string OffFix =
+        "if that is planned, use rasctl maintenance, or set limits.nodes_may_sleep to 1 in the topology";
+
     private static readonly TimeSpan StaleAfter = TimeSpan.FromSeconds(10);
 
     /// <summary>Critical problems come first, and among them the root cause.</summary>
@@ -79,6 +82,9 @@ public static class HealthJudgement
         var node = member.Name;
         return member switch
         {
+            { IsAbsencePlanned: true } => null,
+            { IsOff: true } => Warning("node_off", node, $"{node} is off", $"power it on; {OffFix}"),
+            { IsShuttingDown: true } => Warning("node_off", node, $"{node} is shutting down", OffFix),
             { OpenIncident: { } id } => Warning(
                 "open_incident",
                 node,

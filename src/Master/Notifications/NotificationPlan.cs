@@ -116,7 +116,7 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
         if (
             incident is not { Kind: EventKind.KernelReboot, IsOpen: true, IsDrill: false }
             || !channel.Kinds.Contains(EventKind.Silent)
-            || Shutdowns.KindOf(incident) is ShutdownKind.PowerOff or ShutdownKind.Halt
+            || Shutdowns.StaysDown(incident)
         )
         {
             return Over;

@@ -83,6 +83,9 @@ internal sealed record NodeOptions : LocalOptions
     /// <summary>New file that receives what the core was given and decided; null: none.</summary>
     public string? RecordPath { get; init; }
 
+    /// <summary>The file of the site's nodes; null: none.</summary>
+    public string? InventoryPath { get; init; }
+
     /// <summary>Wires that may carry links, best first; gRPC is the last of them.</summary>
     public ImmutableArray<TransportKind> Wires { get; init; } = [TransportKind.Grpc];
 

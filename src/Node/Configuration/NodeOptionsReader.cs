@@ -61,6 +61,7 @@ internal static class NodeOptionsReader
             Serial = settings.Serial,
             TagPath = BootTag.PathOf(values.Get(CoreOptions.BootIdFile), topology.Cluster, node.Name),
             Protocol = TunedProtocol.Of(topology),
+            InventoryPath = values.Get(CoreOptions.Inventory),
             RecordPath = values.Get(CoreOptions.Record),
             Machines = settings.Machines,
             Wires =

@@ -37,6 +37,15 @@ internal static partial class ActLines
     )]
     public static partial void AgentsRemoved(this ILogger log, string by, string nodes, string why, long index);
 
+    /// <summary group="Operators">An operator, or a server's inventory file, declared agents that are expected to join.</summary>
+    /// <remarks>rasctl nodes --state never_joined.</remarks>
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        EventName = "operator.add",
+        Message = "{By} added the agents {Nodes}: {Why} (entry {Index})"
+    )]
+    public static partial void NodesDeclared(this ILogger log, string by, string nodes, string why, long index);
+
     /// <summary group="Operators">An operator changed the labels of some nodes.</summary>
     /// <remarks>rasctl nodes.</remarks>
     [LoggerMessage(

@@ -180,6 +180,9 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
                     entry.Index.Value
                 );
                 break;
+            case EntryPayload.NodesDeclared added:
+                log.NodesDeclared(added.Warrant.By, ActNodes.Of(added, Name), added.Warrant.Why, entry.Index.Value);
+                break;
             case EntryPayload.NodesLabelled labelled:
                 log.NodesLabelled(
                     labelled.Warrant.By,

@@ -52,7 +52,7 @@ internal static class AccessRules
             ["clusterras.v1.Nodes", "ListNodes" or "ListRefusedJoins"] => AccessRole.Viewer,
             ["clusterras.v1.Nodes", "LabelNodes" or "QuarantineNodes" or "ReleaseNodes" or "ClearConditions"] =>
                 AccessRole.Operator,
-            ["clusterras.v1.Nodes", "RemoveNodes" or "ApproveJoins"] => AccessRole.Admin,
+            ["clusterras.v1.Nodes", "AddNodes" or "RemoveNodes" or "ApproveJoins"] => AccessRole.Admin,
             ["clusterras.v1.Notifications", "Test"] => AccessRole.Operator,
             ["clusterras.v1.Cluster", "ConfirmDeath"] => AccessRole.Viewer,
             ["clusterras.v1.Cluster", var method] => RoleForCluster(method),

@@ -11,7 +11,12 @@ internal static class NodeResolver
 
     /// <summary>A server or an agent.</summary>
     public static TopologyNode Monitored(this SiteDirectory site, string name) =>
-        site.FindNode(name) ?? throw NotFound(site, name);
+        site.FindNode(name)
+        ?? throw (
+            site.IdOf(name) is null
+                ? NotFound(site, name)
+                : new RpcException(new(StatusCode.FailedPrecondition, $"{name} has never joined"))
+        );
 
     /// <param name="whyNot">Completes "NAME is an agent, and ...".</param>
     public static TopologyNode Server(this SiteDirectory site, string name, string whyNot) =>
@@ -23,7 +28,7 @@ internal static class NodeResolver
     public static EquatableArray<NodeId> All(this SiteDirectory site, string hosts)
     {
         var names = Checked(() => HostList.Parse(hosts).Expand(EntryPayload.NodesMax));
-        var nodes = names.ConvertAll(name => site.Members.FindNode(name)?.Id ?? site.Agents.Find(name)?.Node);
+        var nodes = names.ConvertAll(site.IdOf);
         return nodes.Contains(null)
             ? throw NotFound(site, Shown(names.Where((_, at) => nodes[at] is null)))
             : [.. nodes.Select(static node => node!.Value).Order()];
@@ -62,7 +67,7 @@ internal static class NodeResolver
         return new(
             new Status(
                 StatusCode.NotFound,
-                site.Agents.Active.IsEmpty
+                site.Agents.Count == 0
                     ? $"no node \"{shown}\" in the topology; expected one of: {servers}"
                     : $"no server or agent \"{shown}\"; rasctl nodes lists them"
             )

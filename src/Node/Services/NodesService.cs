@@ -11,7 +11,8 @@ internal sealed class NodesService(
     StatusFeed feed,
     ClusterClient cluster,
     Conditions.ConditionActions conditions,
-    Agents.JoinApprovals approvals
+    Agents.JoinApprovals approvals,
+    Inventory.InventoryWriter inventory
 ) : V1.Nodes.NodesBase
 {
     // Well below the audit log's length, in which a server finds that its request was committed.
@@ -28,6 +29,9 @@ internal sealed class NodesService(
         var status = await feed.ReadAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false);
         return NodeMessages.List(status, request, hosts);
     }
+
+    public override Task<V1.AddNodesReply> AddNodes(V1.AddNodesRequest request, ServerCallContext context) =>
+        inventory.AddAsync(request, context.CancellationToken);
 
     public override async Task<V1.LabelNodesReply> LabelNodes(V1.LabelNodesRequest request, ServerCallContext context)
     {
@@ -130,7 +134,10 @@ internal sealed class NodesService(
         var nodes = site.All(request.Hosts);
         Refuse(static node => !node.IsAgent, "servers are removed from the topology, with rasctl topology apply");
         Refuse(
-            node => !request.Force && status.HealthOf(node) is not (NodeHealth.AgentDown or NodeHealth.Unheard),
+            node =>
+                !request.Force
+                && !site.Agents.Expected.ContainsKey(node)
+                && status.HealthOf(node) is not (NodeHealth.AgentDown or NodeHealth.Unheard),
             "rasd may still be running there; stop it first, or use --force"
         );
         Refuse(

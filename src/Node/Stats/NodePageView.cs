@@ -54,7 +54,7 @@ internal sealed record NodePageView(
         var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         var cleared = status.Book.Conditions.HistoryOf(node).Where(static record => !record.IsActive);
         return new(
-            status.Nodes.FindNode(node) is { } found ? NodesPicture.Row(status, found, new(status, now)) : null,
+            status.Nodes.Listed(node) is { } found ? NodesPicture.Row(status, found, new(status, now)) : null,
             [
                 .. cleared
                     .OrderByDescending(static record => record.ClearedUnixMs)

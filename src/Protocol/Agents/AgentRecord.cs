@@ -18,4 +18,7 @@ public sealed record AgentRecord(
 
     /// <summary>The entry that removed it; null: it is monitored.</summary>
     public LogIndex? RemovedAt { get; init; }
+
+    /// <summary>The entry that declared it before it joined; null: none did, or no snapshot has needed it.</summary>
+    public LogIndex? DeclaredAt { get; init; }
 }

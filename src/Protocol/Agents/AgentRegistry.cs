@@ -16,6 +16,13 @@ public sealed record AgentRegistry
     public ImmutableSortedDictionary<NodeId, AgentRecord> Active { get; private init; } =
         ImmutableSortedDictionary<NodeId, AgentRecord>.Empty;
 
+    /// <summary>The declared agents that have never joined. They can have labels, mutes and a quarantine.</summary>
+    public ImmutableSortedDictionary<NodeId, AgentRecord> Expected { get; private init; } =
+        ImmutableSortedDictionary<NodeId, AgentRecord>.Empty;
+
+    /// <summary>The number of monitored and expected agents.</summary>
+    public int Count => Active.Count + Expected.Count;
+
     /// <summary>The removed agents.</summary>
     public ImmutableSortedDictionary<NodeId, AgentRecord> Former { get; private init; } =
         ImmutableSortedDictionary<NodeId, AgentRecord>.Empty;
@@ -32,12 +39,22 @@ public sealed record AgentRegistry
     /// <summary>The entries that a snapshot must keep.</summary>
     internal IEnumerable<LogIndex> Retained =>
         Active
-            .Values.Select(static agent => agent.Index)
+            .Values.Concat(Expected.Values)
+            .Select(static agent => agent.Index)
             .Concat(Former.Values.SelectMany(static agent => new[] { agent.Index, agent.RemovedAt!.Value }))
             .Concat(Labels.Values.Select(static labels => labels.Index));
 
     /// <summary>The monitored agent of this name; null: none.</summary>
-    public AgentRecord? Find(string name) => ByName.TryGetValue(name, out var node) ? Active[node] : null;
+    public AgentRecord? Find(string name) => IdOf(name) is { } node ? Active.GetValueOrDefault(node) : null;
+
+    /// <summary>The monitored or expected agent of this name; null: none.</summary>
+    public NodeId? IdOf(string name) => ByName.TryGetValue(name, out var node) ? node : null;
+
+    /// <summary>A monitored or expected agent; null: it is neither.</summary>
+    public AgentRecord? Listed(NodeId node) => Active.GetValueOrDefault(node) ?? Expected.GetValueOrDefault(node);
+
+    /// <summary>Its labels have been set, even if all were removed again.</summary>
+    public bool WasLabelled(NodeId node) => Labels.ContainsKey(node);
 
     /// <summary>The monitored agents that are registered with this IP address. If there are several, the last has taken it from the others.</summary>
     public ImmutableArray<NodeId> At(string host) => ByHost.GetValueOrDefault(host, []);
@@ -52,6 +69,7 @@ public sealed record AgentRegistry
         entry.Payload switch
         {
             EntryPayload.AgentRegistered registered => Register(registered, entry.Index),
+            EntryPayload.NodesDeclared declared => Declare(declared, entry.Index),
             EntryPayload.AgentsRemoved removed => removed.Nodes.Aggregate(
                 this,
                 (registry, node) => registry.Remove(node, entry.Index)
@@ -66,17 +84,28 @@ public sealed record AgentRegistry
         };
 
     /// <summary>Without the agents that were removed longest ago. The newest id stays, so that a replay finds <see cref="NextId"/>.</summary>
-    internal AgentRegistry Trimmed()
+    /// <param name="retained">The entries that the snapshot keeps for the audit.</param>
+    internal AgentRegistry Trimmed(IEnumerable<LogIndex> retained)
     {
-        var dropped = Former
+        var oldest = Former
             .Values.Where(agent => agent.Node.Value + 1 != NextId.Value)
             .OrderByDescending(static agent => agent.RemovedAt!.Value)
             .Skip(FormerMax)
+            .ToList();
+
+        // A declaration that is kept for other nodes would bring back one whose removal is dropped.
+        var rest = this with
+        {
+            Former = Former.RemoveRange(oldest.Select(static agent => agent.Node)),
+        };
+        var kept = oldest.Count == 0 ? [] : rest.Retained.Concat(retained).ToHashSet();
+        var dropped = oldest
+            .Where(agent => agent.DeclaredAt is not { } declaration || !kept.Contains(declaration))
             .Select(static agent => agent.Node)
             .ToList();
 
         // A retained entry may label a node whose removal is no longer retained.
-        var unknown = Labels.Keys.Where(node => node.IsAgent && !Active.ContainsKey(node)).ToList();
+        var unknown = Labels.Keys.Where(node => node.IsAgent && Listed(node) is null).ToList();
         return dropped.Count + unknown.Count == 0
             ? this
             : this with
@@ -84,6 +113,28 @@ public sealed record AgentRegistry
                 Former = Former.RemoveRange(dropped),
                 Labels = Labels.RemoveRange(unknown),
             };
+    }
+
+    private AgentRegistry Declare(EntryPayload.NodesDeclared entry, LogIndex index)
+    {
+        var (expected, names, labels) = (Expected.ToBuilder(), ByName.ToBuilder(), Labels.ToBuilder());
+        foreach (var (id, node) in entry.Ids().Zip(entry.Nodes))
+        {
+            expected[id] = new(id, node.Name, node.Addresses, "", index) { DeclaredAt = index };
+            names[node.Name] = id;
+            if (node.Labels.Count > 0)
+            {
+                labels[id] = (node.Labels, index);
+            }
+        }
+
+        return this with
+        {
+            Expected = expected.ToImmutable(),
+            ByName = names.ToImmutable(),
+            Labels = labels.ToImmutable(),
+            NextId = new(Math.Max(NextId.Value, entry.First.Value + entry.Nodes.Count)),
+        };
     }
 
     private AgentRegistry Register(EntryPayload.AgentRegistered entry, LogIndex index)
@@ -98,8 +149,13 @@ public sealed record AgentRegistry
         {
             Active = Active.SetItem(
                 node,
-                new(node, entry.Name, entry.Addresses, entry.Token, index) { Terms = entry.Terms }
+                new(node, entry.Name, entry.Addresses, entry.Token, index)
+                {
+                    Terms = entry.Terms,
+                    DeclaredAt = Listed(node)?.DeclaredAt,
+                }
             ),
+            Expected = Expected.Remove(node),
             ByName = ByName.SetItem(entry.Name, node),
             ByHost = hosts,
             NextId = new(Math.Max(NextId.Value, node.Value + 1)),
@@ -107,10 +163,11 @@ public sealed record AgentRegistry
     }
 
     private AgentRegistry Remove(NodeId node, LogIndex index) =>
-        Active.TryGetValue(node, out var agent)
+        Listed(node) is { } agent
             ? this with
             {
                 Active = Active.Remove(node),
+                Expected = Expected.Remove(node),
                 Former = Former.SetItem(node, agent with { RemovedAt = index }),
                 ByName = ByName.Remove(agent.Name),
                 ByHost = WithoutHostsOf(node),

@@ -54,7 +54,7 @@ public static class AgentRules
             EntryPayload.AgentsRemoved removal => log.Propose(removal) ? "" : Retry,
             EntryPayload.NodesLabelled labels
                 when labels.Nodes.All(node =>
-                    state.Appended.Agents.Active.ContainsKey(node) || members.FindNode(node) is not null
+                    state.Appended.Agents.Listed(node) is not null || members.FindNode(node) is not null
                 ) => log.Propose(labels) ? "" : Retry,
             _ => "one of the nodes has been removed",
         };
@@ -86,7 +86,7 @@ public static class AgentRules
             return $"{name} connects from {request.Source}, which is not one of its addresses: agents cannot join through NAT";
         }
 
-        return book.Agents.Find(name) is null && book.Agents.Active.Count >= Limits.AgentCountMax
+        return book.Agents.IdOf(name) is null && book.Agents.Count >= Limits.AgentCountMax
             ? $"the cluster has {Limits.AgentCountMax} agents, which is the limit"
             : null;
     }
@@ -94,7 +94,7 @@ public static class AgentRules
     private static string Join(ClusterState state, IReplicatedLog log, EntryPayload.AgentJoinRequested request)
     {
         var known = state.Appended.Agents.Find(request.Name);
-        var node = known?.Node ?? state.Appended.Agents.NextId;
+        var node = state.Appended.Agents.IdOf(request.Name) ?? state.Appended.Agents.NextId;
         var lives = state.Appended.Lives.GetValueOrDefault(node);
         var isNewBoot = lives?.Current.Boot != request.Boot;
 

@@ -40,7 +40,7 @@ internal static class IdentityRules
             );
         }
 
-        return (known is null ? null : NameRefusal(book, known, request, presenceOf))
+        return (known is null ? InventoryRules.Refusal(book, request) : NameRefusal(book, known, request, presenceOf))
             ?? request
                 .Addresses.Select(address => AddressRefusal(book, known, request, address.Host, presenceOf))
                 .FirstOrDefault(static refusal => refusal is not null);

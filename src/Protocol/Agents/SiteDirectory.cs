@@ -41,17 +41,40 @@ public sealed class SiteDirectory(Topology members, EquatableArray<FormerNode> f
                 : Describe(agents.Find(HostName.FirstLabel(hostName)))
         );
 
+    /// <summary>The server or agent of this name, also if it is only declared; null: none.</summary>
+    public NodeId? IdOf(string name) => members.FindNode(name)?.Id ?? agents.IdOf(name);
+
+    /// <summary>For lists. Unlike <see cref="FindNode(NodeId)"/> it knows agents that are only declared, which may have no address.</summary>
+    public TopologyNode? Listed(NodeId id) => id.IsAgent ? Describe(agents.Listed(id)) : members.FindNode(id);
+
+    /// <summary>A node's labels, sorted by key. A server's rack in the topology counts as one, unless it has that label.</summary>
+    public EquatableArray<NodeLabel> LabelsOf(NodeId id)
+    {
+        var labels = agents.LabelsOf(id);
+        if (id.IsAgent || members.FindNode(id)?.Rack is not { } rack)
+        {
+            return labels;
+        }
+
+        var all = labels.Append(new(NodeLabel.Rack, rack)).DistinctBy(static label => label.Key);
+        return [.. all.OrderBy(static label => label.Key, StringComparer.Ordinal)];
+    }
+
     /// <summary>Also knows the names of removed nodes.</summary>
     public string NameOf(NodeId id) =>
         id.IsAgent
-            ? (agents.Active.GetValueOrDefault(id) ?? agents.Former.GetValueOrDefault(id))?.Name ?? id.ToString()
+            ? (agents.Listed(id) ?? agents.Former.GetValueOrDefault(id))?.Name ?? id.ToString()
             : FormerNode.NameOf(id, members, former);
 
     /// <summary>The node of this name, or else the removed node that had it last; null: none.</summary>
     public NodeId? FindEver(string name) =>
-        FindNode(name)?.Id
+        IdOf(name)
         ?? agents.Former.Values.LastOrDefault(agent => agent.Name == name)?.Node
         ?? former.Where(node => node.Name == name).Select(static node => (NodeId?)node.Node).FirstOrDefault();
+
+    /// <summary>The names of removed servers and agents. Some may be in use again.</summary>
+    public IEnumerable<string> RemovedNames() =>
+        agents.Former.Values.Select(static agent => agent.Name).Concat(former.Select(static node => node.Name));
 
     private TopologyNode? Describe(AgentRecord? agent) =>
         agent is null

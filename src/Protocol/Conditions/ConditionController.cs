@@ -99,8 +99,11 @@ internal sealed class ConditionController(
         }
     }
 
+    private bool IsRemoved(NodeId node) =>
+        nodes.FindNode(node) is null && !state.Committed.Agents.Expected.ContainsKey(node);
+
     private bool TrySettle(NodeId node) =>
-        nodes.FindNode(node) is null
+        IsRemoved(node)
             ? Conditions.ActiveOf(node).All(record => Clear(record, ""))
             : QuarantineRule.Reason(state.Appended, map.Topology.Tuning, node, lastUnixMs) is not { } reason
                 || Set(node, Condition.OfQuarantine(reason));
@@ -112,7 +115,7 @@ internal sealed class ConditionController(
             current?.Condition is { Clearing: ConditionClearing.Operator } held
             && (request.IsCleared || wanted.Clearing != held.Clearing || wanted.Severity < held.Severity);
         var isLimited = current is null && !isOperator && wanted.Severity <= Conditions.SeverityOf(node);
-        return nodes.FindNode(node) is null ? "the node has been removed"
+        return IsRemoved(node) ? "the node has been removed"
             : !isOperator && wanted.Type == Condition.Quarantine ? "a node cannot change its own quarantine"
             : !isOperator && isWeakened ? "only an operator can clear it: rasctl nodes clear"
             : isLimited && Conditions.ActiveOf(node).Count() >= Condition.PerNodeMax

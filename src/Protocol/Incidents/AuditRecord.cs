@@ -61,6 +61,7 @@ public sealed record AuditRecord
                 or EntryPayload.Audited
                 or EntryPayload.AgentsRemoved { IsExpiry: false }
                 or EntryPayload.NodesLabelled
+                or EntryPayload.NodesDeclared
                 or EntryPayload.HoldDecided { Warrant: not null }
                 or EntryPayload.Closed { Reason: CloseReason.Operator };
 }

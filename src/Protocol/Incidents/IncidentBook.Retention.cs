@@ -53,7 +53,7 @@ public sealed partial record IncidentBook
 
     private IncidentBook WithoutOldAgents()
     {
-        var agents = Agents.Trimmed();
+        var agents = Agents.Trimmed(Audit.Acts.Select(static act => act.Index));
         var gone = Lives.Keys.Where(node =>
             node.IsAgent && !agents.Active.ContainsKey(node) && !agents.Former.ContainsKey(node)
         );

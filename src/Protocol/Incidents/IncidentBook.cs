@@ -152,7 +152,10 @@ public sealed partial record IncidentBook
                     },
                     (book, id) => book.With(Close(Incidents[id], CloseReason.Operator, removed.Warrant.By, entry.Index))
                 ),
-            EntryPayload.AgentRegistered or EntryPayload.NodesLabelled => this with { Agents = Agents.Apply(entry) },
+            EntryPayload.AgentRegistered or EntryPayload.NodesLabelled or EntryPayload.NodesDeclared => this with
+            {
+                Agents = Agents.Apply(entry),
+            },
             EntryPayload.BootDescribed described => this with { Boots = Boots.Apply(entry, described) },
             EntryPayload.FeatureLevelRaised raised when raised.Level > FeatureLevel => this with
             {

@@ -79,8 +79,13 @@ internal sealed class MapDesk(MapInForce map, IReplicatedLog raft, ClusterState 
 
         if (FeatureLevels.NeededBy(next.Tuning) is var level && level > state.Committed.FeatureLevel)
         {
-            var what =
-                level == FeatureLevels.Agents ? "agent_port needs" : "silent_nodes_max and handler_calls_max need";
+            var what = level switch
+            {
+                FeatureLevels.Inventory => "nodes_may_sleep needs",
+                FeatureLevels.Conditions => "quarantine_failures and quarantine_hours need",
+                FeatureLevels.Agents => "agent_port needs",
+                _ => "silent_nodes_max and handler_calls_max need",
+            };
             return $"{what} feature level {level}; upgrade the nodes that rasctl status names";
         }
 
@@ -110,7 +115,7 @@ internal sealed class MapDesk(MapInForce map, IReplicatedLog raft, ClusterState 
                 return $"id {node.Id.Value} belongs to {held.Name}; give {node.Name} an unused id, or remove {held.Name} first";
             }
 
-            if (state.Appended.Agents.Find(node.Name) is not null)
+            if (state.Appended.Agents.IdOf(node.Name) is not null)
             {
                 return $"{node.Name} is an agent; stop it and run rasctl nodes remove {node.Name} first";
             }

@@ -192,6 +192,8 @@ internal sealed partial class MasterMachine : IHandlerContext
                 return AttachmentRules.Decide(Appended, Book.FeatureLevel, wish, entry => raft.Propose(entry));
             case EntryPayload.AgentJoinRequested or EntryPayload.AgentsRemoved or EntryPayload.NodesLabelled:
                 return AgentRules.Decide(state, map.Topology, raft, wish);
+            case EntryPayload.NodesDeclared nodesDeclared:
+                return InventoryRules.Decide(state, map.Topology, raft, nodesDeclared);
             default:
                 return $"{wish.GetType().Name} is not a supported request";
         }

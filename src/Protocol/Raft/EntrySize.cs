@@ -40,6 +40,7 @@ public static class EntrySize
             EntryPayload.AgentsRemoved removed => removed.Nodes.Count * NumberBytes,
             EntryPayload.NodesLabelled labelled => (labelled.Nodes.Count * NumberBytes)
                 + (labelled.Labels.Count * 2 * ItemBytes),
+            EntryPayload.NodesDeclared declared => declared.Nodes.Sum(static node => node.BytesAtMost),
             EntryPayload.Unknown unknown => unknown.Bytes.Count,
             _ => 0,
         };

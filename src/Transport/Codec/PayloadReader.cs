@@ -161,6 +161,11 @@ internal static class PayloadReader
                 Warrant(wire.NodesLabelled.Warrant, ref check),
                 ref check
             ),
+            V1.EntryPayload.PayloadOneofCase.NodesDeclared => InventoryEntries.Read(
+                wire.NodesDeclared,
+                Warrant(wire.NodesDeclared.Warrant, ref check),
+                ref check
+            ),
             V1.EntryPayload.PayloadOneofCase.Attached => AttachmentEntries.Read(wire.Attached, ref check),
             V1.EntryPayload.PayloadOneofCase.HoldDecided => HoldDecided(wire.HoldDecided, ref check),
             V1.EntryPayload.PayloadOneofCase.Audited => new EntryPayload.Audited(

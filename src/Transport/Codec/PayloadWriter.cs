@@ -100,6 +100,10 @@ internal static class PayloadWriter
             {
                 NodesLabelled = AgentEntries.Write(labelled, Write(labelled.Warrant)),
             },
+            EntryPayload.NodesDeclared declared => new()
+            {
+                NodesDeclared = InventoryEntries.Write(declared, Write(declared.Warrant)),
+            },
             EntryPayload.ConditionChanged change => new() { ConditionChanged = ConditionEntries.Write(change) },
             EntryPayload.ConditionRequested request => new() { ConditionRequested = ConditionEntries.Write(request) },
             EntryPayload.BootDescribed described => new() { BootDescribed = BootEntries.Write(described) },

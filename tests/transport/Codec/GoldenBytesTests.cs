@@ -281,6 +281,8 @@ public sealed class GoldenBytesTests
         Hex(new EntryPayload.AgentsRemoved([agent], warrant)).ShouldBe("f2030e" + "0a0128" + "12" + WarrantBytes);
         Hex(new EntryPayload.NodesLabelled([agent], [new("k", "v")], warrant))
             .ShouldBe("fa0316" + "0a0128" + "1206" + "0a016b" + "120176" + "1a" + WarrantBytes);
+        Hex(new EntryPayload.NodesDeclared(agent, [new("a", [], [new("k", "v")])], warrant) { KeepsRemovals = true })
+            .ShouldBe("82041c" + "0828" + "120b" + "0a0161" + "1a060a016b120176" + "1a" + WarrantBytes + "2001");
     }
 
     [Fact]

@@ -1,0 +1,121 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Json;
+using ClusterRas.Ctl.Maps;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Protocol;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Ctl.Commands;
+
+/// <summary><c>rasctl nodes add</c>.</summary>
+internal sealed class NodesAddCommand(AskingOptions asking, Surroundings surroundings)
+{
+    private static readonly TimeSpan CommitWithin = TimeSpan.FromSeconds(60);
+
+    private readonly Argument<string[]> nodes = new("NODE")
+    {
+        Description = "A name or range, or NAME=ADDRESS, such as cn[01-40]=10.1.0.[1-40]",
+    };
+    private readonly Option<string?> hosts = new("--hosts")
+    {
+        HelpName = "FILE",
+        Description = "Read nodes from a host list, CSV file or ansible-inventory --list output",
+    };
+    private readonly Option<string[]> labels = new("--label")
+    {
+        HelpName = "KEY=VALUE",
+        Description = "Give all of them this label; repeatable",
+    };
+    private readonly Signing signing = new();
+
+    public Command Create()
+    {
+        var command = new Command(
+            "add",
+            "Declare agents that are expected to join. Nodes that the cluster has already only get the labels."
+        )
+        {
+            nodes,
+            hosts,
+            labels,
+        };
+        signing.AddTo(command);
+        command.SetAction(RunAsync);
+        return command;
+    }
+
+    private static V1.DeclaredNode Message(DeclaredNode node, List<NodeLabel> common)
+    {
+        try
+        {
+            var own = node.Labels.Where(label => !common.Exists(other => other.Key == label.Key));
+            var addresses = node.Addresses.Select(static address => address.ToString()).ToList();
+            var all = DeclaredNode.Create(node.Name, addresses, own.Concat(common)).Labels;
+            return new()
+            {
+                Name = node.Name,
+                Addresses = { addresses },
+                Labels = { all.Select(static label => new V1.NodeLabel { Key = label.Key, Value = label.Value }) },
+            };
+        }
+        catch (FormatException error)
+        {
+            throw RefusedException.Usage($"--label: {error.Message}.");
+        }
+    }
+
+    private static string Json(V1.ChangedNodes added, V1.ChangedNodes labelled) =>
+        JsonLine.Of(json =>
+        {
+            json.WriteString("hosts", added.Hosts);
+            json.WriteNumber("count", added.Count);
+            json.WriteString("labelled_hosts", labelled.Hosts);
+            json.WriteNumber("labelled_count", labelled.Count);
+        });
+
+    private async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
+    {
+        var common = (parsed.GetValue(labels) ?? []).Select(InventoryFile.LabelOf).ToList();
+        var declared = HostTopology.ReadAgents(parsed.GetValue(nodes) ?? [], parsed.GetValue(hosts), surroundings.Note);
+        var request = new V1.AddNodesRequest
+        {
+            Nodes = { declared.Select(node => Message(node, common)) },
+            By = signing.By(parsed),
+            Why = signing.Why(parsed),
+        };
+        using var asked = await Reach
+            .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
+            .ConfigureAwait(false);
+        var reply = await asked
+            .CallAsync(
+                (_, options) => new V1.Nodes.NodesClient(asked.Channel).AddNodesAsync(request, options),
+                CommitWithin,
+                "repeat the command",
+                stop
+            )
+            .ConfigureAwait(false);
+        Write(reply.Added ?? new(), reply.Labelled ?? new(), asking.IsJson(parsed));
+        return ExitCode.Done;
+    }
+
+    private void Write(V1.ChangedNodes added, V1.ChangedNodes labelled, bool isJson)
+    {
+        if (isJson)
+        {
+            surroundings.Out.WriteLine(Json(added, labelled));
+            return;
+        }
+
+        var lines = new[] { (Done: "added", Nodes: added), (Done: "changed the labels of", Nodes: labelled) }
+            .Where(static change => change.Nodes.Count > 0)
+            .Select(static change =>
+                $"{change.Done} {NodesText.Counted(change.Nodes.Count, "node")}: {Printable.Of(change.Nodes.Hosts)}"
+            );
+        surroundings.Out.WriteLine(string.Join('\n', lines.DefaultIfEmpty("nothing changed")));
+        if (added.Count > 0)
+        {
+            surroundings.Note("they need a join token that admits their names; see rasctl token create --help.");
+        }
+    }
+}

@@ -1,0 +1,84 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The master's rules for declaring agents before they join (docs/agents.md).</summary>
+public static class InventoryRules
+{
+    /// <summary>Why the cluster cannot take this many further agents; null: it can.</summary>
+    public static string? WhyNot(IncidentBook book, Topology members, int count)
+    {
+        if (book.FeatureLevel < FeatureLevels.Inventory)
+        {
+            return FeatureLevels.Refusal(FeatureLevels.Inventory);
+        }
+
+        if (members.Tuning[ClusterOption.AgentPort] == 0)
+        {
+            return "this cluster takes no agents: set limits.agent_port in its topology";
+        }
+
+        var total = book.Agents.Count + count;
+        return total > Limits.AgentCountMax
+            ? $"the cluster would have {total} agents, and the limit is {Limits.AgentCountMax}"
+            : null;
+    }
+
+    /// <summary>A name that was declared with IP addresses is bound to them, as if it had joined from there.</summary>
+    internal static JoinRefusal? Refusal(IncidentBook book, EntryPayload.AgentJoinRequested request)
+    {
+        var declared = book.Agents.IdOf(request.Name) is { } node ? book.Agents.Listed(node)!.Addresses : [];
+        var isBound = declared.Count > 0 && !declared.Any(static address => address.IsName);
+        if (!isBound || request.IsApproved || request.Terms.HasDynamicAddresses || declared.Any(IsSource))
+        {
+            return null;
+        }
+
+        var address = declared[0].ToShortString(declared[0].Port);
+        return new(
+            JoinRefusalCause.Moved,
+            $"the inventory has {request.Name} at {address}: if this machine is {request.Name}, run rasctl nodes approve {request.Name}"
+        );
+
+        bool IsSource(HostPort one) => one.Host == request.Source;
+    }
+
+    internal static bool Holds(IncidentBook book, Topology members, EntryPayload.NodesDeclared request) =>
+        !Missing(book, members, request).Any();
+
+    /// <summary>Gives ids to the nodes that the cluster does not have. One may have joined since the request was made.</summary>
+    /// <returns>Why the master refuses the request; empty: it is appended.</returns>
+    internal static string Decide(
+        ClusterState state,
+        Topology members,
+        IReplicatedLog log,
+        EntryPayload.NodesDeclared request
+    )
+    {
+        var book = state.Appended;
+        EquatableArray<DeclaredNode> added = [.. Missing(book, members, request).DistinctBy(static node => node.Name)];
+        if (added.Count == 0)
+        {
+            return "";
+        }
+
+        if ((WhyNot(state.Committed, members, 0) ?? WhyNot(book, members, added.Count)) is { } refusal)
+        {
+            return refusal;
+        }
+
+        return log.Propose(request with { First = book.Agents.NextId, Nodes = added }) ? "" : AgentRules.Retry;
+    }
+
+    private static IEnumerable<DeclaredNode> Missing(
+        IncidentBook book,
+        Topology members,
+        EntryPayload.NodesDeclared request
+    )
+    {
+        var removed = request.KeepsRemovals ? book.Agents.Former.Values.Select(static agent => agent.Name) : [];
+        return request
+            .Nodes.Where(node => members.FindNode(node.Name) is null && book.Agents.IdOf(node.Name) is null)
+            .ExceptBy(removed, static node => node.Name);
+    }
+}

@@ -1,0 +1,58 @@
+using ClusterRas.Master.Notifications;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>Every shutdown is a <see cref="EventKind.KernelReboot"/>; only the texts of its reports tell them apart.</summary>
+public static class Shutdowns
+{
+    /// <summary><see cref="ShutdownKind.Reboot"/> for an incident of any other kind.</summary>
+    public static ShutdownKind KindOf(Incident incident) =>
+        incident.Kind == EventKind.KernelReboot ? KindOf(TextsOf(incident)) : ShutdownKind.Reboot;
+
+    /// <summary>From the texts of a shutdown's reports, oldest first.</summary>
+    public static ShutdownKind KindOf(IEnumerable<string> texts)
+    {
+        var kind = ShutdownKind.Reboot;
+        foreach (var text in texts)
+        {
+            // The kernel reports after logind, and knows better.
+            if (OfKernel(text) is { } final)
+            {
+                return final;
+            }
+
+            kind = OfLogind(text) ?? kind;
+        }
+
+        return kind;
+    }
+
+    /// <summary>The node does not intend to come back by itself.</summary>
+    public static bool StaysDown(Incident incident) =>
+        !incident.IsDrill && KindOf(incident) is ShutdownKind.PowerOff or ShutdownKind.Halt;
+
+    /// <summary>The kernel has reported the last step of the shutdown.</summary>
+    public static bool IsComplete(Incident incident) =>
+        TextsOf(incident).Any(static text => OfKernel(text) is not null);
+
+    private static IEnumerable<string> TextsOf(Incident incident) =>
+        incident.Reports.Select(static report => EventDetail.TextOf(report.Words));
+
+    private static ShutdownKind? OfKernel(string text) =>
+        text switch
+        {
+            "kernel: poweroff" => ShutdownKind.PowerOff,
+            "kernel: halt" => ShutdownKind.Halt,
+            "kernel: restart" => ShutdownKind.Reboot,
+            _ => null,
+        };
+
+    private static ShutdownKind? OfLogind(string text) =>
+        text switch
+        {
+            "systemd: poweroff" or "systemd: power-off" => ShutdownKind.PowerOff,
+            "systemd: halt" => ShutdownKind.Halt,
+            "systemd: shutdown" => ShutdownKind.Unspecified,
+            _ => text.StartsWith("systemd: ", StringComparison.Ordinal) ? ShutdownKind.Reboot : null,
+        };
+}

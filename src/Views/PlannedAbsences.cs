@@ -1,0 +1,34 @@
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Console.View;
+
+/// <summary>Decides, at one moment, whether a node that is off or has never joined is as the operators intend.</summary>
+internal sealed class PlannedAbsences(NodeStatus status, long? nowUnixMs = null)
+{
+    /// <summary>A shutdown that takes longer hangs.</summary>
+    public static readonly TimeSpan ShutdownMax = TimeSpan.FromMinutes(10);
+
+    /// <summary>Those that have not ended.</summary>
+    public List<EntryPayload.Muted> Maintenances { get; } =
+        Running(status, nowUnixMs ?? DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+
+    private bool NodesMaySleep => status.Map.Topology.Tuning[ClusterOption.NodesMaySleep] == 1;
+
+    public bool Covers(NodeId node, NodeState state) =>
+        state switch
+        {
+            NodeState.Off => NodesMaySleep || IsInMaintenance(node),
+            NodeState.ShuttingDown => (NodesMaySleep && !Hangs(node)) || IsInMaintenance(node),
+            // Nothing shows that it would report a panic after it wakes.
+            NodeState.NeverJoined => IsInMaintenance(node),
+            _ => false,
+        };
+
+    private static List<EntryPayload.Muted> Running(NodeStatus status, long now) =>
+        [.. status.Book.NoticeRules.Mutes.Values.Where(mute => mute.IsMaintenance && mute.UntilUnixMs > now)];
+
+    private bool IsInMaintenance(NodeId node) => Maintenances.Exists(mute => mute.Includes(node));
+
+    private bool Hangs(NodeId node) => status.At - status.Book.OpenFatal(node)?.ClaimedAt > ShutdownMax;
+}
