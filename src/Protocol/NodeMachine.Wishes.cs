@@ -43,7 +43,12 @@ public sealed partial class NodeMachine
                 Revocations = Revocations.Serials.Count,
             }
         );
-        GrantCommitted();
+        if (wishes.TryGetValue(asked.Nonce, out var pending))
+        {
+            GrantIfCommitted(asked.Nonce, pending);
+        }
+
+        backend.AnswerOrders();
     }
 
     private void AskPending(ulong wishNonce, PendingWish pending)
@@ -156,23 +161,28 @@ public sealed partial class NodeMachine
     {
         foreach (var (wishNonce, pending) in wishes.ToArray())
         {
-            if (IsTrue(pending.Wish))
-            {
-                Grant(wishNonce, "");
-            }
-            else if (
-                ((pending.Wish as EntryPayload.Notified)?.Incident ?? (pending.Wish as EntryPayload.Attached)?.Incident)
-                    is { } incident
-                && incident.Index.CompareTo(raft.CommitIndex) <= 0
-                && !Book.Incidents.ContainsKey(incident)
-            )
-            {
-                // The master may keep it yet, and say nothing more: here nobody will ever read what becomes of it (S12).
-                Grant(wishNonce, $"no incident {incident}");
-            }
+            GrantIfCommitted(wishNonce, pending);
         }
 
         backend.AnswerOrders();
+    }
+
+    private void GrantIfCommitted(ulong wishNonce, PendingWish pending)
+    {
+        if (IsTrue(pending.Wish))
+        {
+            Grant(wishNonce, "");
+        }
+        else if (
+            ((pending.Wish as EntryPayload.Notified)?.Incident ?? (pending.Wish as EntryPayload.Attached)?.Incident)
+                is { } incident
+            && incident.Index.CompareTo(raft.CommitIndex) <= 0
+            && !Book.Incidents.ContainsKey(incident)
+        )
+        {
+            // The master may keep it yet, and say nothing more: here nobody will ever read what becomes of it (S12).
+            Grant(wishNonce, $"no incident {incident}");
+        }
     }
 
     /// <summary>That something is not there says nothing in a book that may not have read of it yet: the master's word counts.</summary>

@@ -24,6 +24,9 @@ internal sealed class DeathJudge(
 
     private readonly LifeSignWatch watch = new(liveness, outlet);
     private readonly List<Question> questions = [];
+
+    // The watch keeps a sign until its turn, and a question does not wait for that.
+    private readonly AgentTurns publishTurns = new();
     private ulong number = process;
     private bool hasNewObservation;
 
@@ -97,7 +100,7 @@ internal sealed class DeathJudge(
     public void Publish(NodeId? leader)
     {
         var book = state.Committed;
-        var agents = hasNewObservation ? FailedAgents : [];
+        var agents = hasNewObservation ? publishTurns.Next(FailedAgents) : [];
         hasNewObservation = false;
         foreach (var node in peers.Links.Peers.Concat(agents))
         {

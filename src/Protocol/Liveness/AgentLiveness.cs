@@ -79,6 +79,19 @@ internal sealed class AgentLiveness(NodeId self, MapInForce map, ClusterState st
             : SilenceVerdict.Heard;
     }
 
+    public bool MayBeSilent(NodeId node)
+    {
+        for (var at = 0; at < observations.Count; at++)
+        {
+            if (observations.GetValueAtIndex(at).Seen.Find(node)?.State == AgentState.Unreachable)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     public TimeSpan SilentAfter(NodeId node) => AgentTiming.SilentAfter;
 
     public TimeSpan LongestSilence(NodeId node) => AgentTiming.SilentAfter;

@@ -23,6 +23,9 @@ internal interface ILiveness
     /// <summary>Whether the master's side of the cluster has lost the node.</summary>
     SilenceVerdict Silence(NodeId node);
 
+    /// <summary>False: <see cref="Silence"/> would not say silent. Cheaper to ask than that.</summary>
+    bool MayBeSilent(NodeId node) => true;
+
     /// <summary>A live node gives a sign at least this often.</summary>
     TimeSpan SilentAfter(NodeId node);
 

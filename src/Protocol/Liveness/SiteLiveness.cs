@@ -17,6 +17,8 @@ internal sealed class SiteLiveness(ILiveness members, ILiveness agents) : ILiven
 
     public SilenceVerdict Silence(NodeId node) => Of(node).Silence(node);
 
+    public bool MayBeSilent(NodeId node) => Of(node).MayBeSilent(node);
+
     public TimeSpan SilentAfter(NodeId node) => Of(node).SilentAfter(node);
 
     public TimeSpan LongestSilence(NodeId node) => Of(node).LongestSilence(node);

@@ -8,6 +8,7 @@ internal sealed partial class MasterMachine
     private static readonly TimeSpan ContradictedAfterPanic = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ContradictedAfterReboot = TimeSpan.FromSeconds(60);
 
+    private readonly AgentTurns claimTurns = new();
     private Instant nextReview;
 
     /// <summary>The log has it that this node is silent, be it told or not.</summary>
@@ -28,7 +29,7 @@ internal sealed partial class MasterMachine
     {
         StepAside();
         FoldRefused();
-        foreach (var node in liveness.Suspects())
+        foreach (var node in liveness.Suspects().Where(node => !node.IsAgent || MayHaveFallenSilent(node)))
         {
             // A site's worth of silences must leave room in the log for panics. The next review continues.
             if (node.IsAgent && raft.LastIndex.Value - raft.CommitIndex.Value >= options.UnpersistedMax / 2)
@@ -42,7 +43,10 @@ internal sealed partial class MasterMachine
             }
         }
 
-        foreach (var id in Appended.Open.Values.SelectMany(open => open).Order().ToArray())
+        var claimed = Appended
+            .Open.Keys.TakeWhile(static node => !node.IsAgent)
+            .Concat(claimTurns.Next(Appended.Open.Keys));
+        foreach (var id in claimed.SelectMany(node => Appended.Open[node]).Order().ToArray())
         {
             // A power-off too: one that was let go need not happen, and would pass for the cause of any later death.
             if (Appended.Incidents[id] is { IsOpen: true } incident)
@@ -71,6 +75,11 @@ internal sealed partial class MasterMachine
                     .All(node => liveness.IsThere(node) is not null || (node.IsAgent && IsKnownSilent(node)))
             );
     }
+
+    /// <summary>A quick test, since a whole site can be down for hours.</summary>
+    private bool MayHaveFallenSilent(NodeId agent) =>
+        liveness.MayBeSilent(agent)
+        && !(Appended.OpenFatal(agent) is { FellSilent: true, Silence: not null } && Appended.Open[agent].Count == 1);
 
     // Only the servers observe agents, so a failed uplink looks like dead machines.
     private int SilentNodesMax =>
