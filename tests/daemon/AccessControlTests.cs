@@ -15,7 +15,8 @@ public sealed partial class AccessControlTests : IDisposable
     /// <summary>The documented roles. Any other RPC needs admin.</summary>
     private static readonly Dictionary<AccessRole, string> Needs = new()
     {
-        [AccessRole.Node] = "Open Bulk StoreText FindConsole RelayRead RelaySysRq RelayAttach RelayPower RelayAnalysis",
+        [AccessRole.Node] =
+            "Open Bulk StoreText StoreTexts FindConsole RelayRead RelaySysRq RelayAttach RelayPower RelayAnalysis",
         [AccessRole.Viewer] =
             "Watch GetStatus GetStats ListIncidents GetIncident ConfirmDeath ListMutes ListRefusedJoins ListNodes ListActs GetText GetTopology GetSettings GetMonitorStatus ReadConsole ReadPower CheckNode CheckCluster Check List ServerReflectionInfo",
         [AccessRole.Join] = "Join",
@@ -30,6 +31,7 @@ public sealed partial class AccessControlTests : IDisposable
         "CheckNode",
         "GetText",
         "StoreText",
+        "StoreTexts",
         "FindConsole",
         "RelayRead",
         "RelaySysRq",

@@ -4,12 +4,14 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Evidence.Store;
 
-/// <summary>A directory of attachment texts, each named by its SHA-256. Thread-safe; every call may block on the disk.</summary>
+/// <summary>A directory of attachment texts, each in a file that is named by its SHA-256, or in a pack. Thread-safe; every call may block on the disk.</summary>
 /// <param name="reserveBytes">Free space that is left to the ledger.</param>
 public sealed class TextStore(string directory, long reserveBytes = 32 << 20)
 {
     /// <summary>How long a text that no incident refers to is kept, because its attachment may be about to commit.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromMinutes(10);
+
+    private readonly PackIndex packs = new(directory);
 
     /// <summary>The name of a text.</summary>
     public static string DigestOf(ReadOnlySpan<byte> text) => Convert.ToHexStringLower(SHA256.HashData(text));
@@ -17,31 +19,15 @@ public sealed class TextStore(string directory, long reserveBytes = 32 << 20)
     /// <summary>True for 64 lower-case hex digits.</summary>
     public static bool IsDigest(string text) => text.Length == 64 && text.All(char.IsAsciiHexDigitLower);
 
-    /// <summary>Whether there is a file; its content is not checked.</summary>
-    public bool Has(string digest) => IsDigest(digest) && File.Exists(Path.Combine(directory, digest));
+    /// <summary>Whether there is a copy; its content is not checked.</summary>
+    public bool Has(string digest) => packs.PackOf(digest) is not null || HasFile(digest);
 
-    /// <summary>Null: not here. A damaged copy is deleted, so that it is fetched again.</summary>
+    /// <summary>Null: not here. A damaged copy is discarded, so that it is fetched again.</summary>
     public byte[]? Read(string digest)
     {
-        if (!Has(digest))
-        {
-            return null;
-        }
-
         try
         {
-            var file = new FileInfo(Path.Combine(directory, digest));
-            if (
-                file.Length <= Attachment.MaxTextBytes
-                && File.ReadAllBytes(file.FullName) is var text
-                && DigestOf(text) == digest
-            )
-            {
-                return text;
-            }
-
-            file.Delete();
-            return null;
+            return ReadFile(digest) ?? packs.Read(digest);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -51,16 +37,90 @@ public sealed class TextStore(string directory, long reserveBytes = 32 << 20)
 
     /// <summary>Stores a text whole, readable by the owner only.</summary>
     /// <exception cref="IOException">The disk is nearly full, or the write failed.</exception>
-    public void Write(byte[] text)
+    public void Write(byte[] text) => WriteAll([text]);
+
+    /// <summary>Stores several texts in one pack, which releases before feature level 8 cannot read.</summary>
+    /// <exception cref="IOException">The disk is nearly full, or the write failed.</exception>
+    internal void WriteAll(IReadOnlyList<byte[]> texts)
     {
-        var digest = DigestOf(text);
-        var path = Path.Combine(directory, digest);
-        if (Read(digest) is not null)
+        var missing = new Dictionary<string, byte[]>();
+        foreach (var text in texts)
         {
-            File.SetLastWriteTimeUtc(path, DateTime.UtcNow);
+            var digest = DigestOf(text);
+            if (Read(digest) is null)
+            {
+                missing[digest] = text;
+                continue;
+            }
+
+            var path = HasFile(digest) ? Path.Combine(directory, digest) : packs.PackOf(digest);
+            File.SetLastWriteTimeUtc(
+                path ?? throw new IOException($"the text {digest} has just expired"),
+                DateTime.UtcNow
+            );
+        }
+
+        if (missing.Count == 0)
+        {
             return;
         }
 
+        RequireRoom();
+        if (missing.Count > 1)
+        {
+            packs.Write(missing);
+            return;
+        }
+
+        var only = missing.Single();
+        AtomicFile.Write(Path.Combine(directory, only.Key), only.Value);
+    }
+
+    /// <summary>Deletes the texts that are not retained, and unfinished writes, once they are older than <see cref="Grace"/>.</summary>
+    public void Expire(IReadOnlySet<string> retained, DateTime nowUtc)
+    {
+        foreach (var file in Directory.Exists(directory) ? new DirectoryInfo(directory).EnumerateFiles() : [])
+        {
+            if (
+                !retained.Contains(file.Name)
+                && (IsDigest(file.Name) || file.Name.StartsWith(AtomicFile.DraftPrefix, StringComparison.Ordinal))
+                && IsOld(file)
+            )
+            {
+                file.Delete();
+            }
+        }
+
+        packs.Expire(retained, IsOld);
+
+        bool IsOld(FileInfo file) => (nowUtc - file.LastWriteTimeUtc).Duration() > Grace;
+    }
+
+    private bool HasFile(string digest) => IsDigest(digest) && File.Exists(Path.Combine(directory, digest));
+
+    private byte[]? ReadFile(string digest)
+    {
+        if (!HasFile(digest))
+        {
+            return null;
+        }
+
+        var file = new FileInfo(Path.Combine(directory, digest));
+        if (
+            file.Length <= Attachment.MaxTextBytes
+            && File.ReadAllBytes(file.FullName) is var text
+            && DigestOf(text) == digest
+        )
+        {
+            return text;
+        }
+
+        file.Delete();
+        return null;
+    }
+
+    private void RequireRoom()
+    {
         if (!OperatingSystem.IsWindows())
         {
             Directory.CreateDirectory(
@@ -72,24 +132,6 @@ public sealed class TextStore(string directory, long reserveBytes = 32 << 20)
         if (new DriveInfo(directory).AvailableFreeSpace < reserveBytes)
         {
             throw new IOException($"{directory} has less than {reserveBytes >> 20} MiB free");
-        }
-
-        AtomicFile.Write(path, text);
-    }
-
-    /// <summary>Deletes the texts that are not retained, and unfinished writes, once they are older than <see cref="Grace"/>.</summary>
-    public void Expire(IReadOnlySet<string> retained, DateTime nowUtc)
-    {
-        foreach (var file in Directory.Exists(directory) ? new DirectoryInfo(directory).EnumerateFiles() : [])
-        {
-            if (
-                !retained.Contains(file.Name)
-                && (IsDigest(file.Name) || file.Name.StartsWith(AtomicFile.DraftPrefix, StringComparison.Ordinal))
-                && (nowUtc - file.LastWriteTimeUtc).Duration() > Grace
-            )
-            {
-                file.Delete();
-            }
         }
     }
 }

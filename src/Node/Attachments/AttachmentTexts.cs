@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.Store;
 using ClusterRas.Fabric;
@@ -12,6 +13,7 @@ namespace ClusterRas.Node.Attachments;
 internal sealed class AttachmentTexts(
     NodeOptions options,
     StatusFeed feed,
+    CurrentMap map,
     PeerChannels peers,
     EvidenceCounters counters,
     ILoggerFactory logs
@@ -28,17 +30,26 @@ internal sealed class AttachmentTexts(
     // One disk operation at a time: a slow disk must not occupy the threads that carry acks.
     private readonly TaskFactory disk = new(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
 
+    // This node's is for its disk.
+    private readonly ConcurrentDictionary<NodeId, TextBatcher> batchers = [];
+
+    private bool HasPacks => map.Book.FeatureLevel >= FeatureLevels.Inventory;
+
     public Task<byte[]?> ReadLocalAsync(string digest, CancellationToken stop) =>
         disk.StartNew(() => store.Read(digest), stop).WaitAsync(stop);
 
-    public Task<bool> WriteLocalAsync(byte[] text, CancellationToken stop) => TryAsync(() => store.Write(text), stop);
+    public Task<bool> WriteLocalAsync(byte[] text, CancellationToken stop) => WriteToAsync(options.Node.Id, text, stop);
+
+    /// <summary>Stores texts in one write. Only from feature level 8.</summary>
+    public Task<bool> WriteLocalAsync(IReadOnlyList<byte[]> texts, CancellationToken stop) =>
+        TryAsync(() => store.WriteAll(texts), stop);
 
     /// <summary>Stores a text here and on two peers, as far as they accept it; false: on no node.</summary>
-    public async Task<bool> WriteAsync(NodeStatus status, byte[] text, CancellationToken stop)
+    public async Task<bool> WriteAsync(NodeStatus status, byte[] text, string digest, CancellationToken stop)
     {
-        var copies = Peers(status, TextStore.DigestOf(text))
+        var copies = Peers(status, digest)
             .Take(TextPlacement.Copies - 1)
-            .Select(peer => PushAsync(peer, text, stop));
+            .Select(peer => WriteToAsync(peer, text, stop));
         return (await Task.WhenAll(copies.Append(WriteLocalAsync(text, stop))).ConfigureAwait(false)).Contains(true);
     }
 
@@ -90,25 +101,39 @@ internal sealed class AttachmentTexts(
     private static IEnumerable<NodeId> Peers(NodeStatus status, string digest) =>
         TextPlacement.Ring(status, digest).Where(node => node != status.Node);
 
-    private async Task<bool> PushAsync(NodeId peer, byte[] text, CancellationToken stop)
+    private Task<bool> WriteToAsync(NodeId node, byte[] text, CancellationToken stop)
     {
-        var request = new V1.AttachmentText { Text = UnsafeByteOperations.UnsafeWrap(text) };
+        return HasPacks
+            ? batchers.GetOrAdd(node, _ => new(texts => WriteNowAsync(texts, default))).WriteAsync(text).WaitAsync(stop)
+            : WriteNowAsync([text], stop);
+
+        Task<bool> WriteNowAsync(IReadOnlyList<byte[]> texts, CancellationToken limit) =>
+            node == options.Node.Id ? WriteLocalAsync(texts, limit) : PushAsync(node, texts, limit);
+    }
+
+    private async Task<bool> PushAsync(NodeId peer, IReadOnlyList<byte[]> texts, CancellationToken stop)
+    {
+        var request = new V1.StoreTextsRequest
+        {
+            Texts = { texts.Select(text => UnsafeByteOperations.UnsafeWrap(text)) },
+        };
         try
         {
-            await peers
-                .CallAsync(
-                    peer,
-                    (channel, call) => new V1.Attachments.AttachmentsClient(channel).StoreTextAsync(request, call),
-                    CallTimeout,
-                    stop
-                )
-                .ConfigureAwait(false);
+            await peers.CallAsync(peer, Send, CallTimeout, stop).ConfigureAwait(false);
             return true;
         }
         catch (RpcException)
         {
-            counters.Add("attachments", "copy_failed");
+            counters.Add("attachments", "copy_failed", texts.Count);
             return false;
+        }
+
+        AsyncUnaryCall<V1.StoreTextReply> Send(ChannelBase channel, CallOptions call)
+        {
+            var client = new V1.Attachments.AttachmentsClient(channel);
+            return request.Texts is [var only]
+                ? client.StoreTextAsync(new() { Text = only }, call)
+                : client.StoreTextsAsync(request, call);
         }
     }
 

@@ -31,9 +31,15 @@ internal sealed class AttachmentsService(AttachmentTexts texts, IEvidenceSink si
     public override async Task<V1.StoreTextReply> StoreText(V1.AttachmentText request, ServerCallContext context)
     {
         CheckSize(request.Text.Length);
-        return await texts.WriteLocalAsync(request.Text.ToByteArray(), context.CancellationToken).ConfigureAwait(false)
-            ? new()
-            : throw Refused(StatusCode.ResourceExhausted, "cannot store the text; see this node's log");
+        var text = request.Text.ToByteArray();
+        return Reply(await texts.WriteLocalAsync(text, context.CancellationToken).ConfigureAwait(false));
+    }
+
+    public override async Task<V1.StoreTextReply> StoreTexts(V1.StoreTextsRequest request, ServerCallContext context)
+    {
+        var batch = request.Texts.Select(static text => text.ToByteArray()).ToList();
+        batch.ForEach(static text => CheckSize(text.Length));
+        return Reply(await texts.WriteLocalAsync(batch, context.CancellationToken).ConfigureAwait(false));
     }
 
     public override async Task<V1.AttachLogReply> AttachLog(V1.AttachLogRequest request, ServerCallContext context)
@@ -62,6 +68,9 @@ internal sealed class AttachmentsService(AttachmentTexts texts, IEvidenceSink si
             ?? await sink.AttachLogAsync(incident.Id, log, request.Text, classifier, stop).ConfigureAwait(false);
         return refusal is null ? new() : throw Refused(StatusCode.FailedPrecondition, refusal);
     }
+
+    private static V1.StoreTextReply Reply(bool isStored) =>
+        isStored ? new() : throw Refused(StatusCode.ResourceExhausted, "cannot store the text; see this node's log");
 
     private static void CheckSize(int bytes)
     {

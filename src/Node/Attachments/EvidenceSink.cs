@@ -18,7 +18,7 @@ internal sealed class EvidenceSink(
 
     private readonly ILogger log = logs.CreateLogger("evidence");
 
-    public Task<NodeStatus> ReadAsync(CancellationToken stop) => feed.ReadAsync().WaitAsync(stop);
+    public Task<NodeStatus> ReadAsync(CancellationToken stop) => feed.ReadSharedAsync().WaitAsync(stop);
 
     public IAsyncEnumerable<NodeStatus> WatchAsync(CancellationToken stop) => feed.WatchAsync(stop);
 
@@ -133,7 +133,7 @@ internal sealed class EvidenceSink(
             if (
                 text is not null
                 && !isStored
-                && !(isStored = await texts.WriteAsync(status, text, limit).ConfigureAwait(false))
+                && !(isStored = await texts.WriteAsync(status, text, attachment.Sha256, limit).ConfigureAwait(false))
             )
             {
                 return Proposal.Refused("no node could store the text; free space in the data directories");

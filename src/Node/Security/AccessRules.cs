@@ -36,7 +36,7 @@ internal static class AccessRules
             ["clusterras.v1.Agents", _] => AccessRole.Agent,
             ["clusterras.v1.Attachments", "GetText"] => AccessRole.Viewer,
             ["clusterras.v1.Attachments", "AttachLog"] => AccessRole.Operator,
-            ["clusterras.v1.Attachments", "StoreText"] => AccessRole.Node,
+            ["clusterras.v1.Attachments", "StoreText" or "StoreTexts"] => AccessRole.Node,
             ["clusterras.v1.DumpAnalysis", "AnalyzeDump"] => AccessRole.Operator,
             ["clusterras.v1.DumpAnalysis", "RelayAnalysis"] => AccessRole.Node,
             ["clusterras.v1.Link", "Open" or "Bulk"] => AccessRole.Node,
