@@ -40,6 +40,10 @@ internal sealed class ChannelQueue(NotificationChannel channel, TimeProvider tim
 
     private readonly long origin = time.GetTimestamp();
     private readonly List<DueNotification> offered = [];
+
+    // What only lacked a slot in the last round, most urgent first.
+    private readonly Queue<DueNotification> readyPanics = new();
+    private readonly Queue<DueNotification> readyOthers = new();
     private readonly Dictionary<IncidentId, NoticeMoment> running = [];
     private readonly Dictionary<GroupKey, TimeSpan> spacedUntil = [];
     private Dictionary<(IncidentId Incident, NoticeMoment Moment, EventKind Kind), TimeSpan> dueSince = [];
@@ -61,7 +65,12 @@ internal sealed class ChannelQueue(NotificationChannel channel, TimeProvider tim
     public void Offer(DueNotification due) => offered.Add(due);
 
     /// <summary>Call when this node is no longer master.</summary>
-    public void Clear() => dueSince.Clear();
+    public void Clear()
+    {
+        dueSince.Clear();
+        readyPanics.Clear();
+        readyOthers.Clear();
+    }
 
     /// <summary>Ends a round. Call <see cref="End"/> for each batch.</summary>
     /// <returns>What starts now, and when a timer lets more start; null: none is set.</returns>
@@ -72,6 +81,8 @@ internal sealed class ChannelQueue(NotificationChannel channel, TimeProvider tim
         var batches = new List<NotificationBatch>();
         TimeSpan? next = null;
         var isPanicWaiting = false;
+        readyPanics.Clear();
+        readyOthers.Clear();
         foreach (var items in Candidates())
         {
             var isPanic = items[0].IsPanic;
@@ -83,6 +94,11 @@ internal sealed class ChannelQueue(NotificationChannel channel, TimeProvider tim
 
             if (startsAt > now || (isPanic ? panicsRunning : othersRunning) >= SlotsEach)
             {
+                if (startsAt <= now && GroupOf(items[0]) is null)
+                {
+                    (isPanic ? readyPanics : readyOthers).Enqueue(items[0]);
+                }
+
                 isPanicWaiting |= isPanic;
                 next = startsAt > now && !(next < startsAt - now) ? startsAt - now : next;
                 continue;
@@ -97,6 +113,23 @@ internal sealed class ChannelQueue(NotificationChannel channel, TimeProvider tim
 
         offered.Clear();
         return (batches, next);
+    }
+
+    /// <summary>Between two rounds, fills the free slots by the last round's plan. A round over thousands of incidents is slow.</summary>
+    public List<NotificationBatch> Refill()
+    {
+        var (batches, now) = (new List<NotificationBatch>(), time.GetElapsedTime(origin));
+        while (panicsRunning < SlotsEach && readyPanics.TryDequeue(out var panic))
+        {
+            batches.Add(Start([panic], now));
+        }
+
+        while (othersRunning < SlotsEach && readyOthers.TryDequeue(out var other))
+        {
+            batches.Add(Start([other], now));
+        }
+
+        return batches;
     }
 
     public void End(NotificationBatch batch)
@@ -146,6 +179,12 @@ internal sealed class ChannelQueue(NotificationChannel channel, TimeProvider tim
             return held;
         }
 
+        // A full group has nothing to wait for. A flood of events that nodes survive keeps its spacing.
+        if (!key.Kind.IsOnlyNoted() && items.Count >= GroupMax)
+        {
+            return items.Select(HeldUntil).Order().ElementAt(GroupMax - 1);
+        }
+
         var wait = channel.Policy.GroupWait!.Value / (items[0].IsPanic ? 2 : 1);
         var (quiet, full) = (items.Max(SinceOf) + wait, items.Min(SinceOf) + (wait * CollectMax));
         var spaced = spacedUntil.GetValueOrDefault(key) - (SpacingOf(items[0]) * (Burst - 1));
@@ -157,7 +196,7 @@ internal sealed class ChannelQueue(NotificationChannel channel, TimeProvider tim
 
     private NotificationBatch Start(List<DueNotification> items, TimeSpan now)
     {
-        if (GroupOf(items[0]) is { } key)
+        if (GroupOf(items[0]) is { } key && (items.Count < GroupMax || key.Kind.IsOnlyNoted()))
         {
             spacedUntil[key] = Later(spacedUntil.GetValueOrDefault(key), now) + SpacingOf(items[0]);
         }

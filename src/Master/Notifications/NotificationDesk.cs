@@ -136,11 +136,12 @@ public sealed class NotificationDesk(
         var declaring = channels.Select(channel => DeclareAsync(channel.Name, stop)).ToList();
         try
         {
-            var (next, pace) = (Timeout.InfiniteTimeSpan, Pace);
+            var next = Timeout.InfiniteTimeSpan;
+            (NodeStatus Status, NotificationText Text, long EndedAt, TimeSpan Pause)? last = null;
             while (true)
             {
                 await news.WaitAsync(next, stop).ConfigureAwait(false);
-                await Task.Delay(pace, time, stop).ConfigureAwait(false);
+                await Task.Delay(Pace, time, stop).ConfigureAwait(false);
                 while (news.Wait(0, stop)) { }
 
                 // Before the book is read, so that it has their outcomes.
@@ -156,12 +157,26 @@ public sealed class NotificationDesk(
                     pending.TryAdd(id, time.GetTimestamp());
                 }
 
+                if (last is { } round && round.Pause - time.GetElapsedTime(round.EndedAt) is { Ticks: > 0 } left)
+                {
+                    foreach (var batch in queues.Values.SelectMany(static queue => queue.Refill()))
+                    {
+                        Begin(round.Status, round.Text, batch, stop);
+                    }
+
+                    next = Sooner(Timeout.InfiniteTimeSpan, left);
+                    continue;
+                }
+
                 var status = await doors.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-                var began = time.GetTimestamp();
-                next = Look(status, stop);
+                var (began, text) = (time.GetTimestamp(), new NotificationText(status, time.GetUtcNow()));
+                next = Look(status, text, stop);
 
                 // With thousands of open incidents a round is slow, and must leave the processor to reports.
-                pace = pending.Count < ManyPending ? Pace : Pace + (time.GetElapsedTime(began) * 4);
+                last =
+                    pending.Count < ManyPending
+                        ? null
+                        : (status, text, time.GetTimestamp(), time.GetElapsedTime(began) * 8);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -176,7 +191,7 @@ public sealed class NotificationDesk(
     private void Wake() => news.Release();
 
     /// <returns>When to look again without news.</returns>
-    private TimeSpan Look(NodeStatus status, CancellationToken stop)
+    private TimeSpan Look(NodeStatus status, NotificationText text, CancellationToken stop)
     {
         foreach (var (name, queue) in queues)
         {
@@ -240,7 +255,6 @@ public sealed class NotificationDesk(
             }
         }
 
-        var text = new NotificationText(status, time.GetUtcNow());
         foreach (var queue in queues.Values)
         {
             // What has to wait is planned again in the next round: by then it may be muted, or another master's.

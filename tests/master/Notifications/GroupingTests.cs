@@ -31,6 +31,38 @@ public sealed class GroupingTests
     }
 
     [Fact]
+    public void FullGroupsOfPanics_AreNotSpacedOut()
+    {
+        for (var panic = 0; panic < 5 * 1024; panic++)
+        {
+            chat.Open(2 + (panic % 50), EventKind.Panic);
+        }
+
+        chat.Run(0.25);
+
+        chat.Sent.Select(one => one.Message.Incidents.Count()).ShouldBe([1024, 1024, 1024, 1024, 1024]);
+    }
+
+    [Fact]
+    public void BetweenRounds_FreedSlotsGoToWhatWasReady_OnceEach_AndOnlyOnTheMaster()
+    {
+        var each = new NotificationFixture(new ChannelPolicy());
+        var queue = new ChannelQueue(each.Channel, each);
+        var ids = Enumerable.Range(2, 7).Select(node => each.Open(node, EventKind.Panic)).ToList();
+        var book = each.Known.Status().Book;
+        ids.ForEach(id => queue.Offer(new(book.Incidents[id], NoticeMoment.Opened, new NotificationStep.Send(1))));
+        var started = queue.Take().Batches;
+        queue.Refill().ShouldBeEmpty();
+
+        started.Take(2).ToList().ForEach(queue.End);
+        queue.Refill().Select(batch => batch.Items.Single().Incident.Id).ShouldBe(ids[4..6]);
+
+        queue.End(started[2]);
+        queue.Clear();
+        queue.Refill().ShouldBeEmpty();
+    }
+
+    [Fact]
     public void OomKillsOfOneJob_AreOneMessage_BehindThePanic()
     {
         for (var task = 0; task < 50; task++)
