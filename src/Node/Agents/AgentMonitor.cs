@@ -2,27 +2,31 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
 using ClusterRas.Fabric;
+using ClusterRas.Node.Sources;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
 
 namespace ClusterRas.Node.Agents;
 
-/// <summary>The thread that reads the agent port. Heartbeats end here; the core gets one observation a second.</summary>
+/// <summary>The thread that reads agents' reports and heartbeats. Heartbeats end here; the core gets one observation a second.</summary>
 internal sealed class AgentMonitor(
     NodeOptions options,
     ImmutableArray<HostPort> listening,
     CurrentMap map,
-    NodeLinks links,
+    KernelWitness witness,
+    AgentLogReader logs,
+    FeatureSupervisor supervisor,
     PanicReportingTracker tracker,
     AgentReadiness readiness,
     Action<Input> post,
     Action changed
 )
 {
-    private const int ReportBatchMax = 8192;
-    private const int TraceBatchMax = 1024;
-    private const int HeartbeatBatchMax = 4096;
+    public const string Feature = "agent port";
+
+    private const int ReportBatchesMax = 64;
+    private const int HeartbeatBatchesMax = 64;
     private const int ProbesMax = 512;
 
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(250);
@@ -32,10 +36,8 @@ internal sealed class AgentMonitor(
 
     private static readonly TimeSpan PauseNoticed = TimeSpan.FromSeconds(1);
 
-    private readonly byte[] buffer = new byte[2048];
     private (AgentObservation? Seen, Instant At) published;
     private uint revision;
-    private Instant drainedAt = MonotonicClock.Now;
     private long lossAtNs = long.MinValue;
 
     /// <summary>When this server last dropped heartbeats or could not read them; null: never.</summary>
@@ -47,6 +49,8 @@ internal sealed class AgentMonitor(
     public void Run(int port, bool isDeaf, CancellationToken stop)
     {
         var rails = new List<AgentSockets>();
+        using var serving = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var readingLogs = Task.CompletedTask;
         try
         {
             foreach (
@@ -56,10 +60,17 @@ internal sealed class AgentMonitor(
                 rails.Add(new AgentSockets(new IPEndPoint(address, port)));
             }
 
+            readingLogs = supervisor.RunAsync(
+                KernelEvidence.Feature,
+                limit => OwnThread.RunAsync(() => logs.Run(rails, limit), CancellationToken.None),
+                serving.Token
+            );
             Serve(rails, port, stop);
         }
         finally
         {
+            serving.Cancel();
+            readingLogs.Wait(CancellationToken.None);
             rails.ForEach(static rail => rail.Dispose());
         }
     }
@@ -79,21 +90,20 @@ internal sealed class AgentMonitor(
         while (!stop.IsCancellationRequested && map.Topology.Tuning[ClusterOption.AgentPort] == port)
         {
             Wait(rails, waitFor, isGathering, lookedAt + LookEvery - MonotonicClock.Now, stop);
-            var (heartbeats, isBehind, readAt) = (0, false, MonotonicClock.Now);
+            var hasHeartbeats = false;
             foreach (var rail in rails)
             {
-                ReadKernelDatagrams(rail.Reports, ReportBatchMax);
-                var count = ReadHeartbeats(rail.Heartbeats, table);
-                (heartbeats, isBehind) = (heartbeats + count, isBehind || count == HeartbeatBatchMax);
-                ReadKernelDatagrams(rail.Traces, TraceBatchMax);
+                ReadReports(rail.Reports, table);
+                hasHeartbeats |= ReadHeartbeats(rail.Heartbeats, table);
             }
 
             var now = MonotonicClock.Now;
-            drainedAt = isBehind ? drainedAt : readAt;
-            isGathering = heartbeats > 0 && !isBehind;
+            var isBehind = rails.Exists(static rail => rail.Reports.IsBehind || rail.Heartbeats.IsBehind);
+            isGathering = hasHeartbeats && !isBehind;
             if (now - lookedAt >= (isBehind ? PauseNoticed : LookEvery))
             {
-                var droppedNow = rails.Sum(static rail => (long)rail.HeartbeatsDropped);
+                // A report that is unread or lost may explain why its node has become silent.
+                var droppedNow = rails.Sum(static rail => (long)rail.Heartbeats.Dropped + rail.Reports.Dropped);
                 if (now - lookedAt >= PauseNoticed || droppedNow != dropped || rails.Count == 0)
                 {
                     table.Abstain(now);
@@ -120,7 +130,7 @@ internal sealed class AgentMonitor(
         waitFor.Clear();
         foreach (var rail in rails)
         {
-            waitFor.AddRange(isGathering ? [rail.Reports, rail.Traces] : [rail.Reports, rail.Traces, rail.Heartbeats]);
+            waitFor.AddRange(isGathering ? [rail.Reports.Socket] : [rail.Reports.Socket, rail.Heartbeats.Socket]);
         }
 
         if (waitFor.Count == 0)
@@ -133,67 +143,73 @@ internal sealed class AgentMonitor(
         }
     }
 
-    private void ReadKernelDatagrams(Socket socket, int countMax)
+    private void ReadReports(DatagramReader reader, AgentTable table)
     {
-        for (var count = 0; count < countMax; count++)
+        var batches = 0;
+        do
         {
-            var sender = new SocketAddress(socket.AddressFamily);
-            var length = DatagramSocket.Receive(socket, buffer, sender);
-            if (length < 0)
+            for (int index = 0, count = reader.Read(); index < count; index++)
             {
-                return;
-            }
-
-            links.KernelDatagrams?.Invoke(
-                buffer.AsSpan(0, length),
-                reply => DatagramSocket.Send(socket, reply, sender)
-            );
-        }
-    }
-
-    private int ReadHeartbeats(Socket socket, AgentTable table)
-    {
-        var (sender, book, servers) = (new SocketAddress(socket.AddressFamily), map.Book, map.Topology);
-        Span<byte> reply = stackalloc byte[AgentHeartbeat.Length];
-        var count = 0;
-        for (
-            ;
-            count < HeartbeatBatchMax && DatagramSocket.Receive(socket, buffer, sender) is var length and >= 0;
-            count++
-        )
-        {
-            if (table.Receive(buffer.AsSpan(0, length), book, servers, ArrivalOfLast(socket)) is not var (beat, key))
-            {
-                continue;
-            }
-
-            var wantsReadiness = readiness.IsDue(beat.Node);
-            if (beat.WantsReply || wantsReadiness)
-            {
-                revision = revision == 0 ? AgentKeys.Revision(servers, options.ClusterKeys[0]) : revision;
-                new AgentHeartbeatReply(options.Node.Id, beat.Rail, beat.Sequence, map.Master, revision)
+                var (sender, at) = (reader.SenderOf(index), reader.ArrivalOf(index));
+                var reported = witness.Receive(
+                    reader[index],
+                    reply => DatagramSocket.Send(reader.Socket, reply, sender),
+                    at
+                );
+                if (reported is { } id)
                 {
-                    WantsReadiness = wantsReadiness,
-                    AnswersProbes = true,
-                }.Write(reply, key);
-                DatagramSocket.Send(socket, reply, sender);
+                    table.NoteReport(id.Node, id.Boot.Boot, at);
+                }
             }
-        }
-
-        return count;
+        } while (reader.IsBehind && ++batches < ReportBatchesMax);
     }
 
-    /// <summary>A heartbeat that waited in the buffer must not seem to follow a panic, which would withdraw the proof of death.</summary>
-    private Instant ArrivalOfLast(Socket socket)
+    /// <returns>There were some.</returns>
+    private bool ReadHeartbeats(DatagramReader reader, AgentTable table)
     {
-        var now = MonotonicClock.Now;
-        if (now - drainedAt < 5 * HeartbeatsGather)
+        var (batches, total) = (0, 0);
+        do
         {
-            return now;
+            var count = reader.Read();
+            total += count;
+            for (var index = 0; index < count; index++)
+            {
+                try
+                {
+                    TakeHeartbeat(reader, index, table);
+                }
+                catch (Exception error) when (supervisor.Contain(Feature, error))
+                {
+                    // The agent may be alive although this server cannot hear it.
+                    table.Abstain(MonotonicClock.Now);
+                }
+            }
+        } while (reader.IsBehind && ++batches < HeartbeatBatchesMax);
+
+        return total > 0;
+    }
+
+    private void TakeHeartbeat(DatagramReader reader, int index, AgentTable table)
+    {
+        // A heartbeat that waited in the buffer must not seem to follow a panic, which would withdraw the proof of death.
+        var servers = map.Topology;
+        if (table.Receive(reader[index], map.Book, servers, reader.ArrivalOf(index)) is not var (beat, key))
+        {
+            return;
         }
 
-        // Bounded, because the wall clock may have been set.
-        return now - new TimeSpan(Math.Clamp(AgentSockets.AgeOfLast(socket).Ticks, 0, (now - drainedAt).Ticks));
+        var wantsReadiness = readiness.IsDue(beat.Node);
+        if (beat.WantsReply || wantsReadiness)
+        {
+            Span<byte> reply = stackalloc byte[AgentHeartbeat.Length];
+            revision = revision == 0 ? AgentKeys.Revision(servers, options.ClusterKeys[0]) : revision;
+            new AgentHeartbeatReply(options.Node.Id, beat.Rail, beat.Sequence, map.Master, revision)
+            {
+                WantsReadiness = wantsReadiness,
+                AnswersProbes = true,
+            }.Write(reply, key);
+            DatagramSocket.Send(reader.Socket, reply, reader.SenderOf(index));
+        }
     }
 
     private void Publish(AgentTable table, Instant now)

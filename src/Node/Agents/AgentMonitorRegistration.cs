@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net.Sockets;
 using ClusterRas.Fabric;
+using ClusterRas.Node.Sources;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
@@ -25,7 +26,9 @@ internal static class AgentMonitorRegistration
                 options,
                 listening,
                 provider.GetRequiredService<CurrentMap>(),
-                provider.GetRequiredService<NodeLinks>(),
+                WitnessOf(provider),
+                new AgentLogReader(WitnessOf(provider), provider.GetRequiredService<KernelEvidence>()),
+                provider.GetRequiredService<FeatureSupervisor>(),
                 provider.GetRequiredService<PanicReportingTracker>(),
                 provider.GetRequiredService<AgentReadiness>(),
                 provider.GetRequiredService<CoreGateway>().Post,
@@ -41,10 +44,13 @@ internal static class AgentMonitorRegistration
                     )
             )
             .AddWorker(
-                "agent port",
+                AgentMonitor.Feature,
                 (provider, stop) => RunAsync(provider, reason => Volatile.Write(ref failure, reason), stop)
             );
     }
+
+    private static KernelWitness WitnessOf(IServiceProvider provider) =>
+        provider.GetServices<RegisteredSource>().Select(static one => one.Source).OfType<KernelWitness>().Single();
 
     private static async Task RunAsync(IServiceProvider provider, Action<string?> failed, CancellationToken stop)
     {
@@ -114,12 +120,11 @@ internal static class AgentMonitorRegistration
             yield return HealthProblem.Warning(
                 "agent_heartbeats_lost",
                 node,
-                $"{node} was paused or has dropped agents' heartbeats, and declares no agent unresponsive while that lasts",
+                $"{node} was paused or has dropped agents' heartbeats or reports, and declares no agent unresponsive while that lasts",
                 "look for overload on that node, or raise net.core.rmem_max"
             );
         }
     }
 
-    private static Task OnThread(Action run) =>
-        Task.Factory.StartNew(run, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+    private static Task OnThread(Action run) => OwnThread.RunAsync(run, CancellationToken.None);
 }

@@ -1,25 +1,19 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using ClusterRas.Node.Sources.KernelModule;
 
 namespace ClusterRas.Node.Agents;
 
-/// <summary>The agent port of one rail. Reports, heartbeats and traces each have a socket, so that a flood of one drops none of the others.</summary>
-internal sealed unsafe partial class AgentSockets : IDisposable
+/// <summary>The agent port of one rail. Each kind of datagram has a socket, so that a flood of one drops none of the others.</summary>
+internal sealed unsafe class AgentSockets : IDisposable
 {
-    private const int BufferBytes = 16 << 20;
-
-    // Kernels send their logs only once. This holds over 1,000 of the usual size, and takes memory only when it is used.
-    private const int TraceBufferBytes = 48 << 20;
     private const int IpLevel = 0;
     private const int FreeBind = 15;
     private const int SocketLevel = 1;
     private const int ReusePort = 15;
     private const int ForceReceiveBuffer = 33;
     private const int AttachSteering = 51;
-    private const int MemoryInfo = 55;
-    private const uint GetTimestamp = 0x8907;
-    private const int DropsInMemoryInfo = 8;
 
     // Classic BPF over the UDP payload. It returns the index of a socket, in the order in which they were bound.
     private static readonly Instruction[] Steering =
@@ -30,7 +24,14 @@ internal sealed unsafe partial class AgentSockets : IDisposable
         new(0x30, 0, 0, 5), // Load the type,
         new(0x15, 1, 0, 4), // which is 4 in a piece of the log.
         new(0x06, 0, 0, 0), // Reports.
-        new(0x06, 0, 0, 2), // Traces.
+        new(0x20, 0, 0, 52), // Load the piece's number,
+        new(0x04, 0, 0, PanicLog.TailPieces), // add the pieces of a tail,
+        new(0x24, 0, 0, LogPiece.Length), // make that an offset,
+        new(0x07, 0, 0, 0), // and keep it.
+        new(0x20, 0, 0, 56), // Load the length of the log,
+        new(0x2d, 1, 0, 0), // which is greater only before the tail.
+        new(0x06, 0, 0, 2), // The tails of logs.
+        new(0x06, 0, 0, 3), // The rest of them.
     ];
 
     private readonly List<Socket> sockets = [];
@@ -40,22 +41,17 @@ internal sealed unsafe partial class AgentSockets : IDisposable
     {
         try
         {
-            for (var count = 0; count < 3; count++)
-            {
-                var socket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp) { Blocking = false };
-                sockets.Add(socket);
-                socket.SetRawSocketOption(SocketLevel, ReusePort, BitConverter.GetBytes(1));
-                socket.SetRawSocketOption(IpLevel, FreeBind, BitConverter.GetBytes(1));
-                Enlarge(socket, count == 2 ? TraceBufferBytes : BufferBytes);
-                socket.Bind(address);
-            }
+            // A buffer takes memory only while it is used. Linux doubles these sizes, and charges 2.3 KiB for a piece.
+            Reports = Open(address, 16 << 20);
+            Heartbeats = Open(address, 16 << 20);
 
-            // The first call turns timestamps on.
-            _ = AgeOfLast(Heartbeats);
+            // Kernels send their logs only once. This holds the stack traces of 10,000.
+            LogTails = Open(address, 144 << 20);
+            LogHeads = Open(address, 48 << 20);
             fixed (Instruction* code = Steering)
             {
                 var program = new Program((ushort)Steering.Length, (nint)code);
-                Reports.SetRawSocketOption(SocketLevel, AttachSteering, MemoryMarshal.AsBytes([program]));
+                Reports.Socket.SetRawSocketOption(SocketLevel, AttachSteering, MemoryMarshal.AsBytes([program]));
             }
         }
         catch (SocketException)
@@ -65,33 +61,28 @@ internal sealed unsafe partial class AgentSockets : IDisposable
         }
     }
 
-    public Socket Reports => sockets[0];
+    public DatagramReader Reports { get; }
 
-    public Socket Heartbeats => sockets[1];
+    public DatagramReader Heartbeats { get; }
 
-    public Socket Traces => sockets[2];
+    /// <summary>The last pieces of panic logs, which hold the stack trace.</summary>
+    public DatagramReader LogTails { get; }
 
-    /// <summary>How many heartbeats the kernel has dropped because their buffer was full.</summary>
-    public uint HeartbeatsDropped
-    {
-        get
-        {
-            Span<uint> info = stackalloc uint[DropsInMemoryInfo + 1];
-            Heartbeats.GetRawSocketOption(SocketLevel, MemoryInfo, MemoryMarshal.AsBytes(info));
-            return info[DropsInMemoryInfo];
-        }
-    }
-
-    /// <summary>Since the datagram that was read last arrived, by the wall clock; zero: not known.</summary>
-    public static TimeSpan AgeOfLast(Socket socket)
-    {
-        Span<long> time = stackalloc long[2];
-        return ioctl(socket.SafeHandle, GetTimestamp, time) == 0
-            ? DateTime.UtcNow - DateTime.UnixEpoch.AddSeconds(time[0]).AddTicks(time[1] / TimeSpan.NanosecondsPerTick)
-            : TimeSpan.Zero;
-    }
+    public DatagramReader LogHeads { get; }
 
     public void Dispose() => sockets.ForEach(static socket => socket.Dispose());
+
+    private DatagramReader Open(IPEndPoint address, int bufferBytes)
+    {
+        var socket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp) { Blocking = false };
+        sockets.Add(socket);
+        socket.SetRawSocketOption(SocketLevel, ReusePort, BitConverter.GetBytes(1));
+        socket.SetRawSocketOption(IpLevel, FreeBind, BitConverter.GetBytes(1));
+        Enlarge(socket, bufferBytes);
+        var reader = new DatagramReader(socket);
+        socket.Bind(address);
+        return reader;
+    }
 
     private static void Enlarge(Socket socket, int bytes)
     {
@@ -105,9 +96,6 @@ internal sealed unsafe partial class AgentSockets : IDisposable
             socket.ReceiveBufferSize = bytes;
         }
     }
-
-    [LibraryImport("libc")]
-    private static partial int ioctl(SafeHandle socket, nuint request, Span<long> time);
 
     // struct sock_filter and struct sock_fprog.
     [StructLayout(LayoutKind.Sequential)]

@@ -19,6 +19,8 @@ internal sealed class AgentTable(
     // Reports wait while this thread starts probes.
     private const int ProbesPerLookMax = 128;
 
+    private static readonly TimeSpan ReportRecordedWithin = TimeSpan.FromMinutes(1);
+
     private readonly SortedList<NodeId, WatchedAgent> ordered = [];
     private readonly Dictionary<NodeId, WatchedAgent> agents = [];
     private readonly ConcurrentQueue<(WatchedAgent Agent, AgentState Result, Instant StartedAt)> probed = new();
@@ -62,6 +64,15 @@ internal sealed class AgentTable(
         return (beat, key);
     }
 
+    /// <summary>The agent's kernel has reported its end. It is not missed before the log says so, however long that queue is.</summary>
+    public void NoteReport(NodeId node, BootId boot, Instant at)
+    {
+        if (agents.GetValueOrDefault(node) is { } agent && agent.Boot == boot)
+        {
+            agent.UnrecordedReportAt = at;
+        }
+    }
+
     /// <summary>Lists the agents that are not heard as usual, and starts the probes that are due.</summary>
     public AgentObservation Observe(IncidentBook book, Topology servers, Instant now)
     {
@@ -77,6 +88,14 @@ internal sealed class AgentTable(
         for (var at = 0; at < ordered.Count; at++)
         {
             var agent = ordered.GetValueAtIndex(at);
+            if (
+                agent.UnrecordedReportAt is { } reportedAt
+                && (now - reportedAt > ReportRecordedWithin || book.OpenFatal(agent.Node) is not null)
+            )
+            {
+                agent.UnrecordedReportAt = null;
+            }
+
             if (agent.Look(now, listeningSince) is not { } sight)
             {
                 continue;
@@ -85,8 +104,9 @@ internal sealed class AgentTable(
             sights.Add(sight);
             if (
                 sight.State != AgentState.Degraded
-                && !agent.IsBeingProbed
-                && agent.ProbeAt(listeningSince, !agent.IsUnprobed && HasPanicked(book, agent)) is var probeAt
+                && agent is { IsBeingProbed: false, UnrecordedReportAt: null }
+                && probing < probesMax
+                && agent.ProbeAt(listeningSince, agent.IsProbedRarely && HasPanicked(book, agent)) is var probeAt
                 && probeAt <= now
             )
             {

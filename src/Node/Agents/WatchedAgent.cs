@@ -34,6 +34,12 @@ internal sealed class WatchedAgent(NodeId node, BootId boot, Instant since)
 
     public bool IsBeingProbed { get; set; }
 
+    /// <summary>When its kernel last reported an end that the log lacks; null: there is none.</summary>
+    public Instant? UnrecordedReportAt { get; set; }
+
+    /// <summary>Its probes have backed off.</summary>
+    public bool IsProbedRarely => probe?.Lasts > ProbeEveryMin;
+
     /// <summary>Takes a heartbeat whose signature is valid; false: it is a replay.</summary>
     public bool Hear(AgentHeartbeat beat, Instant now)
     {
@@ -53,15 +59,16 @@ internal sealed class WatchedAgent(NodeId node, BootId boot, Instant since)
     {
         var from = Instant.Max(since, listeningSince);
         isMissed |= now - Instant.Max(heardAt ?? from, from) >= AgentTiming.SilentAfter;
-        AgentState? state = isMissed
-            ? probe is { } last && now - last.StartedAt <= last.Lasts + ProbeGrace
-                ? last.Result
-                : AgentState.Missed
-            : !(now - heardAt < AgentTiming.LateAfter)
-                ? AgentState.Late
-                : Addresses.Count > 1 && (IsDown(0) || IsDown(1))
-                    ? AgentState.Degraded
-                    : null;
+        AgentState? state =
+            isMissed && UnrecordedReportAt is null
+                ? probe is { } last && now - last.StartedAt <= last.Lasts + ProbeGrace
+                    ? last.Result
+                    : AgentState.Missed
+                : !(now - heardAt < AgentTiming.LateAfter)
+                    ? AgentState.Late
+                    : Addresses.Count > 1 && (IsDown(0) || IsDown(1))
+                        ? AgentState.Degraded
+                        : null;
         return state is { } found ? new AgentSight(node, found, (long?)(now - heardAt)?.TotalMilliseconds) : null;
 
         // Each rail carries every other heartbeat.

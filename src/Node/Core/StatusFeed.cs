@@ -15,24 +15,35 @@ internal sealed class StatusFeed(
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock gate = new();
+    private readonly Lock sharing = new();
     private TaskCompletionSource changed = Fresh();
+    private Task<NodeStatus>? shared;
 
     /// <summary>How often the core has been replaced.</summary>
     public int Restarts => core.Restarts;
 
     /// <summary>The state now, from between two steps.</summary>
-    public Task<NodeStatus> ReadAsync() =>
-        core.AskAsync(
-            (machine, now) =>
-                rejections.AddTo(machine.Status(now)) with
+    public Task<NodeStatus> ReadAsync() => core.AskAsync(Snapshot);
+
+    /// <summary>The same for callers that come in thousands. They share a snapshot that is still to be taken.</summary>
+    /// <remarks>So it is never older than the call, but may precede an input that the caller has only posted.</remarks>
+    public Task<NodeStatus> ReadSharedAsync()
+    {
+        lock (sharing)
+        {
+            return shared ??= core.AskAsync(
+                (machine, now) =>
                 {
-                    PanicReporting = panicReporting(),
-                    Problems = problems?.Problems ?? [],
-                    InputsShed = core.FramesShed,
-                    EvidenceCounts = evidence?.Read() ?? [],
-                    CertificateExpiresUnixSeconds = certificates?.Current.Credential.Expires.ToUnixTimeSeconds(),
+                    lock (sharing)
+                    {
+                        shared = null;
+                    }
+
+                    return Snapshot(machine, now);
                 }
-        );
+            );
+        }
+    }
 
     /// <summary>What this node has left, for operators who recover a cluster.</summary>
     public Task<SurvivorState> ReadSurvivorAsync() => core.AskAsync((machine, now) => machine.Survivor(now));
@@ -77,6 +88,16 @@ internal sealed class StatusFeed(
             await Task.Delay(Pace, stop).ConfigureAwait(false);
         }
     }
+
+    private NodeStatus Snapshot(NodeMachine machine, Instant now) =>
+        rejections.AddTo(machine.Status(now)) with
+        {
+            PanicReporting = panicReporting(),
+            Problems = problems?.Problems ?? [],
+            InputsShed = core.FramesShed,
+            EvidenceCounts = evidence?.Read() ?? [],
+            CertificateExpiresUnixSeconds = certificates?.Current.Credential.Expires.ToUnixTimeSeconds(),
+        };
 
     private static TaskCompletionSource Fresh() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 }

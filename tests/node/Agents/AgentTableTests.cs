@@ -56,6 +56,24 @@ public class AgentTableTests
         After(0.25).ShouldBe(AgentState.Unreachable);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Agent_WhoseReportWaitsForTheLog_IsNotMissed_ForAMinuteAtMost(bool isCommitted)
+    {
+        Receive(Beat());
+        table.NoteReport(Agent, Boot, now);
+
+        After(59.5).ShouldBe(AgentState.Late);
+        probes.ShouldBe(0);
+        if (isCommitted)
+        {
+            Commit(new EntryPayload.Opened(Agent, new Life(Boot, 1), 0, EventKind.Panic, null, 0, null, []));
+        }
+
+        After(isCommitted ? 0.5 : 1).ShouldBe(AgentState.Unreachable);
+    }
+
     [Fact]
     public void Agent_ThatStaysDown_IsProbedLessOften_AndItsAnswerIsSeen()
     {

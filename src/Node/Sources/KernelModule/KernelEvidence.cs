@@ -1,7 +1,6 @@
 using System.Threading.Channels;
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.KernelLogs;
-using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
 
@@ -12,22 +11,24 @@ internal sealed class KernelEvidence(
     IEvidenceSink sink,
     KernelLogClassifier classifier,
     PanicReportingTracker tracker,
-    EvidenceCounters counters
+    EvidenceCounters counters,
+    FeatureSupervisor supervisor,
+    PanicLogSpool spool
 )
 {
-    // Members have room whatever the agents send.
-    private const int AgentLogBytesMax = 64 << 20;
-    private const int EventsPerNodeMax = 4;
+    public const string Feature = "collector of panic logs";
 
-    // These share commits and fsyncs.
-    private const int AttachedAtOnce = 32;
+    // These share commits and writes.
+    private const int AttachedAtOnce = 192;
 
     private static readonly TimeSpan CheckEvery = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan CheckOldEvery = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan PausePerEvent = TimeSpan.FromMicroseconds(100);
+    private static readonly TimeSpan CheckOldEvery = TimeSpan.FromMilliseconds(200);
 
     // A kernel sends its log in one burst.
     private static readonly TimeSpan LostAfter = TimeSpan.FromMilliseconds(500);
+
+    // A flood that never ends must not keep incomplete logs from their incidents.
+    private static readonly TimeSpan UnreadAwaitedFor = TimeSpan.FromSeconds(30);
 
     // Several servers get an agent's log. The others wait while the master makes progress.
     private static readonly TimeSpan MasterGoesFirstFor = TimeSpan.FromSeconds(5);
@@ -35,46 +36,54 @@ internal sealed class KernelEvidence(
     // Without a quorum there is no incident yet.
     private static readonly TimeSpan IncidentWithin = TimeSpan.FromMinutes(30);
 
-    private readonly Lock gate = new();
-    private readonly Dictionary<KernelEventId, Pending> pending = [];
     private readonly Channel<bool> wake = Channel.CreateBounded<bool>(1);
-    private readonly Dictionary<NodeId, int> eventsOfNode = [];
-    private long logBytes;
+    private long unreadSinceNs = Instant.Never.Nanoseconds;
     private long newestAttached;
-    private Instant attachedElsewhereAt;
+    private Instant masterBusyAt;
 
     /// <summary>Reports are waiting for the log, and go before agents' traces.</summary>
     public bool IsPaused { get; set; }
 
+    /// <summary>Pieces that have arrived since then may still be in a socket; never: all have been read.</summary>
+    public Instant UnreadSince
+    {
+        get => new(Volatile.Read(ref unreadSinceNs));
+        set => Volatile.Write(ref unreadSinceNs, value.Nanoseconds);
+    }
+
     /// <summary>Takes a verified piece, without waiting.</summary>
-    public void Add(LogPiece piece, byte[] bootKey) =>
-        Change(
-            piece.Event,
-            piece.LogLength,
-            item =>
-                Count(
-                    (item.Log ??= new(piece.Event.Nonce, piece.LogLength, bootKey)).Add(piece) ? "pieces" : "repeated"
-                )
-        );
+    public void Add(LogPiece piece, byte[] bootKey, Instant at)
+    {
+        if (spool.Add(piece, bootKey, at))
+        {
+            wake.Writer.TryWrite(true);
+        }
+    }
 
     /// <summary>Takes the reason from a verified report, without waiting.</summary>
-    public void Add(KernelEventId id, NoWaitReason reason) => Change(id, logLength: 0, item => item.Reason = reason);
+    public void Add(KernelEventId id, NoWaitReason reason)
+    {
+        spool.Add(id, reason, MonotonicClock.Now);
+        wake.Writer.TryWrite(true);
+    }
 
     /// <summary>Attaches until cancelled. It has no timer while nothing is pending.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        while (await wake.Reader.ReadAsync(stop).ConfigureAwait(false))
+        do
         {
-            for (TimeSpan? pause = TimeSpan.Zero; pause is { } delay; pause = NextPause())
+            while (spool.ChangedAt is { } changedAt)
             {
-                await Task.Delay(delay, stop).ConfigureAwait(false);
-                while (TakeReady(await sink.ReadAsync(stop).ConfigureAwait(false)) is [_, ..] ready)
-                {
-                    await Task.WhenAll(ready.Select(one => AttachAsync(one.Incident, one.Item, stop)))
-                        .ConfigureAwait(false);
-                }
+                var status = await sink.ReadAsync(stop).ConfigureAwait(false);
+                var due = TakeDue(status);
+                var isRecent = MonotonicClock.Now - changedAt < 2 * LostAfter;
+                await (
+                    due.Count > 0
+                        ? Task.WhenAll(due.Select(item => FinishAsync(item, status.Book, stop)))
+                        : Task.Delay(isRecent ? CheckEvery : CheckOldEvery, stop)
+                ).ConfigureAwait(false);
             }
-        }
+        } while (await wake.Reader.ReadAsync(stop).ConfigureAwait(false));
     }
 
     private static Attachment? LogOf(Incident incident) =>
@@ -82,167 +91,133 @@ internal sealed class KernelEvidence(
             .Current(incident, new(AttachmentTypes.KernelLog, AttachmentSources.KernelModule, 0, ""))
             ?.Attachment;
 
-    private void Count(string what) => counters.Add(AttachmentSources.KernelModule, what);
+    private static Incident? IncidentOf(PanicLogSpool.Item item, IncidentBook book) =>
+        IncidentMatch.OfBoot(book, item.Event.Node, item.Event.Boot.Boot);
 
-    private void Change(KernelEventId id, int logLength, Action<Pending> change)
+    private static string Loss(PanicLog log) =>
+        log.Dropped > 0
+            ? $"its first {log.Dropped} KiB were dropped, because the server was overloaded"
+            : $"{log.Missing} of {log.Count} pieces were lost";
+
+    private List<PanicLogSpool.Item> TakeDue(NodeStatus status)
     {
-        lock (gate)
+        var now = MonotonicClock.Now;
+        var isPaused = IsPaused;
+        masterBusyAt = isPaused ? now : masterBusyAt;
+        return spool.Take(isPaused ? 0 : AttachedAtOnce, IsDueOrBroken);
+
+        bool IsDueOrBroken(PanicLogSpool.Item item)
         {
-            var item = pending.GetValueOrDefault(id);
-            var added = item?.Log is null ? logLength : 0;
-            if (
-                (added > 0 && id.Node.IsAgent && logBytes + added > AgentLogBytesMax)
-                || (item is null && eventsOfNode.GetValueOrDefault(id.Node) >= EventsPerNodeMax)
-            )
+            try
             {
-                Count("overflow");
-                return;
+                return IsDue(item, status, now);
             }
-
-            if (item is null)
+            catch (Exception error) when (supervisor.Contain(Feature, error))
             {
-                pending.Add(id, item = new());
-                eventsOfNode[id.Node] = eventsOfNode.GetValueOrDefault(id.Node) + 1;
+                return true;
             }
-
-            logBytes += added;
-            item.ChangedAt = MonotonicClock.Now;
-            change(item);
-        }
-
-        wake.Writer.TryWrite(true);
-    }
-
-    private TimeSpan? NextPause()
-    {
-        lock (gate)
-        {
-            return pending.Count == 0 ? null
-                : pending.Values.Any(item => MonotonicClock.Now - item.ChangedAt < 2 * LostAfter)
-                    ? CheckEvery + (PausePerEvent * pending.Count)
-                : CheckOldEvery;
         }
     }
 
-    private List<(Incident Incident, Pending Item)> TakeReady(NodeStatus status)
+    private bool IsDue(PanicLogSpool.Item item, NodeStatus status, Instant now)
     {
-        var (ready, now) = (new List<(Incident, Pending)>(), MonotonicClock.Now);
-        lock (gate)
+        var id = item.Event;
+        if (IncidentOf(item, status.Book) is not { } incident)
         {
-            foreach (var (id, item) in pending)
-            {
-                if (id.Node.IsAgent && (IsPaused || ready.Count >= AttachedAtOnce))
-                {
-                    continue;
-                }
-
-                if (IncidentMatch.OfBoot(status.Book, id.Node, id.Boot.Boot) is not { } incident)
-                {
-                    if (
-                        now - item.ChangedAt > IncidentWithin
-                        || !ReplayCheck.IsCurrentBoot(id, status, tracker.LastBootOf(id.Node))
-                    )
-                    {
-                        Remove(id, item);
-                        Count("expired");
-                    }
-                }
-                else if (IsReady(incident, item, id.Node.IsAgent && status.Master != status.Node, now))
-                {
-                    Remove(id, item);
-                    ready.Add((incident, item));
-                }
-            }
+            return now - item.ChangedAt > IncidentWithin
+                || !ReplayCheck.IsCurrentBoot(id, status, tracker.LastBootOf(id.Node));
         }
 
-        return ready;
-    }
-
-    private bool IsReady(Incident incident, Pending item, bool masterGoesFirst, Instant now)
-    {
-        if (item.Log is { Missing: > 0 } && now - item.ChangedAt <= LostAfter)
+        if (item.Log is { } log && log.Missing > log.Dropped && MayGetMore(item, now))
         {
             return false;
         }
 
-        if (masterGoesFirst && LogOf(incident) is not null)
+        if (!id.Node.IsAgent || status.Master == status.Node)
+        {
+            return true;
+        }
+
+        if (LogOf(incident) is not null)
         {
             // Only a new log is progress, so that replayed pieces hold nothing back.
             if (incident.Attachments[^1].Index.Value > newestAttached)
             {
-                (newestAttached, attachedElsewhereAt) = (incident.Attachments[^1].Index.Value, now);
+                (newestAttached, masterBusyAt) = (incident.Attachments[^1].Index.Value, now);
             }
 
             return true;
         }
 
         item.IncidentSeenAt ??= now;
-        return !masterGoesFirst
-            || now - Instant.Max(item.IncidentSeenAt.Value, attachedElsewhereAt) >= MasterGoesFirstFor;
+        return now - Instant.Max(item.IncidentSeenAt.Value, masterBusyAt) >= MasterGoesFirstFor;
     }
 
-    private void Remove(KernelEventId id, Pending item)
+    private bool MayGetMore(PanicLogSpool.Item item, Instant now)
     {
-        pending.Remove(id);
-        logBytes -= item.Log?.Length ?? 0;
-        if (--eventsOfNode[id.Node] == 0)
-        {
-            eventsOfNode.Remove(id.Node);
-        }
+        var readUntil = item.Event.Node.IsAgent ? Instant.Min(now, UnreadSince) : now;
+        return Instant.Max(readUntil, now - UnreadAwaitedFor) - item.ChangedAt <= LostAfter;
     }
 
-    private async Task AttachAsync(Incident incident, Pending item, CancellationToken stop)
+    /// <summary>One log that cannot be handled costs no other.</summary>
+    private async Task FinishAsync(PanicLogSpool.Item item, IncidentBook book, CancellationToken stop)
     {
-        var log = new Attachment(AttachmentTypes.KernelLog, AttachmentSources.KernelModule, item.UnixMs, "");
-        if (item.Log is { } pieces && LogOf(incident) is not { State: "" })
+        try
         {
-            var (text, afterLastGap) = pieces.Read();
-            var crash = classifier.Analyze(text);
-            log = log with { Summary = "The end of the kernel log, sent during the panic" };
-            if (pieces.Missing > 0)
+            if (IncidentOf(item, book) is not { } incident)
             {
-                log = log with
-                {
-                    Summary = $"{log.Summary}; {pieces.Missing} of {pieces.Count} pieces were lost",
-                    State = AttachmentStates.Incomplete,
-                };
-
-                // With frames missing, one bug would get a second signature.
-                crash =
-                    crash.Signature == classifier.Analyze(afterLastGap).Signature
-                        ? crash
-                        : crash with
-                        {
-                            Signature = "",
-                        };
+                counters.Add(AttachmentSources.KernelModule, "expired");
+                return;
             }
 
-            await sink.AttachLogAsync(incident.Id, log, text, crash, stop).ConfigureAwait(false);
-        }
+            if (item.Log is { } log && LogOf(incident) is not { State: "" })
+            {
+                await AttachLogAsync(incident, log, item.UnixMs, stop).ConfigureAwait(false);
+            }
 
-        if (item.Reason != NoWaitReason.None)
+            if (item.Reason != NoWaitReason.None)
+            {
+                var summary = $"The kernel did not wait for the ack, because {item.Reason.Explain()}";
+                var noWait = new Attachment(
+                    AttachmentTypes.NoWait,
+                    AttachmentSources.KernelModule,
+                    item.UnixMs,
+                    summary
+                );
+                await sink.AttachAsync(incident.Id, noWait, null, stop).ConfigureAwait(false);
+            }
+        }
+        catch (Exception error) when (!stop.IsCancellationRequested && supervisor.Contain(Feature, error))
         {
-            var summary = $"The kernel did not wait for the ack, because {item.Reason.Explain()}";
-            await sink.AttachAsync(
-                    incident.Id,
-                    new(AttachmentTypes.NoWait, log.Source, item.UnixMs, summary),
-                    null,
-                    stop
-                )
-                .ConfigureAwait(false);
+            counters.Add(AttachmentSources.KernelModule, "failed");
+        }
+        finally
+        {
+            item.Log?.Dispose();
         }
     }
 
-    private sealed class Pending
+    private Task<string?> AttachLogAsync(Incident incident, PanicLog pieces, long unixMs, CancellationToken stop)
     {
-        public long UnixMs { get; } = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        var (text, afterLastGap) = pieces.Read();
+        var crash = classifier.Analyze(text);
+        var log = new Attachment(
+            AttachmentTypes.KernelLog,
+            AttachmentSources.KernelModule,
+            unixMs,
+            "The end of the kernel log, sent during the panic"
+        );
+        if (pieces.Missing > 0)
+        {
+            log = log with { Summary = $"{log.Summary}; {Loss(pieces)}", State = AttachmentStates.Incomplete };
 
-        public Instant ChangedAt { get; set; }
+            // With frames missing, one bug would get a second signature.
+            if (crash.Signature != classifier.Analyze(afterLastGap).Signature)
+            {
+                crash = crash with { Signature = "" };
+            }
+        }
 
-        public Instant? IncidentSeenAt { get; set; }
-
-        public PanicLog? Log { get; set; }
-
-        public NoWaitReason Reason { get; set; }
+        return sink.AttachLogAsync(incident.Id, log, text, crash, stop);
     }
 }

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
+using ClusterRas.Evidence;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Transport;
 
 namespace ClusterRas.Node.Sources.KernelModule;
 
@@ -31,9 +33,10 @@ internal static class KernelModuleRegistration
             .AddSingleton<Func<PanicReportingStatus>>(provider =>
                 provider.GetRequiredService<PanicReportingTracker>().Status
             )
+            .AddSingleton(provider => new PanicLogSpool(provider.GetRequiredService<EvidenceCounters>()))
             .AddSingleton<KernelEvidence>()
             .AddWorker(
-                "collector of panic logs",
+                KernelEvidence.Feature,
                 (provider, stop) => provider.GetRequiredService<KernelEvidence>().RunAsync(stop)
             )
             .AddEventSource(NewWitness);
@@ -51,7 +54,8 @@ internal static class KernelModuleRegistration
             provider.GetRequiredService<StatusFeed>().ReadAsync,
             provider.GetRequiredService<FeatureSupervisor>()
         );
-        provider.GetRequiredService<NodeLinks>().KernelDatagrams = witness.Receive;
+        provider.GetRequiredService<NodeLinks>().KernelDatagrams = (bytes, reply) =>
+            witness.Receive(bytes, reply, MonotonicClock.Now);
         return witness;
     }
 }

@@ -35,11 +35,11 @@ internal sealed class KernelWitness(
     private readonly Dictionary<NodeId, List<KernelExchange>> byNode = [];
     private readonly Dictionary<ReportId, KernelExchange> byReport = [];
     private readonly HashSet<KernelExchange> acking = [];
-    private readonly ReportAdmission admission = new();
+    private readonly ReportAdmission admission = new(self.Node);
+    private readonly BootKeyCache keys = new(clusterKeys, () => map.Topology.Cluster);
     private readonly Queue<(KernelExchange Exchange, Instant At)> expiring = new();
     private Action<Input> post = static _ => { };
     private Task processing = Task.CompletedTask;
-    private volatile DerivedKey? lastKey;
     private Timer? resend;
     private Timer? admit;
     private bool isResendSet;
@@ -58,18 +58,23 @@ internal sealed class KernelWitness(
     }
 
     /// <summary>Takes a datagram from the socket's thread, without waiting.</summary>
-    public void Receive(ReadOnlySpan<byte> bytes, Action<byte[]> reply)
+    /// <param name="at">When it arrived.</param>
+    /// <returns>The event of an agent that it reports; null: it is anything else.</returns>
+    public KernelEventId? Receive(ReadOnlySpan<byte> bytes, Action<byte[]> reply, Instant at)
     {
         try
         {
-            if (Enqueue(bytes, reply) is { } result)
+            if (Enqueue(bytes, reply, at, out var reported) is { } result)
             {
                 tracker.Count(result);
             }
+
+            return reported;
         }
         catch (Exception error) when (supervisor.Contain(Feature, error))
         {
             tracker.Count(DatagramResult.Malformed);
+            return null;
         }
     }
 
@@ -109,67 +114,57 @@ internal sealed class KernelWitness(
         stopping.Dispose();
     }
 
-    private string? Enqueue(ReadOnlySpan<byte> bytes, Action<byte[]> reply)
+    private string? Enqueue(ReadOnlySpan<byte> bytes, Action<byte[]> reply, Instant at, out KernelEventId? reported)
     {
+        reported = null;
         var (datagram, piece) = (KernelDatagram.Parse(bytes), LogPiece.Parse(bytes));
         if ((datagram?.Event ?? piece?.Event) is not var (node, boot, _, _))
         {
             return DatagramResult.Malformed;
         }
 
-        foreach (var clusterKey in clusterKeys)
+        if (keys.KeyOf(bytes, node, boot) is not { } key)
         {
-            var key = KeyOf(clusterKey, node, boot);
-            if (!KernelDatagram.IsSigned(bytes, key))
-            {
-                continue;
-            }
+            return DatagramResult.BadSignature;
+        }
 
-            // This node's module has read it on the way here.
-            if (datagram?.Type == DatagramType.ProbeAnswer && node == self.Node)
-            {
-                return null;
-            }
+        // This node's module has read it on the way here.
+        if (datagram?.Type == DatagramType.ProbeAnswer && node == self.Node)
+        {
+            return null;
+        }
 
-            if (
-                datagram?.Type is DatagramType.Ack or DatagramType.ProbeAnswer
-                || KernelDatagram.ReadWitness(bytes) != self.Node
-                || (node.IsAgent ? !map.Book.Agents.Active.ContainsKey(node) : map.Topology.FindNode(node) is null)
-            )
-            {
-                return DatagramResult.Misaddressed;
-            }
+        if (
+            datagram?.Type is DatagramType.Ack or DatagramType.ProbeAnswer
+            || KernelDatagram.ReadWitness(bytes) != self.Node
+            || (node.IsAgent ? !map.Book.Agents.Active.ContainsKey(node) : map.Topology.FindNode(node) is null)
+        )
+        {
+            return DatagramResult.Misaddressed;
+        }
 
-            if (piece is not null)
-            {
-                evidence.Add(piece, key);
-                return null;
-            }
+        if (piece is not null)
+        {
+            evidence.Add(piece, key, at);
+            return null;
+        }
 
-            var arrival = new Verified(datagram!, key, reply, MonotonicClock.Now);
-            if (node.IsAgent)
-            {
-                // This needs only the committed log, so it does not wait for the core.
-                var book = map.Book;
-                lock (gate)
-                {
-                    return Take(arrival, book, id => ReplayCheck.IsStaleForAgent(id, book));
-                }
-            }
-
+        var arrival = new Verified(datagram!, key, reply, at);
+        if (!node.IsAgent)
+        {
             return queue.Writer.TryWrite(arrival) ? null : DatagramResult.Overflow;
         }
 
-        return DatagramResult.BadSignature;
+        // This needs only the committed log, so it does not wait for the core.
+        var book = map.Book;
+        lock (gate)
+        {
+            var result = Take(arrival, book, id => ReplayCheck.IsStaleForAgent(id, book));
+            var isReport = result == DatagramResult.Accepted && datagram!.Type == DatagramType.Report;
+            reported = isReport ? datagram!.Event : null;
+            return result;
+        }
     }
-
-    // The pieces of a log come one after the other.
-    private byte[] KeyOf(ImmutableArray<byte> clusterKey, NodeId node, Life boot) =>
-        lastKey is { } last && last.From == (clusterKey, node, boot)
-            ? last.Key
-            : (
-                lastKey = new((clusterKey, node, boot), BootKey.Derive(clusterKey, map.Topology.Cluster, node, boot))
-            ).Key;
 
     private async Task ProcessAsync(CancellationToken stop)
     {
@@ -283,7 +278,7 @@ internal sealed class KernelWitness(
         if (node.IsAgent)
         {
             expiring.Enqueue((exchange, (report.WindowEnds ?? arrival.At) + AgentExchangeLasts));
-            admission.Add(exchange, arrival.At);
+            admission.Add(exchange, MonotonicClock.Now);
             Admit();
         }
         else
@@ -308,14 +303,14 @@ internal sealed class KernelWitness(
         lock (gate)
         {
             isAdmitSet = false;
-            admission.Settle(map.Book, MonotonicClock.Now);
+            admission.Settle(map.Book, map.Master, MonotonicClock.Now);
             Admit();
         }
     }
 
     private void Admit()
     {
-        while (admission.Next(map.Book, map.Master == self.Node, MonotonicClock.Now) is { } exchange)
+        while (admission.Next(map.Book, map.Master, MonotonicClock.Now) is { } exchange)
         {
             Raise(exchange);
         }
@@ -377,8 +372,6 @@ internal sealed class KernelWitness(
             isResendSet = isResendSet || (resend?.Change(ResendEvery, Timeout.InfiniteTimeSpan) ?? false);
         }
     }
-
-    private sealed record DerivedKey((ImmutableArray<byte>, NodeId, Life) From, byte[] Key);
 
     private sealed record Verified(KernelDatagram Datagram, byte[] Key, Action<byte[]> Reply, Instant At);
 }

@@ -1,34 +1,64 @@
+using System.Buffers;
 using System.Buffers.Binary;
+using System.Numerics;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 
 namespace ClusterRas.Node.Sources.KernelModule;
 
 /// <summary>Reassembles and decrypts the log of one panic. Not thread-safe.</summary>
-internal sealed class PanicLog(UInt128 eventId, int length, byte[] bootKey)
+internal sealed class PanicLog : IDisposable
 {
+    /// <summary>This many pieces at the end of a log hold an oops and the panic that follows it.</summary>
+    public const int TailPieces = 12;
+
     private const int BlockLength = 16;
 
-    private readonly byte[]?[] pieces = new byte[(length + LogPiece.Length - 1) / LogPiece.Length][];
+    private static readonly SearchValues<char> Controls = SearchValues.Create([
+        .. Enumerable.Range(0, 0xa0).Select(code => (char)code).Where(char.IsControl).Except(['\n', '\t']),
+    ]);
 
-    /// <summary>Of the whole log, in bytes.</summary>
-    public int Length => length;
+    private readonly UInt128 eventId;
+    private readonly int length;
+    private readonly byte[] bootKey;
+    private readonly bool[] isHere;
+    private readonly int firstKept;
+    private readonly NativeBuffer kept;
 
-    /// <summary>How many pieces have not come.</summary>
-    public int Missing => pieces.Count(piece => piece is null);
+    /// <param name="isTailOnly">There is no room for the pieces before its tail.</param>
+    public PanicLog(UInt128 eventId, int length, byte[] bootKey, bool isTailOnly = false)
+    {
+        (this.eventId, this.length, this.bootKey) = (eventId, length, bootKey);
+        isHere = new bool[(length + LogPiece.Length - 1) / LogPiece.Length];
+        firstKept = isTailOnly ? Math.Max(0, Count - TailPieces) : 0;
+        Missing = Count;
+        kept = new(Size);
+    }
+
+    /// <summary>The memory that it takes, in bytes.</summary>
+    public int Size => (Count - firstKept) * LogPiece.Length;
+
+    /// <summary>How many pieces it lacks.</summary>
+    public int Missing { get; private set; }
+
+    /// <summary>How many of those it has no room for.</summary>
+    public int Dropped => firstKept;
 
     /// <summary>How many pieces the kernel sent.</summary>
-    public int Count => pieces.Length;
+    public int Count => isHere.Length;
 
-    /// <summary>False: it is a copy, or belongs to a log of another length.</summary>
+    /// <summary>False: it is a copy, is dropped, or belongs to a log of another length.</summary>
     public bool Add(LogPiece piece)
     {
-        if (piece.LogLength != length || pieces[piece.Index] is not null)
+        if (piece.LogLength != length || piece.Index < firstKept || isHere[piece.Index])
         {
             return false;
         }
 
-        pieces[piece.Index] = piece.Bytes;
+        piece.Bytes.CopyTo(kept.Span[((piece.Index - firstKept) * LogPiece.Length)..]);
+        isHere[piece.Index] = true;
+        Missing--;
         return true;
     }
 
@@ -66,23 +96,21 @@ internal sealed class PanicLog(UInt128 eventId, int length, byte[] bootKey)
         }
     }
 
+    public void Dispose() => kept.Dispose();
+
     private static char[] Printable(ReadOnlySpan<byte> bytes)
     {
         var letters = new char[Encoding.UTF8.GetCharCount(bytes)];
         Encoding.UTF8.GetChars(bytes, letters);
-        foreach (ref var letter in letters.AsSpan())
-        {
-            letter = char.IsControl(letter) && letter is not ('\n' or '\t') ? '\uFFFD' : letter;
-        }
-
+        letters.AsSpan().ReplaceAny(Controls, '\uFFFD');
         return letters;
     }
 
     private IEnumerable<(int Start, int End)> Runs()
     {
-        for (var first = 0; first < pieces.Length; first++)
+        for (var first = 0; first < Count; first++)
         {
-            var count = pieces.Skip(first).TakeWhile(piece => piece is not null).Count();
+            var count = isHere.Skip(first).TakeWhile(here => here).Count();
             if (count > 0)
             {
                 yield return (first * LogPiece.Length, Math.Min(length, (first + count) * LogPiece.Length));
@@ -94,26 +122,23 @@ internal sealed class PanicLog(UInt128 eventId, int length, byte[] bootKey)
     /// <summary>AES-256-CTR. The counter block is the first 12 bytes of the event id and the block's number.</summary>
     private byte[] Decrypt()
     {
-        var counters = new byte[pieces.Length * LogPiece.Length];
-        for (var at = 0; at < counters.Length; at += BlockLength)
+        var plain = new byte[Count * LogPiece.Length];
+        for (var at = 0; at < plain.Length; at += BlockLength)
         {
-            BinaryPrimitives.WriteUInt128BigEndian(
-                counters.AsSpan(at),
-                (eventId >> 32 << 32) | (uint)(at / BlockLength)
-            );
+            BinaryPrimitives.WriteUInt128BigEndian(plain.AsSpan(at), (eventId >> 32 << 32) | (uint)(at / BlockLength));
         }
 
         using var aes = Aes.Create();
         aes.Key = HMACSHA256.HashData(bootKey, "clusterras log key 1"u8);
-        var plain = aes.EncryptEcb(counters, PaddingMode.None);
-        foreach (var (index, piece) in pieces.Index())
+        aes.EncryptEcb(plain, plain, PaddingMode.None);
+        var stream = MemoryMarshal.Cast<byte, Vector<byte>>(plain.AsSpan(firstKept * LogPiece.Length));
+        var encrypted = MemoryMarshal.Cast<byte, Vector<byte>>(kept.Span);
+        for (var at = 0; at < stream.Length; at++)
         {
-            for (var at = 0; at < piece?.Length; at++)
-            {
-                plain[(index * LogPiece.Length) + at] ^= piece[at];
-            }
+            stream[at] ^= encrypted[at];
         }
 
+        GC.KeepAlive(kept);
         return plain;
     }
 }

@@ -1,10 +1,11 @@
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Sources.KernelModule;
 
 /// <summary>Paces the kernel reports of agents, of which thousands can come at once and to every server. Not thread-safe.</summary>
-/// <remarks>The master raises a report at once. The other servers raise it only if the kernel still lacks its ack a second later.</remarks>
-internal sealed class ReportAdmission
+/// <remarks>The master raises a report at once. The other servers step in when the master makes no progress, not when it is busy.</remarks>
+internal sealed class ReportAdmission(NodeId self)
 {
     private const int UncommittedOnMasterMax = 256;
     private const int UncommittedElsewhereMax = 64;
@@ -21,19 +22,26 @@ internal sealed class ReportAdmission
     private readonly Queue<(KernelExchange Exchange, Instant At)> acked = new();
     private readonly Dictionary<ReportId, Instant> uncommitted = [];
     private object? settledWith;
+    private long newestIncident;
+    private Instant masterProgressAt;
 
     public bool IsBusy => waiting.Count + acked.Count > 0;
 
-    /// <summary>Reports are waiting because the log is behind.</summary>
+    /// <summary>Reports are waiting because the log, or the master, is behind.</summary>
     public bool IsBacklogged { get; private set; }
 
     public void Add(KernelExchange exchange, Instant now) => waiting.Enqueue((exchange, now));
 
     /// <summary>Frees the places of the reports that the log has.</summary>
-    public void Settle(IncidentBook book, Instant now)
+    public void Settle(IncidentBook book, NodeId? master, Instant now)
     {
         var hasNews = !ReferenceEquals(settledWith, book.ByReport);
         settledWith = book.ByReport;
+        if (hasNews)
+        {
+            NoteProgress(book, master, now);
+        }
+
         foreach (var (report, at) in uncommitted)
         {
             if ((hasNews && book.ByReport.ContainsKey(report)) || now - at > PlaceLasts)
@@ -44,8 +52,9 @@ internal sealed class ReportAdmission
     }
 
     /// <summary>The next exchange whose report is to be raised; null: none now.</summary>
-    public KernelExchange? Next(IncidentBook book, bool isMaster, Instant now)
+    public KernelExchange? Next(IncidentBook book, NodeId? master, Instant now)
     {
+        var isMaster = master == self;
         while (acked.TryPeek(out var oldest) && now - oldest.At >= AckRecordedWithin)
         {
             waiting.Enqueue(acked.Dequeue());
@@ -60,7 +69,8 @@ internal sealed class ReportAdmission
                 continue;
             }
 
-            if (isNeeded && uncommitted.Count >= (isMaster ? UncommittedOnMasterMax : UncommittedElsewhereMax))
+            var isFull = uncommitted.Count >= (isMaster ? UncommittedOnMasterMax : UncommittedElsewhereMax);
+            if (isNeeded && (isFull || (!isMaster && IsLeftToMaster(first.Exchange, first.At, now))))
             {
                 IsBacklogged = true;
                 return null;
@@ -76,5 +86,34 @@ internal sealed class ReportAdmission
 
         IsBacklogged = false;
         return null;
+    }
+
+    /// <summary>Only for half of its window, since this kernel may be one that cannot reach the master.</summary>
+    private bool IsLeftToMaster(KernelExchange exchange, Instant at, Instant now)
+    {
+        var window = exchange.Report.WindowEnds - at ?? 2 * AckRecordedWithin;
+        return now - masterProgressAt < MasterGoesFirstFor && now - at < window / 2;
+    }
+
+    private void NoteProgress(IncidentBook book, NodeId? master, Instant now)
+    {
+        var known = newestIncident;
+        foreach (var incident in book.NewestFirst().Take(UncommittedElsewhereMax))
+        {
+            if (incident.Id.Index.Value <= known)
+            {
+                return;
+            }
+
+            newestIncident = Math.Max(newestIncident, incident.Id.Index.Value);
+            if (
+                incident is { Victim.IsAgent: true, Reports: [{ Words.Id: var report }, ..] }
+                && report.Witness == master
+            )
+            {
+                masterProgressAt = now;
+                return;
+            }
+        }
     }
 }

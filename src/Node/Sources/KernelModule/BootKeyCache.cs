@@ -1,0 +1,43 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Sources.KernelModule;
+
+/// <summary>Verifies kernels' datagrams, and remembers each node's last key, since a panic is dozens of them. Thread-safe.</summary>
+internal sealed class BootKeyCache(ImmutableArray<ImmutableArray<byte>> clusterKeys, Func<string> cluster)
+{
+    private readonly ConcurrentDictionary<NodeId, (Life Boot, byte[] Key)> verified = [];
+
+    /// <summary>The key that the datagram is signed with; null: none of this cluster.</summary>
+    public byte[]? KeyOf(ReadOnlySpan<byte> datagram, NodeId node, Life boot)
+    {
+        if (
+            verified.TryGetValue(node, out var last)
+            && last.Boot == boot
+            && KernelDatagram.IsSigned(datagram, last.Key)
+        )
+        {
+            return last.Key;
+        }
+
+        foreach (var clusterKey in clusterKeys)
+        {
+            var key = BootKey.Derive(clusterKey, cluster(), node, boot);
+            if (KernelDatagram.IsSigned(datagram, key))
+            {
+                // Removed agents leave their entries behind.
+                if (last.Key is null && verified.Count > 2 * Limits.AgentCountMax)
+                {
+                    verified.Clear();
+                }
+
+                verified[node] = (boot, key);
+                return key;
+            }
+        }
+
+        return null;
+    }
+}

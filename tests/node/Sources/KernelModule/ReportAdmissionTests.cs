@@ -1,0 +1,66 @@
+using ClusterRas.Fabric;
+using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Tests;
+
+/// <summary>At a server that is not master.</summary>
+public sealed class ReportAdmissionTests
+{
+    private static readonly NodeId Master = Known.Node(1);
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
+
+    private readonly KnownSite site = new(200);
+    private readonly ReportAdmission admission = new(Known.Node(2));
+    private Instant now = Known.Now;
+    private int committed = 1;
+
+    public ReportAdmissionTests()
+    {
+        var id = new KernelEventId(KnownSite.Agent(1), new(new(7), 1), EventKind.Panic, 1);
+        var report = new Report(Known.Word(2, 1, EventKind.Panic), now, now + TimeSpan.FromSeconds(35));
+        admission.Add(new(new(DatagramType.Report, id, Known.Node(2), 0, true, 35_000, 35_000, ""), [], report), now);
+    }
+
+    [Fact]
+    public void IdleMaster_GetsOneSecond() => SecondsUntilRaised(_ => { }).ShouldBe(1);
+
+    [Fact]
+    public void BusyMaster_IsLeftAlone_UntilItStalls() =>
+        SecondsUntilRaised(seconds => CommitIf(seconds <= 8, witness: 1, EventKind.Panic)).ShouldBe(9);
+
+    [Fact]
+    public void KernelThatCannotReachABusyMaster_IsReportedAtHalfItsWindow() =>
+        SecondsUntilRaised(_ => CommitIf(true, witness: 1, EventKind.Panic)).ShouldBe(17.5);
+
+    [Theory]
+    [InlineData(3, EventKind.Panic)]
+    [InlineData(40, EventKind.OutOfMemory)]
+    public void OtherCommits_AreNoProgressOfTheMaster(int witness, EventKind kind) =>
+        SecondsUntilRaised(_ => CommitIf(true, witness, kind)).ShouldBe(1);
+
+    private void CommitIf(bool condition, int witness, EventKind kind)
+    {
+        if (condition)
+        {
+            var victim = KnownSite.Agent(++committed).Value + 1;
+            site.Known.Open(victim, kind, Known.Word(witness, victim, kind, (ulong)committed));
+        }
+    }
+
+    private double SecondsUntilRaised(Action<double> meanwhile)
+    {
+        while (true)
+        {
+            now += Tick;
+            var seconds = (now - Known.Now).TotalSeconds;
+            meanwhile(seconds);
+            var book = site.Status().Book;
+            admission.Settle(book, Master, now);
+            if (admission.Next(book, Master, now) is not null || seconds > 35)
+            {
+                return seconds;
+            }
+        }
+    }
+}
