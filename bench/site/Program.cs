@@ -49,7 +49,13 @@ internal static class Program
             await MeasureAsync(options, report);
         }
         catch (Exception error)
-            when (error is BedFailedException or JoinRefusedException or TimeoutException or RpcException)
+            when (error
+                    is BedFailedException
+                        or JoinRefusedException
+                        or TimeoutException
+                        or RpcException
+                        or HttpRequestException
+            )
         {
             exitCode = Fail(1, error.Message);
         }
@@ -71,6 +77,8 @@ internal static class Program
 
     private static async Task MeasureAsync(SiteOptions options, MarkdownReport report)
     {
+        var channels = Path.Combine(options.Home, "notifications.json");
+        await File.WriteAllTextAsync(channels, NotificationSink.Configuration(options.Notify == "groups"));
         string[] siteParts = ["idle", "rasctl", "silent", "storm"];
         foreach (var count in siteParts.Any(options.Measures) ? options.Agents : [])
         {
@@ -99,7 +107,11 @@ internal static class Program
         );
 
         SiteCluster Cluster(string name) =>
-            new(Path.Combine(options.Home, name), options.UsesEtcd) { Profile = options.Profile };
+            new(Path.Combine(options.Home, name), options.UsesEtcd)
+            {
+                Profile = options.Profile,
+                Flags = options.Notify is null ? [] : ["--notifications", channels],
+            };
 
         async Task PartAsync(string part, Func<Task> measure)
         {

@@ -52,6 +52,10 @@ internal sealed class SiteOptions(ParseResult parsed)
         Description = "The servers' timing profile; calm tolerates a busy host.",
         DefaultValueFactory = _ => "default",
     }.AcceptOnlyFromAmong("default", "calm");
+    private static readonly Option<string?> NotifyOption = new Option<string?>("--notify")
+    {
+        Description = "Give the servers a webhook, which gets groups of incidents or each one.",
+    }.AcceptOnlyFromAmong("groups", "each");
     private static readonly Option<string?> MarkdownOption = new("--markdown")
     {
         Description = "Also write the result to this file.",
@@ -72,6 +76,8 @@ internal sealed class SiteOptions(ParseResult parsed)
 
     public string Profile => parsed.GetRequiredValue(ProfileOption);
 
+    public string? Notify => parsed.GetValue(NotifyOption);
+
     public string? Markdown => parsed.GetValue(MarkdownOption);
 
     public string Home => parsed.GetRequiredValue(HomeOption);
@@ -87,6 +93,7 @@ internal sealed class SiteOptions(ParseResult parsed)
             RoundsOption,
             IdleOption,
             ProfileOption,
+            NotifyOption,
             MarkdownOption,
             HomeOption,
         };

@@ -149,7 +149,8 @@ public sealed class SiteCluster(string home, bool usesEtcd) : IDisposable
 
     /// <summary>The agents' incidents as one server has them, newest first.</summary>
     /// <param name="victim">Only this node's; empty: all.</param>
-    public async Task<List<SiteIncident>> IncidentsAsync(int server, string victim = "")
+    /// <param name="after">Only those that were opened after this log index.</param>
+    public async Task<List<SiteIncident>> IncidentsAsync(int server, string victim = "", long after = 0)
     {
         var request = new ListIncidentsRequest { Count = 250, VictimNodeName = victim };
         var all = new List<SiteIncident>();
@@ -157,14 +158,28 @@ public sealed class SiteCluster(string home, bool usesEtcd) : IDisposable
         {
             var page = await new Cluster.ClusterClient(channels[server]).ListIncidentsAsync(request, As(viewerToken));
             all.AddRange(page.Incidents.Where(one => new NodeId((int)one.Victim).IsAgent).Select(SiteIncident.Of));
-            if (!page.More)
+            if (!page.More || (long)page.Incidents[^1].Id <= after)
             {
-                return all;
+                return all.FindAll(one => one.Id > after);
             }
 
             request.Before = page.Incidents[^1].Id;
         }
     }
+
+    /// <summary>A viewer's client of one server's web console.</summary>
+    public HttpClient OpenConsole(int server) =>
+        new(
+            new SocketsHttpHandler
+            {
+                UseProxy = false,
+                SslOptions = { CertificateChainPolicy = Security.TrustStore.ChainPolicy(authorities) },
+            }
+        )
+        {
+            BaseAddress = new($"https://{Addresses[server]}:{Port}/"),
+            DefaultRequestHeaders = { Authorization = new("Bearer", viewerToken) },
+        };
 
     public void Dispose()
     {

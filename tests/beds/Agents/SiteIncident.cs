@@ -15,6 +15,15 @@ public sealed record SiteIncident(long Id, string Victim, int Node, string Kind,
 
     public IReadOnlyList<string> HeldHandlers { get; init; } = [];
 
+    /// <summary>It was opened by a silence, and its report came later.</summary>
+    public bool WasSilentFirst { get; init; }
+
+    /// <summary>Why its proof of death is withdrawn; null: it is not.</summary>
+    public string? Withdrawal { get; init; }
+
+    /// <summary>It has every piece of the log that its kernel sent.</summary>
+    public bool HasWholeLog { get; init; }
+
     public override string ToString() => $"incident {Id} ({Kind} of {Victim}, {CloseReason ?? "open"})";
 
     internal static SiteIncident Of(Wire.V1.Incident incident) =>
@@ -29,6 +38,11 @@ public sealed record SiteIncident(long Id, string Victim, int Node, string Kind,
             IsAcked = incident.AckedCount > 0,
             Signature = incident.Signature,
             Cause = incident.Cause,
+            WasSilentFirst = incident.Reports is [var first, ..] && first.LogIndex != incident.Id,
+            Withdrawal = incident
+                .Attachments.FirstOrDefault(one => one is { Type: "fencing", Name: "withdrawn" })
+                ?.Summary,
+            HasWholeLog = incident.Attachments.Any(one => one is { Type: "kernel-log", State: "" }),
             HeldHandlers = incident.Held ? [.. incident.HeldHandlers] : [],
         };
 }

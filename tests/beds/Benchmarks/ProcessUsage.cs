@@ -13,6 +13,8 @@ public sealed partial class ProcessUsage(int pid)
 
     public double RssMiB => Field("smaps_rollup", "Rss:") / 1024.0;
 
+    public double PeakRssMiB => Field("status", "VmHWM:") / 1024.0;
+
     public double PssMiB => Field("smaps_rollup", "Pss:") / 1024.0;
 
     /// <summary>Unlike PSS, independent of how many processes share the executable.</summary>

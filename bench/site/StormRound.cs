@@ -1,0 +1,134 @@
+using System.Diagnostics;
+
+namespace ClusterRas.SiteBench;
+
+/// <summary>One storm of synthetic panics, and the boots that follow it. It fails unless the cluster gets all of it right.</summary>
+/// <param name="notifications">Null: the servers have no channel.</param>
+internal sealed class StormRound(SiteCluster cluster, SyntheticAgents agents, NotificationSink? notifications)
+{
+    private static readonly Wait Patience = new(TimeSpan.FromMinutes(5), 1000);
+
+    private double ServerCpuMs => SiteCluster.Servers.Sum(server => new ProcessUsage(cluster[server].Id).CpuMs);
+
+    private double BackEndCpuMs =>
+        cluster.Etcd is { } etcd ? etcd.Members.Sum(member => new ProcessUsage(etcd[member].Id).CpuMs) : 0;
+
+    private static double OwnCpuMs => Environment.CpuUsage.TotalTime.TotalMilliseconds;
+
+    /// <param name="report">Gets a line with what the table has no column for.</param>
+    public async Task<Burst> RunAsync(int count, int logKib, MarkdownReport report)
+    {
+        SyntheticAgent[] victims = [.. agents.All.Take(count)];
+        var master = await cluster.MasterAsync();
+        await QuietAsync(master);
+        var before = await cluster.CommitIndexAsync(master);
+        var (cpuMsAtAck, ownMsAtAck) = (0.0, 0.0);
+        var storm = new PanicStorm(victims, master, logKib)
+        {
+            OnAck = waiting =>
+                (cpuMsAtAck, ownMsAtAck) = waiting == 0 ? (ServerCpuMs + BackEndCpuMs, OwnCpuMs) : (0, 0),
+        };
+        await agents.PowerOffAsync(victims);
+        var operators = new OperatorWatch(cluster, master);
+        await using var _ = operators;
+        var (servers, backEnd, own) = (ServerCpuMs, BackEndCpuMs, OwnCpuMs);
+        var startedAt = Stopwatch.GetTimestamp();
+        var acks = await storm.RunAsync();
+        Require(count - acks.Count, "got no ack within their window");
+        var time = acks.Values.Max(ack => ack.After);
+        var from = startedAt / (double)Stopwatch.Frequency;
+        Program.Progress(
+            $"storm with {logKib} KiB logs: master {SiteCluster.NameOf(master)}, "
+                + $"CLOCK_MONOTONIC {from:0.000},{from + time.TotalSeconds:0.000}"
+        );
+
+        await QuietAsync(master);
+        var (serverMs, etcdMs) = (ServerCpuMs - servers, BackEndCpuMs - backEnd);
+        var quiet = Stopwatch.GetElapsedTime(startedAt);
+        var memoryMiB = SiteCluster.Servers.Max(server => new ProcessUsage(cluster[server].Id).PeakRssMiB);
+        var incidents = await CheckAsync(master, before, acks, needsSignature: logKib > 0);
+        var opened = await NotifiedAsync("opened", acks, startedAt);
+
+        var bootedAt = Stopwatch.GetTimestamp();
+        await agents.RebootAsync(victims);
+        var joined = Stopwatch.GetElapsedTime(bootedAt);
+        var closed = await NotifiedAsync("closed", acks, bootedAt);
+        Require(
+            (await cluster.IncidentsAsync(master, after: before)).Count(one => one.CloseReason != "Rebooted"),
+            "were not closed by the boot"
+        );
+        var masterAfter = await cluster.MasterAsync();
+        report.Line(
+            $"- {logKib} KiB logs: last ack after {time.TotalSeconds:0.0} s ({acks.Values.Count(ack => ack.Witness != master)} by other servers; "
+                + $"the load generator took {(ownMsAtAck - own) / 1000:0.0} CPU s), log quiet after {quiet.TotalSeconds:0} s{opened}; "
+                + $"all booted in {joined.TotalSeconds:0} s{closed}; slowest status {operators.SlowestStatus.TotalSeconds:0.0} s, "
+                + $"overview {operators.SlowestOverview.TotalSeconds:0.0} s; peak memory {memoryMiB:0} MiB"
+                + (masterAfter == master ? "" : "; the master changed")
+        );
+        var wholeLogs = incidents.Count(one => one.HasWholeLog);
+        return new(time.TotalMilliseconds, cpuMsAtAck - servers - backEnd, serverMs + etcdMs, etcdMs, wholeLogs);
+    }
+
+    private static void Require(int wrong, string what)
+    {
+        if (wrong > 0)
+        {
+            throw new BedFailedException($"{wrong} synthetic panics {what}");
+        }
+    }
+
+    private async Task<List<SiteIncident>> CheckAsync(
+        int master,
+        long after,
+        Dictionary<string, PanicAck> acks,
+        bool needsSignature
+    )
+    {
+        // Another server has the traces that the master lost, and steps in some seconds later.
+        List<SiteIncident> incidents = [];
+        await new Wait(TimeSpan.FromSeconds(30), 2000).TryAsync(async () =>
+            (incidents = await cluster.IncidentsAsync(master, after: after)).TrueForAll(one =>
+                !needsSignature || one.Signature != ""
+            )
+        );
+        var byVictim = incidents.ToLookup(one => one.Victim);
+        Require(
+            acks.Count(ack =>
+                byVictim[ack.Key].ToList() is not [{ Kind: "Panic" } only] || only.Id != ack.Value.Incident
+            ),
+            "are not exactly one incident"
+        );
+        Require(incidents.Count(one => one.WasSilentFirst), "were first called unresponsive");
+        Require(incidents.Count(one => needsSignature && one.Signature == ""), "have no signature");
+        var withdrawals = incidents.Select(one => one.Withdrawal).OfType<string>().ToList();
+        Require(withdrawals.Count, $"say that {withdrawals.FirstOrDefault()}");
+        return incidents;
+    }
+
+    private async Task<string> NotifiedAsync(string moment, Dictionary<string, PanicAck> acks, long since)
+    {
+        if (notifications is null)
+        {
+            return "";
+        }
+
+        await Patience.UntilAsync(
+            $"every incident is notified as {moment}",
+            () => Task.FromResult(notifications.HasAll(moment, acks.Values.Select(ack => ack.Incident)))
+        );
+        return $", notified within {Stopwatch.GetElapsedTime(since).TotalSeconds:0} s";
+    }
+
+    /// <summary>Waits until nothing was committed for a second.</summary>
+    private Task QuietAsync(int server)
+    {
+        var index = -1L;
+        return Patience.UntilAsync(
+            "the log is quiet",
+            async () => index == (index = await cluster.CommitIndexAsync(server))
+        );
+    }
+}
+
+/// <summary>One round of panics or puts. CPU times are sums over all servers and etcd members.</summary>
+internal sealed record Burst(double Ms, double CpuMsToAck, double CpuMs, double EtcdCpuMs, int WholeLogs);
