@@ -32,13 +32,16 @@ internal static class AgentDaemon
             new HostNetwork(),
             rail => _ = listener.RunAsync(rail.Listener)
         );
-        using var connections = new ServerConnections(options, session);
+        var trust = new ServerTrust(options.DataFolder, options.Name, options.Boot.Value, contact, log);
+        using var connections = new ServerConnections(options, session, trust);
         using var heartbeats = new HeartbeatSender(contact);
         var servers = new ServerClient(options, session, names, rails, contact, connections);
         var joiner = new AgentJoiner(options, session, names, rails, contact, servers, heartbeats, log);
         var spool = new ReportSpool(options.DataFolder, log);
         var reporter = new AgentReporter(options, session, servers, spool, log);
         status = new AgentStatus(options, session, joiner, contact, heartbeats, spool, log);
+        var check = new AgentSelfCheck(options, session, names, contact, servers, trust, joiner, heartbeats);
+        var control = new AgentControl(options, session, joiner, contact, servers, heartbeats, check, reporter, spool);
         bool hasJoinedBefore;
         try
         {
@@ -79,6 +82,8 @@ internal static class AgentDaemon
                 (_, stop) => new AgentDoctor(options, session, contact, servers, heartbeats).RunAsync(stop)
             )
             .AddWorker("host name", (_, stop) => FollowHostNameAsync(stop))
+            .AddWorker("self-check", (_, stop) => check.RunAsync(stop))
+            .AddWorker("rasctl socket", (_, stop) => control.RunAsync(stop))
             .AddSystemdWatchdog(_ => WhenRunningAsync(heartbeats))
             .AddLocalSources(
                 options,

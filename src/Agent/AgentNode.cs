@@ -22,7 +22,7 @@ internal sealed class AgentNode(
     private static readonly TimeSpan ShutdownCheckEvery = TimeSpan.FromMilliseconds(100);
 
     // A refused description counts too, so that it is not sent again every second.
-    private (AgentSession? Session, BootDetails? Details) described;
+    private (V1.AgentHistory? After, BootDetails? Details) described;
 
     public BlockingTimeouts Windows => session.Last?.Windows ?? default;
 
@@ -46,10 +46,8 @@ internal sealed class AgentNode(
     public async Task<(NodeId Node, BootId Boot, BootDetails? Recorded)> ReadBootAsync(CancellationToken stop)
     {
         var joined = await session.WaitAsync(stop).ConfigureAwait(false);
-        var recorded =
-            described.Session == joined ? described.Details
-            : joined.Reply.History?.Details is { } wire ? new(wire.Kernel, wire.Taint, wire.Model, wire.Firmware)
-            : null;
+        var history = session.History;
+        var recorded = ReferenceEquals(described.After, history) ? described.Details : RecordedIn(history);
         return (joined.Node, joined.Life.Boot, recorded);
     }
 
@@ -70,11 +68,18 @@ internal sealed class AgentNode(
 
         if (request is EntryPayload.BootDescribed boot)
         {
-            described = (session.Value, boot.Details);
+            described = (session.History, boot.Details);
         }
 
         return refusal;
     }
+
+    /// <summary>Null also if the log could have this program's version and does not.</summary>
+    private static BootDetails? RecordedIn(V1.AgentHistory? history) =>
+        history?.Details is { } wire
+        && (wire.AgentVersion == RasdHost.Version || history.FeatureLevel < FeatureLevels.Inventory)
+            ? new(wire.Kernel, wire.Taint, wire.Model, wire.Firmware)
+            : null;
 
     private static AsyncUnaryCall<V1.AgentDone> Send(
         V1.Agents.AgentsClient client,
@@ -84,7 +89,7 @@ internal sealed class AgentNode(
         request switch
         {
             EntryPayload.BootDescribed boot => client.DescribeBootAsync(
-                BootEntries.Write(boot.Details, boot.UptimeMs),
+                BootEntries.Write(boot.Details with { AgentVersion = RasdHost.Version }, boot.UptimeMs),
                 call
             ),
             EntryPayload.Opened { IsFoundAtBoot: true } end => client.RecordUncleanEndAsync(

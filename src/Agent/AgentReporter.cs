@@ -28,7 +28,12 @@ internal sealed class AgentReporter(
     public Task<ReportDoor> OriginAsync(ReportDoor source, CancellationToken stop) => Task.FromResult(source);
 
     /// <summary>True also for a report without a window that the servers refuse, which must not be submitted again.</summary>
-    public async Task<bool> ReportAsync(HostReport report, CancellationToken stop)
+    public async Task<bool> ReportAsync(HostReport report, CancellationToken stop) =>
+        await SubmitAsync(report, stop).ConfigureAwait(false) is { Acked: true };
+
+    /// <summary>The same with the servers' answer, which is empty if none came in time.</summary>
+    /// <returns>Null: they refused a report with a window.</returns>
+    public async Task<V1.AgentReportReply?> SubmitAsync(HostReport report, CancellationToken stop)
     {
         var unixMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - AgeMs(report);
         var spooled = new SpooledReport(report, options.Boot.Value, session.Value?.Life.Tag ?? 0, unixMs);
@@ -43,15 +48,15 @@ internal sealed class AgentReporter(
             if (report.WindowMs is not null)
             {
                 // A shutdown does not queue behind the spool.
-                return await SendAsync(spooled, isUrgent: true, limit.Token).ConfigureAwait(false) is { Acked: true };
+                return await SendAsync(spooled, isUrgent: true, limit.Token).ConfigureAwait(false);
             }
 
             wake.Writer.TryWrite(true);
-            return await done.Task.WaitAsync(limit.Token).ConfigureAwait(false);
+            return new() { Acked = await done.Task.WaitAsync(limit.Token).ConfigureAwait(false) };
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            return false;
+            return new();
         }
         finally
         {

@@ -62,7 +62,10 @@ internal sealed class AgentStatus(
             windows.PanicMs,
             windows.KernelRebootMs,
             spool.Reports.Count
-        );
+        )
+        {
+            CallsFail = heartbeats.Faults.HasFlag(AgentFaults.CallsFail),
+        };
         if (status != written)
         {
             file.Write((written = status).ToJson());

@@ -6,6 +6,7 @@ internal sealed class CurrentSession(LocalOptions options)
     private readonly TaskCompletionSource joined = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile AgentSession? last;
     private volatile AgentSession? rejected;
+    private volatile Wire.V1.AgentHistory? history;
 
     /// <summary>Of this boot or an earlier one; null: none.</summary>
     public AgentSession? Last
@@ -13,7 +14,7 @@ internal sealed class CurrentSession(LocalOptions options)
         get => last;
         set
         {
-            last = value;
+            (last, history) = (value, value?.Reply.History);
             if (Value is not null)
             {
                 joined.TrySetResult();
@@ -23,6 +24,13 @@ internal sealed class CurrentSession(LocalOptions options)
 
     /// <summary>Null: the agent has not joined in this boot.</summary>
     public AgentSession? Value => last is { } session && session.Life.Boot == options.Boot ? session : null;
+
+    /// <summary>From the last join or self-check.</summary>
+    public Wire.V1.AgentHistory? History
+    {
+        get => history;
+        set => history = value;
+    }
 
     /// <summary>A server did not accept the credential.</summary>
     public bool IsRejected => last is { } session && session == rejected;

@@ -20,6 +20,7 @@ internal sealed class HeartbeatSender(ServerContact contact) : IDisposable
     private readonly SocketAddress sender = new(System.Net.Sockets.AddressFamily.InterNetworkV6);
     private volatile Plan? plan;
     private volatile ArmingResult panicReporting = new(PanicReportingState.Disabled, "");
+    private volatile AgentFaults faults;
     private long sequence;
     private long ranAtMs = ServerContact.NowMs;
 
@@ -27,6 +28,12 @@ internal sealed class HeartbeatSender(ServerContact contact) : IDisposable
     {
         get => panicReporting;
         set => panicReporting = value;
+    }
+
+    public AgentFaults Faults
+    {
+        get => faults;
+        set => faults = value;
     }
 
     /// <summary>The thread has run in the last few seconds.</summary>
@@ -86,12 +93,14 @@ internal sealed class HeartbeatSender(ServerContact contact) : IDisposable
                     count++
                 )
                 {
-                    if (
-                        AgentHeartbeatReply.Read(buffer.AsSpan(0, length), current.Session.Reply.HeartbeatKey.Span) is
-                        { } reply
-                    )
+                    var key = current.Session.Reply.HeartbeatKey.Span;
+                    if (AgentHeartbeatReply.Read(buffer.AsSpan(0, length), key) is { } reply)
                     {
                         contact.Note(reply);
+                    }
+                    else if (ServerAnnouncement.Read(buffer.AsSpan(0, length), key) is { } announcement)
+                    {
+                        contact.Note(announcement);
                     }
                 }
             }
@@ -121,7 +130,10 @@ internal sealed class HeartbeatSender(ServerContact contact) : IDisposable
                     (ulong)sequence,
                     panicReporting.State,
                     wantsReply
-                ).Write(bytes, session.Reply.HeartbeatKey.Span);
+                )
+                {
+                    Faults = faults,
+                }.Write(bytes, session.Reply.HeartbeatKey.Span);
                 DatagramSocket.Send(current.Rails[turn].Datagrams, bytes, address);
             }
         }

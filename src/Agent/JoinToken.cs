@@ -20,9 +20,7 @@ internal static class JoinToken
     {
         try
         {
-            using var claims = JsonDocument.Parse(
-                Base64Url.DecodeFromChars(Read(path).Split('.').ElementAtOrDefault(1))
-            );
+            using var claims = ClaimsOf(Read(path));
             return claims.RootElement.TryGetProperty("aud", out var audience) ? audience.GetString() : null;
         }
         catch (Exception error)
@@ -31,4 +29,29 @@ internal static class JoinToken
             return null;
         }
     }
+
+    /// <summary>When a token says that it expires; null: it is malformed.</summary>
+    public static DateTimeOffset? ExpiryOf(string token)
+    {
+        if (token.Length == 0)
+        {
+            return null;
+        }
+
+        try
+        {
+            using var claims = ClaimsOf(token);
+            return claims.RootElement.TryGetProperty("exp", out var expiry)
+                ? DateTimeOffset.FromUnixTimeSeconds(expiry.GetInt64())
+                : null;
+        }
+        catch (Exception error)
+            when (error is FormatException or JsonException or InvalidOperationException or ArgumentOutOfRangeException)
+        {
+            return null;
+        }
+    }
+
+    private static JsonDocument ClaimsOf(string token) =>
+        JsonDocument.Parse(Base64Url.DecodeFromChars(token.Split('.').ElementAtOrDefault(1)));
 }

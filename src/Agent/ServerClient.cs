@@ -25,6 +25,8 @@ internal sealed class ServerClient(
     private int failures;
     private long notBeforeMs;
 
+    public CallRecord Calls { get; } = new();
+
     /// <summary>The call would fail again at any server.</summary>
     public static bool IsRefusal(RpcException error) =>
         error.StatusCode
@@ -86,13 +88,9 @@ internal sealed class ServerClient(
         {
             try
             {
-                var client = new V1.Agents.AgentsClient(connections.To(server, source));
-                using var running = call(
-                    client,
-                    new(new() { { "authorization", $"Bearer {bearer}" } }, DateTime.UtcNow + AttemptTimeout, stop)
-                );
-                var reply = await running.ResponseAsync.ConfigureAwait(false);
+                var reply = await SendAsync(server, source, bearer, call, stop).ConfigureAwait(false);
                 lastAnswered = server;
+                Calls.NoteSuccess();
                 return reply;
             }
             catch (RpcException error)
@@ -115,14 +113,39 @@ internal sealed class ServerClient(
             contact.NoteAllRefused();
         }
 
-        throw new RpcException(
-            new(
-                StatusCode.Unavailable,
-                reasons.Count > 0
-                    ? string.Join("; ", reasons)
-                    : "no server's name resolves to an address that has a route"
-            )
-        );
+        var failure =
+            reasons.Count > 0 ? string.Join("; ", reasons) : "no server's name resolves to an address that has a route";
+        Calls.NoteFailure(failure);
+        throw new RpcException(new(StatusCode.Unavailable, failure));
+    }
+
+    /// <summary>Whether one of the configured addresses takes the call. An agent without stored state knows no others.</summary>
+    public async Task<bool> AnswersAsConfiguredAsync<T>(
+        string bearer,
+        Func<V1.Agents.AgentsClient, CallOptions, AsyncUnaryCall<T>> call,
+        CancellationToken stop
+    )
+    {
+        var configured =
+            from server in options.Servers
+            from address in names.Of(server)
+            let rail = rails.Towards(address)
+            where rail is not null
+            select (new IPEndPoint(address, server.Port), rail.Ip);
+        foreach (var (server, source) in configured)
+        {
+            try
+            {
+                await SendAsync(server, source, bearer, call, stop).ConfigureAwait(false);
+                return true;
+            }
+            catch (RpcException)
+            {
+                stop.ThrowIfCancellationRequested();
+            }
+        }
+
+        return false;
     }
 
     private static string Explain(RpcException error, Exception? cause, IPAddress source) =>
@@ -131,6 +154,21 @@ internal sealed class ServerClient(
         : cause is TimeoutException || error.StatusCode == StatusCode.DeadlineExceeded ? "no answer"
         : error.StatusCode == StatusCode.Unimplemented ? "its release takes no agents"
         : (cause?.Message ?? error.Status.Detail).TrimEnd('.');
+
+    private async Task<T> SendAsync<T>(
+        IPEndPoint server,
+        IPAddress source,
+        string bearer,
+        Func<V1.Agents.AgentsClient, CallOptions, AsyncUnaryCall<T>> call,
+        CancellationToken stop
+    )
+    {
+        using var running = call(
+            new V1.Agents.AgentsClient(connections.To(server, source)),
+            new(new() { { "authorization", $"Bearer {bearer}" } }, DateTime.UtcNow + AttemptTimeout, stop)
+        );
+        return await running.ResponseAsync.ConfigureAwait(false);
+    }
 
     /// <summary>Those that answer heartbeats first, then the one that may still be connected, and otherwise in random order.</summary>
     private List<(IPEndPoint Server, IPAddress Source)> Candidates(NodeId? only)
@@ -145,9 +183,12 @@ internal sealed class ServerClient(
                 Rail: own.ElementAtOrDefault(die.Die.Value),
                 IsHeard: contact.IsHeard(server.Id, die.Die)
             );
+        var announced = contact
+            .Announced.Select(static address => Options.AgentFile.ParseAddress(address.ToString()))
+            .OfType<HostPort>();
         var candidates =
             from known in learned.Concat(
-                (only is null ? options.Servers : []).Select(static server =>
+                (only is null ? options.Servers.Concat(announced) : []).Select(static server =>
                     (Grpc: server, Rail: (Rail?)null, IsHeard: false)
                 )
             )

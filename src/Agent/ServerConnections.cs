@@ -8,7 +8,7 @@ using Grpc.Net.Client;
 namespace ClusterRas.Node.AgentMode;
 
 /// <summary>TLS channels to servers. A connection is closed when it has been idle briefly, so that servers hold none for idle agents. Thread-safe.</summary>
-internal sealed class ServerConnections(AgentOptions options, CurrentSession session) : IDisposable
+internal sealed class ServerConnections(AgentOptions options, CurrentSession session, ServerTrust servers) : IDisposable
 {
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(2);
 
@@ -63,7 +63,10 @@ internal sealed class ServerConnections(AgentOptions options, CurrentSession ses
             );
             var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
             return
-                await TlsClient.HandshakeAsync(stream, trust, own: null, node: null, stop).ConfigureAwait(false) is null
+                await TlsClient
+                    .HandshakeAsync(stream, trust, shown => servers.Verify(trust, shown), own: null, node: null, stop)
+                    .ConfigureAwait(false)
+                    is null
                 ? throw new IOException("no TLS handshake; agents need servers with TLS")
                 : stream;
         }

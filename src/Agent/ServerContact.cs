@@ -1,3 +1,4 @@
+using System.Net;
 using System.Threading.Channels;
 using ClusterRas.Fabric;
 using ClusterRas.Transport;
@@ -18,6 +19,8 @@ internal sealed class ServerContact
     private readonly Lock gate = new();
     private readonly long[] heardAt = [.. Enumerable.Repeat(Never, Limits.NodeCountMax * Limits.DieCountMax)];
     private readonly bool[] answersProbes = new bool[Limits.NodeCountMax];
+    private readonly UInt128[] certificates = new UInt128[Limits.NodeCountMax];
+    private readonly Dictionary<NodeId, IPEndPoint> announced = [];
     private readonly Channel<(NodeId, long)> readinessRequests = Channel.CreateBounded<(NodeId, long)>(
         Limits.NodeCountMax
     );
@@ -72,6 +75,36 @@ internal sealed class ServerContact
             .Range(0, Limits.NodeCountMax)
             .Count(server => IsHeard(new NodeId(server), new Die(0)) || IsHeard(new NodeId(server), new Die(1)));
 
+    /// <summary>Where servers have said they are since the last join.</summary>
+    public IPEndPoint[] Announced
+    {
+        get
+        {
+            lock (gate)
+            {
+                return [.. announced.Values];
+            }
+        }
+    }
+
+    /// <summary>A server has lately named this certificate as its own.</summary>
+    public bool Vouches(UInt128 fingerprint)
+    {
+        lock (gate)
+        {
+            var server = new NodeId(Array.IndexOf(certificates, fingerprint));
+            return server.Value >= 0 && (IsHeard(server, new Die(0)) || IsHeard(server, new Die(1)));
+        }
+    }
+
+    public void Note(ServerAnnouncement announcement)
+    {
+        lock (gate)
+        {
+            announced[announcement.Server] = announcement.Address;
+        }
+    }
+
     public bool IsHeard(NodeId server, Die rail) =>
         NowMs - Volatile.Read(ref heardAt[IndexOf(server, rail)]) < HeardWithinMs;
 
@@ -89,6 +122,7 @@ internal sealed class ServerContact
             }
 
             answersProbes[reply.Server.Value] = reply.AnswersProbes;
+            certificates[reply.Server.Value] = reply.Certificate;
             Volatile.Write(ref heardAt[index], at);
             master = reply.Master is not null && at >= master.At ? (reply.Master, at) : master;
             revision = reply.Master == reply.Server ? reply.Revision : revision;
@@ -106,6 +140,7 @@ internal sealed class ServerContact
         lock (gate)
         {
             (master, revision) = (named is null ? master : (named, NowMs), null);
+            announced.Clear();
         }
     }
 

@@ -27,6 +27,9 @@ internal sealed record Surroundings(
     /// <summary>$CLUSTERRAS_TOKEN; null: not set.</summary>
     public string? TokenVariable { get; init; }
 
+    /// <summary>The agent.json of this machine; null: it is no agent.</summary>
+    public string? AgentConfig { get; init; }
+
     /// <summary>One note beside the answer.</summary>
     public void Note(string text) => Error.WriteLine($"rasctl: {text}");
 }

@@ -22,6 +22,9 @@ public sealed record AgentStatusFile(
     /// <summary>The file's name.</summary>
     public const string FileName = "agent-status.json";
 
+    /// <summary>Its heartbeats are answered, but its calls fail.</summary>
+    public bool CallsFail { get; init; }
+
     /// <summary>Null: the file is damaged.</summary>
     public static AgentStatusFile? Parse(ReadOnlySpan<byte> json)
     {

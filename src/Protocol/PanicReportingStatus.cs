@@ -57,6 +57,9 @@ public sealed record PanicReportingStatus(
     /// <summary>The last state heard from each agent.</summary>
     public ImmutableDictionary<NodeId, PanicReportingState> Agents { get; init; } = [];
 
+    /// <summary>What else the agents' last heartbeats said is wrong. An agent without faults is absent.</summary>
+    public ImmutableDictionary<NodeId, AgentFaults> AgentFaults { get; init; } = [];
+
     /// <summary>When each member's self-test last passed, in ms since 1970 by its own clock; absent: never.</summary>
     public ImmutableDictionary<NodeId, long> SelfTestUnixMs { get; init; } = [];
 

@@ -26,6 +26,9 @@ public sealed record NodeCertificate(
             SslCertificateTrust.CreateForX509Collection(Trust.Authorities, sendTrustInHandshake: true)
         );
 
+    /// <summary>See <see cref="TrustStore.Fingerprint"/>.</summary>
+    public UInt128 Fingerprint { get; } = TrustStore.Fingerprint(Certificate);
+
     /// <summary>Reads and checks the files. Dates are not checked: a node whose clock is wrong at boot must still start.</summary>
     /// <exception cref="CredentialException">The files are unreadable, do not fit together, or are another node's.</exception>
     public static NodeCertificate Load(string directory, string cluster, string? node)

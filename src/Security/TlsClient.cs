@@ -12,9 +12,20 @@ public static class TlsClient
     /// <param name="node">The expected node; null: any node of the cluster.</param>
     /// <returns>The server's credential; null: it did not answer with TLS.</returns>
     /// <exception cref="CredentialException">The server's certificate is not acceptable.</exception>
+    public static Task<Credential?> HandshakeAsync(
+        SslStream stream,
+        TrustStore trust,
+        SslStreamCertificateContext? own,
+        string? node,
+        CancellationToken stop
+    ) => HandshakeAsync(stream, trust, trust.Verify, own, node, stop);
+
+    /// <summary>The same with the caller's own check of the server's certificate.</summary>
+    /// <param name="verify">Throws a <see cref="CredentialException"/> to refuse it.</param>
     public static async Task<Credential?> HandshakeAsync(
         SslStream stream,
         TrustStore trust,
+        Func<X509Certificate2, Credential> verify,
         SslStreamCertificateContext? own,
         string? node,
         CancellationToken stop
@@ -52,7 +63,7 @@ public static class TlsClient
         {
             try
             {
-                server = trust.Verify(certificate);
+                server = verify(certificate);
                 server.RequireNode(node);
             }
             catch (CredentialException error)

@@ -52,8 +52,16 @@ public sealed class TrustStore
     /// <summary>A store that refuses these serial numbers too.</summary>
     public TrustStore Revoking(IEnumerable<string> serials) => new(this, serials);
 
+    /// <summary>A store that accepts certificates of these CAs too, but not their tokens.</summary>
+    public TrustStore Trusting(X509Certificate2Collection more) =>
+        new(this, []) { Authorities = [.. Authorities, .. more] };
+
     /// <summary>The CA certificates.</summary>
-    public X509Certificate2Collection Authorities { get; }
+    public X509Certificate2Collection Authorities { get; private init; }
+
+    /// <summary>The first half of a certificate's SHA-256 hash.</summary>
+    public static UInt128 Fingerprint(X509Certificate2 certificate) =>
+        System.Buffers.Binary.BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(certificate.RawDataMemory.Span));
 
     /// <summary>The chain policy for a handshake or a check.</summary>
     public X509ChainPolicy ChainPolicy() => ChainPolicy(Authorities);
@@ -73,15 +81,12 @@ public sealed class TrustStore
 
     /// <summary>Checks a certificate's chain, cluster, dates and revocation.</summary>
     /// <exception cref="CredentialException">It is not valid.</exception>
-    public Credential Verify(X509Certificate2 certificate)
-    {
-        var credential = VerifyIssuer(certificate);
-        return certificate.NotBefore.ToUniversalTime() > DateTime.UtcNow
-            ? throw new CredentialException(
-                $"the certificate of {credential.Name} is not valid before {certificate.NotBefore.ToUniversalTime():u}; check the clock"
-            )
-            : RequireCurrent(credential, "certificate");
-    }
+    public Credential Verify(X509Certificate2 certificate) => RequireCurrent(certificate, VerifyIssuer(certificate));
+
+    /// <summary>The same without the chain, for a certificate that is known by its <see cref="Fingerprint"/>.</summary>
+    /// <exception cref="CredentialException">It is not valid.</exception>
+    public Credential VerifyWithoutIssuer(X509Certificate2 certificate) =>
+        RequireCurrent(certificate, OfThisCluster(certificate));
 
     /// <summary>Checks only the chain and the cluster. The result expires with the first certificate of the chain that does.</summary>
     public Credential VerifyIssuer(X509Certificate2 certificate)
@@ -101,13 +106,10 @@ public sealed class TrustStore
                 );
             }
 
-            var credential = Credential.Of(certificate);
-            return cluster is null || credential.Cluster == cluster
-                ? credential with
-                {
-                    Expires = chain.ChainElements.Min(element => element.Certificate.NotAfter.ToUniversalTime()),
-                }
-                : throw new CredentialException($"the certificate is for cluster {credential.Cluster}, not {cluster}");
+            return OfThisCluster(certificate) with
+            {
+                Expires = chain.ChainElements.Min(element => element.Certificate.NotAfter.ToUniversalTime()),
+            };
         }
         catch (CryptographicException)
         {
@@ -178,6 +180,21 @@ public sealed class TrustStore
         jwt.TryGetPayloadValue(claim, out object? value) && value is string text
             ? text.Split(' ', StringSplitOptions.RemoveEmptyEntries)
             : throw new CredentialException($"a join token needs the claim \"{claim}\", as one string");
+
+    private Credential OfThisCluster(X509Certificate2 certificate)
+    {
+        var credential = Credential.Of(certificate);
+        return cluster is null || credential.Cluster == cluster
+            ? credential
+            : throw new CredentialException($"the certificate is for cluster {credential.Cluster}, not {cluster}");
+    }
+
+    private Credential RequireCurrent(X509Certificate2 certificate, Credential credential) =>
+        certificate.NotBefore.ToUniversalTime() > DateTime.UtcNow
+            ? throw new CredentialException(
+                $"the certificate of {credential.Name} is not valid before {certificate.NotBefore.ToUniversalTime():u}; check the clock"
+            )
+            : RequireCurrent(credential, "certificate");
 
     private Credential RequireCurrent(Credential credential, string kind) =>
         revoked.Contains(credential.Serial)

@@ -12,12 +12,17 @@ internal static class NodeMessages
     private const int PageBytesMax = 2 * 1024 * 1024;
 
     /// <summary>One page of the node list.</summary>
-    public static V1.ListNodesReply List(NodeStatus status, V1.ListNodesRequest request, HostList? hosts)
+    public static V1.ListNodesReply List(
+        NodeStatus status,
+        V1.ListNodesRequest request,
+        HostList? hosts,
+        string ownVersion
+    )
     {
         var page = Query(request, hosts).Run(status);
         var bytes = 0;
         var nodes = page
-            .Nodes.Select(node => Of(status, node))
+            .Nodes.Select(node => Of(status, node, ownVersion))
             .TakeWhile(node => (bytes += node.CalculateSize()) <= PageBytesMax)
             .ToList();
         var reply = new V1.ListNodesReply
@@ -37,7 +42,7 @@ internal static class NodeMessages
         return reply;
     }
 
-    public static V1.NodeView Of(NodeStatus status, TopologyNode node)
+    public static V1.NodeView Of(NodeStatus status, TopologyNode node, string ownVersion)
     {
         var view = new V1.NodeView
         {
@@ -47,6 +52,8 @@ internal static class NodeMessages
             State = (V1.NodeState)status.StateOf(node.Id),
             Addresses = { node.Dies.Select(static die => die.Grpc.ToString()) },
             Kernel = NodeQuery.KernelOf(status, node.Id),
+            Version = node.Id == status.Node ? ownVersion : VersionOf(status, node.Id),
+            Problems = { AgentFaultPicture.CodesOf(AgentFaultPicture.Of(status, node.Id)) },
             PanicReporting = (V1.PanicReportingState)status.PanicReporting.Of(node.Id),
             Labels =
             {
@@ -85,6 +92,23 @@ internal static class NodeMessages
             }
             : null;
 
+    private static string VersionOf(NodeStatus status, NodeId node)
+    {
+        if (!node.IsAgent)
+        {
+            return status.Programs.FirstOrDefault(program => program.Node == node).Version ?? "";
+        }
+
+        var book = status.Book;
+        var boot = book.Lives.TryGetValue(node, out var lives) ? book.Boots.Of(node, lives.Current.Boot) : null;
+        return boot?.Details.AgentVersion switch
+        {
+            // The only release whose agents do not say.
+            "" when book.FeatureLevel >= FeatureLevels.Inventory => "0.3.0",
+            var version => version ?? "",
+        };
+    }
+
     private static NodeQuery Query(V1.ListNodesRequest request, HostList? hosts) =>
         new()
         {
@@ -95,6 +119,7 @@ internal static class NodeMessages
             Labels = [.. request.Labels.Select(static label => new NodeLabel(label.Key, label.Value))],
             Severity = (ConditionSeverity)request.Severity,
             ConditionType = request.ConditionType,
+            Problem = request.Problem,
             After = request.After,
             Count = request.Count == 0 ? new NodeQuery().Count : (int)Math.Min(request.Count, NodeQuery.CountMax),
         };

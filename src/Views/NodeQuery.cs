@@ -43,6 +43,9 @@ public sealed record NodeQuery
     /// <summary>Only nodes with an active condition of this type.</summary>
     public string ConditionType { get; init; } = "";
 
+    /// <summary>Only agents that report the health problem with this code.</summary>
+    public string Problem { get; init; } = "";
+
     /// <summary>The last name of the previous page.</summary>
     public string After { get; init; } = "";
 
@@ -135,6 +138,10 @@ public sealed record NodeQuery
 
         return (IsAgent ?? id.IsAgent) == id.IsAgent
             && (Hosts?.Contains(name) ?? true)
+            && (
+                Problem.Length == 0
+                || Views.AgentFaultPicture.CodesOf(Views.AgentFaultPicture.Of(status, id)).Contains(Problem)
+            )
             && ((Severity == default && ConditionType.Length == 0) || status.Book.Conditions.ActiveOf(id).Any(Matches))
             && (PanicReporting.Count == 0 || PanicReporting.Contains(status.PanicReporting.Of(id)));
     }

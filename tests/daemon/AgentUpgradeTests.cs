@@ -49,7 +49,15 @@ public sealed class AgentUpgradeTests : IDisposable
         );
 
         await UpgradeServersAsync(agent);
+        await cluster.UntilAsync(
+            "the old agent's release is shown",
+            async () => (string?)(await AgentAsync())["version"] == "0.3.0"
+        );
         await UpgradeAgentAsync(agent, logind);
+        await cluster.UntilAsync(
+            "the upgraded agent's release is shown",
+            async () => (string?)(await AgentAsync())["version"] is not (null or "0.3.0")
+        );
 
         // The upgraded agent ends what the old one had set for its boot.
         await agent.StopAsync();

@@ -48,10 +48,11 @@ public sealed class StatsTests
         await File.WriteAllTextAsync(file, new string('x', 8192));
         await cluster.StartAsync();
         await cluster.SaidAsync(cluster[1], "history.db.damaged");
+        period[^1] = $"{site.TimeOf(SyntheticSite.Minutes):s}";
         var rebuilt = JsonNode.Parse(await StatsAsync(cluster, [.. period, "--json"]))!;
         var from = (int)(((long)rebuilt["from_unix_ms"]! - site.TimeOf(0).ToUnixTimeMilliseconds()) / 60_000);
-        from.ShouldBeInRange(From + 1, Until - 1);
-        ShouldMatch(rebuilt, site.Boots, from, Until);
+        from.ShouldBeInRange(From + 1, SyntheticSite.Minutes - 1);
+        ShouldMatch(rebuilt, site.Boots, from, SyntheticSite.Minutes);
     }
 
     [Theory]

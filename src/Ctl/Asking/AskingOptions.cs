@@ -108,11 +108,41 @@ internal sealed class AskingOptions
     public TimeSpan Within(ParseResult parsed) =>
         TimeSpan.FromMilliseconds(parsed.GetValue(timeoutMs) ?? TimeoutMsDefault);
 
+    /// <summary>This machine's agent, unless the command line, the environment or a client bundle leads to a cluster; otherwise null.</summary>
+    public OnAgent.LocalAgent? LocalAgent(ParseResult parsed, Surroundings surroundings)
+    {
+        var namesCluster =
+            (parsed.GetValue(address) ?? parsed.GetValue(topology) ?? parsed.GetValue(credentials)) is not null
+            || !string.IsNullOrEmpty(surroundings.TopologyVariable + surroundings.CredentialsVariable);
+        if (surroundings.AgentConfig is not { } path || namesCluster)
+        {
+            return null;
+        }
+
+        var certificate = Path.Combine(Path.GetDirectoryName(TopologyPathDefault)!, ClientCredentials.CertificateFile);
+        if (File.Exists(certificate) && File.Exists(TopologyPathDefault))
+        {
+            return null;
+        }
+
+        return parsed.GetValue(node) is null ? new(path) : throw OnlyThisAgent();
+    }
+
+    private static RefusedException OnlyThisAgent() =>
+        RefusedException.Usage(
+            $"this machine is an agent, where only status, health, report and doctor work, about this node.\n  {OnAgent.LocalAgent.ForTheCluster}"
+        );
+
     /// <summary>Whom to ask.</summary>
     /// <param name="mayNameAgent">If --node names no server, any server is asked.</param>
     /// <exception cref="RefusedException">The options or the file are wrong; all its problems are told.</exception>
     public AskPlan Plan(ParseResult parsed, Surroundings surroundings, bool mayNameAgent = false)
     {
+        if (LocalAgent(parsed, surroundings) is not null)
+        {
+            throw OnlyThisAgent();
+        }
+
         var within = Within(parsed);
         var name = parsed.GetValue(node);
         if (parsed.GetValue(address) is { } place)

@@ -20,6 +20,12 @@ internal static class HealthCommand
                 List<HealthProblem> problems;
                 try
                 {
+                    if (asking.LocalAgent(parsed, surroundings) is { } agent)
+                    {
+                        var reply = await agent.StatusAsync(asking.Within(parsed), stop).ConfigureAwait(false);
+                        return WriteAgent(asking.IsJson(parsed), surroundings, reply.Name, reply.Status);
+                    }
+
                     using var node = await Reach
                         .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                         .ConfigureAwait(false);
@@ -58,6 +64,51 @@ internal static class HealthCommand
         return command;
     }
 
+    /// <summary>The field <c>problems</c>.</summary>
+    public static void WriteProblems(System.Text.Json.Utf8JsonWriter json, List<HealthProblem> problems) =>
+        json.List(
+            "problems",
+            problems,
+            static (to, problem) =>
+            {
+                to.Word("severity", problem.Level.ToString().ToLowerInvariant());
+                to.Word("code", problem.Code);
+                to.Word("node", problem.Node);
+                to.Word("message", problem.Message);
+                to.Word("fix", problem.Fix);
+            }
+        );
+
+    private static int WriteAgent(bool isJson, Surroundings surroundings, string name, AgentSelfStatus status)
+    {
+        var problems = OnAgent.AgentHealth.Of(name, status);
+        var level = problems.Count == 0 ? HealthLevel.Ok : problems[0].Level;
+        if (isJson)
+        {
+            surroundings.Out.WriteLine(
+                JsonLine.Of(json =>
+                {
+                    json.Word("health", level.ToString().ToLowerInvariant());
+                    json.Word("node", name);
+                    json.Word("role", "agent");
+                    json.Word("master", status.Master);
+                    WriteProblems(json, problems);
+                })
+            );
+        }
+        else if (problems.Count == 0)
+        {
+            var line = $"OK: the agent {name} has joined cluster {status.Cluster}, whose master is {status.Master}";
+            Page.On(surroundings).Line(Printable.Of(line), Tone.Good);
+        }
+        else
+        {
+            Write(Page.On(surroundings), problems);
+        }
+
+        return (int)level;
+    }
+
     private static void Write(Page page, Status status, List<HealthProblem> problems)
     {
         if (problems.Count == 0)
@@ -73,6 +124,12 @@ internal static class HealthCommand
             );
         }
 
+        Write(page, problems);
+        NodesText.WriteCoverage(page, status, "coverage:");
+    }
+
+    private static void Write(Page page, List<HealthProblem> problems)
+    {
         foreach (var problem in problems)
         {
             page.Line(
@@ -85,8 +142,6 @@ internal static class HealthCommand
                 page.Line($"  fix: {Printable.Of(problem.Fix)}");
             }
         }
-
-        NodesText.WriteCoverage(page, status, "coverage:");
     }
 
     private static string Json(Status status, HealthLevel level, List<HealthProblem> problems) =>
@@ -97,17 +152,6 @@ internal static class HealthCommand
             StatusJson.WriteMaster(json, status.Master, new NodeNames(status));
             NodesJson.Write(json, status.Agents);
             NodesJson.Write(json, status.Coverage);
-            json.List(
-                "problems",
-                problems,
-                static (to, problem) =>
-                {
-                    to.Word("severity", problem.Level.ToString().ToLowerInvariant());
-                    to.Word("code", problem.Code);
-                    to.Word("node", problem.Node);
-                    to.Word("message", problem.Message);
-                    to.Word("fix", problem.Fix);
-                }
-            );
+            WriteProblems(json, problems);
         });
 }

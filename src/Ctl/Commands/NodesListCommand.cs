@@ -58,6 +58,11 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
         Description = "Only with a condition of this type, such as oops or quarantine",
         HelpName = "TYPE",
     };
+    private readonly Option<string?> problem = new("--problem")
+    {
+        Description = "Only agents that report this health problem, such as agents_calls_failing",
+        HelpName = "CODE",
+    };
     private readonly Option<int?> limit = WholeNumber.Option("--limit", "N", 1, LimitMax);
     private readonly Option<bool> hostList = new("--hostlist")
     {
@@ -70,6 +75,7 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
         role.AcceptOnlyFromAmong([.. Roles.Keys]);
         reporting.AcceptOnlyFromAmong([.. Reporting.Keys]);
         severity.AcceptOnlyFromAmong([.. Severities.Keys]);
+        problem.AcceptOnlyFromAmong([.. AgentFaultPicture.All.Select(static known => known.Code)]);
         limit.Description = $"Maximum number of nodes. Default: {LimitDefault}";
         var command = listsConditions
             ? new Command(name, description) { hosts, labels, severity, type, limit, hostList }
@@ -80,6 +86,7 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
                 role,
                 labels,
                 reporting,
+                problem,
                 severity,
                 type,
                 limit,
@@ -107,6 +114,7 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
             Labels = { (parsed.GetValue(labels) ?? []).Select(Filter) },
             PanicReporting = { (parsed.GetValue(reporting) ?? []).Select(word => Reporting[word]) },
             Severity = Severities.GetValueOrDefault(parsed.GetValue(severity) ?? (listsConditions ? "info" : "")),
+            Problem = parsed.GetValue(problem) ?? "",
             ConditionType = parsed.GetValue(type) ?? "",
         };
         var wanted = parsed.GetValue(limit) ?? (parsed.GetValue(hostList) ? LimitMax : LimitDefault);
@@ -114,6 +122,11 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
             .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
             .ConfigureAwait(false);
         var reply = await asked.ListNodesAsync(request, wanted, stop).ConfigureAwait(false);
+        if (request.Problem.Length > 0 && reply.Nodes.Any(node => !node.Problems.Contains(request.Problem)))
+        {
+            throw RefusedException.No($"{asked.Title} runs an older release, which does not know --problem.");
+        }
+
         if (!reply.HasAgeMs)
         {
             surroundings.Note($"{asked.Title} has no master; this list may be out of date.");

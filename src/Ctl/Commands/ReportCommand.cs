@@ -48,6 +48,14 @@ internal static class ReportCommand
                     Text = FreeText.Clip(parsed.GetValue(message) ?? ""),
                     WindowMs = (ulong)wait.TotalMilliseconds,
                 };
+                if (asking.LocalAgent(parsed, surroundings) is { } agent)
+                {
+                    var answer = await agent
+                        .AskAsync(new() { Report = request }, wait + asking.Within(parsed), stop)
+                        .ConfigureAwait(false);
+                    return Write(asking.IsJson(parsed), surroundings, answer.Name, request.Kind, answer.Report);
+                }
+
                 var plan = await LocalNode
                     .SelectAsync(asking.Plan(parsed, surroundings), surroundings.HostName, stop)
                     .ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Json;
+using ClusterRas.Ctl.OnAgent;
 using ClusterRas.Ctl.Text;
 
 namespace ClusterRas.Ctl.Commands;
@@ -15,6 +16,21 @@ internal static class StatusCommand
         command.SetAction(
             async (parsed, stop) =>
             {
+                if (asking.LocalAgent(parsed, surroundings) is { } agent)
+                {
+                    var reply = await agent.StatusAsync(asking.Within(parsed), stop).ConfigureAwait(false);
+                    if (asking.IsJson(parsed))
+                    {
+                        surroundings.Out.WriteLine(AgentStatusOutput.Json(reply.Name, reply.Status));
+                    }
+                    else
+                    {
+                        AgentStatusOutput.Write(Page.On(surroundings), reply.Name, reply.Status);
+                    }
+
+                    return ExitCode.Done;
+                }
+
                 using var asked = await Reach
                     .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);

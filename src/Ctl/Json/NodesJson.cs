@@ -94,6 +94,8 @@ internal static class NodesJson
         json.Word("state", EnumNames.Word(node.State));
         json.WordList("addresses", node.Addresses);
         json.Word("kernel", node.Kernel);
+        json.Word("version", node.Version);
+        json.WordList("problems", node.Problems);
         json.Word("panic_reporting", EnumNames.Word(node.PanicReporting));
         json.WriteStartObject("labels");
         foreach (var label in node.Labels)

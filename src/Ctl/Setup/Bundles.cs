@@ -111,8 +111,14 @@ internal sealed class Bundles(CaDirectory ca)
     }
 
     /// <summary>Saves the topology that the CA goes by, in its own directory and in the bundles that are still here.</summary>
-    public void UpdateTopology()
+    /// <param name="note">Gets what the agents' image needs.</param>
+    public void UpdateTopology(Action<string> note)
     {
+        if (AgentBundleServers.Update(Agents, ca.SavedTopology, ca.Topology) is { } advice)
+        {
+            note(advice);
+        }
+
         Existing(Of).ForEach(WriteTopology);
         ca.SaveTopology();
     }

@@ -246,7 +246,7 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
             TopologyBase.Record(Path.Combine(admin, CaDirectory.TopologyName), before, topology);
         }
 
-        bundles.UpdateTopology();
+        bundles.UpdateTopology(surroundings.Note);
         if (string.Join(' ', bundles.Misaddressed()) is { Length: > 0 } moved)
         {
             surroundings.Note(

@@ -9,6 +9,14 @@ internal sealed class PkiCommands(AskingOptions asking, Surroundings surrounding
 {
     private const string CopyTls = "Copy each bundle's tls directory to /etc/clusterras on its node; rasd reloads it.";
 
+    private const string AgentsInRotation = """
+        Running agents learn the new CA by themselves. Their image needs the new ca.crt before step 2, and a new join token before step 3.
+        So do agents that are switched off, or run release 0.3.0. The directory agent.bundle gets both, and rasctl health names agents that lack them.
+        """;
+
+    private const string AgentsAfterRotation =
+        "Join tokens of the earlier CA stop working. Copy ca.crt and join-token from agent.bundle to the agents and their image.";
+
     private readonly SetupOutput output = new(asking, surroundings);
 
     public Command Pki() =>
@@ -181,7 +189,7 @@ internal sealed class PkiCommands(AskingOptions asking, Surroundings surrounding
 
                 if (!ca.Topology.Equals(ca.SavedTopology))
                 {
-                    bundles.UpdateTopology();
+                    bundles.UpdateTopology(surroundings.Note);
                 }
 
                 if (
@@ -245,6 +253,11 @@ internal sealed class PkiCommands(AskingOptions asking, Surroundings surrounding
                 }
 
                 bundles.UpdateTrust();
+                if (ca.Topology.Tuning[Fabric.ClusterOption.AgentPort] != 0)
+                {
+                    message += $"\n{(parsed.GetValue(finish) ? AgentsAfterRotation : AgentsInRotation)}";
+                }
+
                 output.Done(parsed, "ca", ca.Path, message);
             }
         );

@@ -20,6 +20,7 @@ internal static class NodesText
             "STATE",
             "ADDRESSES",
             "KERNEL",
+            "VERSION",
             "PANIC REPORTING",
             "LABELS",
             "INCIDENT",
@@ -33,6 +34,7 @@ internal static class NodesText
                 new Cell(EnumNames.Keyword(node.State), ToneOf(node.State)),
                 Printable.Of(string.Join(',', node.Addresses)),
                 Printable.Of(node.Kernel),
+                Printable.Of(node.Version),
                 new Cell(EnumNames.Word(node.PanicReporting), PanicReportingText.ToneOf(node.PanicReporting)),
                 Printable.Of(string.Join(',', node.Labels.Select(static label => $"{label.Key}={label.Value}"))),
                 node.HasOpenIncident ? new Cell($"{node.OpenIncident}", Tone.Bad) : "",
@@ -41,6 +43,15 @@ internal static class NodesText
         }
 
         page.Table(sheet);
+        foreach (
+            var same in reply
+                .Nodes.SelectMany(static node => node.Problems, static (node, code) => (node.Name, Code: code))
+                .GroupBy(static one => one.Code, static one => one.Name)
+        )
+        {
+            page.Line(Printable.Of($"{same.Key}: {Fabric.HostList.Compress(same)}"), Tone.Uneasy);
+        }
+
         page.Line($"{Counted((uint)reply.States.Sum(static group => group.Count), "node")}: {Counts(reply.States)}");
     }
 

@@ -31,6 +31,7 @@ internal static class AgentModeChecks
                 "the agent has joined, but no server with a master answers its heartbeats",
                 "see rasctl health on a server, and let UDP through to limits.agent_port"
             ),
+            { CallsFail: true } => Fail("the agent cannot call the servers", "rasctl health on it shows the cause"),
             { Problem.Length: > 0 } status => Warn($"the agent cannot renew its join: {status.Problem}", log),
             { SpooledReports: > 0 } status => Warn($"{status.SpooledReports} reports wait for the servers", log),
             var status => Ok($"joined cluster {status.Cluster} as agent {status.Name}"),

@@ -33,6 +33,7 @@ internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, ClusterC
         var history = new V1.AgentHistory
         {
             FeatureLevel = (uint)book.FeatureLevel,
+            CheckEveryMs = AgentChecks.IntervalMs(book.Agents.Active.Count),
             Current = AgentCall.Write(lives.Current),
             CurrentIndex = (ulong)lives.CurrentIndex.Value,
             Previous = lives.Previous is { } previous ? AgentCall.Write(previous) : null,
@@ -59,7 +60,10 @@ internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, ClusterC
             throw AgentCall.Refused("the credential is from an earlier boot; join first");
         }
 
-        var details = new BootDetails(Field(wire.Kernel), wire.Taint, Field(wire.Model), Field(wire.Firmware));
+        var details = new BootDetails(Field(wire.Kernel), wire.Taint, Field(wire.Model), Field(wire.Firmware))
+        {
+            AgentVersion = book.FeatureLevel >= FeatureLevels.Inventory ? Field(wire.AgentVersion) : "",
+        };
         if (book.Boots.Of(agent.Node, lives.Current.Boot)?.Details != details)
         {
             var uptimeMs = (long)AgentCall.Age(wire.UptimeMs).TotalMilliseconds;

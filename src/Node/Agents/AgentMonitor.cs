@@ -19,6 +19,7 @@ internal sealed class AgentMonitor(
     FeatureSupervisor supervisor,
     PanicReportingTracker tracker,
     AgentReadiness readiness,
+    Security.CertificateWatcher? certificates,
     Action<Input> post,
     Action changed
 )
@@ -112,6 +113,7 @@ internal sealed class AgentMonitor(
 
                 (lookedAt, dropped) = (now, droppedNow);
                 Publish(table, now);
+                Announce(rails, table.Lost);
             }
         }
     }
@@ -207,8 +209,30 @@ internal sealed class AgentMonitor(
             {
                 WantsReadiness = wantsReadiness,
                 AnswersProbes = true,
+                Certificate = certificates?.Current.Fingerprint ?? default,
             }.Write(reply, key);
             DatagramSocket.Send(reader.Socket, reply, reader.SenderOf(index));
+        }
+    }
+
+    /// <summary>If all servers have moved at once, this is how running agents find them. A name is left to DNS.</summary>
+    private void Announce(List<AgentSockets> rails, List<(HostPort Address, byte[] Key)> lost)
+    {
+        if (
+            lost.Count == 0
+            || rails.Count == 0
+            || map.Topology.FindNode(options.Node.Id)?.Dies[0].Grpc is not { IsName: false } own
+        )
+        {
+            return;
+        }
+
+        var announcement = new ServerAnnouncement(options.Node.Id, IPEndPoint.Parse(own.ToString()));
+        Span<byte> bytes = stackalloc byte[AgentHeartbeat.Length];
+        foreach (var (address, key) in lost)
+        {
+            announcement.Write(bytes, key);
+            DatagramSocket.Send(rails[0].Heartbeats.Socket, bytes, IPEndPoint.Parse(address.ToString()).Serialize());
         }
     }
 
@@ -231,9 +255,13 @@ internal sealed class AgentMonitor(
             post(new Input.AgentsObserved(seen, now));
         }
 
-        if (isNews || !ReferenceEquals(tracker.Agents, table.PanicReporting))
+        if (
+            isNews
+            || !ReferenceEquals(tracker.Agents, table.PanicReporting)
+            || !ReferenceEquals(tracker.AgentFaults, table.Faults)
+        )
         {
-            tracker.Agents = table.PanicReporting;
+            (tracker.Agents, tracker.AgentFaults) = (table.PanicReporting, table.Faults);
             changed();
         }
 

@@ -31,9 +31,11 @@ internal static class AgentMonitorRegistration
                 provider.GetRequiredService<FeatureSupervisor>(),
                 provider.GetRequiredService<PanicReportingTracker>(),
                 provider.GetRequiredService<AgentReadiness>(),
+                provider.GetService<Security.CertificateWatcher>(),
                 provider.GetRequiredService<CoreGateway>().Post,
                 () => provider.GetRequiredService<StatusFeed>().Touch()
             ))
+            .AddProblemSource(_ => Views.AgentFaultPicture.Problems)
             .AddProblemSource(provider =>
                 status =>
                     Problems(

@@ -39,7 +39,7 @@ internal sealed class AgentReports(CurrentMap map, CallerDesk callers, CoreGatew
         }
 
         AgentCall.RequireMaster(map);
-        var isReboot = report.Id.Kind == EventKind.KernelReboot;
+        var isReboot = !report.Id.Kind.IsOnlyNoted();
         return (isReboot ? reboots : others).RunAsync(
             AgentCall.CommitWithin + (isWaiting ? left!.Value : TimeSpan.Zero),
             limit =>
@@ -58,6 +58,8 @@ internal sealed class AgentReports(CurrentMap map, CallerDesk callers, CoreGatew
             (origin, kind, wire.HasWindowMs)
             is not (
 
+                (ReportDoor.Said, >= EventKind.PowerOff and <= EventKind.LinkChange, _)
+                or
                 (ReportDoor.Logind, EventKind.KernelReboot, _)
                 or
                 (ReportDoor.KernelLog, EventKind.OutOfMemory or EventKind.MemoryFault, false)
@@ -65,7 +67,7 @@ internal sealed class AgentReports(CurrentMap map, CallerDesk callers, CoreGatew
         )
         {
             throw AgentCall.Invalid(
-                "an agent reports a reboot from logind, or an OOM or memory fault from the kernel log, which has no window"
+                "an agent reports what rasctl report says, a reboot from logind, or an OOM or memory fault from the kernel log, which has no window"
             );
         }
 
@@ -76,7 +78,7 @@ internal sealed class AgentReports(CurrentMap map, CallerDesk callers, CoreGatew
 
         var life = AgentCall.Read(wire.Life, lives);
         var hasEnded = life != lives.Current;
-        if (hasEnded && kind.IsFatal() && life != lives.Previous)
+        if (hasEnded && !kind.IsOnlyNoted() && life != lives.Previous)
         {
             // Nothing would close its incident.
             throw AgentCall.Refused($"boot {life.Boot} is neither the node's current nor its previous one");
@@ -124,6 +126,8 @@ internal sealed class AgentReports(CurrentMap map, CallerDesk callers, CoreGatew
             {
                 Recorded = true,
                 Acked = !answer.IsLate,
+                Verdict = (V1.Verdict)answer.Verdict,
+                Result = answer.Result,
                 Incident = (ulong)incident.Index.Value,
             }
             : Recorded(report);

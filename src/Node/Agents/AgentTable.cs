@@ -31,6 +31,12 @@ internal sealed class AgentTable(
     /// <summary>The state in each agent's last heartbeat.</summary>
     public ImmutableDictionary<NodeId, PanicReportingState> PanicReporting { get; private set; } = [];
 
+    /// <summary>Of the agents whose last heartbeat had any.</summary>
+    public ImmutableDictionary<NodeId, AgentFaults> Faults { get; private set; } = [];
+
+    /// <summary>The agents that the last <see cref="Observe"/> found running but unheard, with their keys. They may not know where this server is.</summary>
+    public List<(HostPort Address, byte[] Key)> Lost { get; } = [];
+
     /// <summary>This server may have lost heartbeats, so it misses no further agent for one timeout.</summary>
     public void Abstain(Instant now) => listeningSince = now;
 
@@ -61,6 +67,12 @@ internal sealed class AgentTable(
             PanicReporting = PanicReporting.SetItem(beat.Node, beat.PanicReporting);
         }
 
+        if (Faults.GetValueOrDefault(beat.Node) != beat.Faults)
+        {
+            Faults =
+                beat.Faults == AgentFaults.None ? Faults.Remove(beat.Node) : Faults.SetItem(beat.Node, beat.Faults);
+        }
+
         return (beat, key);
     }
 
@@ -77,10 +89,21 @@ internal sealed class AgentTable(
     public AgentObservation Observe(IncidentBook book, Topology servers, Instant now)
     {
         FollowAll(book, servers, now);
+        Lost.Clear();
         while (probed.TryDequeue(out var done))
         {
             probing--;
             done.Agent.NoteProbe(done.Result, done.StartedAt, HasPanicked(book, done.Agent));
+            if (
+                done is { Result: AgentState.Accepted, Agent: { IsUnprobed: false, Addresses: [var address, ..] } lost }
+            )
+            {
+                Lost.AddRange(
+                    clusterKeys.Select(key =>
+                        (address, AgentKeys.Heartbeat(key, servers.Cluster, lost.Node, lost.Boot))
+                    )
+                );
+            }
         }
 
         var sights = new List<AgentSight>();
@@ -163,6 +186,7 @@ internal sealed class AgentTable(
             agents.Remove(gone);
             ordered.Remove(gone);
             PanicReporting = PanicReporting.Remove(gone);
+            Faults = Faults.Remove(gone);
         }
 
         var covers = default(LogIndex);
@@ -186,6 +210,7 @@ internal sealed class AgentTable(
         {
             agents[node] = ordered[node] = agent = new WatchedAgent(node, lives.Current.Boot, now);
             PanicReporting = PanicReporting.Remove(node);
+            Faults = Faults.Remove(node);
         }
 
         // Whatever answers at an address that another node has taken says nothing about this one.

@@ -14,7 +14,8 @@ internal sealed class AgentsService(
     AgentJoins joins,
     AgentReports reports,
     AgentEvidence evidence,
-    Conditions.AgentConditionCalls conditions
+    Conditions.AgentConditionCalls conditions,
+    CertificateWatcher? certificates = null
 ) : V1.Agents.AgentsBase
 {
     public override Task<V1.AgentJoinReply> Join(V1.AgentJoinRequest request, ServerCallContext context) =>
@@ -30,8 +31,17 @@ internal sealed class AgentsService(
     public override Task<V1.AgentReportReply> Report(V1.AgentReportRequest request, ServerCallContext context) =>
         reports.ReportAsync(request, AgentOf(context).Node, context.CancellationToken);
 
-    public override Task<V1.AgentHistory> GetHistory(V1.AgentHistoryRequest request, ServerCallContext context) =>
-        Task.FromResult(AgentEvidence.HistoryOf(map.Book, AgentOf(context).Node, map.Master));
+    public override async Task<V1.AgentHistory> GetHistory(V1.AgentHistoryRequest request, ServerCallContext context)
+    {
+        var agent = AgentOf(context);
+        var history = AgentEvidence.HistoryOf(map.Book, agent.Node, map.Master);
+        if (request.Check is { } check)
+        {
+            history.Check = await AgentChecks.RunAsync(check, agent.Name, certificates!).ConfigureAwait(false);
+        }
+
+        return history;
+    }
 
     public override Task<V1.AgentDone> SendReadiness(V1.NodeReadiness request, ServerCallContext context)
     {

@@ -27,7 +27,7 @@ internal sealed class NodesService(
 
         var hosts = request.Hosts.Length == 0 ? null : NodeResolver.Parse(request.Hosts);
         var status = await feed.ReadAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false);
-        return NodeMessages.List(status, request, hosts);
+        return NodeMessages.List(status, request, hosts, RasdHost.Version);
     }
 
     public override Task<V1.AddNodesReply> AddNodes(V1.AddNodesRequest request, ServerCallContext context) =>

@@ -12,6 +12,9 @@ public sealed record BootDetails(string Kernel, ulong Taint, string Model, strin
 
     private const string TaintLetters = "PFSRMBUDAWCIOELKXTNJ";
 
+    /// <summary>The release of an agent's program, from <see cref="FeatureLevels.Inventory"/>.</summary>
+    public string AgentVersion { get; init; } = "";
+
     /// <summary>The letters that an oops prints for <see cref="Taint"/>, with "?" for a vendor's own bit; empty: not tainted.</summary>
     public string TaintFlags =>
         string.Concat(

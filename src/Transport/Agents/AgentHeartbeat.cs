@@ -29,6 +29,9 @@ public readonly record struct AgentHeartbeat(
     // Kernel datagrams begin with a zero.
     private static ReadOnlySpan<byte> Magic => "RAH\u0001"u8;
 
+    /// <summary>What the agent has found wrong with itself.</summary>
+    public AgentFaults Faults { get; init; }
+
     /// <summary>Reads a heartbeat without checking its signature; null: it is malformed.</summary>
     public static AgentHeartbeat? Parse(ReadOnlySpan<byte> bytes) =>
         bytes.Length == Length
@@ -45,6 +48,9 @@ public readonly record struct AgentHeartbeat(
                 bytes[6] <= (byte)PanicReportingState.Unverified ? (PanicReportingState)bytes[6] : default,
                 (bytes[7] & 1) != 0
             )
+            {
+                Faults = (AgentFaults)(bytes[7] >> 1),
+            }
             : null;
 
     /// <summary>Whether a heartbeat or reply of <see cref="Length"/> bytes was signed with this key.</summary>
@@ -60,7 +66,7 @@ public readonly record struct AgentHeartbeat(
     {
         Magic.CopyTo(bytes);
         (bytes[4], bytes[5]) = ((byte)Server.Value, (byte)Rail.Value);
-        (bytes[6], bytes[7]) = ((byte)PanicReporting, WantsReply ? (byte)1 : (byte)0);
+        (bytes[6], bytes[7]) = ((byte)PanicReporting, (byte)(((int)Faults << 1) | (WantsReply ? 1 : 0)));
         WriteInt32BigEndian(bytes[8..], Node.Value);
         WriteUInt128BigEndian(bytes[12..], Boot.Value);
         WriteUInt64BigEndian(bytes[28..], Sequence);

@@ -25,6 +25,9 @@ public readonly record struct AgentHeartbeatReply(
     /// <summary>The server answers the kernel module's self-test.</summary>
     public bool AnswersProbes { get; init; }
 
+    /// <summary>The fingerprint of the server's TLS certificate; 0: it does not say.</summary>
+    public UInt128 Certificate { get; init; }
+
     /// <summary>Null: it is malformed, or not signed with this key.</summary>
     public static AgentHeartbeatReply? Read(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> key) =>
         bytes.Length == AgentHeartbeat.Length && bytes.StartsWith(Magic) && AgentHeartbeat.IsSigned(bytes, key)
@@ -38,6 +41,7 @@ public readonly record struct AgentHeartbeatReply(
             {
                 WantsReadiness = (bytes[7] & 1) != 0,
                 AnswersProbes = (bytes[7] & 2) != 0,
+                Certificate = ReadUInt128BigEndian(bytes[12..]),
             }
             : null;
 
@@ -49,6 +53,7 @@ public readonly record struct AgentHeartbeatReply(
         (bytes[4], bytes[5], bytes[6]) = ((byte)Server.Value, (byte)Rail.Value, (byte?)Master?.Value ?? NoMaster);
         bytes[7] = (byte)((WantsReadiness ? 1 : 0) | (AnswersProbes ? 2 : 0));
         WriteUInt32BigEndian(bytes[8..], Revision);
+        WriteUInt128BigEndian(bytes[12..], Certificate);
         WriteUInt64BigEndian(bytes[28..], Sequence);
         AgentHeartbeat.Sign(bytes, key);
     }

@@ -18,6 +18,7 @@ public static class BootEntries
             Taint = details.Taint,
             Model = details.Model,
             Firmware = details.Firmware,
+            AgentVersion = details.AgentVersion,
         };
         if (uptimeMs is { } known)
         {
@@ -39,7 +40,7 @@ public static class BootEntries
     internal static EntryPayload.BootDescribed Read(V1.BootDescribed wire, ref FieldCheck check)
     {
         var details = wire.Details ?? new();
-        string[] texts = [details.Kernel, details.Model, details.Firmware];
+        string[] texts = [details.Kernel, details.Model, details.Firmware, details.AgentVersion];
         if (details.UptimeMs > UptimeMsMax || texts.Any(static text => text.Length > BootDetails.MaxFieldBytes))
         {
             check.Refuse("the details of a boot are out of range");
@@ -48,7 +49,10 @@ public static class BootEntries
         return new(
             check.Monitored(true, wire.Node, "node"),
             new BootId(new UInt128(wire.BootHigh, wire.BootLow)),
-            new BootDetails(details.Kernel, details.Taint, details.Model, details.Firmware),
+            new BootDetails(details.Kernel, details.Taint, details.Model, details.Firmware)
+            {
+                AgentVersion = details.AgentVersion,
+            },
             (long)details.UptimeMs
         );
     }

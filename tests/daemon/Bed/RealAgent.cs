@@ -11,7 +11,8 @@ internal sealed class RealAgent : IDisposable
     private ChildProcess? process;
 
     /// <param name="files">The agent is given only the first server.</param>
-    public RealAgent(RealCluster cluster, TlsFiles files)
+    /// <param name="caPath">Null: the CA's own file.</param>
+    public RealAgent(RealCluster cluster, TlsFiles files, string? caPath = null)
     {
         this.cluster = cluster;
         var net = cluster[1].Node.Dies[0].Grpc.Host.Split('.')[1];
@@ -19,7 +20,7 @@ internal sealed class RealAgent : IDisposable
         arguments =
         [
             .. new[] { "agent", "--name", "c1", "--server", cluster[1].Node.Dies[0].Grpc.ToString() },
-            .. new[] { "--ca", files.In("ca/ca.crt"), "--token-file", TokenPath, "--data", Data },
+            .. new[] { "--ca", caPath ?? files.In("ca/ca.crt"), "--token-file", TokenPath, "--data", Data },
             .. new[] { "--sources", "kmsg,logind", "--kmsg-file", In("kmsg"), "--boot-id-file", In("boot") },
             .. new[] { "--doctor-root", Directory.CreateDirectory(Root).FullName },
             .. Addresses.SelectMany(address => new[] { "--listen", address }),

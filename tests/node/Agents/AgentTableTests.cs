@@ -114,6 +114,48 @@ public class AgentTableTests
         Receive(Beat()).ShouldBeFalse();
     }
 
+    [Fact]
+    public void Faults_FollowTheHeartbeats_AndEndWithTheBoot()
+    {
+        Receive(Beat() with { Faults = AgentFaults.CallsFail | AgentFaults.ServersOutdated });
+        table.Faults[Agent].ShouldBe(AgentFaults.CallsFail | AgentFaults.ServersOutdated);
+        After(1);
+        Receive(Beat());
+        table.Faults.ShouldBeEmpty();
+
+        After(1);
+        Receive(Beat() with { Faults = AgentFaults.TokenExpiring });
+        Commit(new EntryPayload.Joined(Agent, new Life(new BootId(78), 2), new DiskId(40)));
+        After(0.25);
+        table.Faults.ShouldBeEmpty();
+    }
+
+    [Theory]
+    [InlineData(AgentState.Accepted, true)]
+    [InlineData(AgentState.Refused, false)]
+    public void Agent_ThatRunsButIsNotHeard_IsToldWhereThisServerIs(AgentState probe, bool isTold)
+    {
+        probeFinds = probe;
+        var sent = new ServerAnnouncement(new NodeId(0), System.Net.IPEndPoint.Parse("10.7.0.100:7400"));
+        var (bytes, received) = (new byte[AgentHeartbeat.Length], new HashSet<ServerAnnouncement>());
+        for (var look = 0; look < 20; look++)
+        {
+            After(0.25);
+            foreach (var (address, key) in table.Lost)
+            {
+                address.ShouldBe(Address("10.0.0.1"));
+                sent.Write(bytes, key);
+                if (ServerAnnouncement.Read(bytes, AgentKeys.Heartbeat(OldKey, "site", Agent, Boot)) is { } read)
+                {
+                    received.Add(read);
+                }
+            }
+        }
+
+        received.ShouldBe(isTold ? [sent] : []);
+        ServerAnnouncement.Read(bytes, new byte[32]).ShouldBeNull();
+    }
+
     private static HostPort Address(string host) =>
         HostPort.TryParse(host, 7400, out var address) ? address : throw new ArgumentException(host);
 

@@ -12,6 +12,7 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
     private readonly ulong keyIds = keys.Reverse().Aggregate(0UL, (ids, key) => (ids << 32) | BootKey.IdOf(key));
     private readonly ConcurrentDictionary<NodeId, Peer> peers = [];
     private volatile ImmutableDictionary<NodeId, PanicReportingState> agents = [];
+    private volatile ImmutableDictionary<NodeId, AgentFaults> agentFaults = [];
     private volatile ArmingResult local = new(PanicReportingState.Disabled, "");
     private volatile ArmingResult? sentry;
     private ImmutableSortedDictionary<string, long> datagrams = DatagramResult.All.ToImmutableSortedDictionary(
@@ -47,6 +48,13 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
         set => agents = value;
     }
 
+    /// <summary>The faults in the same heartbeats.</summary>
+    public ImmutableDictionary<NodeId, AgentFaults> AgentFaults
+    {
+        get => agentFaults;
+        set => agentFaults = value;
+    }
+
     /// <summary>Everything that operators see.</summary>
     public PanicReportingStatus Status()
     {
@@ -59,6 +67,7 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
         return new PanicReportingStatus(nodes.SetItem(self, own.State), own.Detail, datagrams)
         {
             Agents = agents,
+            AgentFaults = agentFaults,
             OnSentryDrivers =
             [
                 .. peers.Where(peer => peer.Value.UsesSentryDrivers).Select(peer => peer.Key),

@@ -1,0 +1,24 @@
+namespace ClusterRas.Protocol;
+
+/// <summary>What an agent's heartbeats say is wrong with it. For display; the core neither sets nor reads it.</summary>
+[Flags]
+public enum AgentFaults
+{
+    /// <summary>Nothing, or the agent's release does not say.</summary>
+    None = 0,
+
+    /// <summary>Its calls to the servers fail, so its reports and conditions do not arrive.</summary>
+    CallsFail = 1,
+
+    /// <summary>Its join token expires soon.</summary>
+    TokenExpiring = 2,
+
+    /// <summary>The servers would refuse its join token.</summary>
+    TokenInvalid = 4,
+
+    /// <summary>Its CA file does not verify the servers.</summary>
+    CaOutdated = 8,
+
+    /// <summary>No server in its configuration file answers.</summary>
+    ServersOutdated = 16,
+}
