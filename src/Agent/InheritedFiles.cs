@@ -1,20 +1,13 @@
 using System.Text.Json;
-using ClusterRas.Evidence.Kdump;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Node.AgentMode;
 
-/// <summary>Keeps a cloned disk from reporting the boots, faults and panics of the node that it was copied from.</summary>
+/// <summary>Keeps a cloned disk from reporting the boots and faults of the node that it was copied from.</summary>
 /// <remarks>The files are set aside rather than deleted, because the machine may only have a wrong name for a moment.</remarks>
 internal static class InheritedFiles
 {
-    private static readonly string[] Names =
-    [
-        "boots",
-        "conditions.json",
-        ReportSpool.FileName,
-        CrashNotifierFiles.SettingsName,
-    ];
+    private static readonly string[] Names = ["boots", "conditions.json", ReportSpool.FileName];
 
     /// <summary>Call it before anything reads the data directory.</summary>
     public static void Sort(string directory, string name, ILogger log)

@@ -273,7 +273,7 @@ public abstract record EntryPayload
         /// <summary>What that token allows.</summary>
         public AgentTerms Terms { get; init; }
 
-        /// <summary>An operator lets this machine in. Needs <see cref="FeatureLevels.Inventory"/>.</summary>
+        /// <summary>An operator lets this refused machine in at its next attempt. Needs <see cref="FeatureLevels.Inventory"/>.</summary>
         public bool IsApproved { get; init; }
     }
 

@@ -99,6 +99,7 @@ public sealed partial class NodeMachine
             {
                 EntryPayload.StopPlanned stop => backend.OnDrainRequest(stop),
                 EntryPayload.MapChanged changed => mapDesk.OnWish(changed),
+                EntryPayload.AgentJoinRequested { IsApproved: true } approval => admission.Approve(approval),
                 EntryPayload.AgentJoinRequested join => admission.Refusal(join) ?? master.OnWish(join),
                 EntryPayload.JoinRefused refused => admission.OnRefused(refused),
                 _ => master.OnWish(wish),
@@ -211,6 +212,7 @@ public sealed partial class NodeMachine
             EntryPayload.Notified notified => Book.Incidents.TryGetValue(notified.Incident, out var told)
                 && told.Notices.Any(notice => notice.IsOf(notified)),
             EntryPayload.ChannelDeclared declared => Book.NoticeRules.Channels.ContainsKey(declared.Name),
+            EntryPayload.AgentJoinRequested { IsApproved: true } join when Book.RefusedJoins.IsApproved(join) => true,
             EntryPayload.Attached or EntryPayload.Audited => AttachmentRules.Holds(Book, wish),
             EntryPayload.AgentJoinRequested or EntryPayload.AgentsRemoved or EntryPayload.NodesLabelled =>
                 AgentRules.Holds(Book, wish),

@@ -141,7 +141,7 @@ public sealed class InitTests : IDisposable
     {
         await DoAsync("init --cluster lab --out @ n[1-2] --servers 1");
         await DoAsync(
-            "token create agents --role join --names cn[08-10] --names gpu*,x? --networks 10.1.0.0/16,fd00::/64 --ca @/ca"
+            "token create agents --role join --names cn[08-10] --names gpu*,x? --networks 10.1.0.0/16,fd00::/64 --dynamic-addresses --expire-after 2h --ca @/ca"
         );
         await DoAsync("pki rotate-ca --ca @/ca");
         await DoAsync("pki rotate --ca @/ca");
@@ -156,6 +156,7 @@ public sealed class InitTests : IDisposable
             .Split(' ')
             .Where(ip => scope.Admits(System.Net.IPAddress.Parse(ip)))
             .ShouldBe(["10.1.9.9", "fd00::1"]);
+        (scope.DynamicAddresses, scope.ExpireAfterSeconds).ShouldBe((true, 7200));
     }
 
     [Theory]
@@ -177,6 +178,12 @@ public sealed class InitTests : IDisposable
     [InlineData("token create t --role join --names n1.lab --ca @/ca", "short host names")]
     [InlineData("token create t --role join --names n[3-1] --ca @/ca", "short host names")]
     [InlineData("token create t --role join --networks 10.1.2.3/16 --ca @/ca", "without host bits")]
+    [InlineData("token create t --role join --dynamic-addresses --ca @/ca", "--networks to say where")]
+    [InlineData("token create t --role join --expire-after 1d --ca @/ca", "needs --dynamic-addresses")]
+    [InlineData(
+        "token create t --role join --networks ::/0 --dynamic-addresses --expire-after 5s --ca @/ca",
+        "at least 10m"
+    )]
     [InlineData("pki issue t --role join --out @/new --ca @/ca", "viewer")]
     [InlineData("init --out @ n9=10.0.0.9", "already holds a cluster")]
     [InlineData("init --out @/n1 n9=10.0.0.9", "not a new or empty directory")]

@@ -68,6 +68,13 @@ public class AgentIdentityTests
         See(node, AgentState.Unreachable);
         site.Ask(moved with { IsApproved = true }).ShouldBe("");
 
+        // A server that has not read the approval yet does not undo it, and it is for this boot only.
+        site.Ask(new EntryPayload.JoinRefused(moved, new(JoinRefusalCause.Moved, "late"), 0))
+            .ShouldContain("approved");
+        AgentRules.WhyNot(site.Book, site.Cluster.Files[0], moved with { Boot = new(1) }).ShouldNotBeNull();
+        site.Book.Lives[node].Previous.ShouldBeNull("a boot without keys could be declared unresponsive");
+        site.Ask(moved).ShouldBe("");
+
         site.Book.Agents.Active[node].Addresses.ShouldBe(moved.Addresses);
         site.Book.OutagesOf(node).ShouldHaveSingleItem().Closed.ShouldBe(CloseReason.Rebooted);
         site.Book.Conditions.IsQuarantined(node).ShouldBeTrue();
@@ -100,6 +107,23 @@ public class AgentIdentityTests
         site.Join("cn1", "10.9.0.1", boot: 2).ShouldBe(node);
 
         Refused.IsDuplicate(clone).ShouldBeTrue();
+    }
+
+    [Fact]
+    public void Approval_Lapses_IfTheOriginalIsHeardAgain()
+    {
+        var node = site.Join("cn1", "10.9.0.1");
+        var clone = site.Request("cn1", "10.9.0.2", boot: 9);
+        site.Ask(new EntryPayload.JoinRefused(clone, JoinRefusal.OfDuplicate("cn1"), 5)).ShouldBe("");
+        See(node, AgentState.Refused);
+        site.Ask(clone with { IsApproved = true }).ShouldBe("");
+        site.See(node, null);
+        site.Run(1);
+
+        site.Ask(clone).ShouldContain("still sends heartbeats");
+        site.Run(1);
+
+        Refused.IsApproved(clone).ShouldBeFalse();
     }
 
     [Theory]

@@ -56,6 +56,7 @@ public class InventoryTests
 
         site.Book.Agents.Active.ShouldBeEmpty();
         site.Ask(stray with { IsApproved = true }).ShouldBe("");
+        site.Ask(stray).ShouldBe("");
         site.Ask(site.Request("cn2", "10.9.0.2")).ShouldBe("");
         site.Ask(site.Request("cn3", "10.9.0.8") with { Terms = new() { HasDynamicAddresses = true } }).ShouldBe("");
         site.Ask(site.Request("cn4", "10.9.0.4")).ShouldBe("");

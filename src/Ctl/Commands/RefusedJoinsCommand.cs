@@ -34,6 +34,7 @@ internal sealed class RefusedJoinsCommand(AskingOptions asking, Surroundings sur
         json.WriteString("reason", join.Reason);
         json.Number("since_unix_ms", join.SinceUnixMs == 0 ? null : join.SinceUnixMs);
         json.WriteBoolean("approvable", join.Approvable);
+        json.WriteBoolean("approved", join.Approved);
         json.WordList("bound_addresses", join.BoundAddresses);
     }
 
@@ -54,7 +55,7 @@ internal sealed class RefusedJoinsCommand(AskingOptions asking, Surroundings sur
                 Printable.Of(string.Join(',', join.BoundAddresses)),
                 join.SinceUnixMs == 0 ? "" : Spans.Second(join.SinceUnixMs),
                 EnumNames.Word(join.Cause),
-                Printable.Of(join.Reason)
+                join.Approved ? "approved; it joins at its next attempt" : Printable.Of(join.Reason)
             );
         }
 

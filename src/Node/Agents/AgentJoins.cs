@@ -157,7 +157,9 @@ internal sealed class AgentJoins(
         }
 
         var refusal = AgentRules.Refusal(book, map.Topology, request);
-        var mayBeDuplicate = refusal is null or { IsApprovable: true, Cause: not JoinRefusalCause.Duplicate };
+        var mayBeDuplicate =
+            refusal is null or { IsApprovable: true, Cause: not JoinRefusalCause.Duplicate }
+            && !book.RefusedJoins.IsApproved(request);
         if (mayBeDuplicate && book.Agents.Find(request.Name) is { Node: var node } && IsOtherBoot(book))
         {
             var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);

@@ -7,7 +7,7 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Agents;
 
-/// <summary>Lists refused joins, and commits those that an operator approves. The agent gets its keys at its next attempt.</summary>
+/// <summary>Lists refused joins, and marks those that an operator approves. The agent joins at its next attempt.</summary>
 internal sealed class JoinApprovals(CurrentMap map, ClusterClient cluster)
 {
     private const int JoinsAtOnce = 32;
@@ -32,12 +32,13 @@ internal sealed class JoinApprovals(CurrentMap map, ClusterClient cluster)
     {
         var warrant = ClusterService.Signed(request.By, request.Why);
         AgentCall.RequireMaster(map);
-        var joins = Approvable(map.Book, request);
-        var (approved, failure) = (new List<string>(), "");
+        var book = map.Book;
+        var joins = Approvable(book, request);
+        var (approved, failure) = (new List<EntryPayload.AgentJoinRequested>(), "");
         foreach (var batch in joins.Chunk(JoinsAtOnce))
         {
             var results = await Task.WhenAll(batch.Select(join => CommitAsync(join, stop))).ConfigureAwait(false);
-            approved.AddRange(batch.Where((_, at) => results[at].IsCommitted).Select(static join => join.Name));
+            approved.AddRange(batch.Where((_, at) => results[at].IsCommitted));
             if (Array.FindIndex(results, static result => !result.IsCommitted) is >= 0 and var first)
             {
                 failure = $"cannot approve {batch[first].Name}: {results[first].Reason}";
@@ -45,18 +46,19 @@ internal sealed class JoinApprovals(CurrentMap map, ClusterClient cluster)
             }
         }
 
-        // Afterwards, because a new name gets its node id only when it joins.
-        if (approved.Select(map.Find).OfType<NodeId>().ToList() is [var node, .. var others])
+        var nodes = approved.SelectMany(join => Displaced(book.Agents, join)).Distinct().ToList();
+        var names = approved.ConvertAll(static join => join.Name);
+        if (nodes is [var node, .. var others])
         {
-            var detail = joins is [var only] ? $"at {only.Source}" : "at their new addresses";
+            var detail = approved is [var only] ? $"{only.Name} at {only.Source}" : NodeResolver.Shown(names);
             var audit = new EntryPayload.Audited("approve", node, detail, warrant) { MoreNodes = [.. others] };
             await cluster.CommitOrThrowAsync(audit, CancellationToken.None).WaitAsync(stop).ConfigureAwait(false);
         }
 
-        var done = approved.Count == 0 ? "Nothing was approved" : $"Approved only {NodeResolver.Shown(approved)}";
+        var done = approved.Count == 0 ? "Nothing was approved" : $"Approved only {NodeResolver.Shown(names)}";
         return failure.Length > 0
             ? throw AgentCall.Refused($"{failure}. {done}")
-            : new() { Hosts = HostList.Compress(approved), Count = (uint)approved.Count };
+            : new() { Hosts = HostList.Compress(names), Count = (uint)approved.Count };
     }
 
     /// <summary>One waiting join for each selected name.</summary>
@@ -119,18 +121,24 @@ internal sealed class JoinApprovals(CurrentMap map, ClusterClient cluster)
             Reason = join.Refusal.Reason,
             SinceUnixMs = (ulong)Math.Max(0, join.SinceUnixMs),
             Approvable = join.Refusal.IsApprovable,
+            Approved = join.Request.IsApproved,
             BoundAddresses =
             {
                 (book.Agents.Find(join.Request.Name)?.Addresses ?? []).Select(static address => address.ToString()),
             },
         };
 
-    private Task<CommitResult> CommitAsync(EntryPayload.AgentJoinRequested join, CancellationToken stop)
-    {
-        // Fixed before the first attempt, so that a repetition cannot end a boot that has joined since.
-        var book = map.Book;
-        var lives = book.Agents.Find(join.Name) is { } known ? book.Lives.GetValueOrDefault(known.Node) : null;
-        var request = join with { IsApproved = true, After = lives?.CurrentIndex ?? default };
-        return cluster.CommitAsync(request, CommitPolicy.Repeatable.Within(AgentCall.CommitWithin), stop);
-    }
+    /// <summary>The node that has the join's name or, if that is new, one of its addresses.</summary>
+    private static IEnumerable<NodeId> Displaced(AgentRegistry agents, EntryPayload.AgentJoinRequested join) =>
+        agents.IdOf(join.Name) is { } known ? [known] : join.Addresses.SelectMany(address => agents.At(address.Host));
+
+    private Task<CommitResult> CommitAsync(EntryPayload.AgentJoinRequested join, CancellationToken stop) =>
+        cluster.CommitAsync(
+            join with
+            {
+                IsApproved = true,
+            },
+            CommitPolicy.Repeatable.Within(AgentCall.CommitWithin),
+            stop
+        );
 }

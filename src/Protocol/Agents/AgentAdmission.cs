@@ -42,12 +42,34 @@ internal sealed class AgentAdmission(
 
         NoteCaller(request);
         var refusal = AgentRules.Refusal(state.Appended, map.Topology, request, PresenceOf);
-        if (refusal is not null && refusal != IdentityRules.Undecided && !request.IsApproved)
+        if (refusal is not null && refusal != IdentityRules.Undecided)
         {
             _ = Record(new(request, refusal, clock.UnixMs(outlet.Now) ?? 0));
         }
 
         return refusal?.Reason;
+    }
+
+    /// <summary>Marks a refused join, so that its next attempt is admitted. Until it has its keys, the machine could not be heard.</summary>
+    /// <returns>Why the master does not; empty: it is marked.</returns>
+    public string Approve(EntryPayload.AgentJoinRequested request)
+    {
+        var book = state.Appended;
+        if (AgentRules.Holds(book, request) || book.RefusedJoins.IsApproved(request))
+        {
+            return "";
+        }
+
+        if (
+            book.RefusedJoins.Find(request) is not { Refusal.IsApprovable: true } known
+            || known.Request.Boot != request.Boot
+        )
+        {
+            return "its request has changed; see rasctl nodes refused";
+        }
+
+        return AgentRules.Refusal(book, map.Topology, request, PresenceOf)?.Reason
+            ?? (log.Propose(known with { Request = request }) ? "" : AgentRules.Retry);
     }
 
     /// <summary>Takes a refusal that a server has decided by itself.</summary>
@@ -56,9 +78,12 @@ internal sealed class AgentAdmission(
     {
         if (refused.Refusal.Cause != JoinRefusalCause.Token)
         {
-            if (AgentRules.Holds(state.Appended, refused.Request))
+            if (
+                AgentRules.Holds(state.Appended, refused.Request)
+                || state.Appended.RefusedJoins.IsApproved(refused.Request)
+            )
             {
-                return "the machine has joined since";
+                return "the machine has been approved or has joined since";
             }
 
             NoteCaller(refused.Request);
@@ -134,7 +159,7 @@ internal sealed class AgentAdmission(
     /// <summary>A call from an address shows that no other name has it now, which lets machines swap addresses.</summary>
     private void NoteCaller(EntryPayload.AgentJoinRequested request)
     {
-        if (!request.IsApproved && (callers.Count < CallersMax || callers.ContainsKey(request.Source)))
+        if (callers.Count < CallersMax || callers.ContainsKey(request.Source))
         {
             callers[request.Source] = (request.Name, outlet.Now);
         }

@@ -40,6 +40,7 @@ internal static class IdentityRules
             );
         }
 
+        request = book.RefusedJoins.IsApproved(request) ? request with { IsApproved = true } : request;
         return (known is null ? InventoryRules.Refusal(book, request) : NameRefusal(book, known, request, presenceOf))
             ?? request
                 .Addresses.Select(address => AddressRefusal(book, known, request, address.Host, presenceOf))

@@ -45,9 +45,15 @@ public sealed record RefusedJoins
         Of(request.Name)
             .Any(known => known.Refusal.Cause == JoinRefusalCause.Duplicate && known.Request.Boot == request.Boot);
 
+    /// <summary>An operator has approved this boot at these addresses.</summary>
+    public bool IsApproved(EntryPayload.AgentJoinRequested request) =>
+        Find(request)?.Request is { IsApproved: true } known
+        && known.Boot == request.Boot
+        && known.Addresses == request.Addresses;
+
     /// <summary>Recording this would change nothing. A duplicate stays one for the rest of its boot.</summary>
     internal bool Holds(EntryPayload.JoinRefused refused) =>
-        Find(refused.Request) is { } known
+        Find(refused.Request) is { Request.IsApproved: false } known
         && known.Request.Boot == refused.Request.Boot
         && (
             known.Refusal.Cause == JoinRefusalCause.Duplicate

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using System.Security.Cryptography;
-using ClusterRas.Fabric;
 using ClusterRas.Wire.V1;
 using Grpc.Core;
 
@@ -72,25 +71,7 @@ public sealed record JoinCall(SiteCluster Cluster, string Name, IPAddress Addres
             new() { Kernel = "6.1.0-synthetic", Model = "synthetic agent" },
             SiteCluster.As(reply.Credential)
         );
-        return new(
-            Name,
-            Address,
-            (int)reply.Node,
-            Boot,
-            (int)reply.Life.Tag,
-            reply.Credential,
-            reply.HeartbeatKey.ToByteArray(),
-            reply.KernelKey.ToByteArray(),
-            reply.HasPanicMs ? (int)reply.PanicMs : BlockingTimeouts.MsDefault,
-            [
-                .. reply.Servers.Select(one =>
-                    (
-                        (int)one.Node,
-                        new IPEndPoint(IPEndPoint.Parse(one.Addresses[0]).Address, (int)reply.AgentPort).Serialize()
-                    )
-                ),
-            ]
-        );
+        return SyntheticAgent.Of(Name, Address, reply);
     }
 }
 

@@ -36,38 +36,9 @@ public sealed class RealAgents(SiteCluster cluster, int count) : IDisposable
 
     private async Task StartAsync(string name, IPAddress address, Action<string>? onLine)
     {
-        var folder = Directory.CreateDirectory(Path.Combine(cluster.Home, name)).FullName;
-        var joined = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        Rasd.NewBootId($"{folder}/boot_id");
-        var process = Rasd.Start(
-            [
-                "agent",
-                .. cluster.Addresses.Select(server => $"--server={server}"),
-                $"--ca={cluster.CaFile}",
-                $"--token-file={cluster.JoinTokenFile}",
-                $"--name={name}",
-                $"--listen={address}",
-                $"--data={folder}/data",
-                $"--boot-id-file={folder}/boot_id",
-                "--sources",
-                "",
-            ],
-            new() { OnLine = Read },
-            Programs.HostRasd
-        );
-        processes.Add(process);
-        if (await Task.WhenAny(joined.Task, process.Completion, Task.Delay(TimeSpan.FromMinutes(2))) != joined.Task)
-        {
-            throw new BedFailedException($"{name} has not joined: {process.LastLine}");
-        }
-
-        void Read(string line)
-        {
-            onLine?.Invoke($"{name}: {line}");
-            if (line.Contains("agent.joined", StringComparison.Ordinal))
-            {
-                joined.TrySetResult();
-            }
-        }
+        var agent = new RealAgent(cluster, name, onLine);
+        agent.Boot(address);
+        processes.Add(agent.Process);
+        await agent.JoinedAsync(TimeSpan.FromMinutes(2));
     }
 }

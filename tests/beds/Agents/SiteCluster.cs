@@ -147,6 +147,13 @@ public sealed class SiteCluster(string home, bool usesEtcd) : IDisposable
 
     public async Task<long> CommitIndexAsync(int server) => (long)(await StatusAsync(server)).CommitIndex;
 
+    /// <summary>Asks what the fence agent asks, with a <c>max_age</c> that never decides.</summary>
+    public async Task<bool> IsProvenDeadAsync(string node)
+    {
+        var request = new ConfirmDeathRequest { NodeName = node, MaxAgeMs = 3_600_000 };
+        return (await new Cluster.ClusterClient(channels[0]).ConfirmDeathAsync(request, As(viewerToken))).Dead;
+    }
+
     /// <summary>The agents' incidents as one server has them, newest first.</summary>
     /// <param name="victim">Only this node's; empty: all.</param>
     /// <param name="after">Only those that were opened after this log index.</param>

@@ -16,4 +16,26 @@ public sealed record SyntheticAgent(
     byte[] KernelKey,
     int PanicWindowMs,
     IReadOnlyList<(int Node, SocketAddress Address)> Servers
-);
+)
+{
+    internal static SyntheticAgent Of(string name, IPAddress address, Wire.V1.AgentJoinReply reply) =>
+        new(
+            name,
+            address,
+            (int)reply.Node,
+            new UInt128(reply.Life.BootHigh, reply.Life.BootLow),
+            (int)reply.Life.Tag,
+            reply.Credential,
+            reply.HeartbeatKey.ToByteArray(),
+            reply.KernelKey.ToByteArray(),
+            reply.HasPanicMs ? (int)reply.PanicMs : Fabric.BlockingTimeouts.MsDefault,
+            [
+                .. reply.Servers.Select(one =>
+                    (
+                        (int)one.Node,
+                        new IPEndPoint(IPEndPoint.Parse(one.Addresses[0]).Address, (int)reply.AgentPort).Serialize()
+                    )
+                ),
+            ]
+        );
+}

@@ -17,6 +17,8 @@ internal static class AgentSuite
         new("restart", "all servers restart: no live agent is declared silent", OutageScenarios.RestartAsync, Etcd),
         new("evidence", "an agent's console and dump are attached, and it is fenced", EvidenceScenario.RunAsync, Raft),
         new("refusals", "bad tokens and an agent speaking for another change nothing", RefusalScenario.RunAsync, Raft),
+        new("shuffle", "diskless agents reboot with each other's addresses", ShuffleScenario.RunAsync, null),
+        new("boot", "a late host name, a clone, and addresses that vary", BootScenario.RunAsync, null),
     ];
 
     public static async Task<int> MainAsync(Options options, Action enterFixture)
@@ -26,17 +28,22 @@ internal static class AgentSuite
             throw new FormatException("the agents suite has no --panics or --contexts");
         }
 
-        var kinds = options.Select(Kinds, kind => kind.Name, _ => true);
+        var kinds = options.Select(Kinds, kind => kind.Name, kind => kind.QuickOn is not null);
         if (options.List)
         {
-            Console.WriteLine(string.Join('\n', kinds.Select(kind => $"{kind.Name, -18}quick  {kind.Summary}")));
+            Console.WriteLine(
+                string.Join(
+                    '\n',
+                    kinds.Select(kind => $"{kind.Name, -18}{(kind.QuickOn is null ? "" : "quick"), -7}{kind.Summary}")
+                )
+            );
             return 0;
         }
 
         var runs = (
             from kind in kinds
             from backEnd in options.BackEnd is { } only ? [only]
-            : options.IsQuick ? [kind.QuickOn]
+            : options.IsQuick ? [kind.QuickOn ?? Raft]
             : new[] { Raft, Etcd }
             select (kind, backEnd)
         ).ToList();
@@ -80,6 +87,11 @@ internal static class AgentSuite
         return failures.Count == 0 ? 0 : 1;
     }
 
-    /// <param name="QuickOn">Its one back end in the quick pass.</param>
-    private sealed record AgentScenario(string Name, string Summary, Func<Site, Task<string>> RunAsync, string QuickOn);
+    /// <param name="QuickOn">Its one back end in the quick pass; null: it is not in that pass.</param>
+    private sealed record AgentScenario(
+        string Name,
+        string Summary,
+        Func<Site, Task<string>> RunAsync,
+        string? QuickOn
+    );
 }

@@ -9,6 +9,7 @@ internal sealed class Site : IAsyncDisposable
     private const int FirstServerHost = 11;
 
     private readonly List<IAsyncDisposable> guests = [];
+    private readonly List<RealAgent> machines = [];
     private RealAgents? real;
 
     public Site(Options options, bool usesEtcd)
@@ -50,6 +51,19 @@ internal sealed class Site : IAsyncDisposable
         real = new(Cluster, count);
         await real.StartAsync(Logs[^1].Launch.OnLine);
         return real;
+    }
+
+    /// <summary>A real agent's machine, which is off.</summary>
+    public RealAgent AddAgent(string name, string? tokenFile = null)
+    {
+        if (machines.Count == 0)
+        {
+            Logs.Add(new("machines", Options.Verbose));
+        }
+
+        var onLine = Logs.Single(log => log.Name == "machines").Launch.OnLine;
+        machines.Add(new(Cluster, name, onLine) { TokenFile = tokenFile ?? Cluster.JoinTokenFile });
+        return machines[^1];
     }
 
     public async Task<Guest> BootAsync(GuestSpec spec)
@@ -115,6 +129,7 @@ internal sealed class Site : IAsyncDisposable
             await guest.DisposeAsync();
         }
 
+        machines.ForEach(machine => machine.Dispose());
         real?.Dispose();
         Synthetic.Dispose();
         Cluster.Dispose();
