@@ -14,18 +14,38 @@ namespace ClusterRas.Browser.Tests;
 public sealed class HeatMapTests(Browser browser, ITestOutputHelper output) : IClassFixture<Browser>
 {
     [Fact]
+    public async Task Coverage_CountsTheNodesThatAreOffOrHaveNeverJoined()
+    {
+        Assert.SkipWhen(browser.Absence is not null, browser.Absence ?? "");
+        var (site, anna) = (new KnownSite(80), new Protocol.Warrant("anna", "", 1));
+        var declared = Enumerable
+            .Range(81, 40)
+            .Select(at => new Protocol.DeclaredNode($"cn{at}", [], [new("rack", "r3")]));
+        site.Known.Log(new Protocol.EntryPayload.NodesDeclared(KnownSite.Agent(81), [.. declared], anna));
+        site.Known.Log(new Protocol.EntryPayload.Muted(KnownSite.Agent(1), [], long.MaxValue, true, anna));
+        var (number, kind) = (KnownSite.Agent(1).Value + 1, Protocol.EventKind.KernelReboot);
+        site.Known.Open(
+            number,
+            kind,
+            Known.Word(1, number, kind, detail: new Protocol.EventDetail.Text("kernel: poweroff"))
+        );
+        site.Missed[1] = Protocol.AgentState.Unreachable;
+        await using var console = ConsoleOf(site);
+        await using var server = await ListenAsync(console);
+        await using var tab = await browser.OpenAsync(server.Urls.Single());
+
+        await tab.ShowsAsync("123 expected, 83 joined, 79 armed, 1 off, 40 never joined, 0 refused", withinMs: 120_000);
+        await tab.ShowsAsync("cn1 announced a power-off");
+        await tab.Page.GetByRole(AriaRole.Img, new() { Name = "r3: 40 unknown" }).WaitForAsync();
+        await tab.ShootAsync("coverage");
+    }
+
+    [Fact]
     public async Task TenThousandNodes_ProblemsComeFirst_AndEachNodeIsFound()
     {
         Assert.SkipWhen(browser.Absence is not null, browser.Absence ?? "");
         var sick = new SickSite(racks: 250);
-        var (status, unchanged) = (Task.FromResult(sick.Site.Status()), new TaskCompletionSource());
-        await using var console = new ConsoleHost(
-            new(() => status, () => unchanged.Task, "1"),
-            new(TimeProvider.System),
-            () => new HashSet<string>(),
-            TimeProvider.System,
-            NullLoggerFactory.Instance
-        );
+        await using var console = ConsoleOf(sick.Site);
         await using var server = await ListenAsync(console);
         await using var tab = await browser.OpenAsync(server.Urls.Single());
         var (page, search) = (tab.Page, tab.Page.GetByLabel("Find nodes"));
@@ -76,6 +96,18 @@ public sealed class HeatMapTests(Browser browser, ITestOutputHelper output) : IC
         await page.GetByText("2 up", new() { Exact = true }).WaitForAsync();
         (await page.Locator("tbody").InnerTextAsync()).ShouldMatch("(?s)cn42.*oops.*cn43.*quarantined");
         tab.Errors.ShouldBeEmpty();
+    }
+
+    private static ConsoleHost ConsoleOf(KnownSite site)
+    {
+        var (status, unchanged) = (Task.FromResult(site.Status()), new TaskCompletionSource());
+        return new(
+            new(() => status, () => unchanged.Task, "1"),
+            new(TimeProvider.System),
+            () => new HashSet<string>(),
+            TimeProvider.System,
+            NullLoggerFactory.Instance
+        );
     }
 
     private static async Task<WebApplication> ListenAsync(ConsoleHost console)

@@ -44,6 +44,11 @@ internal sealed class ReadinessService(
             return [await agents.CheckAsync(Describe(agent, status), stop).ConfigureAwait(false)];
         }
 
+        if (map.Book.Agents.IdOf(name) is { } expected && map.Book.Agents.Expected.ContainsKey(expected))
+        {
+            return [NeverJoined(name)];
+        }
+
         var members = CheckMembersAsync(name, stop);
         var groups = name.Length == 0 ? await _allAgents.GetAsync(CheckAgentsAsync, stop).ConfigureAwait(false) : [];
         return [.. await members.ConfigureAwait(false), .. groups];
@@ -61,13 +66,19 @@ internal sealed class ReadinessService(
     private async Task<List<NodeReport>> CheckAgentsAsync()
     {
         var status = await feed.ReadAsync().ConfigureAwait(false);
-        return await agents
+        var joined = await agents
             .CheckAllAsync(
                 [.. status.Book.Agents.Active.Values.Select(agent => Describe(agent, status))],
                 CancellationToken.None
             )
             .ConfigureAwait(false);
+        var absent = status.Book.Agents.Expected.Values.Select(static agent =>
+            (NeverJoined(agent.Name), TimeSpan.Zero)
+        );
+        return [.. joined, .. ReadinessGroups.Of(absent)];
     }
+
+    private static NodeReport NeverJoined(string name) => new(name, [], "it has never joined");
 
     private Task<NodeReport[]> CheckMembersAsync(string name, CancellationToken stop) =>
         Task.WhenAll(
