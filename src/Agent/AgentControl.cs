@@ -21,7 +21,8 @@ internal sealed class AgentControl(
     HeartbeatSender heartbeats,
     AgentSelfCheck check,
     AgentReporter reporter,
-    ReportSpool spool
+    ReportSpool spool,
+    FeatureSupervisor supervisor
 )
 {
     private const int ConnectionsMax = 32;
@@ -150,6 +151,7 @@ internal sealed class AgentControl(
             SpooledReports = (uint)spool.Reports.Count,
             Faults = (uint)heartbeats.Faults,
             TokenProblem = findings.TokenProblem,
+            FailedFeatures = { supervisor.Recent.Select(static failure => failure.ToString()) },
         };
         if (findings.TokenExpires is { } expires)
         {

@@ -34,14 +34,26 @@ internal static class AgentDaemon
         );
         var trust = new ServerTrust(options.DataFolder, options.Name, options.Boot.Value, contact, log);
         using var connections = new ServerConnections(options, session, trust);
-        using var heartbeats = new HeartbeatSender(contact);
+        var supervisor = new FeatureSupervisor(TimeProvider.System, logs);
+        using var heartbeats = new HeartbeatSender(contact, supervisor);
         var servers = new ServerClient(options, session, names, rails, contact, connections);
         var joiner = new AgentJoiner(options, session, names, rails, contact, servers, heartbeats, log);
         var spool = new ReportSpool(options.DataFolder, log);
         var reporter = new AgentReporter(options, session, servers, spool, log);
         status = new AgentStatus(options, session, joiner, contact, heartbeats, spool, log);
         var check = new AgentSelfCheck(options, session, names, contact, servers, trust, joiner, heartbeats);
-        var control = new AgentControl(options, session, joiner, contact, servers, heartbeats, check, reporter, spool);
+        var control = new AgentControl(
+            options,
+            session,
+            joiner,
+            contact,
+            servers,
+            heartbeats,
+            check,
+            reporter,
+            spool,
+            supervisor
+        );
         bool hasJoinedBefore;
         try
         {
@@ -59,6 +71,7 @@ internal static class AgentDaemon
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         builder
             .Services.AddProcessLifetime(signal, logs)
+            .AddSingleton(supervisor)
             .AddSingleton<IHostReporter>(reporter)
             .AddSingleton<ILocalNode>(new AgentNode(session, names, rails, contact, servers, heartbeats))
             .AddSingleton<ILocalEvidenceSink>(

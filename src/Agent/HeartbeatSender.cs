@@ -7,7 +7,7 @@ using ClusterRas.Transport;
 namespace ClusterRas.Node.AgentMode;
 
 /// <summary>The thread that sends heartbeats. It wakes once a second, allocates nothing, and never waits for the disk, DNS or the thread pool.</summary>
-internal sealed class HeartbeatSender(ServerContact contact) : IDisposable
+internal sealed class HeartbeatSender(ServerContact contact, FeatureSupervisor supervisor) : IDisposable
 {
     private const int ReplyEvery = 3;
     private const int RepliesMax = 256;
@@ -30,9 +30,10 @@ internal sealed class HeartbeatSender(ServerContact contact) : IDisposable
         set => panicReporting = value;
     }
 
+    /// <summary>The self-check's findings. A failed feature is added here, because it may be the self-check.</summary>
     public AgentFaults Faults
     {
-        get => faults;
+        get => supervisor.HasRecent ? faults | AgentFaults.FeatureFailed : faults;
         set => faults = value;
     }
 
@@ -132,7 +133,7 @@ internal sealed class HeartbeatSender(ServerContact contact) : IDisposable
                     wantsReply
                 )
                 {
-                    Faults = faults,
+                    Faults = Faults,
                 }.Write(bytes, session.Reply.HeartbeatKey.Span);
                 DatagramSocket.Send(current.Rails[turn].Datagrams, bytes, address);
             }

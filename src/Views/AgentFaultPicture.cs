@@ -43,6 +43,12 @@ internal static class AgentFaultPicture
             "could not join after a reboot without a disk, because no server in agent.json answers",
             "correct servers in /etc/clusterras/agent.json in the image and on the running agents, and restart rasd-agent"
         ),
+        (
+            AgentFaults.FeatureFailed,
+            "agents_feature_failed",
+            "had a feature fail in the last 10 minutes",
+            "the agent keeps retrying; find feature.failed in journalctl -u rasd-agent, and report that as a bug"
+        ),
     ];
 
     /// <summary>The faults of a node that is running. What a stopped agent said last no longer holds.</summary>

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Runtime.Versioning;
 using System.Text.Json.Nodes;
 using ClusterRas.Fabric;
@@ -33,6 +34,7 @@ public sealed class AgentReachTests : IDisposable
 
         await agent.StopAsync();
         (await OnAgentAsync("health")).Output.ShouldStartWith("UNKNOWN: this machine is an agent");
+        await FailedFeatureIsShownAsync(agent, logind);
     }
 
     /// <summary>On demand, because it waits for several self-checks.</summary>
@@ -72,6 +74,28 @@ public sealed class AgentReachTests : IDisposable
         agent.Start(logind);
         await agent.SaidAsync("boot.recorded");
         return agent;
+    }
+
+    /// <summary>The agent's socket for rasctl is in use at first, so that feature fails, and then recovers.</summary>
+    private async Task FailedFeatureIsShownAsync(RealAgent agent, FakeLogind logind)
+    {
+        using (var other = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified))
+        {
+            other.Bind(Options.AgentSocket.Of(agent.Data));
+            agent.Start(logind);
+            await cluster.UntilAsync(
+                "the servers know of the failure",
+                async () => $"{(await NodeAsync())["problems"]}".Contains("feature_failed", StringComparison.Ordinal)
+            );
+        }
+
+        var health = await Rasctl.RunAsync(cluster.TopologyPath, "health", "--credentials", files.Admin);
+        health.Out.ShouldContain("1 agent (c1) had a feature fail");
+        await cluster.UntilAsync(
+            "the agent names the feature",
+            async () =>
+                (await OnAgentAsync("health")).Output.Contains("the rasctl socket has failed", StringComparison.Ordinal)
+        );
     }
 
     /// <summary>The server reads its bundle in place. The agent keeps its copy of the old CA.</summary>

@@ -64,8 +64,10 @@ public sealed class FeatureSupervisorTests
         supervisor.Contain("agent port", new FormatException(new string('x', 10_000))).ShouldBeTrue();
 
         supervisor.Recent.Single().ToString().Length.ShouldBeLessThan(300);
+        supervisor.HasRecent.ShouldBeTrue();
         time.Now += FeatureSupervisor.ShownFor;
         supervisor.Recent.ShouldBeEmpty();
+        supervisor.HasRecent.ShouldBeFalse();
     }
 
     /// <summary>Every timer fires at once, and moves the clock to its time.</summary>

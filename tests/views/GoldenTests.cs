@@ -53,7 +53,7 @@ public sealed class GoldenTests
             "node-state",
             one =>
             {
-                var api = NodeMessages.Of(one.Status, one.Status.Map.Topology.Nodes[1]);
+                var api = NodeMessages.Of(one.Status, one.Status.Map.Topology.Nodes[1], "1.2.3");
                 var row = NodesPicture.Of(one.Status, new()).Nodes[1];
                 var member = ClusterPicture.Overview(one.Status, "1.0").Members[1];
                 return

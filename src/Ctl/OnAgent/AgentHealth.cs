@@ -16,7 +16,7 @@ internal static class AgentHealth
     public static List<HealthProblem> Of(string name, V1.AgentSelfStatus status) =>
         [
             .. Connection(name, status)
-                .Concat(Files(name, status))
+                .Concat(Findings(name, status))
                 .Concat(Node(name, status))
                 .OrderByDescending(static problem => problem.Level),
         ];
@@ -77,7 +77,7 @@ internal static class AgentHealth
         }
     }
 
-    private static IEnumerable<HealthProblem> Files(string name, V1.AgentSelfStatus status)
+    private static IEnumerable<HealthProblem> Findings(string name, V1.AgentSelfStatus status)
     {
         // The call that was just made is better evidence than the heartbeats' flag.
         var faults = (AgentFaults)status.Faults & ~AgentFaults.CallsFail;
@@ -88,6 +88,7 @@ internal static class AgentHealth
                 AgentFaults.TokenInvalid when status.TokenProblem.Length > 0 => $" ({status.TokenProblem})",
                 AgentFaults.TokenInvalid or AgentFaults.TokenExpiring =>
                     $" (expiry: {Spans.Second(status.TokenExpiresUnixMs)})",
+                AgentFaults.FeatureFailed => $" ({string.Join("; ", status.FailedFeatures)})",
                 _ => "",
             };
             yield return HealthProblem.Warning(code, name, $"{name} {text}{detail}", fix);

@@ -21,6 +21,10 @@ internal sealed partial class FeatureSupervisor(TimeProvider time, ILoggerFactor
 
     private readonly ConcurrentDictionary<string, Failure> failures = [];
     private readonly ILogger log = logs.CreateLogger("rasd");
+    private volatile Failure? latest;
+
+    /// <summary>Whether <see cref="Recent"/> has any. It neither allocates nor locks.</summary>
+    public bool HasRecent => latest is { } failure && time.GetElapsedTime(failure.At) < ShownFor;
 
     /// <summary>The features that have failed lately, by name.</summary>
     public IEnumerable<Failure> Recent =>
@@ -74,6 +78,7 @@ internal sealed partial class FeatureSupervisor(TimeProvider time, ILoggerFactor
         var message = $"{error.GetType().Name}: {error.Message}";
         var first = new Failure(feature, message[..Math.Min(message.Length, MessageLengthMax)], 1, now, now);
         var failure = failures.AddOrUpdate(feature, first, (_, last) => Follow(last, first));
+        latest = failure;
         if (failure.LoggedAt == now)
         {
             FeatureFailed(log, feature, error.ToString());

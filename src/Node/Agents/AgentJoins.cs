@@ -39,12 +39,14 @@ internal sealed class AgentJoins(
         CancellationToken stop
     )
     {
-        var request = Read(wire, caller, source);
-        if (map.Nodes.FindNode(request.Name) is { } claimed)
+        // First, because a machine with unusable addresses runs too.
+        var boot = ReadClaim(wire);
+        if (map.Nodes.FindNode(wire.Name) is { } claimed)
         {
-            core.Post(new Input.NameClaimed(claimed.Id, request.Boot));
+            core.Post(new Input.NameClaimed(claimed.Id, boot));
         }
 
+        var request = Read(wire, boot, caller, source);
         if (TokenProblem(request, caller) is { } problem)
         {
             var code = caller.Credential is null ? StatusCode.Unauthenticated : StatusCode.PermissionDenied;
@@ -70,7 +72,8 @@ internal sealed class AgentJoins(
         return reply;
     }
 
-    private EntryPayload.AgentJoinRequested Read(V1.AgentJoinRequest wire, Caller caller, IPAddress source)
+    /// <summary>Checks the name, and returns the boot that claims it.</summary>
+    private static BootId ReadClaim(V1.AgentJoinRequest wire)
     {
         if (!DnsLabel.IsValid(wire.Name))
         {
@@ -86,6 +89,11 @@ internal sealed class AgentJoins(
             throw AgentCall.Invalid("the boot id must be 32 hex digits, not all zero");
         }
 
+        return new(boot);
+    }
+
+    private EntryPayload.AgentJoinRequested Read(V1.AgentJoinRequest wire, BootId boot, Caller caller, IPAddress source)
+    {
         EquatableArray<HostPort> addresses = [.. wire.Addresses.Take(Limits.DieCountMax + 1).Select(ReadAddress)];
         if (
             addresses.Count is 0 or > Limits.DieCountMax
@@ -102,7 +110,7 @@ internal sealed class AgentJoins(
             wire.Name,
             addresses,
             AgentCall.HostOf(source),
-            new(boot),
+            boot,
             default,
             caller.Agent?.Node,
             token?.Serial ?? ""

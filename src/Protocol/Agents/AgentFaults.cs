@@ -21,4 +21,7 @@ public enum AgentFaults
 
     /// <summary>No server in its configuration file answers.</summary>
     ServersOutdated = 16,
+
+    /// <summary>One of its features has thrown an exception lately.</summary>
+    FeatureFailed = 32,
 }
