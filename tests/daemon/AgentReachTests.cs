@@ -59,6 +59,8 @@ public sealed class AgentReachTests : IDisposable
         await ProblemsAreAsync();
     }
 
+    private string[] AsAdmin => ["--credentials", files.Admin, "--timeout=60000"];
+
     private string CaPath => Path.Combine(cluster.Folder, "ca.crt");
 
     private string ConfigPath => Path.Combine(cluster.Folder, "agent.json");
@@ -89,7 +91,7 @@ public sealed class AgentReachTests : IDisposable
             );
         }
 
-        var health = await Rasctl.RunAsync(cluster.TopologyPath, "health", "--credentials", files.Admin);
+        var health = await Rasctl.RunAsync(cluster.TopologyPath, ["health", .. AsAdmin]);
         health.Out.ShouldContain("1 agent (c1) had a feature fail");
         await cluster.UntilAsync(
             "the agent names the feature",
@@ -114,13 +116,13 @@ public sealed class AgentReachTests : IDisposable
         );
 
     private async Task<JsonNode> NodeAsync() =>
-        JsonNode.Parse(await files.RunAsync("nodes", "c1", "--json", "--credentials", files.Admin))!["nodes"]![0]!;
+        JsonNode.Parse(await files.RunAsync(["nodes", "c1", "--json", .. AsAdmin]))!["nodes"]![0]!;
 
     private Task ProblemsAreAsync(params string[] codes) =>
         new Wait(TimeSpan.FromMinutes(2), 500).EventuallyAsync(
             async () =>
             {
-                var run = await Rasctl.RunAsync(cluster.TopologyPath, "health", "--json", "--credentials", files.Admin);
+                var run = await Rasctl.RunAsync(cluster.TopologyPath, ["health", "--json", .. AsAdmin]);
                 var health = JsonNode.Parse(run.Out)!;
                 ((string?)health["health"]).ShouldNotBe("unknown");
                 health["problems"]!

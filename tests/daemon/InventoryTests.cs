@@ -31,10 +31,12 @@ public sealed class InventoryTests : IDisposable
         server.Start();
         await ProblemAsync("3 agents never joined: cn[2-4]");
         (await RunAsync("nodes --label rack=r1 --hostlist")).ShouldBe("cn[2-3]\n");
-        var doctor = await Rasctl.RunAsync(cluster.TopologyPath, "--credentials", files.Admin, "doctor", "--cluster");
+        var doctor = await Rasctl.RunAsync(cluster.TopologyPath, Arguments("doctor --cluster"));
         doctor.Out.ShouldContain("cn[2-4]: UNKNOWN (3 agents; it has never joined)");
 
-        Task<string> RunAsync(string command) => files.RunAsync(["--credentials", files.Admin, .. command.Split(' ')]);
+        Task<string> RunAsync(string command) => files.RunAsync(Arguments(command));
+
+        string[] Arguments(string command) => ["--credentials", files.Admin, "--timeout=60000", .. command.Split(' ')];
     }
 
     private Task ProblemAsync(string text) =>

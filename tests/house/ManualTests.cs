@@ -54,7 +54,7 @@ public partial class ManualTests
         listed.ShouldBe(raised.Distinct(), ignoreOrder: true);
     }
 
-    [GeneratedRegex(@"(?:\b(?:Warning|Critical)\(|HealthLevel\.\w+,)\s*""([a-z0-9_]+)"",")]
+    [GeneratedRegex(@"(?:\b(?:Warning|Critical)\(|(?:HealthLevel|AgentFaults)\.\w+,)\s*""([a-z0-9_]+)"",")]
     private static partial Regex ProblemCall();
 
     [GeneratedRegex(@"(?m)^\|(?: `([a-z0-9_]+)`,?)+ \| (?:critical|warning|unknown)")]
