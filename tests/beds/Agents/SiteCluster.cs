@@ -109,6 +109,28 @@ public sealed class SiteCluster(string home, bool usesEtcd) : IDisposable
         }
     }
 
+    /// <summary>Stops all servers and starts them at other addresses, as docs/operating.md describes.</summary>
+    public async Task RenumberAsync(IReadOnlyList<string> addresses)
+    {
+        Array.ForEach(processes, process => process?.Dispose());
+        Array.ForEach(channels, channel => channel.Dispose());
+        var text = await File.ReadAllTextAsync(Path.Combine(AdminCredentials, "topology.json"));
+        foreach (var (before, after) in Addresses.Zip(addresses))
+        {
+            text = text.Replace(before, after, StringComparison.Ordinal);
+            await Command.OutputOfAsync("ip", "address", "replace", $"{after}/32", "dev", "lo");
+        }
+
+        var next = Path.Combine(home, "next.json");
+        await File.WriteAllTextAsync(next, text);
+        await Command.OutputOfAsync(Programs.Rasctl, "pki", "rotate", "--ca", CaDirectory, "--topology", next);
+        Addresses = addresses;
+        channels = [.. Servers.Select(server => Connect(server, IPAddress.Loopback))];
+        Start();
+        await MasterAsync();
+        await Command.OutputOfAsync([.. Rasctl, "topology", "apply", next]);
+    }
+
     /// <summary>Runs <c>rasctl token create</c>.</summary>
     public async Task<string> CreateTokenAsync(string name, string role, params string[] flags) =>
         (

@@ -19,6 +19,7 @@ internal static class AgentSuite
         new("refusals", "bad tokens and an agent speaking for another change nothing", RefusalScenario.RunAsync, Raft),
         new("shuffle", "diskless agents reboot with each other's addresses", ShuffleScenario.RunAsync, null),
         new("boot", "a late host name, a clone, and addresses that vary", BootScenario.RunAsync, null),
+        new("renumber", "all servers get other addresses under a running agent", RenumberScenario.RunAsync, null),
     ];
 
     public static async Task<int> MainAsync(Options options, Action enterFixture)
