@@ -27,6 +27,9 @@ public sealed record NotificationDoors
     /// <summary>The top functions of the stack trace with this digest; null: its text is unavailable.</summary>
     public Func<string, CancellationToken, Task<IReadOnlyList<string>?>> ReadFramesAsync { get; init; } =
         static (_, _) => Task.FromResult<IReadOnlyList<string>?>(null);
+
+    /// <summary>Whether kernels' reports are waiting for room in the log.</summary>
+    public Func<bool> HasReportBacklog { get; init; } = static () => false;
 }
 
 /// <summary>Tells people, on the master: each notification is started by an entry of the log before it is sent, so that the
@@ -64,6 +67,7 @@ public sealed class NotificationDesk(
         channel => new ChannelQueue(channel, time)
     );
     private readonly FrameReader frames = new(doors.ReadFramesAsync, time);
+    private readonly AcksFirst acksFirst = new(doors.HasReportBacklog, time);
     private readonly HashSet<(IncidentId Incident, string Channel)> missed = [];
     private readonly Dictionary<string, AlertTracker> trackers = [];
     private bool isLeader;
@@ -155,6 +159,12 @@ public sealed class NotificationDesk(
                 while (opened.TryDequeue(out var id))
                 {
                     pending.TryAdd(id, time.GetTimestamp());
+                }
+
+                if (acksFirst.IsHolding)
+                {
+                    next = AcksFirst.CheckEvery;
+                    continue;
                 }
 
                 if (last is { } round && round.Pause - time.GetElapsedTime(round.EndedAt) is { Ticks: > 0 } left)
@@ -359,6 +369,7 @@ public sealed class NotificationDesk(
             return;
         }
 
+        acksFirst.NoteMessage();
         var tracker = trackers.GetValueOrDefault(channel.Name);
         var members = batch.Items.ConvertAll(due =>
         {

@@ -1,6 +1,7 @@
 using System.Text;
 using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Node.Attachments;
+using ClusterRas.Node.Sources.KernelModule;
 
 namespace ClusterRas.Node;
 
@@ -15,6 +16,7 @@ internal static class NotificationsRegistration
                 var cluster = provider.GetRequiredService<ClusterClient>();
                 var texts = provider.GetRequiredService<AttachmentTexts>();
                 var classifier = provider.GetRequiredService<KernelLogClassifier>();
+                var evidence = provider.GetRequiredService<KernelEvidence>();
                 return new Notifier(
                     ChannelsOf(options),
                     provider.GetRequiredService<StatusFeed>().ReadAsync,
@@ -24,6 +26,7 @@ internal static class NotificationsRegistration
                         await texts.ReadAsync(digest, stop).ConfigureAwait(false) is { } trace
                             ? classifier.Analyze(Encoding.UTF8.GetString(trace)).Frames
                             : null,
+                    () => evidence.IsPaused,
                     provider.Logger("notify"),
                     TimeProvider.System
                 );

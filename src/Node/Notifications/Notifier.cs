@@ -14,6 +14,7 @@ internal sealed class Notifier : IDisposable
         Func<Task<NodeStatus>> read,
         Func<EntryPayload, CancellationToken, Task<string>> record,
         Func<string, CancellationToken, Task<IReadOnlyList<string>?>> readFrames,
+        Func<bool> hasReportBacklog,
         ILogger log,
         TimeProvider time
     ) =>
@@ -34,6 +35,7 @@ internal sealed class Notifier : IDisposable
                 ReadAsync = read,
                 RecordAsync = record,
                 ReadFramesAsync = readFrames,
+                HasReportBacklog = hasReportBacklog,
                 Failed = tried =>
                     log.NoticeRetried(
                         tried.Notification.Incident.Index.Value,

@@ -97,7 +97,8 @@ internal sealed class StoreLeader(
             session.Send(new StoreRequest.Upload(snapshot!));
         }
 
-        var count = Math.Min(uncommitted.Count, options.EntriesPerAppendMax);
+        // Only one transaction is in flight, so its size bounds the throughput.
+        var count = Math.Min(uncommitted.Count, 2 * options.EntriesPerAppendMax);
         var successor = count == 0 ? Successor : null;
         var differs = count > 0 || (successor, stored, topology) != (head.Successor, head.Snapshot, head.Topology);
         if (session.ShouldSend(StoreOperation.Swap, differs))

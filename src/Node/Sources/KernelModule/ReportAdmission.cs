@@ -88,11 +88,11 @@ internal sealed class ReportAdmission(NodeId self)
         return null;
     }
 
-    /// <summary>Only for half of its window, since this kernel may be one that cannot reach the master.</summary>
+    /// <summary>Only for three quarters of its window, since this kernel may be one that cannot reach the master.</summary>
     private bool IsLeftToMaster(KernelExchange exchange, Instant at, Instant now)
     {
         var window = exchange.Report.WindowEnds - at ?? 2 * AckRecordedWithin;
-        return now - masterProgressAt < MasterGoesFirstFor && now - at < window / 2;
+        return now - masterProgressAt < MasterGoesFirstFor && now - at < window * 0.75;
     }
 
     private void NoteProgress(IncidentBook book, NodeId? master, Instant now)

@@ -30,8 +30,8 @@ public sealed class ReportAdmissionTests
         SecondsUntilRaised(seconds => CommitIf(seconds <= 8, witness: 1, EventKind.Panic)).ShouldBe(9);
 
     [Fact]
-    public void KernelThatCannotReachABusyMaster_IsReportedAtHalfItsWindow() =>
-        SecondsUntilRaised(_ => CommitIf(true, witness: 1, EventKind.Panic)).ShouldBe(17.5);
+    public void KernelThatCannotReachABusyMaster_IsReportedWithinItsWindow() =>
+        SecondsUntilRaised(_ => CommitIf(true, witness: 1, EventKind.Panic)).ShouldBe(26.25);
 
     [Theory]
     [InlineData(3, EventKind.Panic)]
