@@ -175,6 +175,38 @@ public sealed class ClassifyTests : IDisposable
         run.Error.ShouldContain(error);
     }
 
+    [Fact]
+    public async Task ExtendedRecords_AreWholeObjects_AcrossReads_UpToTheLast()
+    {
+        var records = Enumerable.Range(1, 5000).Select(number => $"6,{number},{number},-;eth0: link is up\n");
+
+        var objects = await JsonAsync(
+            string.Concat(records) + "0,5001,5001,-;Kernel panic - not syncing: Fatal exception\n"
+        );
+
+        objects.Select(one => (int)one["kseq"]!).ShouldBe(Enumerable.Range(1, 5001));
+        $"{objects[^1]["kind"]}".ShouldBe("panic");
+    }
+
+    [Fact]
+    public async Task ADecodedTrace_HasTheSignatureOfTheRawOne()
+    {
+        const string Log = """
+            BUG: kernel NULL pointer dereference, address: 0000000000000010
+            RIP: 0010:widget_queue+0x1/0x9 [widget]
+            Call Trace:
+             ? stale+0x1/0x9
+             widget_write.isra.0+0x1/0x9 [widget]
+             vfs_write+0x1/0x9
+            """;
+        var decoded = Log.Replace("+0x1/0x9", " (./include/linux/fs.h:41 (discriminator 1) fs/read_write.c:582)");
+
+        var crash = (await JsonAsync(decoded.Replace("[widget]", "widget"), "--crashes")).Single();
+
+        crash["frames"]!.AsArray().Select(frame => $"{frame}").ShouldBe(["widget_queue", "widget_write", "vfs_write"]);
+        $"{crash["signature"]}".ShouldBe($"{(await JsonAsync(Log, "--crashes")).Single()["signature"]}");
+    }
+
     private static void ShouldHave(JsonNode actual, JsonNode expected)
     {
         foreach (var (name, value) in expected.AsObject())

@@ -22,6 +22,9 @@ internal sealed class JsonLinesOutput : IClassifyOutput, IDisposable
     ]);
 
     private readonly ArrayBufferWriter<byte> buffer = new();
+
+    /// <summary>An open object stays here, so that <see cref="Flush"/> writes only whole lines.</summary>
+    private readonly ArrayBufferWriter<byte> current = new();
     private readonly List<string> dictionary = [];
     private readonly LogReader reader;
     private readonly TextWriter output;
@@ -33,7 +36,7 @@ internal sealed class JsonLinesOutput : IClassifyOutput, IDisposable
     public JsonLinesOutput(LogReader reader, TextWriter output)
     {
         (this.reader, this.output) = (reader, output);
-        json = new(buffer, new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true });
+        json = new(current, new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true });
     }
 
     public void Add(ReadOnlySpan<char> text)
@@ -234,6 +237,8 @@ internal sealed class JsonLinesOutput : IClassifyOutput, IDisposable
         json.WriteEndObject();
         json.Flush();
         json.Reset();
+        buffer.Write(current.WrittenSpan);
+        current.ResetWrittenCount();
         buffer.Write("\n"u8);
         FlushIfFull();
     }

@@ -12,13 +12,17 @@ internal readonly partial record struct FrameLine(string Name, FrameRole Role, b
             + @"|(?<lr>lr : |LR is at |ra : )|(?<caller>LR \[[0-9a-f]+\] |LR = )"
             + @"|(?<from>(?:\[<[0-9a-f]+>\] \([^)]+\)|[\w.]+(?: \[\w+\])?) from (?:\[<[0-9a-f]+>\] \()?)"
             + @"|(?:<<?/?[A-Z]+>>? +)*(?:\[[0-9a-f]+\] \[[0-9a-f]+\] )?)"
-            + @"(?:\[(?:<[0-9a-f]+>)?\] +)*(?<stale>\? )?\.?(?<name>[A-Za-z_]\w*)(?:\.[\w.]+)?\+0x[0-9a-f]+/0x"
+            + @"(?:\[(?:<[0-9a-f]+>)?\] +)*(?<stale>\? )?\.?(?<name>[A-Za-z_]\w*)(?:\.[\w.]+)?"
+            // decode_stacktrace.sh replaces the offset with source lines.
+            + @"(?:\+0x[0-9a-f]+/0x| \((?:[\w./+-]+\.(?:[chS]|rs)|\?\?):(?:\d+|\?)[ )])"
     )]
     private static partial Regex Frame { get; }
 
     public static FrameLine? Parse(string message)
     {
-        if (!message.Contains("+0x", StringComparison.Ordinal) || Frame.Match(message) is not { Success: true } match)
+        var hasPlace =
+            message.Contains("+0x", StringComparison.Ordinal) || message.Contains(" (", StringComparison.Ordinal);
+        if (!hasPlace || Frame.Match(message) is not { Success: true } match)
         {
             return null;
         }
