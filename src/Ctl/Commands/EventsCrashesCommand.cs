@@ -26,7 +26,8 @@ internal static class EventsCrashesCommand
                 var groups = reply
                     .Incidents.Where(incident => !incident.Drill)
                     .GroupBy(incident => incident.Signature)
-                    .Select(same => (Last: same.First(), Group: GroupOf(same)))
+                    .Select(OnePerCrash)
+                    .Select(same => (Last: same[0], Group: GroupOf(same)))
                     .OrderByDescending(crash => crash.Group.Count)
                     .ToList();
                 if (asking.IsJson(parsed))
@@ -44,10 +45,24 @@ internal static class EventsCrashesCommand
         return command;
     }
 
-    private static CrashGroup GroupOf(IGrouping<string, Incident> same) =>
+    /// <summary>A condition and the crash that ended its boot are one fault.</summary>
+    private static List<Incident> OnePerCrash(IEnumerable<Incident> same)
+    {
+        var crashedBoots = same.Where(incident => incident is { Condition: null, Life.Boot.Length: > 0 })
+            .Select(incident => (incident.Victim, incident.Life.Boot))
+            .ToHashSet();
+        return
+        [
+            .. same.Where(incident =>
+                incident.Condition is null || !crashedBoots.Contains((incident.Victim, incident.Life?.Boot ?? ""))
+            ),
+        ];
+    }
+
+    private static CrashGroup GroupOf(List<Incident> same) =>
         new()
         {
-            Count = (uint)same.Count(),
+            Count = (uint)same.Count,
             NodeNames =
             {
                 same.OrderBy(incident => incident.Victim).Select(incident => incident.VictimNodeName).Distinct(),

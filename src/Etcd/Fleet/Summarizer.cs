@@ -106,7 +106,7 @@ public sealed class Summarizer(string release)
         var last = Diagnosis.Of(same.First());
         return new(
             Cut(same.Key),
-            same.Count(),
+            CrashGroup.OnePerCrash(same).Count,
             same.DistinctBy(incident => incident.Victim).Count(),
             TimeOf(same.First()),
             Cut(last.Cause),

@@ -10,8 +10,11 @@ internal sealed class NotificationText(NodeStatus status, DateTimeOffset now)
     private readonly Lazy<Dictionary<string, (int Times, int Nodes)>> recurrences = new(() =>
         status
             .Book.Incidents.Values.Where(static incident => incident is { Attachments.Count: > 0, IsDrill: false })
-            .GroupBy(static incident => Diagnosis.Of(incident).Signature, static incident => incident.Victim)
-            .ToDictionary(static same => same.Key, static same => (same.Count(), same.Distinct().Count()))
+            .GroupBy(static incident => Diagnosis.Of(incident).Signature)
+            .ToDictionary(
+                static same => same.Key,
+                static same => (CrashGroup.OnePerCrash(same).Count, same.DistinctBy(static one => one.Victim).Count())
+            )
     );
 
     public Notification Of(Incident incident, NotificationChannel channel, NoticeMoment moment)

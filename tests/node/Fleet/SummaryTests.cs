@@ -98,6 +98,21 @@ public sealed class SummaryTests
             .Message.ShouldContain(reason);
 
     [Fact]
+    public void AHang_AndTheDumpThatEndedItsBoot_AreOneCrash()
+    {
+        var dump = Incident(8, EventKind.Panic, "ab") with { Life = new(new(1), 1) };
+        var hung = new Condition("hung-task", "", ConditionSeverity.Warning, "r", ConditionClearing.QuietTime);
+        var hang = Incident(4, EventKind.Condition, "ab") with
+        {
+            Life = dump.Life,
+            Condition = new(new(4), dump.Victim, hung, new(new LogIndex(4)), null),
+        };
+
+        Summarize([hang, dump]).Crashes.Single().Count.ShouldBe(1);
+        Summarize([hang with { Life = new(new(2), 2) }, dump]).Crashes.Single().Count.ShouldBe(2);
+    }
+
+    [Fact]
     public void ADamagedSummary_IsRefusedOrCanBeShown()
     {
         var (random, refused) = (new Random(76), 0);
