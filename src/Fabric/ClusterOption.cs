@@ -281,6 +281,18 @@ public sealed record ClusterOption(
         "a node that keeps crashing keeps getting work"
     );
 
+    /// <summary>The threshold of automatic quarantine for a fault that reboots do not cure.</summary>
+    public static readonly ClusterOption QuarantineBoots = new(
+        Limits,
+        "quarantine_boots",
+        0,
+        0,
+        100,
+        "successive boots within quarantine_hours with the same critical condition at which a node is quarantined (0: never)",
+        "one fault keeps a node out until an operator releases it",
+        "a node with a broken part is rebooted again and again"
+    );
+
     /// <summary>The period of <see cref="QuarantineFailures"/>.</summary>
     public static readonly ClusterOption QuarantineHours = new(
         Limits,
@@ -329,6 +341,7 @@ public sealed record ClusterOption(
         HandlerCallsMax,
         AgentPort,
         QuarantineFailures,
+        QuarantineBoots,
         QuarantineHours,
         NodesMaySleep,
     ];

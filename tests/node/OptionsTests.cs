@@ -25,6 +25,7 @@ public sealed class OptionsTests : IDisposable
                 ClusterOption.HandlerCallsMax,
                 ClusterOption.AgentPort,
                 ClusterOption.QuarantineFailures,
+                ClusterOption.QuarantineBoots,
                 ClusterOption.QuarantineHours,
                 ClusterOption.NodesMaySleep,
             ])

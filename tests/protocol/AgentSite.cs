@@ -8,12 +8,13 @@ internal sealed class AgentSite
     private readonly Dictionary<(int Server, NodeId Node), (AgentState State, Instant HeardAt)> missed = [];
     private ulong nonce;
 
-    public AgentSite(ProtocolOptions? options = null, int quarantineFailures = 0)
+    public AgentSite(ProtocolOptions? options = null, int quarantineFailures = 0, int quarantineBoots = 0)
     {
         Cluster = new MiniCluster(3, dies: 1, options: options);
         var tuning = new Tuning([
             new(ClusterOption.AgentPort, 7401),
             new(ClusterOption.QuarantineFailures, quarantineFailures),
+            new(ClusterOption.QuarantineBoots, quarantineBoots),
         ]);
         var topology = Topology.Create("mini", Cluster.Topology.Nodes, tuning: tuning);
         foreach (var node in Enumerable.Range(0, 3))

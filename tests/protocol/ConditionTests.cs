@@ -16,7 +16,19 @@ public sealed class ConditionTests
         ConditionClearing.QuietTime
     );
 
-    private readonly AgentSite site = new(new() { LogEntriesMax = 16, ClosedIncidentsMax = 12 }, quarantineFailures: 3);
+    private static readonly Condition LostGpu = new(
+        "gpu-failed",
+        "0000:5e:00",
+        ConditionSeverity.Critical,
+        "Xid 79",
+        ConditionClearing.Reboot
+    );
+
+    private readonly AgentSite site = new(
+        new() { LogEntriesMax = 16, ClosedIncidentsMax = 12 },
+        quarantineFailures: 3,
+        quarantineBoots: 3
+    );
     private readonly NodeId node;
     private int boot = 1;
 
@@ -175,6 +187,50 @@ public sealed class ConditionTests
     }
 
     [Fact]
+    public void TheSameCriticalFault_InThreeSuccessiveBoots_Quarantines_AndAReleaseStartsAgain()
+    {
+        BootWith(LostGpu);
+        BootWith(LostGpu);
+        Set(LostGpu).ShouldBe("");
+        Clear(LostGpu).ShouldBe("");
+        Conditions.IsQuarantined(node).ShouldBeFalse();
+        BootWith(LostGpu);
+        Conditions.Active.Single().Condition.Reason.ShouldStartWith("gpu-failed in 3 successive boots");
+
+        Clear(Condition.OfQuarantine(""), "anna").ShouldBe("");
+        BootWith(LostGpu);
+        Conditions.IsQuarantined(node).ShouldBeFalse();
+    }
+
+    [Fact]
+    public void ACleanBoot_AnotherDevice_Warnings_Checks_AndOldFaults_DoNotAddUp()
+    {
+        var check = LostGpu with { Type = "check", Clearing = ConditionClearing.Check };
+        BootWith(LostGpu, Hung, check);
+        BootWith(LostGpu, Hung, check);
+        BootWith(LostGpu with { Subject = "0000:6f:00" }, Hung, check);
+        BootWith(LostGpu);
+        SetClocks(25 * HourMs);
+        BootWith(LostGpu);
+        BootWith(LostGpu);
+
+        Conditions.IsQuarantined(node).ShouldBeFalse();
+    }
+
+    [Fact]
+    public void AHang_AndTheDumpThatEndedItsBoot_AreOneCrash()
+    {
+        BootWith(Hung);
+        BootWith(Hung);
+        Fail();
+
+        var crashes = CrashGroup.OnePerCrash(site.Book.Incidents.Values);
+
+        crashes.Select(one => one.Kind).ShouldBe([EventKind.Condition, EventKind.Panic]);
+        crashes[0].Life.ShouldNotBe(crashes[1].Life);
+    }
+
+    [Fact]
     public void BelowTheirFeatureLevel_NothingOfConditionsIsSent()
     {
         var old = new MiniCluster(3);
@@ -195,6 +251,16 @@ public sealed class ConditionTests
 
     private string Clear(Condition condition, string by = "") =>
         site.Ask(new EntryPayload.ConditionRequested(node, condition, true, Commit, by));
+
+    private void BootWith(params Condition[] faults)
+    {
+        Reboot();
+        foreach (var fault in faults)
+        {
+            Set(fault).ShouldBe("");
+            Clear(fault).ShouldBe("");
+        }
+    }
 
     private void Flood()
     {

@@ -72,10 +72,13 @@ internal sealed class ConditionController(
         {
             case EntryPayload.NoOp or EntryPayload.MapChanged or EntryPayload.AgentsRemoved:
                 toReview.UnionWith(book.Conditions.Active.Select(static record => record.Node));
-                toReview.UnionWith(map.Topology.Tuning[ClusterOption.QuarantineFailures] > 0 ? book.Lives.Keys : []);
+                toReview.UnionWith(QuarantineRule.IsEnabled(map.Topology.Tuning) ? book.Lives.Keys : []);
                 break;
             case EntryPayload.Joined joined:
                 toReview.Add(joined.Node);
+                break;
+            case EntryPayload.Opened { Condition: { } condition } opened when RepeatedFaults.Counts(condition):
+                toReview.Add(opened.Victim);
                 break;
             case EntryPayload.Opened
             or EntryPayload.Reported

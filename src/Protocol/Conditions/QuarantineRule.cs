@@ -7,27 +7,38 @@ internal static class QuarantineRule
 {
     private const long HourMs = 3_600_000;
 
+    public static bool IsEnabled(Tuning tuning) =>
+        tuning[ClusterOption.QuarantineFailures] > 0 || tuning[ClusterOption.QuarantineBoots] > 0;
+
     /// <summary>Why the node must be quarantined now; null: it need not be, or is already.</summary>
     public static string? Reason(IncidentBook book, Tuning tuning, NodeId node, long nowUnixMs)
     {
         var (limit, hours) = (tuning[ClusterOption.QuarantineFailures], tuning[ClusterOption.QuarantineHours]);
         var last = book.Conditions.LastQuarantineOf(node);
-        if (limit == 0 || last is { IsActive: true })
+        if (!IsEnabled(tuning) || last is { IsActive: true })
         {
             return null;
         }
 
+        var failures = book.OutagesOf(node).Where(incident => IsRecent(incident) && IsStrike(book, incident)).ToList();
+        if (limit > 0 && failures.Count >= limit)
+        {
+            return $"{failures.Count} failure{(failures.Count == 1 ? "" : "s")} in {hours} h, the latest in incident {failures[^1].Id}";
+        }
+
+        var boots = tuning[ClusterOption.QuarantineBoots];
+        var conditions = book
+            .Conditions.HistoryOf(node)
+            .Where(static record => RepeatedFaults.Counts(record.Condition))
+            .Select(record => book.Incidents[record.Incident])
+            .Where(incident => IsRecent(incident) && !WasInMaintenance(book, incident));
+        return boots > 0 && RepeatedFaults.Find(conditions, boots) is { } latest
+            ? $"{latest.Condition!.Condition.Type} in {boots} successive boot{(boots == 1 ? "" : "s")}, the latest in incident {latest.Id}"
+            : null;
+
         // A release starts the count again.
-        var failures = book.OutagesOf(node)
-            .Where(incident =>
-                incident.Id.Index.Value > (last?.Index.Value ?? 0)
-                && incident.OpenedUnixMs > nowUnixMs - (hours * HourMs)
-                && IsStrike(book, incident)
-            )
-            .ToList();
-        return failures.Count < limit
-            ? null
-            : $"{failures.Count} failure{(failures.Count == 1 ? "" : "s")} in {hours} h, the latest in incident {failures[^1].Id}";
+        bool IsRecent(Incident incident) =>
+            incident.Id.Index.Value > (last?.Index.Value ?? 0) && incident.OpenedUnixMs > nowUnixMs - (hours * HourMs);
     }
 
     /// <summary>A failure that counts towards quarantine: it is confirmed, and no administrator was working on the node.</summary>
