@@ -8,7 +8,7 @@ namespace ClusterRas.Options;
 /// <summary>Reads a file of kernel log rules: JSON with comments and trailing commas, every problem at once.</summary>
 public static class SiteRuleFile
 {
-    private const int MaxRules = 100;
+    private const int MaxRules = 200;
     private const int MaxLength = 500;
 
     private static readonly string[] Severities = ["fatal", "critical", "error", "warning", "notice", "info"];
@@ -43,6 +43,19 @@ public static class SiteRuleFile
         Required: false
     );
 
+    private static readonly JsonMemberForm Source = new(
+        "source",
+        $"a text of 1 to {MaxLength} characters",
+        "\"The vendor's manual\"",
+        Required: false
+    );
+    private static readonly JsonMemberForm Samples = new(
+        "samples",
+        "a list of messages that the pattern matches, without timestamps",
+        "[\"widget0: firmware hang\"]",
+        Required: false
+    );
+
     /// <summary>Whether it looks like such a file.</summary>
     public static bool IsRuleFile(ReadOnlySpan<byte> utf8) =>
         JsonTree.TryParse(new SourceText("", utf8), out var root, out _)
@@ -69,6 +82,12 @@ public static class SiteRuleFile
     public static (ImmutableArray<SiteRule> Rules, ImmutableArray<TopologyProblem> Problems) Read(
         ReadOnlySpan<byte> utf8,
         string path
+    ) => Read(utf8, path, isBuiltIn: false);
+
+    internal static (ImmutableArray<SiteRule> Rules, ImmutableArray<TopologyProblem> Problems) Read(
+        ReadOnlySpan<byte> utf8,
+        string path,
+        bool isBuiltIn
     )
     {
         var text = new SourceText(path, utf8);
@@ -115,23 +134,45 @@ public static class SiteRuleFile
         }
 
         var names = new HashSet<string>();
+        var conditions = new ConditionRuleReader(isBuiltIn ? null : ConditionRule.BuiltIn, problems);
         var rules = items
             .Take(MaxRules)
             .Select(item => file.As<JsonTree.Object>(item, "a member of rules", Rules))
             .OfType<JsonTree.Object>()
-            .Select(rule => ReadRule(rule, names, problems))
+            .Select(rule => ReadRule(rule, names, conditions, isBuiltIn, problems))
             .ToImmutableArray();
+        conditions.CheckReferences(rules);
         return (rules, problems.InOrderOfText());
     }
 
-    private static SiteRule ReadRule(JsonTree.Object tree, HashSet<string> names, ProblemList problems)
+    private static SiteRule ReadRule(
+        JsonTree.Object tree,
+        HashSet<string> names,
+        ConditionRuleReader conditions,
+        bool isBuiltIn,
+        ProblemList problems
+    )
     {
-        var matchers = tree.Members.Count(member => member.Name is "pattern" or "signature");
-        var isOverride = matchers == 0 && tree.Members.Exists(member => member.Name == ConditionRuleReader.Form.Name);
+        var matchesMessages = Has(Pattern) || Has(ConditionRuleReader.Kind.Form);
+        var isRecovery = Has(ConditionRuleReader.Recovers);
+        var isOverride = !matchesMessages && !Has(Signature) && !isRecovery && Has(ConditionRuleReader.Form);
+        var needsNote = !isOverride && !isRecovery && !Has(Source);
         var rule = new JsonMembers(
             tree,
             "a rule",
-            [Name, Pattern, Signature, Severity, Note with { Required = !isOverride }, ConditionRuleReader.Form],
+            [
+                Name,
+                Pattern,
+                Signature,
+                Severity,
+                Note with
+                {
+                    Required = needsNote,
+                },
+                Source,
+                Samples,
+                .. ConditionRuleReader.Forms,
+            ],
             problems
         );
         var name = rule.GetLabel(Name);
@@ -140,7 +181,7 @@ public static class SiteRuleFile
             problems.Add(tree.Offset, Option, $"two rules are named {name}", "distinct names", "rename one");
         }
 
-        if (matchers != 1 && !isOverride)
+        if (matchesMessages == Has(Signature) && !isOverride)
         {
             problems.Add(
                 tree.Offset,
@@ -151,8 +192,8 @@ public static class SiteRuleFile
             );
         }
 
-        var condition = rule.Get<JsonTree.Object>(ConditionRuleReader.Form);
-        if (condition is not null && rule.Get<JsonTree.Text>(isOverride ? Severity : Signature) is { } stray)
+        var hasCondition = isRecovery || Has(ConditionRuleReader.Form);
+        if (hasCondition && rule.Get<JsonTree.Text>(isOverride ? Severity : Signature) is { } stray)
         {
             problems.Add(
                 stray.Offset,
@@ -163,16 +204,24 @@ public static class SiteRuleFile
             );
         }
 
-        return new(
+        var regex = Text(Pattern, value => value.Length <= MaxLength) is { } pattern
+            ? Compile(pattern, isBuiltIn, problems)
+            : null;
+        var read = new SiteRule(
             name ?? "",
-            Text(Pattern, value => value.Length <= MaxLength) is { } pattern ? Compile(pattern, problems) : null,
+            regex,
             Text(Signature, value => value.Length == 16 && value.All(char.IsAsciiHexDigit))?.Value.ToLowerInvariant(),
             Text(Severity, value => Severities.Contains(value))?.Value ?? "warning",
             Text(Note, value => value.Trim().Length is > 0 and <= MaxLength)?.Value.Trim() ?? ""
         )
         {
-            Condition = condition is null ? null : ConditionRuleReader.Read(condition, name, isOverride, problems),
+            Source = Text(Source, value => value.Trim().Length is > 0 and <= MaxLength)?.Value.Trim() ?? "",
+            Samples = ReadSamples(rule, isBuiltIn ? null : regex, problems),
+            IsBuiltIn = isBuiltIn,
         };
+        return conditions.Read(read, rule, tree.Offset, isOverride);
+
+        bool Has(JsonMemberForm form) => tree.Members.Exists(member => member.Name == form.Name);
 
         JsonTree.Text? Text(JsonMemberForm form, Func<string, bool> isValid)
         {
@@ -193,8 +242,34 @@ public static class SiteRuleFile
         }
     }
 
-    private static Regex? Compile(JsonTree.Text pattern, ProblemList problems)
+    private static ImmutableArray<string> ReadSamples(JsonMembers rule, Regex? pattern, ProblemList problems)
     {
+        var samples = (rule.Get<JsonTree.Array>(Samples)?.Items ?? [])
+            .Select(item => rule.As<JsonTree.Text>(item, "a member of samples", Samples))
+            .OfType<JsonTree.Text>()
+            .ToList();
+        foreach (var sample in samples.Where(sample => pattern?.IsMatch(sample.Value) == false))
+        {
+            problems.Add(
+                sample.Offset,
+                Option,
+                $"the pattern does not match the sample {sample.Shown}",
+                Samples.Expected,
+                "correct the pattern or the sample"
+            );
+        }
+
+        return [.. samples.Select(sample => sample.Value)];
+    }
+
+    private static Regex? Compile(JsonTree.Text pattern, bool isBuiltIn, ProblemList problems)
+    {
+        // The built-in patterns are anchored and tested. Automata for all of them would cost every agent megabytes.
+        if (isBuiltIn)
+        {
+            return new Regex(pattern.Value, RegexOptions.ExplicitCapture);
+        }
+
         var fault = "it matches an empty line";
         try
         {

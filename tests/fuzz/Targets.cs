@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using ClusterRas.Ctl.Maps;
+using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Fabric;
 using ClusterRas.Node;
 using ClusterRas.Node.Sources;

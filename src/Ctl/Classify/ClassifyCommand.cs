@@ -17,15 +17,24 @@ internal static class ClassifyCommand
         {
             Description =
                 "A console log, dmesg or journalctl output, syslog file or pstore record; - reads standard input",
+            Arity = ArgumentArity.ZeroOrOne,
         };
         var rules = new Option<string?>("--rules")
         {
-            Description = "Site rules with known-issue notes",
+            Description = "Site rules with known-issue notes and conditions",
             HelpName = "FILE",
         };
         var crashes = new Option<bool>("--crashes")
         {
             Description = "Print each crash with its cause and signature instead of lines",
+        };
+        var conditions = new Option<bool>("--conditions")
+        {
+            Description = "Print the conditions that a node with this log would set and clear",
+        };
+        var listRules = new Option<bool>("--list-rules")
+        {
+            Description = "Print the built-in condition rules, and read no log; with --json, as a rule file",
         };
         var command = new Command(
             "classify",
@@ -35,14 +44,36 @@ internal static class ClassifyCommand
             file,
             rules,
             crashes,
+            conditions,
+            listRules,
         };
         command.SetAction(
             async (parsed, stop) =>
             {
+                if (new[] { crashes, conditions, listRules }.Count(parsed.GetValue) > 1)
+                {
+                    throw RefusedException.Usage("use only one of --crashes, --conditions and --list-rules");
+                }
+
+                if (parsed.GetValue(listRules))
+                {
+                    if ((parsed.GetValue(file) ?? parsed.GetValue(rules)) is not null)
+                    {
+                        throw RefusedException.Usage(
+                            "--list-rules takes no file; to try rules on a log, use --conditions"
+                        );
+                    }
+
+                    RuleList.Write(surroundings.Out, asking.IsJson(parsed));
+                    return ExitCode.Done;
+                }
+
+                var log =
+                    parsed.GetValue(file)
+                    ?? throw RefusedException.Usage("FILE is missing; name a log file, or - for standard input");
                 List<string> errors = [];
-                var classifier = new KernelLogClassifier(
-                    parsed.GetValue(rules) is { } path ? SiteRuleFile.Load(path, errors) : []
-                );
+                var siteRules = parsed.GetValue(rules) is { } path ? SiteRuleFile.Load(path, errors) : [];
+                var classifier = new KernelLogClassifier(siteRules);
                 if (errors.Count > 0)
                 {
                     throw RefusedException.Usage(string.Join("\n  ", errors));
@@ -50,11 +81,24 @@ internal static class ClassifyCommand
 
                 var reader = new LogReader(classifier);
                 using var json = new JsonLinesOutput(reader, surroundings.Out);
-                IClassifyOutput output =
-                    parsed.GetValue(crashes) ? new CrashOutput(classifier, reader, surroundings, asking.IsJson(parsed))
-                    : asking.IsJson(parsed) ? json
-                    : new TextOutput(reader, surroundings.Out);
-                await RunAsync(parsed.GetValue(file)!, output, surroundings, stop).ConfigureAwait(false);
+                IClassifyOutput output = asking.IsJson(parsed) switch
+                {
+                    var isJson when parsed.GetValue(crashes) => new CrashOutput(
+                        classifier,
+                        reader,
+                        surroundings,
+                        isJson
+                    ),
+                    var isJson when parsed.GetValue(conditions) => new ConditionOutput(
+                        siteRules,
+                        reader,
+                        surroundings,
+                        isJson
+                    ),
+                    true => json,
+                    false => new TextOutput(reader, surroundings.Out),
+                };
+                await RunAsync(log, output, surroundings, stop).ConfigureAwait(false);
                 if (reader.QuotedLines > 0 && output != json)
                 {
                     surroundings.Note(

@@ -49,5 +49,6 @@ internal static class CommandExamples
         ("rasctl get sentry_reporter --node n03", "one driver of n03"),
         ("rasctl classify console.log --crashes", "each crash, with its cause"),
         ("dmesg | rasctl classify -", "the faults of this boot"),
+        ("dmesg | rasctl classify --conditions --rules rules.json -", "what these rules would set and clear"),
     ];
 }

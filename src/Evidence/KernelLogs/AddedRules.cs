@@ -9,6 +9,9 @@ internal static class AddedRules
     private const string Record = @"(?:\{(?<seq>\d+)\} ?)?\[Hardware Error\]: +";
     private const string Xid = @"NVRM: Xid \((?:PCI:)?(?<device>[0-9a-fA-F:.]+)[^)]*\): ";
     private const string XidCode = @"(?<code>\d+)(?:, pid='?(?<pid>\d+))?(?:'?, name=(?<comm>[^,]+))?";
+    private const string XidFailed =
+        @"(?:46|48|54|62|64|74|79|95|109|110|119|120|136|140|143|151|155|156|158)\b|(?:14[4-9]|150), .* Fatal +XC"
+        + @"|154, .* to 0x\w+ \((?:GPU Reset Required|Node Reboot Required|Drain and Reset)\)";
     private const string Nic = @"(?:\S+ ){0,2}(?<dev>\S+): ";
 
     public static readonly LineRule[] All =
@@ -66,8 +69,8 @@ internal static class AddedRules
                 + @"(?:Error \d+, type: (?<level>\w+)|section_type: (?<section>.+)|fru_text: (?<fru>\S.*)|DIMM location: (?<dimm>.+)"
                 + @"|device_id: (?<device>[0-9a-f]{4,}:[0-9a-f:.]+)|(?<location>(?:(?:node|card|module): ?\d+ ?)+))"
         ),
-        // Double-bit and uncontained ECC errors, failed row remapping, NVLink, a lost GPU and GSP failures.
-        new("gpu-xid", "critical", "NVRM: ", Xid + @"(?=(?:48|64|74|79|95|119|120|140)\b)" + XidCode),
+        // Those that set the condition gpu-failed; a test compares the two.
+        new("gpu-xid", "critical", "NVRM: ", Xid + $"(?={XidFailed})" + XidCode),
         // What a faulty application causes.
         new("gpu-xid", "warning", "NVRM: ", Xid + @"(?=(?:13|31|43|45)\b)" + XidCode),
         new("gpu-xid", "error", "NVRM: ", Xid + XidCode),

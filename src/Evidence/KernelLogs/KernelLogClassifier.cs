@@ -92,7 +92,7 @@ public sealed class KernelLogClassifier(ImmutableArray<SiteRule> siteRules)
     {
         foreach (var rule in siteRules)
         {
-            if (rule.Pattern?.IsMatch(message) == true)
+            if (rule.MarksKnownIssue && rule.Pattern?.IsMatch(message) == true)
             {
                 return rule;
             }

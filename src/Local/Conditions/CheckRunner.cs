@@ -1,4 +1,5 @@
 using ClusterRas.Evidence;
+using ClusterRas.Evidence.Conditions;
 using ClusterRas.Options;
 using ClusterRas.Processes;
 using ClusterRas.Protocol;

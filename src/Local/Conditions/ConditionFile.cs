@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using ClusterRas.Evidence.Conditions;
 using ClusterRas.Files;
 
 namespace ClusterRas.Node.Conditions;
@@ -65,11 +66,6 @@ internal sealed class ConditionFile(string path, ILogger log)
         }
     }
 }
-
-/// <param name="Positions">By type, the last log record that <paramref name="Conditions"/> accounts for.</param>
-internal sealed record SavedConditions(UInt128 Boot, Dictionary<string, long> Positions, SavedCondition[] Conditions);
-
-internal sealed record SavedCondition(Fault Fault, long Count, long Confirmed, long SeenAt);
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,

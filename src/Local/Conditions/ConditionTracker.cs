@@ -1,4 +1,5 @@
 using ClusterRas.Evidence;
+using ClusterRas.Evidence.Conditions;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
 
@@ -36,6 +37,18 @@ internal sealed class ConditionTracker : IFaultSink, IDisposable
         lock (gate)
         {
             if (table.Add(fault, position, Math.Min(atMs ?? now, now), now))
+            {
+                Wake(publishing);
+                Wake(saving);
+            }
+        }
+    }
+
+    public void Recover(Recovery recovery, long position)
+    {
+        lock (gate)
+        {
+            if (table.Recover(recovery, position, Now))
             {
                 Wake(publishing);
                 Wake(saving);

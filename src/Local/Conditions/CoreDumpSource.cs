@@ -1,5 +1,6 @@
 using System.Text.Json;
 using ClusterRas.Evidence;
+using ClusterRas.Evidence.Conditions;
 using ClusterRas.Options;
 using ClusterRas.Processes;
 

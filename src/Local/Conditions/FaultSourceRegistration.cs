@@ -1,3 +1,5 @@
+using ClusterRas.Evidence.Conditions;
+
 namespace ClusterRas.Node.Conditions;
 
 internal static class FaultSourceRegistration

@@ -29,6 +29,17 @@ internal sealed class MemberReader(JsonMembers members, ProblemList problems)
         return null;
     }
 
+    public bool? ReadFlag(JsonMemberForm form)
+    {
+        var literal = members.Get<JsonTree.Literal>(form);
+        if (literal is { Raw: "null" })
+        {
+            Refuse(literal, form);
+        }
+
+        return literal is null ? null : literal.Raw == "true";
+    }
+
     private void Refuse(JsonTree value, JsonMemberForm form) =>
         problems.Add(
             value.Offset,

@@ -52,6 +52,16 @@ public sealed class ConditionSettingsTests : IDisposable
     [InlineData(""" "name": "oops", "condition": { "clears": "reboot", "quiet_seconds": 5 } """, "clears is reboot")]
     [InlineData(""" "name": "quarantine", "pattern": "x", "note": "n", "condition": {} """, "rename the rule")]
     [InlineData(""" "name": "a", "signature": "0123456789abcdef", "note": "n", "condition": {} """, "a pattern")]
+    [InlineData(""" "name": "a", "pattern": "x", "recovers": ["fs-faild"] """, "did you mean \"fs-failed\"")]
+    [InlineData(""" "name": "a", "pattern": "x", "recovers": [] """, "recovers is empty")]
+    [InlineData(""" "name": "a", "recovers": ["oops"] """, "both or neither")]
+    [InlineData(""" "name": "a", "pattern": "x", "note": "n", "samples": ["y"] """, "does not match the sample")]
+    [InlineData(""" "name": "a", "pattern": "x", "note": "n", "ignore_seconds": 5 """, "only to a recovery")]
+    [InlineData(""" "name": "a", "kind": "oops", "note": "n" """, "sets or ends a condition")]
+    [InlineData(""" "name": "a", "pattern": "x", "note": "n", "condition": { "type": "a" } """, "not the type")]
+    [InlineData(""" "name": "a", "kind": "oops", "note": "n", "condition": { "type": "oops", "count": 2 } """, "both")]
+    [InlineData(""" "name": "oops", "condition": { "within_seconds": 5 } """, "a count above 1")]
+    [InlineData(""" "name": "oops", "condition": { "ends_with_boot": true } """, "no effect")]
     public void AMistakeInARule_IsOneProblem(string rule, string expected) =>
         SiteRuleFile
             .Read(Encoding.UTF8.GetBytes($$"""{ "version": 1, "rules": [{ {{rule}} }] }"""), "rules")

@@ -1,8 +1,9 @@
+using ClusterRas.Evidence.Conditions;
 using ClusterRas.Node.Sources.Tests;
 using ClusterRas.Options;
 using ClusterRas.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;
-using static ClusterRas.Node.Conditions.TrackedCondition;
+using static ClusterRas.Evidence.Conditions.TrackedCondition;
 using static ClusterRas.Protocol.ConditionSeverity;
 
 namespace ClusterRas.Node.Conditions.Tests;
@@ -248,6 +249,140 @@ public sealed class ConditionTableTests : IDisposable
         File.WriteAllText(scratch.Path("state"), content);
 
         StateFile.Load().ShouldBeNull();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void WhatAnOperatorClearedWhileTheNodeWasOff_StaysCleared(bool isCleared)
+    {
+        Add("machine-check");
+        Run();
+        Add("machine-check");
+        Restart(newBoot: 2);
+        if (isCleared)
+        {
+            log.Clear();
+        }
+
+        Run(Hour);
+
+        log.Count.ShouldBe(isCleared ? 0 : 1);
+        Add("machine-check");
+        Run(Minute);
+        Only.Count.ShouldBe(isCleared ? 1 : 3);
+    }
+
+    [Fact]
+    public void AWorseMessage_ReplacesTheReasonAtOnce_AndAMilderOneNever()
+    {
+        foreach (var (rank, expected) in new[] { (1, 1), (0, 1), (3, 3), (2, 3), (3, 3) })
+        {
+            table.Add(new("gpu-failed", "", $"{rank}") { Rank = rank }, null, now, now);
+            table.Add(new("gpu-failed", "", "mild"), null, now, now);
+            Run();
+            Only.Reason.ShouldBe($"{expected}");
+            Restart();
+            Run(Hour);
+        }
+    }
+
+    [Fact]
+    public void ARecovery_DoesNotEndWhatWaitsForAnOperator()
+    {
+        Restart(rules: """{ "name": "fs-failed", "condition": { "clears": "operator" } }""");
+        Add("fs-failed", "sda", position: 1);
+        table.Recover(new("fs-failed", "sda"), 2, now);
+        Run(Hour);
+
+        Types.ShouldBe(["fs-failed"]);
+    }
+
+    [Fact]
+    public void ARecovery_ThatTheClusterHasNotTaken_OutlastsARestart()
+    {
+        Add("fs-failed", "sda", position: 1);
+        Run();
+        isRefusing = true;
+        table.Recover(new("fs-failed", "sda"), 2, now);
+        Run();
+        Restart();
+        isRefusing = false;
+        Run();
+        Add("fs-failed", "sda", position: 1);
+        table.Recover(new("fs-failed", "sda"), 2, now);
+        Run();
+
+        log.ShouldBeEmpty();
+    }
+
+    /// <summary>More volumes than a type has subjects, and restarts that read the log again from its start.</summary>
+    [Fact]
+    public void ANode_IsCritical_ExactlyWhileAVolumeHasNotRecovered()
+    {
+        List<(string Volume, bool Fails)> messages = [];
+        HashSet<string> broken = [];
+        for (var seed = 0u; seed < 30; seed++)
+        {
+            log.Clear();
+            messages.Clear();
+            broken.Clear();
+            Restart(newBoot: seed + 2);
+            (reads, writes) = (0, 0);
+            var random = new Random((int)seed);
+            for (var step = 0; step < 80; step++)
+            {
+                var fails = step < 25 || random.Next(6) == 0;
+                var volume =
+                    fails || broken.Count == 0 ? $"v{random.Next(14)}" : broken.ElementAt(random.Next(broken.Count));
+                messages.Add((volume, fails));
+                _ = fails ? broken.Add(volume) : broken.Remove(volume);
+                Read(step, random.Next(2) * 3 * Minute);
+                if (random.Next(40) == 0)
+                {
+                    Restart();
+                    Enumerable.Range(0, step + 1).ToList().ForEach(position => Read(position, 0));
+                }
+
+                if (broken.Count == 0)
+                {
+                    Run(3 * Minute);
+                    log.ShouldBeEmpty($"seed {seed}");
+                }
+            }
+        }
+
+        void Read(int position, long pause)
+        {
+            var (volume, fails) = messages[position];
+            _ = fails
+                ? table.Add(new("fs-failed", volume, "r"), position, now, now)
+                : table.Recover(new("fs-failed", volume), position, now);
+            Run(pause);
+            var subjects = log.Values.Select(one => one.Subject).ToList();
+            (subjects.Contains(ConditionTable.OtherSubjects) || broken.IsSubsetOf(subjects)).ShouldBeTrue(
+                $"boot {boot}"
+            );
+        }
+    }
+
+    [Fact]
+    public void TheFileOfRelease030_IsRead_AndItsConditionsCanRecover()
+    {
+        File.WriteAllText(
+            scratch.Path("state"),
+            """
+            {"boot":1,"positions":{"fs-failed":7},"conditions":[{"fault":{"type":"fs-failed","subject":"sda","reason":"r",
+            "severity":null,"signature":"","location":"","trace":null},"count":1,"confirmed":0,"seen_at":5}]}
+            """
+        );
+        table.Restore(StateFile.Load()!, boot, now);
+        table.Recover(new("fs-failed", "sda"), 6, now);
+        Run();
+        Only.Subject.ShouldBe("sda");
+        table.Recover(new("fs-failed", "sda"), 8, now);
+        Run();
+        log.ShouldBeEmpty();
     }
 
     private void Add(string type, string subject = "", long? position = null, string reason = "r") =>

@@ -1,3 +1,4 @@
+using ClusterRas.Evidence.Conditions;
 using ClusterRas.Options;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,3 +1,4 @@
+using ClusterRas.Evidence.Conditions;
 using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Node.Sources.Kmsg;
 using ClusterRas.Node.Sources.Tests;
@@ -72,7 +73,13 @@ public sealed class KernelFaultTests
     [InlineData("a: 0000 [#1]  (41): /proc/41/oom_adj is deprecated")]
     [InlineData("XFS (sda): : vmalloc error: size 1, cpuset=Shutting down")]
     [InlineData("NVRM: Xid (PCI:0000:5e:00): 31, pid=4, name=trainer, MMU Fault")]
-    [InlineData("NVRM: Xid (PCI:0000:5e:00): 109, pid=4, name=trainer, CTX SWITCH TIMEOUT")]
+    [InlineData("BUG: 0000 [#1]  (41): /proc/41/oom_adj is deprecated")]
+    [InlineData("md/raid1:md0: active with 2 out of 2 mirrors")]
+    [InlineData("amdgpu 0000:46:00.0: amdgpu: 0 uncorrectable hardware errors detected in umc block")]
+    [InlineData("pcieport 0000:00:1c.0: AER: device recovery failed")]
+    [InlineData("ena 0000:00:05.0 eth0: Reset indication didn't turn on")]
+    [InlineData("EXT2-fs (loop1): error: remounting filesystem read-only")]
+    [InlineData("ata2: SATA link down (SStatus 0 SControl 300)")]
     [InlineData("I/O error, dev sr0, sector 0 op 0x0:(READ) flags 0x0")]
     [InlineData("blk_update_request: I/O error, dev fd0, sector 0")]
     [InlineData("EXT4-fs (loop3p1): Remounting filesystem read-only")]
@@ -124,7 +131,7 @@ public sealed class KernelFaultTests
             """
         );
 
-        sink.Faults[0].ShouldBe(new("boot-disk", "sda", "I/O error, dev sda, sector 1 (OPS-1)"));
+        sink.Faults[0].ShouldBe(new("boot-disk", "sda", "I/O error, dev sda, sector 1 (OPS-1)") { Rule = "boot-disk" });
         sink.Faults[1].Type.ShouldBe("disk-error");
     }
 

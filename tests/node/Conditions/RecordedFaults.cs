@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using ClusterRas.Evidence.Conditions;
 using ClusterRas.Options;
 
 namespace ClusterRas.Node.Conditions.Tests;
@@ -7,6 +8,8 @@ namespace ClusterRas.Node.Conditions.Tests;
 internal sealed class RecordedFaults : IFaultSink
 {
     public List<Fault> Faults { get; } = [];
+
+    public List<Recovery> Recoveries { get; } = [];
 
     public List<long?> Times { get; } = [];
 
@@ -27,6 +30,8 @@ internal sealed class RecordedFaults : IFaultSink
         Faults.Add(fault);
         Times.Add(atMs);
     }
+
+    public void Recover(Recovery recovery, long position) => Recoveries.Add(recovery);
 
     public void Pass(string check) => Passes++;
 }

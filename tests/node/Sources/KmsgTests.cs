@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using ClusterRas.Evidence.Conditions;
 using ClusterRas.Node.Sources.Kmsg;
 using ClusterRas.Protocol;
 using Microsoft.Extensions.Logging;

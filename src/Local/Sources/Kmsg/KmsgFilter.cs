@@ -1,3 +1,4 @@
+using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Sources.Kmsg;

@@ -1,4 +1,5 @@
 using System.Text;
+using ClusterRas.Evidence.KernelLogs;
 
 namespace ClusterRas.Node.Sources.Kmsg;
 

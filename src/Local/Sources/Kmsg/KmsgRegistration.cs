@@ -1,3 +1,4 @@
+using ClusterRas.Evidence.Conditions;
 using ClusterRas.Node.Conditions;
 
 namespace ClusterRas.Node.Sources.Kmsg;

@@ -1,3 +1,5 @@
+using ClusterRas.Evidence.Conditions;
+using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Node.Conditions;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;

@@ -1,3 +1,4 @@
+using ClusterRas.Evidence.Conditions;
 using ClusterRas.Fabric;
 using ClusterRas.Node.Conditions;
 using ClusterRas.Protocol;

@@ -1,4 +1,5 @@
 using System.Text;
+using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Node.Sources.Kmsg;
 using ClusterRas.Sentry.Settings;
 using Microsoft.Win32.SafeHandles;

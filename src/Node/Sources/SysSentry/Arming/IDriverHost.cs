@@ -1,3 +1,4 @@
+using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Node.Sources.Kmsg;
 using ClusterRas.Sentry.Settings;
 

@@ -1,7 +1,6 @@
 using ClusterRas.Evidence.KernelLogs;
-using ClusterRas.Node.Conditions;
 
-namespace ClusterRas.Node.Sources.Kmsg;
+namespace ClusterRas.Evidence.Conditions;
 
 /// <summary>An oops or hang whose stack trace the kernel is still printing.</summary>
 internal sealed class PendingTrace(
@@ -23,6 +22,8 @@ internal sealed class PendingTrace(
     private long lastLineMs;
     private int lines;
     private bool hasDieLine;
+
+    public string Type => fault.Type;
 
     /// <summary>Whether the kernel prints a trace after this line.</summary>
     public static bool Follows(in ClassifiedLine line) =>

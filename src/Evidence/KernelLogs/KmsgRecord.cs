@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace ClusterRas.Node.Sources.Kmsg;
+namespace ClusterRas.Evidence.KernelLogs;
 
 /// <summary>One record of /dev/kmsg: <c>priority,sequence,microseconds,flags[,...];text</c>.</summary>
 /// <param name="FromKernel">Facility 0, which user space cannot write.</param>

@@ -1,9 +1,8 @@
 using System.Collections.Immutable;
 using ClusterRas.Evidence.KernelLogs;
-using ClusterRas.Node.Conditions;
 using ClusterRas.Options;
 
-namespace ClusterRas.Node.Sources.Kmsg;
+namespace ClusterRas.Evidence.Conditions;
 
 /// <summary>Reports the faults in the kernel log, an oops or hang together with its stack trace. Runs on the reader's thread.</summary>
 /// <param name="isOwnLog">The timestamps are this machine's, so they date the backlog. Those of a file may be anyone's.</param>
@@ -22,8 +21,8 @@ internal sealed class KernelFaultWatch(ImmutableArray<SiteRule> siteRules, IFaul
         }
 
         var line = KernelLogClassifier.BuiltIn.ClassifyMessage(record.Text);
-        var fault = rules.Find(record, line);
-        var startsTrace = fault is not null && PendingTrace.Follows(line);
+        var (found, recoveries) = rules.Match(record, line.Kind);
+        var startsTrace = found.Count > 0 && PendingTrace.Follows(line);
         if (pending is not null && (pending.EndedBefore(record) || (startsTrace && !pending.Includes(record, line))))
         {
             Finish();
@@ -31,13 +30,21 @@ internal sealed class KernelFaultWatch(ImmutableArray<SiteRule> siteRules, IFaul
 
         // The log's clock drifts from the monotonic one. Allowing 200 ppm keeps a recent fault from being taken for an old one.
         long? atMs = isOwnLog && !isLive ? record.Microseconds / 1000 + record.Microseconds / 5_000_000 : null;
+        foreach (var recovery in recoveries)
+        {
+            FinishIfOf(recovery.Type);
+            faults.Recover(recovery, record.Sequence);
+        }
+
+        foreach (var fault in startsTrace ? found.SkipLast(1) : found)
+        {
+            FinishIfOf(fault.Type);
+            faults.Report(fault, record.Sequence, atMs);
+        }
+
         if (startsTrace)
         {
-            pending ??= new(fault!, record, line, atMs, classifier);
-        }
-        else if (fault is not null)
-        {
-            faults.Report(fault, record.Sequence, atMs);
+            pending ??= new(found[^1], record, line, atMs, classifier);
         }
 
         if (pending?.Add(record, line, nowMs) == true)
@@ -55,6 +62,15 @@ internal sealed class KernelFaultWatch(ImmutableArray<SiteRule> siteRules, IFaul
         }
 
         pids?.Poll(nowMs);
+    }
+
+    // Positions must grow within a type.
+    private void FinishIfOf(string type)
+    {
+        if (pending?.Type == type)
+        {
+            Finish();
+        }
     }
 
     private void Finish()

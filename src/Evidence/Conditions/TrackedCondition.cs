@@ -1,6 +1,6 @@
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Conditions;
+namespace ClusterRas.Evidence.Conditions;
 
 /// <summary>One condition as this node knows it, and when the cluster is next due to hear of it. Times are monotonic milliseconds.</summary>
 internal sealed class TrackedCondition(Fault fault, ConditionPolicy policy, long seenAt)
@@ -9,7 +9,10 @@ internal sealed class TrackedCondition(Fault fault, ConditionPolicy policy, long
     public const long Minute = 60_000;
     public const long Hour = 60 * Minute;
 
+    private const long RecoveryHold = 5000;
+
     private long countAtRead;
+    private int rankAtWrite;
     private long writtenAt;
     private long confirmedAt;
     private int writes;
@@ -39,6 +42,15 @@ internal sealed class TrackedCondition(Fault fault, ConditionPolicy policy, long
     /// <summary>The last run of its check succeeded.</summary>
     public bool HasPassed { get; set; }
 
+    /// <summary>The faults that no recovery has ended.</summary>
+    public OpenFaults Open { get; } = new();
+
+    /// <summary>When the last of them ended; null: some are open.</summary>
+    public long? RecoveredAt { get; set; }
+
+    /// <summary>The rank of the reason in the log.</summary>
+    public int ShownRank { get; set; }
+
     /// <summary>What the log holds; null: nothing.</summary>
     public Condition? Published { get; private set; }
 
@@ -51,8 +63,9 @@ internal sealed class TrackedCondition(Fault fault, ConditionPolicy policy, long
     public long EndsAt =>
         Clearing switch
         {
-            ConditionClearing.QuietTime => SeenAt + policy.PeriodMs + Penalty,
+            ConditionClearing.QuietTime => Math.Min(SeenAt + policy.PeriodMs + Penalty, RecoveryEndsAt),
             ConditionClearing.Check when HasPassed => SeenAt + Penalty,
+            ConditionClearing.Reboot => RecoveryEndsAt,
             _ => Never,
         };
 
@@ -60,7 +73,7 @@ internal sealed class TrackedCondition(Fault fault, ConditionPolicy policy, long
     public long ConfirmAt =>
         Published is not null && Count > Confirmed ? confirmedAt + (1000L << Math.Min(confirmations, 5)) : Never;
 
-    /// <summary>A new severity is written at once. A count is written after 2 s, 8 s, 32 s and so on, then hourly.</summary>
+    /// <summary>A new severity or a worse reason is written at once. A count is written after 2 s, 8 s, 32 s and so on, then hourly.</summary>
     public long UpdateAt
     {
         get
@@ -70,7 +83,7 @@ internal sealed class TrackedCondition(Fault fault, ConditionPolicy policy, long
                 return Never;
             }
 
-            if (Severity != published.Severity || Clearing != published.Clearing)
+            if (Severity != published.Severity || Clearing != published.Clearing || HasWorseReason)
             {
                 return RetryAt;
             }
@@ -81,14 +94,22 @@ internal sealed class TrackedCondition(Fault fault, ConditionPolicy policy, long
         }
     }
 
-    /// <summary>Of kernel faults the first is shown, because later ones tend to be its consequences.</summary>
+    /// <summary>A flapping condition has to stay recovered for a while, which bounds the writes.</summary>
+    private long RecoveryEndsAt => RecoveredAt + (Flaps == 0 ? 0 : RecoveryHold << Flaps) ?? Never;
+
+    private bool HasWorseReason => Fault.Rank > ShownRank;
+
+    /// <summary>Of kernel faults of one rank the first is shown, because later ones tend to be its consequences.</summary>
     private bool ShowsLatest => Fault.Type is Fault.Check or Fault.ProcessCrash;
 
     private ConditionClearing Clearing =>
         Published?.Clearing == ConditionClearing.Operator ? ConditionClearing.Operator : policy.Clearing;
 
-    public Condition ToCondition() =>
-        Published is { } first && !ShowsLatest
+    /// <summary>What to write next.</summary>
+    public Condition OnWriting()
+    {
+        rankAtWrite = Published is null ? Fault.Rank : Math.Max(Fault.Rank, ShownRank);
+        return Published is { } first && !ShowsLatest && !HasWorseReason
             ? first with
             {
                 Severity = Severity,
@@ -101,17 +122,20 @@ internal sealed class TrackedCondition(Fault fault, ConditionPolicy policy, long
                 Signature = Fault.Signature,
                 Location = Fault.Location,
             };
+    }
 
     public void Repeat(Fault repeat, long at)
     {
-        Fault = ShowsLatest || Count == Confirmed ? repeat : Fault;
+        var isShown = Count == Confirmed && !HasWorseReason;
+        Fault = ShowsLatest || isShown || repeat.Rank > Fault.Rank ? repeat : Fault;
+        RecoveredAt = null;
         confirmations = at - SeenAt > Minute ? 0 : confirmations;
         (Count, SeenAt, HasPassed) = (Count + 1, Math.Max(SeenAt, at), false);
     }
 
     public void OnWritten(Condition condition, long now)
     {
-        (Published, Confirmed) = (condition, condition.Count);
+        (Published, Confirmed, ShownRank) = (condition, condition.Count, rankAtWrite);
         (writtenAt, confirmedAt, writes) = (now, now, writes + 1);
     }
 

@@ -1,7 +1,7 @@
 using ClusterRas.Options;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Conditions;
+namespace ClusterRas.Evidence.Conditions;
 
 /// <param name="Severity">For a check: that of a run without a result.</param>
 /// <param name="PeriodMs">The quiet time, or the interval of a check.</param>
@@ -10,7 +10,13 @@ internal sealed record ConditionPolicy(
     ConditionClearing Clearing,
     long PeriodMs,
     bool EndsWithBoot
-);
+)
+{
+    /// <summary>The occurrences within <see cref="WithinMs"/> that set the condition.</summary>
+    public int Count { get; init; } = 1;
+
+    public long WithinMs { get; init; }
+}
 
 /// <summary>The rules in force on this node: the built-in ones as the site has changed them, the site's own, and its checks.</summary>
 internal sealed class ConditionPolicies
@@ -59,5 +65,9 @@ internal sealed class ConditionPolicies
                 },
                 rule.QuietSeconds * 1000L,
                 rule is { Clears: "reboot" } or { Clears: "quiet", IsKernelState: true }
-            );
+            )
+            {
+                Count = rule.Count,
+                WithinMs = rule.WithinSeconds * 1000L,
+            };
 }

@@ -1,8 +1,8 @@
 using ClusterRas.Protocol;
-using static ClusterRas.Node.Conditions.TrackedCondition;
+using static ClusterRas.Evidence.Conditions.TrackedCondition;
 using Key = (string Type, string Subject);
 
-namespace ClusterRas.Node.Conditions;
+namespace ClusterRas.Evidence.Conditions;
 
 /// <summary>What to ask of the cluster next.</summary>
 internal abstract record ConditionStep
@@ -30,6 +30,10 @@ internal sealed class ConditionTable(ConditionPolicies policies)
     private readonly OrderedDictionary<Key, (int Flaps, long At)> ended = [];
     private readonly HashSet<string> passedChecks = [];
     private readonly Queue<Key> obsolete = [];
+    private readonly RepeatWindows repeats = new();
+
+    /// <summary>Recoveries of conditions that this table does not have, but the cluster's log may still.</summary>
+    private readonly OrderedDictionary<Key, long> untrackedRecoveries = [];
 
     /// <summary>Conditions in the log that only an operator can remove, and that no rule of this node explains.</summary>
     private int foreign;
@@ -40,7 +44,14 @@ internal sealed class ConditionTable(ConditionPolicies policies)
     /// <returns>Whether the next step may be due earlier now.</returns>
     public bool Add(Fault fault, long? position, long at, long now)
     {
-        if (policies.Find(fault.Type, fault.Subject) is not { } policy || !Advance(fault.Type, position))
+        if (policies.Find(fault.Type, fault.Subject) is not { } policy)
+        {
+            return false;
+        }
+
+        // A log that is read again also fills the windows again.
+        untrackedRecoveries.Remove((fault.Type, fault.Subject));
+        if (!repeats.Add((fault.Type, fault.Subject), at, policy) || !Advance(fault.Type, position))
         {
             return false;
         }
@@ -50,6 +61,7 @@ internal sealed class ConditionTable(ConditionPolicies policies)
             return false;
         }
 
+        var origin = OpenFaults.NameOf(fault.Subject, fault.Part);
         if (fault.Type == Fault.Check)
         {
             passedChecks.Remove(fault.Subject);
@@ -65,15 +77,45 @@ internal sealed class ConditionTable(ConditionPolicies policies)
         var severity = fault.Severity ?? policy.Severity;
         if (!tracked.TryGetValue((fault.Type, fault.Subject), out var one))
         {
-            one = new(fault, policy, at) { Severity = severity };
+            one = new(fault, policy, at) { Severity = severity, Count = policy.Count };
+            one.Open.Add(origin, position);
             one.Flaps = FlapsOnReturn(one, at);
             tracked.Add(one.Key, one);
             return true;
         }
 
-        var isFirstRepeat = one.Count == one.Confirmed;
+        var isUrgent = one.Count == one.Confirmed || fault.Rank > one.Fault.Rank || one.RecoveredAt is not null;
         one.Repeat(fault, at);
-        return (fault.Type == Fault.Check && Regrade(one, severity, at)) || isFirstRepeat;
+        one.Open.Add(origin, position);
+        return (fault.Type == Fault.Check && Regrade(one, severity, at)) || isUrgent;
+    }
+
+    /// <returns>Whether a condition has changed.</returns>
+    public bool Recover(Recovery recovery, long position, long now)
+    {
+        var key = (recovery.Type, recovery.Subject);
+        if (policies.Find(key.Type, key.Subject) is null or { Clearing: ConditionClearing.Operator })
+        {
+            return false;
+        }
+
+        if (recovery.Part is null && !tracked.ContainsKey(key))
+        {
+            RememberRecovery(key, now);
+        }
+
+        var origin = OpenFaults.NameOf(recovery.Subject, recovery.Part);
+        var isChanged = false;
+        foreach (var holder in (Key[])[key, (key.Type, OtherSubjects)])
+        {
+            if (tracked.TryGetValue(holder, out var one) && one.Open.Remove(origin, position))
+            {
+                one.RecoveredAt = one.Open.IsEmpty ? now : null;
+                isChanged = true;
+            }
+        }
+
+        return isChanged;
     }
 
     /// <returns>Whether the check had not passed before.</returns>
@@ -124,6 +166,11 @@ internal sealed class ConditionTable(ConditionPolicies policies)
             {
                 tracked.Remove(one.Key);
                 RememberEnd(one, now);
+                if (one.RecoveredAt is not null)
+                {
+                    RememberRecovery(one.Key, now);
+                }
+
                 return new ConditionStep.Clear(one.Key.Type, one.Key.Subject);
             }
         }
@@ -173,7 +220,7 @@ internal sealed class ConditionTable(ConditionPolicies policies)
         foreach (var one in missing)
         {
             one.OnMissing();
-            if (one.Count <= 0 || one.HasPassed)
+            if (one.Count <= 0 || one.HasPassed || one.RecoveredAt is not null)
             {
                 tracked.Remove(one.Key);
             }
@@ -198,7 +245,11 @@ internal sealed class ConditionTable(ConditionPolicies policies)
                 .. from one in tracked.Values
                 where one.Fault.Type != Fault.Check
                 let fault = one.Count > one.Confirmed ? one.Fault : one.Fault with { Trace = null }
-                select new SavedCondition(fault, one.Count, one.Confirmed, one.SeenAt),
+                select new SavedCondition(fault, one.Count, one.Confirmed, one.SeenAt)
+                {
+                    Open = one.Open.Save(),
+                    ShownRank = one.ShownRank,
+                },
             ]
         );
 
@@ -210,21 +261,34 @@ internal sealed class ConditionTable(ConditionPolicies policies)
             positions[type] = position;
         }
 
-        foreach (var (fault, count, confirmed, seenAt) in saved.Conditions)
+        foreach (var condition in saved.Conditions)
         {
+            var (fault, count, confirmed, seenAt) = condition;
             if (policies.Find(fault.Type, fault.Subject) is { } policy && (isSameBoot || !policy.EndsWithBoot))
             {
-                tracked[(fault.Type, fault.Subject)] = new(fault, policy, isSameBoot ? Math.Min(seenAt, now) : now)
+                var one = new TrackedCondition(fault, policy, isSameBoot ? Math.Min(seenAt, now) : now)
                 {
                     Count = count,
-                    Confirmed = confirmed,
+
+                    // An operator who cleared it while the node was off meant all that the last boot had logged.
+                    Confirmed = isSameBoot || confirmed == 0 ? confirmed : count,
+                    ShownRank = condition.ShownRank,
                 };
+
+                // Release 0.3.0 saved only the position of the type.
+                foreach (var (origin, position) in condition.Open ?? new() { [fault.Subject] = PositionOf(fault.Type) })
+                {
+                    one.Open.Add(origin, isSameBoot ? position : -1);
+                }
+
+                one.RecoveredAt = one.Open.IsEmpty ? now : null;
+                tracked[one.Key] = one;
             }
         }
     }
 
     private static ConditionStep.Write Write(TrackedCondition one) =>
-        new(one.ToCondition(), one.Severity == one.Published?.Severity ? null : one.Fault.Trace);
+        new(one.OnWriting(), one.Severity == one.Published?.Severity ? null : one.Fault.Trace);
 
     /// <summary>The number of active conditions at which one of this severity has to wait. The last place is for quarantine.</summary>
     private static int LimitOf(ConditionSeverity severity) =>
@@ -245,9 +309,11 @@ internal sealed class ConditionTable(ConditionPolicies policies)
             || published.TrueForAll(other => other.Severity < one.Severity);
     }
 
+    private long PositionOf(string type) => positions.GetValueOrDefault(type, -1);
+
     private bool Advance(string type, long? position)
     {
-        if (position is null || position <= positions.GetValueOrDefault(type, -1))
+        if (position is null || position <= PositionOf(type))
         {
             return position is null;
         }
@@ -278,12 +344,25 @@ internal sealed class ConditionTable(ConditionPolicies policies)
         return severity != before;
     }
 
-    private TrackedCondition Adopt(Condition condition, ConditionPolicy policy, long now) =>
-        new(new(condition.Type, condition.Subject, condition.Reason, Location: condition.Location), policy, now)
+    private TrackedCondition Adopt(Condition condition, ConditionPolicy policy, long now)
+    {
+        var fault = new Fault(condition.Type, condition.Subject, condition.Reason, Location: condition.Location);
+        var one = new TrackedCondition(fault, policy, now)
         {
             Severity = condition.Type == Fault.Check ? condition.Severity : policy.Severity,
             HasPassed = condition.Type == Fault.Check && passedChecks.Contains(condition.Subject),
         };
+        if (untrackedRecoveries.TryGetValue(condition.Key, out var at))
+        {
+            one.RecoveredAt = at;
+        }
+        else
+        {
+            one.Open.Add(condition.Subject, PositionOf(condition.Type));
+        }
+
+        return one;
+    }
 
     private ConditionStep.Read StartRead()
     {
@@ -297,6 +376,15 @@ internal sealed class ConditionTable(ConditionPolicies policies)
 
     private int FlapsOnReturn(TrackedCondition one, long at) =>
         ended.Remove(one.Key, out var last) && at - last.At < Hour ? Math.Min(last.Flaps + 1, FlapsMax) : 0;
+
+    private void RememberRecovery(Key key, long now)
+    {
+        untrackedRecoveries[key] = now;
+        if (untrackedRecoveries.Count > EndedMax)
+        {
+            untrackedRecoveries.RemoveAt(0);
+        }
+    }
 
     private void RememberEnd(TrackedCondition one, long now)
     {

@@ -1,7 +1,6 @@
 using System.Globalization;
-using ClusterRas.Node.Conditions;
 
-namespace ClusterRas.Node.Sources.Kmsg;
+namespace ClusterRas.Evidence.Conditions;
 
 /// <summary>Compares the number of tasks with the kernel's limits, because the kernel logs nothing when it reaches them.</summary>
 internal sealed class PidTableWatch(string proc, IFaultSink faults)
