@@ -6,7 +6,8 @@ namespace ClusterRas.E2e.Health;
 /// <summary>Faults that the guest's kernel survives set conditions, and a quiet time, an operator and a reboot clear them.</summary>
 internal static class ConditionScenarios
 {
-    private const string RulesPath = "/etc/clusterras/rules.json";
+    public const string RulesPath = "/etc/clusterras/rules.json";
+
     private const string Oops = "critical oops";
     private const string LostGpu = "critical gpu-failed 0000:5e:00";
 
@@ -27,7 +28,7 @@ internal static class ConditionScenarios
                     QemuOptions = "-M q35 -device pcie-root-port,id=root-port,chassis=1,addr=0x10",
                     KernelOptions = "pcie_ports=native",
                     Drivers = ["brd", "loop"],
-                    SetupAsync = cluster => cluster.Guest.WriteFileAsync(RulesPath, Rules.ToArray()),
+                    SetupAsync = WriteRulesAsync,
                 },
             },
         ];
@@ -41,6 +42,8 @@ internal static class ConditionScenarios
               { "name": "rcu-stall", "condition": { "severity": "off" } }
             ] }
             """u8;
+
+    public static Task WriteRulesAsync(Cluster cluster) => cluster.Guest.WriteFileAsync(RulesPath, Rules.ToArray());
 
     private static async Task<Outcome> RunAsync(Cluster cluster)
     {
