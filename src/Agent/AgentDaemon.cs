@@ -2,6 +2,7 @@ using ClusterRas.Evidence;
 using ClusterRas.Node.Conditions;
 using ClusterRas.Node.Sources;
 using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Node.Sources.Kmsg;
 using ClusterRas.Options;
 
 namespace ClusterRas.Node.AgentMode;
@@ -97,6 +98,7 @@ internal static class AgentDaemon
             .AddWorker("host name", (_, stop) => FollowHostNameAsync(stop))
             .AddWorker("self-check", (_, stop) => check.RunAsync(stop))
             .AddWorker("rasctl socket", (_, stop) => control.RunAsync(stop))
+            .AddWorker("console marker", (_, stop) => PrintMarkersAsync(new(options), contact, stop))
             .AddSystemdWatchdog(_ => WhenRunningAsync(heartbeats))
             .AddLocalSources(
                 options,
@@ -123,6 +125,14 @@ internal static class AgentDaemon
         {
             status.Save();
             spool.File.Retry();
+        }
+    }
+
+    private static async Task PrintMarkersAsync(MarkerPrinter printer, ServerContact contact, CancellationToken stop)
+    {
+        await foreach (var _ in contact.MarkerRequests.ReadAllAsync(stop).ConfigureAwait(false))
+        {
+            await printer.PrintAsync(stop).ConfigureAwait(false);
         }
     }
 

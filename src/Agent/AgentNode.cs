@@ -78,7 +78,7 @@ internal sealed class AgentNode(
     private static BootDetails? RecordedIn(V1.AgentHistory? history) =>
         history?.Details is { } wire
         && (wire.AgentVersion == RasdHost.Version || history.FeatureLevel < FeatureLevels.Inventory)
-            ? new(wire.Kernel, wire.Taint, wire.Model, wire.Firmware)
+            ? new(wire.Kernel, wire.Taint, wire.Model, wire.Firmware) { SystemUuid = wire.SystemUuid }
             : null;
 
     private static AsyncUnaryCall<V1.AgentDone> Send(

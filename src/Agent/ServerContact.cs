@@ -24,6 +24,7 @@ internal sealed class ServerContact
     private readonly Channel<(NodeId, long)> readinessRequests = Channel.CreateBounded<(NodeId, long)>(
         Limits.NodeCountMax
     );
+    private readonly Channel<NodeId> markerRequests = Channel.CreateBounded<NodeId>(1);
     private (NodeId? Node, long At) master = (null, Never);
     private uint? revision;
     private long refusedAt = Never;
@@ -33,6 +34,9 @@ internal sealed class ServerContact
 
     /// <summary>The replies that asked for the doctor's results.</summary>
     public ChannelReader<(NodeId Server, long AtMs)> ReadinessRequests => readinessRequests.Reader;
+
+    /// <summary>The servers that asked for the console marker.</summary>
+    public ChannelReader<NodeId> MarkerRequests => markerRequests.Reader;
 
     /// <summary>The last master that a server named.</summary>
     public NodeId? Master
@@ -126,6 +130,11 @@ internal sealed class ServerContact
             Volatile.Write(ref heardAt[index], at);
             master = reply.Master is not null && at >= master.At ? (reply.Master, at) : master;
             revision = reply.Master == reply.Server ? reply.Revision : revision;
+        }
+
+        if (reply.WantsMarker)
+        {
+            markerRequests.Writer.TryWrite(reply.Server);
         }
 
         if (reply.WantsReadiness)

@@ -35,6 +35,12 @@ public sealed record ClusterView(
     /// <summary>The node is heard on at least one rail.</summary>
     public bool IsHeard(NodeId node) => HealthOf(node) is NodeHealth.Up or NodeHealth.Degraded;
 
+    /// <summary>The boot of a node that is heard and has no open failure; null: it is not healthy.</summary>
+    internal BootId? HealthyBoot(NodeId node) =>
+        IsHeard(node) && Book.OpenFatal(node) is not { IsDrill: false }
+            ? Book.Lives.GetValueOrDefault(node)?.Current.Boot
+            : null;
+
     /// <summary>When the node was last heard here; null: not by this process.</summary>
     public Instant? HeardAt(NodeId node) => At - Status?.HeardAgo(node);
 }

@@ -246,6 +246,10 @@ public abstract record EntryPayload
     /// <summary>What a node runs in a boot; it replaces an earlier description. From <see cref="FeatureLevels.Safeguards"/>.</summary>
     public sealed record BootDescribed(NodeId Node, BootId Boot, BootDetails Details, long UptimeMs) : EntryPayload;
 
+    /// <summary>A node's BMC or console was tested. From <see cref="FeatureLevels.Inventory"/>.</summary>
+    /// <param name="Replaces">The entry of the current proof, or zero. The master checks it, so a late copy cannot undo a change.</param>
+    public sealed record AccessChecked(NodeId Node, AccessProof Proof, LogIndex Replaces) : EntryPayload;
+
     /// <summary>An agent is new, or has new addresses. From <see cref="FeatureLevels.Agents"/>, like the next three.</summary>
     /// <param name="Token">The serial of its join token.</param>
     public sealed record AgentRegistered(NodeId Node, string Name, EquatableArray<HostPort> Addresses, string Token)

@@ -220,6 +220,7 @@ public sealed partial class NodeMachine
             EntryPayload.ConditionRequested request => ConditionController.Holds(Book, request),
             EntryPayload.JoinRefused refused => Book.RefusedJoins.Holds(refused),
             EntryPayload.Revoked revoked => Revocations.Holds(revoked),
+            EntryPayload.AccessChecked tested => Book.Proofs.Holds(tested),
             EntryPayload.BootDescribed described => Book.Boots.Holds(described),
             EntryPayload.Opened { IsFoundAtBoot: true } ended => UncleanEnd.Find(Book, ended.Victim, ended.Life)
                 is not null,

@@ -60,7 +60,7 @@ internal static class EvidenceView
         view.PrecedingConditions.Add(Preceding(book, incident).Select(ConditionMessages.Of));
         if (book.Boots.Of(incident) is { } boot)
         {
-            view.BootDetails = BootEntries.Write(boot.Details, boot.UptimeMsAt(incident));
+            view.BootDetails = BootEntries.Write(boot.Details with { SystemUuid = "" }, boot.UptimeMsAt(incident));
         }
 
         if (group is not null)

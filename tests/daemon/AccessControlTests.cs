@@ -16,7 +16,7 @@ public sealed partial class AccessControlTests : IDisposable
     private static readonly Dictionary<AccessRole, string> Needs = new()
     {
         [AccessRole.Node] =
-            "Open Bulk StoreText StoreTexts FindConsole RelayRead RelaySysRq RelayAttach RelayPower RelayAnalysis",
+            "Open Bulk StoreText StoreTexts FindConsole RelayRead RelaySysRq RelayAttach RelayPower RelayVouch PrintMarker RelayAnalysis",
         [AccessRole.Viewer] =
             "Watch GetStatus GetStats ListIncidents GetIncident ConfirmDeath ListMutes ListRefusedJoins ListNodes ListActs GetText GetTopology GetSettings GetMonitorStatus ReadConsole ReadPower CheckNode CheckCluster Check List ServerReflectionInfo",
         [AccessRole.Join] = "Join",
@@ -37,6 +37,8 @@ public sealed partial class AccessControlTests : IDisposable
         "RelaySysRq",
         "RelayAttach",
         "RelayPower",
+        "RelayVouch",
+        "PrintMarker",
         "RelayAnalysis",
     ];
 

@@ -10,20 +10,22 @@ namespace ClusterRas.Daemon.Tests;
 [SupportedOSPlatform("linux")]
 public sealed class PowerTests : IDisposable
 {
-    private readonly List<ChildProcess> processes = [];
+    private readonly List<IDisposable> parts = [];
     private readonly RealCluster cluster = new(3, tuning: new Tuning([new(ClusterOption.AgentPort, Ports.Next())]));
     private string[] credentials = [];
 
     public void Dispose()
     {
-        processes.ForEach(process => process.Dispose());
+        parts.ForEach(part => part.Dispose());
         cluster.Dispose();
     }
 
     [Fact]
     public async Task AnAgentsPowerLoss_GetsItsCause_AndOnlyACurrentReadingConfirmsIt()
     {
+        // The agent has no SMBIOS UUID of its own, so only its marker can verify the BMC.
         var bmc = await StartBmcAsync("c1");
+        UseBmcs(("c1", bmc));
         await bmc.LogAsync(SimulatedBmc.DimmError);
         StorePassword("mistyped");
         var files = await TlsFiles.StartAsync(cluster);
@@ -32,7 +34,7 @@ public sealed class PowerTests : IDisposable
         var agent = await StartAgentAsync(files, address);
         await ShowsAsync("health --node n2", "Unable to establish");
         StorePassword(SimulatedBmc.Password);
-        await cluster.SaidAsync(cluster[2], "Working BMCs: 1");
+        await cluster.SaidAsync(cluster[2], "The BMC of c1 is verified: a line that the node's kernel printed");
         (await RunAsync("power status c1")).ShouldBe("c1: power on\nexit 0");
         (await RunAsync("power is-off n3")).ShouldEndWith("set sol_consoles on a node that reaches it\nexit 1");
 
@@ -58,8 +60,10 @@ public sealed class PowerTests : IDisposable
     [Fact]
     public async Task APanickedNode_IsCycledOnce_ButNotInMaintenanceQuarantineOrADryRun()
     {
-        using var conmand = new SimulatedConmand("n3");
         var (bmc, host) = (await StartBmcAsync("n3"), cluster[2]);
+        UseBmcs(("n3", bmc));
+        SetUuid(cluster[3], bmc);
+        cluster[3].Options.AddRange(KernelLogOptions("n3"));
 
         // Records the command lines that ipmitool gets.
         await Command.OutputOfAsync(
@@ -71,18 +75,20 @@ public sealed class PowerTests : IDisposable
         );
         host.Around = ["env", $"PATH={cluster.Folder}:/usr/sbin:/usr/bin:/bin"];
         host.Options.AddRange([
-            conmand.Option,
             "--hang-policy=collect",
             "--power-delay=1s",
             "--power-agent-options=power_wait=0",
             "--power-recovery=dry-run",
         ]);
         await cluster.StartAsync();
+        await cluster.SaidAsync(host, "The BMC of n3 is verified: its system GUID is the node's SMBIOS UUID");
+        await cluster.SaidAsync(host, "The console of n3 is verified: it carries the kernel's text and echoes typing");
         var mute = JsonNode.Parse(
             (await Rasctl.RunAsync(cluster.TopologyPath, "maintenance", "n3", "--for", "1h", "--json")).Out
         )!["id"];
         await cluster.AckedAsync(cluster[3].Kernel.Tell(RealCluster.Panic(3)));
         cluster[3].Freeze();
+        parts.OfType<SimulatedSerialPort>().Single().Echoes = false;
         await cluster.SaidAsync(host, "not started: the node is in maintenance");
         await ShowsAsync("nodes quarantine n3 --why test --node n1", "exit 0");
         await ShowsAsync($"mute end {mute} --node n1", "exit 0");
@@ -108,21 +114,132 @@ public sealed class PowerTests : IDisposable
         (calls + string.Concat(host.Log())).ShouldNotContain(SimulatedBmc.Password);
     }
 
+    [Fact]
+    public async Task ACycle_WaitsForProofAndForAManualBoot_AndAnotherServerEndsItWithThePowerOn()
+    {
+        var (bmc, first, second) = (await StartBmcAsync("n3"), cluster[2], cluster[1]);
+        parts.OfType<SimulatedSerialPort>().Single().Echoes = false;
+        UseBmcs(("n3", bmc));
+        first.Options.AddRange([
+            "--hang-policy=collect",
+            "--power-delay=1s",
+            "--power-agent-options=power_wait=0",
+            "--power-agent-options=power_timeout=1",
+            "--power-recovery=on",
+        ]);
+        await cluster.StartAsync();
+        await cluster.SaidAsync(first, "The BMC of n3 is unverified");
+        await ShowsAsync("health --node n2", "rasctl power vouch n3 console");
+        (await RunAsync("power status n3")).ShouldBe("n3: power on (unverified BMC)\nexit 0");
+        await cluster.AckedAsync(cluster[3].Kernel.Tell(RealCluster.Panic(3)));
+        cluster[3].Freeze();
+        await ShowsAsync($"events show {await OpenIncidentAsync("n3")} --json --node n1", "on (unverified BMC)");
+        await cluster.SaidAsync(first, $"not started: BMC 127.0.0.1:{bmc.Port} is not verified");
+        await ShowsAsync("power vouch n3 bmc --why label --node n1", "exit 0");
+        await cluster.SaidAsync(first, "not started: the console is not verified");
+
+        // The BMC's clock is set back, so that this record is recent however slow the test is.
+        await bmc.RunAsync("raw 0x0a 0x49 0 0 0 0x50");
+        await bmc.LogAsync(SimulatedBmc.Boot);
+        await bmc.RunAsync("raw 0x0a 0x49 0 0 0 0x40");
+        await cluster.SaidAsync(first, "the delay starts again, because the BMC has logged a restart");
+        bmc.Switches.ShouldBeEmpty();
+
+        await File.WriteAllTextAsync(In($"bmc-n3/{SimulatedBmc.StuckFile}"), "");
+        await ShowsAsync("power vouch n3 console --node n1", "exit 0");
+        await cluster.SaidAsync(first, "the node may be left off");
+        await ShowsAsync("health --node n1", "CRITICAL: a power cycle of n3 has not ended with the power on");
+        first.Kill();
+        second.Kill();
+        second.Options.AddRange(first.Options);
+        first.Options.Clear();
+        File.Delete(In($"bmc-n3/{SimulatedBmc.StuckFile}"));
+        await cluster.StartAsync(first, second);
+
+        await cluster.SaidAsync(second, "switching it on took another attempt");
+        bmc.Switches.ShouldBe("01");
+        var acts = (await second.Operator.ListActsAsync(new())).Acts;
+        acts.Count(act => act.Action == "vouch").ShouldBe(2);
+        acts.ShouldContain(act => act.Action == "vouch" && act.NodeName == "n3" && act.Why == "label");
+    }
+
+    [Fact]
+    public async Task SwappedBmcs_AreNamedAndUnused_UntilTheyProveRight()
+    {
+        var (one, three) = (await StartBmcAsync("n1"), await StartBmcAsync("n3", logSize: 2));
+        SetUuid(cluster[1], one);
+        SetUuid(cluster[3], three);
+        UseBmcs(("n1", three), ("n3", one));
+        cluster[2].Options.AddRange(["--doctor-root", Directory.CreateDirectory(In("root")).FullName]);
+        await cluster.StartAsync();
+        await ShowsAsync("health --node n2", "n2 has the wrong BMC for n[1,3]");
+
+        // The finding outlasts the process that made it, and the node's boot.
+        cluster[2].Kill();
+        cluster[3].Kill();
+        cluster[3].NewBoot();
+        await cluster.StartAsync(cluster[2], cluster[3]);
+        await ShowsAsync("doctor --node n2 --json", "n2 has the wrong BMC for n[1,3]");
+        await one.RunAsync("chassis power off");
+        (await RunAsync("power is-off n3")).ShouldEndWith("so it belongs to another machine\nexit 1");
+        await one.RunAsync("chassis power on");
+        (await RunAsync("sysrq n3 h")).ShouldContain("nothing was sent");
+        (await RunAsync("power vouch n3 bmc")).ShouldContain("correct sol_consoles, or add --force");
+
+        UseBmcs(("n1", one), ("n3", three));
+        await cluster.SaidAsync(cluster[2], "The BMC of n3 is verified");
+        (await RunAsync("power status n3")).ShouldBe("n3: power on\nexit 0");
+
+        // The node survives a fatal record, and a second one fills its log.
+        await three.LogAsync(SimulatedBmc.DimmError);
+        await three.LogAsync(SimulatedBmc.AcLost);
+        UseBmcs(("n3", three), ("n1", one));
+        await ShowsAsync("health --node n2", "n2 found the BMC's event log full on n3");
+        await ShowsAsync("nodes conditions --json", "Uncorrectable ECC");
+    }
+
+    /// <summary>Gives the node the BMC's GUID as its SMBIOS UUID.</summary>
+    private static void SetUuid(RealNode node, SimulatedBmc bmc) =>
+        node.Around = [
+            "unshare",
+            "-Urm",
+            "sh",
+            "-ec",
+            "mount -t tmpfs none /sys/class; mkdir -p /sys/class/dmi/id; echo $0 >/sys/class/dmi/id/product_uuid; exec \"$@\"",
+            bmc.Uuid,
+        ];
+
+    private string[] KernelLogOptions(string node) => ["--sources=kmsg", $"--kmsg-file={In($"{node}.kmsg")}"];
+
     private string In(string name) => Path.Combine(cluster.Folder, name);
 
     private void StorePassword(string password) => File.WriteAllText(In("pswd"), $"\uFEFF.* : ops : {password}\r\n");
 
-    /// <summary>Only n2 knows the BMC.</summary>
-    private async Task<SimulatedBmc> StartBmcAsync(string node)
+    /// <summary>Only n2 knows the BMCs.</summary>
+    private void UseBmcs(params (string Node, SimulatedBmc Bmc)[] inventory)
+    {
+        if (!File.Exists(In("sol.conf")))
+        {
+            StorePassword(SimulatedBmc.Password);
+            cluster[2].Options.AddRange([$"--sol-consoles={In("sol.conf")}", $"--sol-passwords={In("pswd")}"]);
+        }
+
+        File.WriteAllText(In("sol.new"), string.Concat(inventory.Select(one => one.Bmc.ConsoleLine(one.Node))));
+        File.Move(In("sol.new"), In("sol.conf"), overwrite: true);
+    }
+
+    private async Task<SimulatedBmc> StartBmcAsync(string node, int logSize = 1000)
     {
         string[] tools = ["/usr/bin/ipmitool", "/usr/bin/ipmi_sim", "/usr/sbin/fence_ipmilan"];
         Assert.SkipUnless(tools.All(File.Exists), "apt-get install ipmitool openipmi fence-agents");
-        var bmc = new SimulatedBmc(In("bmc"), "127.0.0.1", Ports.Next());
-        processes.Add(new(bmc.Prepare()));
+        var serial = new SimulatedSerialPort(In($"{node}.kmsg"));
+        var bmc = new SimulatedBmc(In($"bmc-{node}"), "127.0.0.1", Ports.Next())
+        {
+            Uuid = $"{Guid.NewGuid()}",
+            LogSize = logSize,
+        };
+        parts.AddRange(new ChildProcess(bmc.Prepare(serial.Port)), serial);
         await new Wait(RealCluster.Patience).EventuallyAsync(() => bmc.RunAsync("chassis power status"), _ => true);
-        await File.WriteAllTextAsync(In("sol.conf"), bmc.ConsoleLine(node));
-        StorePassword(SimulatedBmc.Password);
-        cluster[2].Options.AddRange([$"--sol-consoles={In("sol.conf")}", $"--sol-passwords={In("pswd")}"]);
         return bmc;
     }
 
@@ -131,24 +248,22 @@ public sealed class PowerTests : IDisposable
         await File.WriteAllTextAsync(In("token"), await files.TokenAsync("site", "join"));
         Rasd.NewBootId(In("boot"));
         var server = cluster[1].Node.Dies[0].Grpc;
-        processes.Add(
-            Rasd.Start(
-                [
-                    "agent",
-                    "--name=c1",
-                    $"--server={server}",
-                    $"--ca={files.In("ca/ca.crt")}",
-                    $"--token-file={In("token")}",
-                    $"--data={In("c1")}",
-                    $"--boot-id-file={In("boot")}",
-                    $"--listen={address}",
-                    "--sources",
-                    "",
-                ],
-                new()
-            )
+        var agent = Rasd.Start(
+            [
+                "agent",
+                "--name=c1",
+                $"--server={server}",
+                $"--ca={files.In("ca/ca.crt")}",
+                $"--token-file={In("token")}",
+                $"--data={In("c1")}",
+                $"--boot-id-file={In("boot")}",
+                $"--listen={address}",
+                .. KernelLogOptions("c1"),
+            ],
+            new()
         );
-        return processes[^1];
+        parts.Add(agent);
+        return agent;
     }
 
     private async Task<ulong> OpenIncidentAsync(string node) =>

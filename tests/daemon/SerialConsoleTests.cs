@@ -83,6 +83,15 @@ public sealed class SerialConsoleTests
             await cluster[1].Operator.DrainAsync(new() { NodeName = rack.Victim }, RealNode.Soon);
         }
 
+        foreach (var rack in racks)
+        {
+            await cluster.UntilAsync(
+                $"the console of {rack.Victim} is vouched for",
+                async () =>
+                    (await Rasctl.RunAsync(cluster.TopologyPath, "power", "vouch", rack.Victim, "console")).Status == 0
+            );
+        }
+
         cluster[4].Freeze();
         cluster[5].Freeze();
         await cluster.UntilAsync(
@@ -114,6 +123,27 @@ public sealed class SerialConsoleTests
         await cluster.SaidAsync(loser.Host, "interrupted by a restart");
         loser.Conmand.KeysOf(loser.Victim).ShouldBe(",,,");
         winner.Conmand.KeysOf(winner.Victim).ShouldBe(",,,7tm,,,hc");
+    }
+
+    [Fact]
+    public async Task HangPolicy_ExaminesAnUnverifiedConsole_ButMarksItsOutputAndCrashesNothing()
+    {
+        using var conmand = new SimulatedConmand("n2");
+        using var cluster = new RealCluster(3);
+        cluster[1].Options.AddRange([conmand.Option, "--hang-policy=crash", "--hang-delay=1s"]);
+        await cluster.StartAsync();
+        await cluster.SaidAsync(cluster[1], "The console of n2 is unverified");
+
+        cluster[2].Freeze();
+        await cluster.SaidAsync(cluster[1], "no crash: the console is not verified");
+
+        conmand.KeysOf("n2").ShouldBe(",,,7tm");
+        var open = new ListIncidentsRequest { VictimNodeName = "n2", State = IncidentState.Open };
+        var id = (await cluster[1].Operator.ListIncidentsAsync(open)).Incidents.Single().Id;
+        conmand.Print("a line of some machine");
+        await cluster.SaidAsync(cluster[1], "Last line (unverified console)");
+        var shown = await Rasctl.RunAsync(cluster.TopologyPath, "events", "show", $"{id}", "--json", "--node", "n1");
+        shown.Out.ShouldContain("confirmed (unverified console)");
     }
 
     [Fact]

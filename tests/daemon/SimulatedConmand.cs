@@ -10,6 +10,7 @@ internal sealed class SimulatedConmand : IDisposable
 {
     private readonly TcpListener listener = new(IPAddress.Loopback, 0);
     private readonly ConcurrentQueue<(string Console, char Key)> received = new();
+    private readonly ConcurrentQueue<Socket> followers = new();
     private readonly string[] consoles;
 
     public SimulatedConmand(params string[] consoles)
@@ -24,6 +25,15 @@ internal sealed class SimulatedConmand : IDisposable
     /// <summary>The SysRq keys that a console got, and a comma for each one typed.</summary>
     public string KeysOf(string console) =>
         string.Concat(received.Where(one => one.Console == console).Select(one => one.Key));
+
+    /// <summary>Sends a line to those who follow a console.</summary>
+    public void Print(string line)
+    {
+        foreach (var follower in followers)
+        {
+            follower.Send(Encoding.Latin1.GetBytes($"{line}\r\n"));
+        }
+    }
 
     public void Dispose() => listener.Dispose();
 
@@ -49,6 +59,11 @@ internal sealed class SimulatedConmand : IDisposable
             if (typed is [.., ','] or [.., '\u00ff', 'B', _])
             {
                 received.Enqueue((console, next[0]));
+            }
+
+            if (typed == "\u00ffL")
+            {
+                followers.Enqueue(socket);
             }
 
             Send(

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using ClusterRas.E2e.Agents;
 using ClusterRas.E2e.Fixture;
 using ClusterRas.E2e.Panic;
 
@@ -11,6 +12,8 @@ internal static class Runner
     {
         var passed = new List<(GuestSpec Guest, Outcome Outcome)>();
         var failures = new List<string>();
+        var onSites = scenarios.Where(scenario => scenario.OnSiteAsync is not null).ToList();
+        scenarios = [.. scenarios.Except(onSites)];
         Cluster? cluster = null;
         foreach (var (index, scenario) in scenarios.Index())
         {
@@ -57,6 +60,20 @@ internal static class Runner
             }
         }
 
+        var passedOnSites = 0;
+        foreach (var scenario in onSites)
+        {
+            var failure = await AgentSuite.TryAsync(
+                scenario.Name,
+                $"{scenario.Guest}",
+                $"{options.Suite}-{scenario.Name}",
+                new(options, usesEtcd: false),
+                site => scenario.OnSiteAsync!(site, scenario.Guest)
+            );
+            failures.AddRange(failure is null ? [] : [failure]);
+            passedOnSites += failure is null ? 1 : 0;
+        }
+
         if (options.Panics > 0)
         {
             foreach (var group in passed.GroupBy(p => p.Guest.ToString()).Concat(passed.GroupBy(_ => "all")))
@@ -75,7 +92,7 @@ internal static class Runner
         }
 
         failures.ForEach(Console.WriteLine);
-        Console.WriteLine($"{passed.Count} passed, {failures.Count} failed, 0 skipped");
+        Console.WriteLine($"{passed.Count + passedOnSites} passed, {failures.Count} failed, 0 skipped");
         return failures.Count == 0 ? 0 : 1;
     }
 }

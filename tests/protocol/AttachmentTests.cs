@@ -154,6 +154,38 @@ public sealed class AttachmentTests
     }
 
     [Fact]
+    public void AProof_SurvivesSnapshots_AndALateRequestCannotReplaceIt()
+    {
+        Start(FeatureLevels.Inventory);
+        cluster.Stop(3, LinkLoss.Refused);
+        var wrong = new AccessProof(AccessKind.Bmc, "BMC a:623", ProofState.Wrong, "");
+        for (var count = 0; count <= 40; count++)
+        {
+            var replaces = Find(1)?.Index ?? default;
+            Ask(new EntryPayload.AccessChecked(new(4), wrong with { Reason = $"{count}" }, replaces)).ShouldBe("");
+        }
+
+        Ask(new EntryPayload.AccessChecked(new(4), wrong with { State = ProofState.Verified }, default))
+            .ShouldBe("a newer test has been recorded");
+        cluster.Start(3);
+        cluster.Run(4);
+
+        cluster.Of<Effect.Restored>(3).ShouldNotBeEmpty();
+        Find(3)!.Proof.ShouldBe(wrong with { Reason = "40" });
+
+        ProofRecord? Find(int node) => cluster.Status(node).Book.Proofs.Find(new(4), wrong.Kind, wrong.Target);
+    }
+
+    [Fact]
+    public void BelowItsFeatureLevel_NoProofIsRecorded()
+    {
+        Start(FeatureLevels.Inventory - 1);
+
+        Ask(new EntryPayload.AccessChecked(new(4), new(AccessKind.Bmc, "a", ProofState.Wrong, ""), default))
+            .ShouldStartWith("this needs feature level 8");
+    }
+
+    [Fact]
     public void BelowItsFeatureLevel_NoBootIsDescribed()
     {
         Start();

@@ -124,6 +124,8 @@ grep -q 'node/n3 is not known to be dead' release.log
 passed "silence alone does not set the taint"
 
 kube patch clusterrole clusterras --type=json --patch '[{"op": "remove", "path": "/rules/1"}]' >>kubectl.log
+# These nodes have no SMBIOS UUID of their own and no serial console.
+admin power vouch n3 bmc >>report.log
 echo 0 >power
 release
 taint_is n3 "clusterras-$incident"

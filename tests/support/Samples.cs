@@ -230,6 +230,18 @@ public static class Samples
             MoreNodes = [new NodeId(40)],
         },
         new EntryPayload.BootDescribed(new NodeId(2), new BootId(7), new("6.1.0", 4096, "box", "1.2"), 5000),
+        new EntryPayload.BootDescribed(new NodeId(2), new BootId(7), new("6.1.0", 0, "", "") { SystemUuid = "a-b" }, 1),
+        new EntryPayload.AccessChecked(
+            new NodeId(2),
+            new(AccessKind.Console, "BMC n3-bmc:623", ProofState.Verified, "it echoes")
+            {
+                Boot = new BootId(7),
+                SystemUuid = "ab",
+                BmcGuid = "ba",
+                Echoes = true,
+            },
+            new LogIndex(300)
+        ),
         new EntryPayload.FeatureLevelRaised(FeatureLevels.Supported),
         new EntryPayload.HoldDecided([new(new LogIndex(7)), new(new LogIndex(300))], true, null),
         new EntryPayload.HoldDecided([new(new LogIndex(7))], false, new Warrant("anna", "the PDU failed", 1)),

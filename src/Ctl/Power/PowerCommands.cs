@@ -13,7 +13,7 @@ internal static class PowerCommands
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(90);
 
     public static Command Create(AskingOptions asking, Surroundings surroundings) =>
-        new("power", "Ask a node's BMC for its power state.")
+        new("power", "Ask a node's BMC for its power state, or vouch for a BMC or console.")
         {
             Define(
                 new("status", "Print a node's power state. Exits with 1 if it is unknown."),
@@ -27,6 +27,7 @@ internal static class PowerCommands
                 asking,
                 surroundings
             ),
+            VouchCommand.Create(asking, surroundings),
         };
 
     private static Command Define(
@@ -55,8 +56,11 @@ internal static class PowerCommands
                         stop
                     )
                     .ConfigureAwait(false);
+                var mark = reading.Unverified ? " (unverified BMC)" : "";
                 surroundings.Out.WriteLine(
-                    asking.IsJson(parsed) ? JsonOf(name, reading) : Printable.Of($"{name}: power {StateOf(reading)}")
+                    asking.IsJson(parsed)
+                        ? JsonOf(name, reading)
+                        : Printable.Of($"{name}: power {StateOf(reading)}{mark}")
                 );
                 await surroundings.Out.FlushAsync(stop).ConfigureAwait(false);
                 if (!succeeds(reading) || reading is { On: false, ConfirmedOff: false })
@@ -85,5 +89,6 @@ internal static class PowerCommands
             json.WriteBoolean("confirmed_off", reading.ConfirmedOff);
             json.WriteString("reason", reading.Reason);
             json.WriteString("bmc", reading.Bmc);
+            json.WriteBoolean("unverified", reading.Unverified);
         });
 }

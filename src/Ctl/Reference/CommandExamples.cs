@@ -29,6 +29,7 @@ internal static class CommandExamples
         ("rasctl console attach n03 --why \"stuck in fsck\"", "open an audited session"),
         ("rasctl power status n03", "ask its BMC"),
         ("rasctl power is-off n03", "before starting its work elsewhere"),
+        ("rasctl power vouch n03 bmc --why checked", "if rasd cannot verify it"),
         ("rasctl sysrq n03 w", "list the blocked tasks"),
         ("rasctl sysrq n03 c --why hung", "CRASH n03 to get a dump"),
         ("rasctl kdump setup --nfs nas:/srv/crash", "show what would change"),

@@ -18,6 +18,8 @@ internal static class BmcAttachments
     /// <summary>Why the log could not be read.</summary>
     public const string Error = "error";
 
+    private const string UnverifiedMark = " (unverified BMC)";
+
     public static Attachment? Find(Incident incident, string name) =>
         incident
             .Attachments.Select(static record => record.Attachment)
@@ -28,6 +30,16 @@ internal static class BmcAttachments
             );
 
     public static bool Has(Incident incident, string name) => Find(incident, name) is not null;
+
+    /// <summary>Marks what a BMC has said that is not known to be the node's.</summary>
+    public static Attachment Marked(Attachment attachment, bool isVerified) =>
+        isVerified
+            ? attachment
+            : attachment with
+            {
+                Summary = attachment.Summary + UnverifiedMark,
+                Cause = attachment.Cause == "" ? "" : attachment.Cause + UnverifiedMark,
+            };
 
     public static Attachment Create(string type, string name, string summary, BmcTarget? bmc) =>
         new(type, AttachmentSources.Ipmi, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), summary)

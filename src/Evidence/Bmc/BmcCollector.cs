@@ -94,10 +94,11 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
         var wasDark = Has(incident, Off) || Has(incident, Unknown);
         try
         {
-            var bmc = await monitor.FindAsync(node, stop).ConfigureAwait(false);
+            var (bmc, doubt) = await monitor.FindAsync(node, stop).ConfigureAwait(false);
+            var isVerified = doubt is null;
             if (needsPower)
             {
-                wasDark |= !await ReadPowerAsync(bmc, incident.Id, stop).ConfigureAwait(false);
+                wasDark |= !await ReadPowerAsync(bmc, isVerified, incident.Id, stop).ConfigureAwait(false);
                 needsPower = false;
             }
 
@@ -105,7 +106,7 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
             var reader = Find(incident, New)?.Collector ?? view.Node;
             if (monitor.ReadsLogs && (reader == view.Node || !view.IsHeard(reader)))
             {
-                await ReadLogAsync(bmc, incident, wasDark, stop).ConfigureAwait(false);
+                await ReadLogAsync(bmc, isVerified, incident, wasDark, stop).ConfigureAwait(false);
             }
         }
         catch (IOException error)
@@ -117,7 +118,7 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
         }
     }
 
-    private async Task<bool> ReadPowerAsync(BmcTarget bmc, IncidentId id, CancellationToken stop)
+    private async Task<bool> ReadPowerAsync(BmcTarget bmc, bool isVerified, IncidentId id, CancellationToken stop)
     {
         var isOn = await agent.IsOnAsync(bmc, stop).ConfigureAwait(false);
         var view = await sink.ViewAsync(stop).ConfigureAwait(false);
@@ -132,21 +133,24 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
                 !isOn
                 && incident.Kind == EventKind.Silent
                 && power.UnixMs - incident.OpenedUnixMs < OffIsCauseWithin.TotalMilliseconds;
-            await sink.ClaimAsync(id, power with { Cause = isCause ? "Powered off" : "" }, stop).ConfigureAwait(false);
+            power = Marked(power with { Cause = isCause ? "Powered off" : "" }, isVerified);
+            await sink.ClaimAsync(id, power, stop).ConfigureAwait(false);
         }
 
         return isOn;
     }
 
-    private async Task ReadLogAsync(BmcTarget bmc, Incident incident, bool wasDark, CancellationToken stop)
+    private async Task ReadLogAsync(
+        BmcTarget bmc,
+        bool isVerified,
+        Incident incident,
+        bool wasDark,
+        CancellationToken stop
+    )
     {
-        var before = monitor.Before(incident) is { } reading && reading.Address == bmc.Address ? reading : null;
-        var position = await Ipmitool.ReadPositionAsync(bmc, stop).ConfigureAwait(false);
+        var before = monitor.Before(incident, bmc);
+        var (position, records) = await agent.ReadLogAsync(bmc, before?.Position, stop).ConfigureAwait(false);
         var now = (await sink.ViewAsync(stop).ConfigureAwait(false)).At;
-        var records =
-            position.Last is null || position.Last == before?.Position?.Last
-                ? []
-                : await Ipmitool.ListAsync(bmc, stop).ConfigureAwait(false);
         var added = records is []
             ? []
             : before?.Position?.NewOf(records, position.Clock, now - before.At, now - incident.ClaimedAt);
@@ -169,27 +173,13 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
             [] => $"The BMC's event log has no new records{(position.IsFull ? ", but it is full" : "")}",
             _ => $"The BMC's event log has {added.Count} new record{(added.Count == 1 ? "" : "s")}",
         };
-        await sink.AttachAsync(
-                incident.Id,
-                Create(AttachmentTypes.BmcLog, added is null ? Undated : New, summary, bmc) with
-                {
-                    Cause = cause,
-                },
-                string.Concat((added ?? records.TakeLast(UndatedMax)).Select(static record => record.Line + "\n")),
-                stop
-            )
-            .ConfigureAwait(false);
+        var log = Create(AttachmentTypes.BmcLog, added is null ? Undated : New, summary, bmc) with { Cause = cause };
+        var text = SelRecord.Format(added ?? records.TakeLast(UndatedMax));
+        await sink.AttachAsync(incident.Id, Marked(log, isVerified), text, stop).ConfigureAwait(false);
         if (SelCauses.WatchdogOf(added ?? []) is { } reset)
         {
-            await sink.ClaimAsync(
-                    incident.Id,
-                    Create(AttachmentTypes.Watchdog, "", reset, bmc) with
-                    {
-                        Cause = reset,
-                    },
-                    stop
-                )
-                .ConfigureAwait(false);
+            var watchdog = Create(AttachmentTypes.Watchdog, "", reset, bmc) with { Cause = reset };
+            await sink.ClaimAsync(incident.Id, Marked(watchdog, isVerified), stop).ConfigureAwait(false);
         }
     }
 }

@@ -8,8 +8,10 @@ namespace ClusterRas.Evidence.Bmc;
 /// <summary>The BMCs that some conman.conf files named when they were read. Immutable.</summary>
 public sealed class BmcInventory
 {
+    private const int HttpsPort = 443;
+
     private readonly Dictionary<string, (string File, ConmanConsole Console)> consoles = [];
-    private readonly ILookup<HostPort?, string> namesByAddress;
+    private readonly ILookup<(HostPort?, string), string> namesByAddress;
     private readonly ConmanPasswords? passwords;
     private readonly string passwordFile;
     private readonly string? passwordError;
@@ -24,7 +26,11 @@ public sealed class BmcInventory
             try
             {
                 var conf = ConmanConf.Parse(read(file));
-                foreach (var console in conf.Consoles.DistinctBy(one => one.Name).Where(one => one.Bmc is not null))
+                foreach (
+                    var console in conf
+                        .Consoles.DistinctBy(one => one.Name)
+                        .Where(one => (one.Bmc ?? one.RedfishBmc) is not null)
+                )
                 {
                     consoles.TryAdd(console.Name, (file, console));
                 }
@@ -70,22 +76,36 @@ public sealed class BmcInventory
         }
 
         var (file, console) = consoles[name];
-        var address =
-            AddressOf(console)
-            ?? throw new IOException($"{file}:{console.Line}: expected the BMC as HOST or HOST:PORT");
-        return namesByAddress[address].Except(names).FirstOrDefault() is { } other
+        if (AddressOf(console) is not ({ } address, var path))
+        {
+            throw new IOException($"{file}:{console.Line}: expected the BMC as HOST or HOST:PORT");
+        }
+
+        return namesByAddress[(address, path)].Except(names).FirstOrDefault() is { } other
             ? throw new IOException(
                 $"{file}:{console.Line}: {name} and {Spelling.Shown(other)} have the same BMC; correct one of them"
             )
-            : new(address, LoginOf(console, address.Host));
+            : new(address, LoginOf(console, address.Host))
+            {
+                IsRedfish = console.RedfishBmc is not null,
+                SystemPath = path,
+            };
     }
 
     /// <summary>Like <see cref="Find"/>, but a missing entry is an error too.</summary>
     public BmcTarget Get(TopologyNode node) =>
         Find(node) ?? throw new IOException($"sol_consoles names no BMC for {node.Name}");
 
-    private static HostPort? AddressOf(ConmanConsole console) =>
-        HostPort.TryParse(console.Bmc!, BmcTarget.IpmiPort, out var address) ? address : null;
+    private static (HostPort? Address, string SystemPath) AddressOf(ConmanConsole console)
+    {
+        var (host, path, port) = console.RedfishBmc?.Split('/', 2) switch
+        {
+            [var only] => (only, "", HttpsPort),
+            [var first, var rest] => (first, $"/{rest}".TrimEnd('/'), HttpsPort),
+            _ => (console.Bmc!, "", BmcTarget.IpmiPort),
+        };
+        return (HostPort.TryParse(host, port, out var address) ? address : null, path);
+    }
 
     private static string FromHex(string secret, string bmc)
     {
@@ -119,6 +139,11 @@ public sealed class BmcInventory
         var stored =
             passwords?.Find(bmc, login.User)
             ?? throw new IOException(passwordError ?? $"{passwordFile} has no password for the BMC {bmc}");
-        return stored with { Cipher = login.Cipher, Key = login.Key.Length > 0 ? login.Key : stored.Key };
+        return stored with
+        {
+            Cipher = login.Cipher,
+            Privilege = login.Privilege,
+            Key = login.Key.Length > 0 ? login.Key : stored.Key,
+        };
     }
 }

@@ -1,11 +1,12 @@
 using System.Collections.Concurrent;
 using ClusterRas.Evidence.Power;
+using ClusterRas.Evidence.Verification;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Evidence.Bmc;
 
-/// <summary>Tests the BMCs of running nodes, and notes where their event logs end.</summary>
+/// <summary>Tests the BMCs of running nodes: whether they work, whose they are, and where their event logs end.</summary>
 /// <param name="testsAgent">Also test the fence agent, because recovery depends on it.</param>
 public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent agent, bool readsLogs, bool testsAgent)
 {
@@ -18,9 +19,23 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
     private readonly ConcurrentDictionary<NodeId, Watched> watched = new();
     private readonly NodeJobs jobs = new(JobsMax);
     private volatile string? problem;
+    private volatile BmcFindings findings = new([], [], []);
+    private volatile SystemUuids uuids = new([]);
+    private (BootIndex?, INodeDirectory?, int Level) uuidInputs;
 
     /// <summary>What is wrong with the inventory or its BMCs; null: nothing.</summary>
     public string? Problem => problem;
+
+    internal BmcFindings Findings => findings;
+
+    /// <summary>Null: nothing is recorded, so no BMC becomes verified.</summary>
+    internal IAccessLedger? Ledger { get; init; }
+
+    /// <summary>Called with each BMC's new proof.</summary>
+    internal Action<TopologyNode, AccessProof>? Recorded { get; init; }
+
+    /// <summary>As last read; another instance after each change.</summary>
+    internal BmcInventory? Inventory { get; private set; }
 
     internal bool ReadsLogs => readsLogs;
 
@@ -41,18 +56,20 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
                     Match(view, inventory, isChanged: inventory != read.Inventory);
                 }
 
-                read = (inventory, view.Nodes, view.At);
+                read = (Inventory = inventory, view.Nodes, view.At);
             }
 
+            FollowUuids(view);
             var (working, isBusy) = (0, false);
             foreach (var (node, one) in watched)
             {
                 Advance(view, read.Inventory, one, stop);
-                working += one is { Confirmed: not null, Problem: null } ? 1 : 0;
+                working += one is { Confirmed.IsOn: true, Error: null } ? 1 : 0;
                 isBusy |= jobs.IsRunning(node);
             }
 
             problem = read.Inventory.Problem ?? Summarize();
+            findings = BmcFindings.Of(view, watched.Values.Select(static one => (one.Node, one.Bmc, one.Confirmed)));
             if (!isBusy && working != reported)
             {
                 following(reported = working);
@@ -67,21 +84,72 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
 
     internal bool Has(NodeId node) => watched.ContainsKey(node);
 
-    /// <summary>The last reading that the incident's boot outlived; null: none.</summary>
-    internal BmcReading? Before(Incident incident) =>
+    /// <summary>The last reading of this BMC that the incident's boot outlived; null: none.</summary>
+    /// <param name="bmc">Null: of any BMC.</param>
+    internal BmcReading? Before(Incident incident, BmcTarget? bmc = null) =>
         watched.TryGetValue(incident.Victim, out var one)
-            ? Array.Find([one.Confirmed, one.OfPreviousBoot], reading => reading?.Boot == incident.Life.Boot)
+            ? Array.Find(
+                [one.Confirmed, one.OfPreviousBoot],
+                reading => reading?.Boot == incident.Life.Boot && (bmc is null || reading.Bmc.IsSame(bmc))
+            )
             : null;
 
+    /// <summary>The reading of a BMC that only a marker can still verify; null: the node has no such BMC.</summary>
+    internal BmcReading? Unproven(ClusterView view, NodeId node) =>
+        watched.GetValueOrDefault(node) is { Confirmed: { IsOn: true, Bmc.IsRedfish: false } reading, Bmc: { } bmc } one
+        && one.Judged == reading
+        && reading.Bmc.IsSame(bmc)
+        && reading.Boot == view.HealthyBoot(node)
+        && ProofRules.Doubt(view.Book, node, bmc) is not null
+            ? reading
+            : null;
+
+    /// <summary>The node's marker has arrived through the BMC of this reading.</summary>
+    /// <returns>Whether that is committed.</returns>
+    internal async Task<bool> RecordMarkerAsync(TopologyNode node, BmcReading reading, CancellationToken stop)
+    {
+        const string reason = "a line that the node's kernel printed arrived through it";
+        var proof = new AccessProof(AccessKind.Bmc, ProofRules.TargetOf(reading.Bmc), ProofState.Verified, reason)
+        {
+            Boot = reading.Boot,
+            SystemUuid = uuids.Match(node.Id, reading.Guid).Uuid,
+            BmcGuid = reading.Guid,
+        };
+        var view = await sink.ViewAsync(stop).ConfigureAwait(false);
+        return await RecordAsync(node, proof, ProofRules.Find(view.Book, node.Id, reading.Bmc), stop)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>The node's BMC for reading, and why it is not verified, if it is not.</summary>
     /// <exception cref="IOException">The node has no usable entry, or its entry is known to name another machine.</exception>
-    internal async Task<BmcTarget> FindAsync(TopologyNode node, CancellationToken stop)
+    internal async Task<(BmcTarget Bmc, string? Doubt)> FindAsync(TopologyNode node, CancellationToken stop)
     {
         var bmc = (await files.ReadAsync(stop).ConfigureAwait(false)).Get(node);
-        return
-            watched.GetValueOrDefault(node.Id)?.Confirmed is { Mismatch: { } mismatch } reading
-            && reading.Address == bmc.Address
-            ? throw new IOException(mismatch)
-            : bmc;
+        var book = (await sink.ViewAsync(stop).ConfigureAwait(false)).Book;
+        return ProofRules.Find(book, node.Id, bmc)?.Proof is { State: ProofState.Wrong } wrong
+            ? throw new IOException($"{bmc}: {wrong.Reason}")
+            : (bmc, ProofRules.Doubt(book, node.Id, bmc));
+    }
+
+    /// <summary>Why an action must not rest on this BMC; null: it is verified, and still the one that was tested.</summary>
+    /// <exception cref="IOException">It does not answer.</exception>
+    internal async Task<string?> ConfirmAsync(NodeId node, BmcTarget bmc, CancellationToken stop)
+    {
+        var book = (await sink.ViewAsync(stop).ConfigureAwait(false)).Book;
+        if (ProofRules.Doubt(book, node, bmc) is { } doubt)
+        {
+            return $"{bmc} is not verified: {doubt}";
+        }
+
+        var reader = agent.Open(bmc);
+        await using (reader.ConfigureAwait(false))
+        {
+            return
+                await reader.ReadGuidAsync(stop).ConfigureAwait(false)
+                == ProofRules.Find(book, node, bmc)?.Proof.BmcGuid
+                ? null
+                : $"{bmc} is not verified: its system GUID has changed since the last test";
+        }
     }
 
     private void Match(ClusterView view, BmcInventory inventory, bool isChanged)
@@ -96,30 +164,63 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
         {
             var one = watched.GetOrAdd(node.Id, _ => new() { Node = node });
             (one.Node, one.Tried) = (node, isChanged ? null : one.Tried);
+            try
+            {
+                one.Bmc = inventory.Find(node);
+            }
+            catch (IOException)
+            {
+                // Its test reports the faulty entry.
+                one.Bmc = null;
+            }
+        }
+    }
+
+    /// <summary>Tests a BMC again when the UUIDs say something new about it, as when its true owner joins.</summary>
+    private void FollowUuids(ClusterView view)
+    {
+        var inputs = (view.Book.Boots, view.Nodes, view.Book.FeatureLevel);
+        if (inputs == uuidInputs)
+        {
+            return;
+        }
+
+        (uuidInputs, uuids) = (inputs, SystemUuids.Of(view));
+        foreach (var (node, one) in watched)
+        {
+            if (one.Judged is { } reading && one.Match != uuids.Match(node, reading.Guid))
+            {
+                (one.Tried, one.Judged) = (null, null);
+            }
         }
     }
 
     private void Advance(ClusterView view, BmcInventory inventory, Watched one, CancellationToken stop)
     {
         var node = one.Node.Id;
-        if (
-            jobs.IsRunning(node)
-            || !view.IsHeard(node)
-            || view.Book.Lives.GetValueOrDefault(node)?.Current.Boot is not { } boot
-            || view.Book.OpenFatal(node) is { IsDrill: false }
-        )
+        if (jobs.IsRunning(node) || view.HealthyBoot(node) is not { } boot)
         {
             return;
         }
 
         // Without a later heartbeat, the reading may already include the node's failure.
-        if (one.Pending is { } reading && reading.Boot == boot && view.HeardAt(node) > reading.At)
+        if (one.Pending is { } reading && reading.Boot == boot && view.HeardAt(node) > reading.ReadUntil)
         {
             one.OfPreviousBoot = one.Confirmed?.Boot == boot ? one.OfPreviousBoot : one.Confirmed;
-            (one.Confirmed, one.Pending) = (reading, null);
+            (one.Confirmed, one.Pending, one.IsJudgementDue) = (reading, null, true);
         }
 
-        if (one.Tried is not { } tried || tried.Boot != boot || view.At - tried.At >= one.Wait)
+        // A commit takes no slot, so that it does not wait behind dead BMCs.
+        if (
+            one is { IsJudgementDue: true, Confirmed: { } confirmed }
+            && confirmed.Boot == boot
+            && view.Book.FeatureLevel >= FeatureLevels.Inventory
+            && SystemUuids.Of(view.Book, node) is { } uuid
+        )
+        {
+            jobs.Start(node, JudgeAsync(view.Book, one, confirmed, uuid, stop));
+        }
+        else if (one.Tried is not { } tried || tried.Boot != boot || view.At - tried.At >= one.Wait)
         {
             jobs.TryStart(
                 node,
@@ -138,9 +239,8 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
         try
         {
             var bmc = inventory.Get(one.Node);
-            var isOn = await agent.IsOnAsync(bmc, stop).ConfigureAwait(false);
-            var position = readsLogs && isOn ? await Ipmitool.ReadPositionAsync(bmc, stop).ConfigureAwait(false) : null;
-            one.Pending = new(bmc.Address, boot, (await sink.ViewAsync(stop).ConfigureAwait(false)).At, isOn, position);
+            var previous = one.Confirmed is { } last && last.Boot == boot && last.Bmc.IsSame(bmc) ? last : null;
+            one.Pending = await ReadAsync(bmc, boot, previous, stop).ConfigureAwait(false);
             if (testsAgent)
             {
                 await agent.StatusAsync(bmc, stop).ConfigureAwait(false);
@@ -156,24 +256,100 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
         }
     }
 
+    private async Task<BmcReading> ReadAsync(BmcTarget bmc, BootId boot, BmcReading? previous, CancellationToken stop)
+    {
+        var reader = agent.Open(bmc);
+        await using (reader.ConfigureAwait(false))
+        {
+            var isOn = await reader.IsOnAsync(stop).ConfigureAwait(false);
+            var guid = await reader.ReadGuidAsync(stop).ConfigureAwait(false);
+            var position = readsLogs && isOn ? await reader.ReadPositionAsync(stop).ConfigureAwait(false) : null;
+            var now = (await sink.ViewAsync(stop).ConfigureAwait(false)).At;
+            var reading = new BmcReading(bmc, boot, now, isOn, guid, position);
+            if (previous?.Position is not { } before || position?.Last is null || position.Last == before.Last)
+            {
+                return reading;
+            }
+
+            var records = await reader.ListAsync(stop).ConfigureAwait(false);
+            var added = before.NewOf(records, position.Clock, now - previous.At, now - previous.At);
+
+            // The list is newer than the position, and the node must outlive both.
+            return reading with
+            {
+                Faults = SelCauses.ConditionsOf(added ?? [], boot),
+                ReadUntil = (await sink.ViewAsync(stop).ConfigureAwait(false)).At,
+            };
+        }
+    }
+
+    private async Task JudgeAsync(
+        IncidentBook book,
+        Watched one,
+        BmcReading reading,
+        string uuid,
+        CancellationToken stop
+    )
+    {
+        var node = one.Node;
+        var current = ProofRules.Find(book, node.Id, reading.Bmc);
+        var used = uuids;
+        var match = used.Match(node.Id, reading.Guid);
+        var proof = ProofRules.Judge(current?.Proof, reading, match, uuid);
+        if (proof != current?.Proof && !await RecordAsync(node, proof, current, stop).ConfigureAwait(false))
+        {
+            return;
+        }
+
+        (one.Judged, one.Match, one.IsJudgementDue) = (reading, match, used != uuids);
+        if (Ledger is null || ProofRules.Doubt(proof, reading.Boot, uuid) is not null)
+        {
+            return;
+        }
+
+        // Another server may have set it, and an operator cleared it.
+        var known = book.Conditions.HistoryOf(node.Id).Select(static record => record.Condition.Reason).ToHashSet();
+        foreach (var fault in reading.Faults.Where(fault => !known.Contains(fault.Reason)))
+        {
+            await Ledger.SetConditionAsync(node.Id, fault, stop).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<bool> RecordAsync(
+        TopologyNode node,
+        AccessProof proof,
+        ProofRecord? current,
+        CancellationToken stop
+    )
+    {
+        if (Ledger is null || await Ledger.RecordAsync(node.Id, proof, current, stop).ConfigureAwait(false) is not "")
+        {
+            return false;
+        }
+
+        Recorded?.Invoke(node, proof);
+        return true;
+    }
+
     private string? Summarize()
     {
         var failing = watched
-            .Select(static pair => (pair.Value.Node.Name, pair.Value.Problem))
-            .Where(static one => one.Problem is not null)
+            .Select(static pair => (pair.Value.Node.Name, pair.Value.Error))
+            .Where(static one => one.Error is not null)
             .OrderBy(static one => one.Name, StringComparer.Ordinal)
             .ToList();
         return failing switch
         {
             [] => watched.IsEmpty ? "sol_consoles names the BMC of no other node" : null,
-            [var only] => $"{only.Name}: {only.Problem}",
-            [var first, ..] => $"{failing.Count} fail, such as that of {first.Name}: {first.Problem}",
+            [var only] => $"{only.Name}: {only.Error}",
+            [var first, ..] => $"{failing.Count} fail, such as that of {first.Name}: {first.Error}",
         };
     }
 
     private sealed class Watched
     {
         public required TopologyNode Node { get; set; }
+        public BmcTarget? Bmc { get; set; }
         public (Instant At, BootId Boot)? Tried { get; set; }
         public TimeSpan Wait { get; set; }
         public int Failures { get; set; }
@@ -181,13 +357,8 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
         public BmcReading? Pending { get; set; }
         public BmcReading? Confirmed { get; set; }
         public BmcReading? OfPreviousBoot { get; set; }
-        public string? Problem => Error ?? Confirmed?.Mismatch;
+        public bool IsJudgementDue { get; set; }
+        public BmcReading? Judged { get; set; }
+        public UuidMatch? Match { get; set; }
     }
-}
-
-/// <summary>What a BMC said while its node was running.</summary>
-internal sealed record BmcReading(HostPort Address, BootId Boot, Instant At, bool IsOn, SelPosition? Position)
-{
-    public string? Mismatch =>
-        IsOn ? null : $"BMC {Address} reported power off while the node was running, so it belongs to another machine";
 }

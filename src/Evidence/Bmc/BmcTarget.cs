@@ -9,6 +9,12 @@ public sealed record BmcTarget(HostPort Address, BmcLogin Login)
 {
     internal const int IpmiPort = 623;
 
+    /// <summary>The inventory says that it speaks Redfish instead of IPMI.</summary>
+    internal bool IsRedfish { get; init; }
+
+    /// <summary>The node's system among those of a Redfish service; empty: the only one.</summary>
+    internal string SystemPath { get; init; } = "";
+
     /// <summary>Selects this BMC for ipmitool, which takes the secrets from <see cref="Secrets"/>.</summary>
     internal string[] IpmitoolArguments =>
         [
@@ -21,7 +27,10 @@ public sealed record BmcTarget(HostPort Address, BmcLogin Login)
     internal (string, string)[] Secrets => [("IPMITOOL_PASSWORD", Login.Password), ("IPMI_KGKEY", Login.Key)];
 
     /// <inheritdoc/>
-    public override string ToString() => $"BMC {Address}";
+    public override string ToString() => $"BMC {Address}{SystemPath}";
+
+    /// <summary>It controls the same machine, whatever the login.</summary>
+    internal bool IsSame(BmcTarget other) => (Address, SystemPath) == (other.Address, other.SystemPath);
 
     /// <summary>Describes a failed call of a program, without any secret that it printed.</summary>
     internal IOException Failure(string program, ProcessResult result)

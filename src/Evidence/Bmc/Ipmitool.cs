@@ -2,19 +2,41 @@ using ClusterRas.Processes;
 
 namespace ClusterRas.Evidence.Bmc;
 
-/// <summary>Reads from a BMC. Every failure is an <see cref="IOException"/>.</summary>
-internal static class Ipmitool
+/// <summary>Reads from a BMC through IPMI.</summary>
+internal sealed class Ipmitool(BmcTarget bmc) : IBmcReader
 {
-    public const int RecordsMax = 100;
-
     private const string Program = "ipmitool";
+
+    // Completion codes that a retry does not change: no such command, no such data, or not for this user or state.
+    private static readonly string[] Refusals =
+    [
+        "rsp=0xc1",
+        "rsp=0xcb",
+        "rsp=0xcc",
+        "rsp=0xd4",
+        "rsp=0xd5",
+        "rsp=0xd6",
+        "rsp=0xff",
+    ];
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(40);
 
     // ipmitool walks the whole log to find its end, and the sensor repository to find names.
     private static readonly TimeSpan ListTimeout = TimeSpan.FromMinutes(3);
 
-    public static async Task<bool> IsOnAsync(BmcTarget bmc, CancellationToken stop)
+    public ValueTask DisposeAsync() => default;
+
+    public async Task<string> ReadGuidAsync(CancellationToken stop)
+    {
+        // Get System GUID, as bytes: "mc guid" guesses their order differently in each release.
+        var result = await RunAsync(bmc, "raw 0x06 0x37", "", Timeout, stop).ConfigureAwait(false);
+        var isUnsupported = Refusals.Any(code => result.Error.Contains(code, StringComparison.Ordinal));
+        return result.ExitCode == 0 || isUnsupported
+            ? Verification.SystemUuids.Normalize(string.Concat(result.Output.Where(char.IsAsciiHexDigit)))
+            : throw bmc.Failure(Program, result);
+    }
+
+    public async Task<bool> IsOnAsync(CancellationToken stop)
     {
         var result = await RunAsync(bmc, "chassis power status", "", Timeout, stop).ConfigureAwait(false);
         return (result.ExitCode, result.Output.Trim()) switch
@@ -25,17 +47,17 @@ internal static class Ipmitool
         };
     }
 
-    public static async Task<SelPosition> ReadPositionAsync(BmcTarget bmc, CancellationToken stop)
+    public async Task<SelPosition> ReadPositionAsync(CancellationToken stop)
     {
         // The exit code says nothing: an empty log has no last record.
         var result = await RunAsync(bmc, "exec /dev/stdin", SelPosition.Requests, Timeout, stop).ConfigureAwait(false);
         return SelPosition.Parse(result.Output) ?? throw bmc.Failure(Program, result);
     }
 
-    /// <summary>The end of a log that is not empty, oldest first.</summary>
-    public static async Task<List<SelRecord>> ListAsync(BmcTarget bmc, CancellationToken stop)
+    public async Task<List<SelRecord>> ListAsync(CancellationToken stop)
     {
-        var result = await RunAsync(bmc, $"sel elist last {RecordsMax}", "", ListTimeout, stop).ConfigureAwait(false);
+        var result = await RunAsync(bmc, $"sel elist last {SelRecord.PerLogMax}", "", ListTimeout, stop)
+            .ConfigureAwait(false);
         return result.ExitCode == 0 && SelRecord.ParseAll(result.Output) is [_, ..] records
             ? records
             : throw bmc.Failure(Program, result);
@@ -58,7 +80,7 @@ internal static class Ipmitool
             {
                 Environment = [.. bmc.Secrets, ("LC_ALL", "C"), ("TZ", "UTC")],
                 Input = input,
-                Output = new(64 << 10, KeepsTail: true),
+                Output = new(1 << 20, KeepsTail: true),
             },
             timeout,
             stop

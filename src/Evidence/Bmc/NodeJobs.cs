@@ -20,6 +20,9 @@ internal sealed class NodeJobs(int limit)
         }
     }
 
+    /// <summary>Follows a short job of a node that has none, even at the limit.</summary>
+    public void Start(NodeId node, Task job) => running.Add(node, job);
+
     /// <summary>Waits for the next round, and rethrows what a job threw.</summary>
     public async Task NextRoundAsync(CancellationToken stop)
     {

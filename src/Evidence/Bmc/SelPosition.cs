@@ -48,18 +48,27 @@ internal sealed record SelPosition(long Clock, (int Id, long Time)? Last, bool I
     {
         var isSteady = Math.Abs(clock - Clock - elapsed.TotalSeconds) <= DriftSecondsMax;
         var from = Math.Max(Clock, clock - failedAgo.TotalSeconds - LeadSeconds);
-        var known = records.FindLastIndex(record =>
-            record.Id == Last?.Id && (record.Time is null || record.Time == Last?.Time)
-        );
+        var known = IndexIn(records);
         if (known < 0 && Last is not null)
         {
             // The log was cleared, renumbered or flooded.
             return isSteady
-                ? records.FindAll(record => record.Time >= from && record.Time <= clock + LeadSeconds)
+                ?
+                [
+                    .. records
+                        .SkipWhile(record => !IsRecent(record))
+                        .Where(record => record.Time is null || IsRecent(record)),
+                ]
                 : null;
         }
 
         // A BMC that lost power stamps its first records before it sets its clock, so an earlier time excludes nothing.
         return [.. records.Skip(known + 1).Where(record => !(isSteady && record.Time >= Clock && record.Time < from))];
+
+        bool IsRecent(SelRecord record) => record.Time >= from && record.Time <= clock + LeadSeconds;
     }
+
+    /// <summary>The place of <see cref="Last"/>; -1: it is not there.</summary>
+    public int IndexIn(List<SelRecord> records) =>
+        records.FindLastIndex(record => record.Id == Last?.Id && (record.Time is null || record.Time == Last?.Time));
 }

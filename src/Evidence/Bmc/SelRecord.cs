@@ -8,10 +8,35 @@ namespace ClusterRas.Evidence.Bmc;
 /// <param name="Assertion">"SENSOR: EVENT"; empty for a deassertion or a vendor's own record.</param>
 internal sealed record SelRecord(int Id, long? Time, string Assertion, string Line)
 {
-    private const int LineLengthMax = 300;
+    /// <summary>More than BMCs hold, so that a storm of corrected errors hides no record before it.</summary>
+    public const int PerLogMax = 5000;
+
+    public const int LineLengthMax = 300;
+
+    private const int RepeatsShown = 5;
+    private const int PanicTextLength = 11;
+    private const string PanicPrefix = "| Linux kernel panic:";
 
     // ipmitool 1.8.19 and 1.8.18.
     private static readonly string[] TimeFormats = ["MM/dd/yy HH:mm:ss", "MM/dd/yyyy HH:mm:ss"];
+
+    /// <summary>"SENSOR: EVENT" of an event that has ended; otherwise empty.</summary>
+    public string Deassertion { get; init; } = "";
+
+    /// <summary>A piece of the message that ipmi_msghandler logs in a panic; null: it is another record.</summary>
+    public string? PanicText { get; init; }
+
+    /// <summary>The lines, with only the first few and the last of a repeated event.</summary>
+    public static string Format(IEnumerable<SelRecord> records)
+    {
+        var all = records.ToList();
+        var omitted = all.GroupBy(static record => (record.Assertion, record.Deassertion))
+            .Where(static repeats => repeats.Key != ("", ""))
+            .SelectMany(static repeats => repeats.Skip(RepeatsShown).SkipLast(1))
+            .ToHashSet(ReferenceEqualityComparer.Instance);
+        var lines = all.Where(record => !omitted.Contains(record)).Select(static record => record.Line + "\n");
+        return string.Concat(lines) + (omitted.Count > 0 ? $"[clusterras: {omitted.Count} repeats left out]\n" : "");
+    }
 
     /// <summary>Skips the lines that are not records.</summary>
     public static List<SelRecord> ParseAll(string output) =>
@@ -33,9 +58,19 @@ internal sealed record SelRecord(int Id, long? Time, string Assertion, string Li
             return null;
         }
 
+        if (line.Split(PanicPrefix, 2) is [_, var text])
+        {
+            // A piece may have ended with a space.
+            return new(id, null, "", line) { PanicText = text.PadRight(1 + PanicTextLength)[1..] };
+        }
+
+        return new(id, TimeOf(fields), EventBefore("Asserted"), line) { Deassertion = EventBefore("Deasserted") };
+
         // Dell's descriptions contain the separator.
-        var end = Array.IndexOf(fields, "Asserted");
-        return new(id, TimeOf(fields), end > 4 ? $"{fields[3]}: {string.Join(", ", fields[4..end])}" : "", line);
+        string EventBefore(string direction) =>
+            Array.IndexOf(fields, direction) is > 4 and var end
+                ? $"{fields[3]}: {string.Join(", ", fields[4..end])}"
+                : "";
     }
 
     private static long? TimeOf(string[] fields) =>

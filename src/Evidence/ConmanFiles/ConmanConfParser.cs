@@ -137,7 +137,7 @@ internal sealed class ConmanConfParser
                     ? null
                     : ConmanValues.ExpandLog(Path.Combine(logDirectory, values["log"]), console),
                 Login =
-                    console.Kind == ConmanDeviceKind.Ipmi
+                    console.Kind == ConmanDeviceKind.Ipmi || console.RedfishBmc is not null
                         ? ConmanValues.ApplyIpmiOptions(login, values["ipmiopts"])
                         : console.Login,
             }

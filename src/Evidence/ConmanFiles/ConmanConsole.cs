@@ -33,6 +33,12 @@ public sealed record ConmanConsole(string Name, ConmanDeviceKind Kind, string De
     /// <summary>The BMC of an ipmi:, ipmitool.exp or ipmiconsole.exp console; otherwise null.</summary>
     public string? Bmc { get; init; }
 
+    /// <summary>The BMC of a redfish: device, which only sol_consoles understands; otherwise null.</summary>
+    internal string? RedfishBmc =>
+        Kind == ConmanDeviceKind.Process && Device.StartsWith("redfish:", StringComparison.OrdinalIgnoreCase)
+            ? Device["redfish:".Length..]
+            : null;
+
     /// <summary>What conman.conf says about the BMC's login; see also <see cref="ConmanPasswords"/>.</summary>
     public BmcLogin Login { get; init; } = BmcLogin.None;
 
@@ -56,6 +62,9 @@ public sealed record BmcLogin(string User, string Password, string Key)
 
     /// <summary>The IPMI cipher suite id.</summary>
     public string Cipher { get; init; } = "";
+
+    /// <summary>The IPMI privilege level for the console and power control: user, operator or administrator.</summary>
+    internal string Privilege { get; init; } = "";
 
     /// <summary>Whether it has a password or a key.</summary>
     public bool HasSecret => Password.Length + Key.Length > 0;

@@ -33,7 +33,8 @@ public static partial class ConmanValues
                 },
                 ['K' or 'k', ':', .. var key] when Bytes(key).Length <= 20 => login with { Key = key },
                 ['C' or 'c', ':', .. var cipher] => login with { Cipher = cipher },
-                ['L' or 'l' or 'W' or 'w', ':', ..] => login,
+                ['L' or 'l', ':', .. var level] => login with { Privilege = PrivilegeOf(level) },
+                ['W' or 'w', ':', ..] => login,
                 _ => throw new FormatException(
                     "ipmiopts takes U: (up to 16 bytes), P: and K: (up to 20 bytes), C:, L: and W:, separated by commas"
                 ),
@@ -42,6 +43,15 @@ public static partial class ConmanValues
 
         return login;
     }
+
+    private static string PrivilegeOf(string level) =>
+        level.ToLowerInvariant() switch
+        {
+            "user" => "user",
+            "op" or "operator" => "operator",
+            "admin" or "administrator" => "administrator",
+            _ => "",
+        };
 
     /// <summary>The bytes of a key written as text, or as 0x and hex digits.</summary>
     public static byte[] Bytes(string key) =>

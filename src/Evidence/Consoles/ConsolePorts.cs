@@ -11,19 +11,52 @@ public sealed record ConsolePort(
     string Source,
     string Location,
     Func<CancellationToken, Task<IConsoleSession>> OpenAsync
-);
+)
+{
+    internal const string UnverifiedMark = " (unverified console)";
+
+    /// <summary>The location is a loopback address.</summary>
+    internal bool IsLocal { get; init; }
+
+    /// <summary>It is not known to be the node's, so its evidence is marked.</summary>
+    internal bool IsUnverified { get; init; }
+
+    internal static ConsolePort Of(BmcTarget bmc) =>
+        new(AttachmentSources.Ipmi, $"{bmc}", token => SolSession.OpenAsync(bmc, token));
+}
 
 /// <summary>Finds the consoles that this node can type on. It asks the servers and reads the files at each use.</summary>
 /// <param name="solFiles">conman.conf files that name BMCs.</param>
 public sealed class ConsolePorts(IReadOnlyList<HostPort> servers, IReadOnlyList<string> solFiles, string passwordFile)
 {
+    private static readonly TimeSpan TestPoll = TimeSpan.FromMilliseconds(100);
+
+    // True: by a test.
     private readonly ConcurrentDictionary<NodeId, bool> reserved = new();
 
     /// <summary>The files that name the BMCs.</summary>
     public BmcFiles Bmcs { get; } = new(solFiles, passwordFile);
 
     /// <summary>Keeps two senders from mixing their breaks and keys; false: the console is in use.</summary>
-    public bool TryReserve(NodeId node) => reserved.TryAdd(node, true);
+    public bool TryReserve(NodeId node) => reserved.TryAdd(node, false);
+
+    internal bool TryReserveForTest(NodeId node) => reserved.TryAdd(node, true);
+
+    /// <summary>Like <see cref="TryReserve"/>, but waits for the end of a test.</summary>
+    internal async Task<bool> ReserveAsync(NodeId node, CancellationToken stop)
+    {
+        while (!TryReserve(node))
+        {
+            if (reserved.TryGetValue(node, out var isTest) && !isTest)
+            {
+                return false;
+            }
+
+            await Task.Delay(TestPoll, stop).ConfigureAwait(false);
+        }
+
+        return true;
+    }
 
     /// <summary>Ends a reservation.</summary>
     public void Release(NodeId node) => reserved.TryRemove(node, out _);
@@ -65,10 +98,13 @@ public sealed class ConsolePorts(IReadOnlyList<HostPort> servers, IReadOnlyList<
                 $"conmand at {server}",
                 async token => await ConmanClient.JoinAsync(server, name, token).ConfigureAwait(false)
             )
+            {
+                IsLocal = server.IsLoopback,
+            }
             : null;
 
     private async Task<ConsolePort?> FindSolAsync(TopologyNode node, CancellationToken stop) =>
-        (await Bmcs.ReadAsync(stop).ConfigureAwait(false)).Find(node) is { } bmc
-            ? new(AttachmentSources.Ipmi, $"{bmc}", token => SolSession.OpenAsync(bmc, token))
+        (await Bmcs.ReadAsync(stop).ConfigureAwait(false)).Find(node) is { IsRedfish: false } bmc
+            ? ConsolePort.Of(bmc)
             : null;
 }

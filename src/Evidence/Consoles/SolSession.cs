@@ -40,12 +40,16 @@ internal sealed class SolSession(Process process) : IConsoleSession
         }
     }
 
-    public static ProcessCommand Command(BmcTarget bmc) =>
-        new("/bin/sh", ["-c", "exec ipmitool \"$@\" 2>&1", "sh", .. bmc.IpmitoolArguments, "sol", "activate"])
+    public static ProcessCommand Command(BmcTarget bmc)
+    {
+        string[] level = bmc.Login.Privilege == "" ? [] : ["-L", bmc.Login.Privilege.ToUpperInvariant()];
+        string[] arguments = [.. bmc.IpmitoolArguments, .. level, "sol", "activate"];
+        return new("/bin/sh", ["-c", "exec ipmitool \"$@\" 2>&1", "sh", .. arguments])
         {
             Environment = bmc.Secrets,
             Error = null,
         };
+    }
 
     public ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken stop) =>
         process.StandardOutput.BaseStream.ReadAsync(buffer, stop);

@@ -1,4 +1,5 @@
 using System.Text;
+using ClusterRas.Evidence.Consoles;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
@@ -109,11 +110,15 @@ public sealed class LogFollower(
                     if (followed.TakeUpdate(clock) is var (text, crash) && !HasBetter(followed.Incident, text, crash))
                     {
                         var count = text.AsSpan().Count('\n');
+                        var isUnverified =
+                            source == AttachmentSources.Conman
+                            && seen?.Proofs.HasOnlyMuteConsoles(followed.Incident.Victim) == true;
                         var attachment = new Attachment(
                             type,
                             source,
                             followed.UnixMs!.Value,
-                            count == 1 ? "Last line" : $"Last {count} lines"
+                            (count == 1 ? "Last line" : $"Last {count} lines")
+                                + (isUnverified ? ConsolePort.UnverifiedMark : "")
                         )
                         {
                             Location = log.Location,

@@ -1,4 +1,5 @@
 using ClusterRas.Evidence.Bmc;
+using ClusterRas.Fabric;
 using ClusterRas.Processes;
 
 namespace ClusterRas.Evidence.Power;
@@ -22,15 +23,52 @@ public sealed class PowerAgent(string program, IReadOnlyList<string> options, st
         """;
 
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(40);
-    private static readonly TimeSpan CycleTimeout = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan SwitchTimeout = TimeSpan.FromMinutes(5);
 
-    internal string Name => Path.GetFileName(program);
+    // An inventory may use both agents.
+    private static readonly string[] IpmiOptions = ["ipmitool_path", "ipmitool_timeout", "privlvl"];
+    private static readonly string[] RedfishOptions = ["redfish_uri", "ssl_insecure", "systems_uri"];
 
-    private bool IsIpmi => Name == "fence_ipmilan";
+    /// <summary>The name of the agent that switches this BMC.</summary>
+    internal string NameFor(BmcTarget bmc) => Path.GetFileName(ProgramFor(bmc));
 
-    /// <summary>Reads the power state. Over IPMI that needs no fence agent.</summary>
-    internal Task<bool> IsOnAsync(BmcTarget bmc, CancellationToken stop) =>
-        IsIpmi ? Ipmitool.IsOnAsync(bmc, stop) : StatusAsync(bmc, stop);
+    /// <summary>Reads through the protocol that the inventory names.</summary>
+    internal IBmcReader Open(BmcTarget bmc)
+    {
+        if (bmc.IsRedfish)
+        {
+            var isInsecure = Option("ssl_insecure").ToLowerInvariant() is "1" or "yes" or "on" or "true";
+            var system = bmc.SystemPath == "" ? Option("systems_uri") : bmc.SystemPath;
+            return new RedfishReader(new(bmc, verifiesCertificate: !isInsecure), system);
+        }
+
+        return IsIpmi(bmc) ? new Ipmitool(bmc) : new MixedReader(this, bmc);
+    }
+
+    internal async Task<bool> IsOnAsync(BmcTarget bmc, CancellationToken stop)
+    {
+        var reader = Open(bmc);
+        await using (reader.ConfigureAwait(false))
+        {
+            return await reader.IsOnAsync(stop).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>The log's end, and its records unless it still ends at <paramref name="known"/>.</summary>
+    internal async Task<(SelPosition Position, List<SelRecord> Records)> ReadLogAsync(
+        BmcTarget bmc,
+        SelPosition? known,
+        CancellationToken stop
+    )
+    {
+        var reader = Open(bmc);
+        await using (reader.ConfigureAwait(false))
+        {
+            var position = await reader.ReadPositionAsync(stop).ConfigureAwait(false);
+            var hasNews = position.Last is not null && position.Last != known?.Last;
+            return (position, hasNews ? await reader.ListAsync(stop).ConfigureAwait(false) : []);
+        }
+    }
 
     /// <summary>Whether the agent finds the power on.</summary>
     internal async Task<bool> StatusAsync(BmcTarget bmc, CancellationToken stop)
@@ -41,49 +79,86 @@ public sealed class PowerAgent(string program, IReadOnlyList<string> options, st
         {
             (0, "Status: ON") => true,
             (2, "Status: OFF") => false,
-            _ => throw bmc.Failure(Name, result),
+            _ => throw bmc.Failure(NameFor(bmc), result),
         };
     }
 
-    internal async Task CycleAsync(BmcTarget bmc, CancellationToken stop)
+    /// <summary>Switches off and on. To a fence agent, a node that stays off is a success.</summary>
+    internal Task CycleAsync(BmcTarget bmc, CancellationToken stop) => SwitchAsync(bmc, "reboot", stop);
+
+    internal Task SwitchOnAsync(BmcTarget bmc, CancellationToken stop) => SwitchAsync(bmc, "on", stop);
+
+    private async Task SwitchAsync(BmcTarget bmc, string action, CancellationToken stop)
     {
-        var result = await ProcessRunner.RunAsync(Command(bmc, "reboot"), CycleTimeout, stop).ConfigureAwait(false);
+        var result = await ProcessRunner.RunAsync(Command(bmc, action), SwitchTimeout, stop).ConfigureAwait(false);
         if (result.ExitCode != 0)
         {
-            throw bmc.Failure(Name, result);
-        }
-
-        // To a fence agent, a node that stays off is a success.
-        if (!await StatusAsync(bmc, stop).ConfigureAwait(false))
-        {
-            throw new IOException($"{bmc}: the power went off but did not come back on");
+            throw bmc.Failure(NameFor(bmc), result);
         }
     }
 
+    private string ProgramFor(BmcTarget bmc) =>
+        bmc.IsRedfish ? Path.Combine(Path.GetDirectoryName(program) ?? "", "fence_redfish") : program;
+
+    private bool IsIpmi(BmcTarget bmc) => NameFor(bmc) == "fence_ipmilan";
+
+    private string Option(string name) =>
+        options.LastOrDefault(option => option.StartsWith($"{name}=", StringComparison.Ordinal))?[(name.Length + 1)..]
+        ?? "";
+
     private ProcessCommand Command(BmcTarget bmc, string action)
     {
-        var (host, login) = (bmc.Address.Host, bmc.Login);
-        List<string> lines = IsIpmi
+        var (host, login, isIpmi) = (bmc.Address.Host, bmc.Login, IsIpmi(bmc));
+        List<string> lines = isIpmi
             ? ["lanplus=1", "ipmitool_path=./ipmitool-env"]
             : [$"password=\"{login.Password}\""];
-        lines.AddRange(IsIpmi && login.Cipher.Length > 0 ? [$"cipher={login.Cipher}"] : []);
-        lines.AddRange(options);
+        lines.AddRange(isIpmi && login.Cipher.Length > 0 ? [$"cipher={login.Cipher}"] : []);
+        lines.AddRange(
+            options.Where(option => !(isIpmi ? RedfishOptions : IpmiOptions).Contains(option.Split('=')[0]))
+        );
+        lines.AddRange(isIpmi && login.Privilege.Length > 0 ? [$"privlvl={login.Privilege}"] : []);
+        lines.AddRange(bmc.SystemPath.Length > 0 ? [$"systems_uri={bmc.SystemPath}"] : []);
         lines.AddRange(bmc.Address.Port == BmcTarget.IpmiPort ? [] : [$"ipport={bmc.Address.Port}"]);
-        lines.Add(!IsIpmi && host.Contains(':', StringComparison.Ordinal) ? $"ip=[{host}]" : $"ip={host}");
+        lines.Add(!isIpmi && host.Contains(':', StringComparison.Ordinal) ? $"ip=[{host}]" : $"ip={host}");
         lines.AddRange($"username=\"{login.User}\"", $"action={action}");
         if (lines.Exists(static line => line.Any(char.IsControl)))
         {
-            throw new IOException($"{bmc}: {Name} cannot take a user or password with control characters");
+            throw new IOException($"{bmc}: {NameFor(bmc)} cannot take a user or password with control characters");
         }
 
-        var command = IsIpmi
+        var command = isIpmi
             ? new("/bin/sh", ["-c", WithWrapper, program, directory])
-            : ProcessCommand.ViaShell([program]);
+            : ProcessCommand.ViaShell([ProgramFor(bmc)]);
         return command with
         {
             Input = string.Join('\n', lines) + "\n",
             // A proxy that is set for notifications must not get BMC logins.
-            Environment = IsIpmi ? bmc.Secrets : [("no_proxy", "*")],
+            Environment = isIpmi ? bmc.Secrets : [("no_proxy", "*")],
         };
+    }
+
+    /// <summary>For an ipmi: entry with fence_redfish as power_agent. Its IPMI may be switched off.</summary>
+    private sealed class MixedReader(PowerAgent agent, BmcTarget bmc) : IBmcReader
+    {
+        private readonly Ipmitool ipmi = new(bmc);
+
+        public Task<bool> IsOnAsync(CancellationToken stop) => agent.StatusAsync(bmc, stop);
+
+        public async Task<string> ReadGuidAsync(CancellationToken stop)
+        {
+            var port = bmc.Address.Port == BmcTarget.IpmiPort ? 443 : bmc.Address.Port;
+            HostPort.TryParse(bmc.Address.ToShortString(bmc.Address.Port), port, out var address);
+            var reader = agent.Open(bmc with { Address = address, IsRedfish = true });
+            await using (reader.ConfigureAwait(false))
+            {
+                return await reader.ReadGuidAsync(stop).ConfigureAwait(false);
+            }
+        }
+
+        public Task<SelPosition> ReadPositionAsync(CancellationToken stop) => ipmi.ReadPositionAsync(stop);
+
+        public Task<List<SelRecord>> ListAsync(CancellationToken stop) => ipmi.ListAsync(stop);
+
+        public ValueTask DisposeAsync() => ipmi.DisposeAsync();
     }
 }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using ClusterRas.Evidence.Bmc;
 using ClusterRas.Evidence.Consoles;
 using ClusterRas.Evidence.SysRq;
+using ClusterRas.Evidence.Verification;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using static ClusterRas.Evidence.Power.RecoveryRules;
@@ -27,13 +28,23 @@ public sealed class PowerCycler(
     /// <exception cref="IOException">The BMC or the console failed, and nothing was done.</exception>
     internal async Task<Outcome> TryAsync(TopologyNode node, Incident incident, CancellationToken stop)
     {
-        var bmc = await monitor.FindAsync(node, stop).ConfigureAwait(false);
+        var bmc = await FindVerifiedAsync(node, stop).ConfigureAwait(false);
+        if (await FindRestartAsync(bmc, incident, stop).ConfigureAwait(false) is { } early)
+        {
+            return (false, early);
+        }
+
         if (await InspectAsync(node, bmc, stop).ConfigureAwait(false) is { } finding)
         {
             return await SpareAsync(incident, finding, stop).ConfigureAwait(false);
         }
 
-        var (inspected, how) = (Stopwatch.StartNew(), $"the node through {agent.Name} and {bmc}");
+        var (inspected, how) = (Stopwatch.StartNew(), $"the node through {agent.NameFor(bmc)} and {bmc}");
+        if (await FindRestartAsync(bmc, incident, stop).ConfigureAwait(false) is { } late)
+        {
+            return (false, late);
+        }
+
         if (await CheckAsync(incident, null, stop).ConfigureAwait(false) is { } objection)
         {
             return (false, $"not started: {objection}");
@@ -67,12 +78,42 @@ public sealed class PowerCycler(
             : (true, "not started: another node has started");
     }
 
-    /// <summary>Ends a cycle of this node's previous process. Its result may be committed, and not yet applied here.</summary>
-    internal async Task<Outcome> RecordInterruptionAsync(Incident incident, CancellationToken stop)
+    /// <summary>Ends a cycle once the power is on, and switches it on if it is not. Any server with the BMC can do so.</summary>
+    /// <param name="failure">The result if the power is on already; null: the cycle has worked.</param>
+    internal async Task<Outcome> EnsureOnAsync(
+        TopologyNode node,
+        Incident incident,
+        string? failure,
+        CancellationToken stop
+    )
     {
-        const string summary = "interrupted by a restart of rasd; the node may be left off";
-        var result = Step(Cycled, summary) with { State = AttachmentStates.Failed };
-        return (true, await sink.ClaimAsync(incident.Id, result, stop).ConfigureAwait(false) ? summary : AlreadyCycled);
+        try
+        {
+            var bmc = await FindVerifiedAsync(node, stop).ConfigureAwait(false);
+            if (await agent.StatusAsync(bmc, stop).ConfigureAwait(false))
+            {
+                var state = failure is null ? AttachmentStates.Complete : AttachmentStates.Failed;
+                return await EndAsync(incident, Cycled, failure ?? "power cycled the node", state, stop)
+                    .ConfigureAwait(false);
+            }
+
+            var view = await sink.ViewAsync(stop).ConfigureAwait(false);
+            var current = view.Book.Incidents.GetValueOrDefault(incident.Id, incident);
+            if (ObjectionToSwitchingOn(view, current, Now) is { } objection)
+            {
+                throw new IOException($"it is not switched on, because {objection}");
+            }
+
+            await agent.SwitchOnAsync(bmc, stop).ConfigureAwait(false);
+            const string summary = "power cycled the node; switching it on took another attempt";
+            return await EndAsync(incident, Cycled, summary, AttachmentStates.Complete, stop).ConfigureAwait(false);
+        }
+        catch (IOException error)
+        {
+            var summary = $"the node may be left off: {error.Message}";
+            await sink.ClaimAsync(incident.Id, Step(LeftOff, summary), stop).ConfigureAwait(false);
+            return (false, summary);
+        }
     }
 
     private Task<Outcome> FailAsync(Incident incident, string summary, CancellationToken stop) =>
@@ -107,21 +148,64 @@ public sealed class PowerCycler(
             {
                 return await FailAsync(incident, $"no power cycle: {objection}", stop).ConfigureAwait(false);
             }
-
-            await agent.CycleAsync(bmc, stop).ConfigureAwait(false);
-            return await EndAsync(incident, Cycled, "power cycled the node", AttachmentStates.Complete, stop)
-                .ConfigureAwait(false);
         }
         catch (IOException error)
         {
             return await FailAsync(incident, $"the power cycle failed: {error.Message}", stop).ConfigureAwait(false);
         }
+
+        string? failure = null;
+        try
+        {
+            await agent.CycleAsync(bmc, stop).ConfigureAwait(false);
+        }
+        catch (IOException error)
+        {
+            failure = $"the power cycle failed: {error.Message}";
+        }
+
+        return await EnsureOnAsync(node, incident, failure, stop).ConfigureAwait(false);
+    }
+
+    private async Task<BmcTarget> FindVerifiedAsync(TopologyNode node, CancellationToken stop)
+    {
+        var (bmc, _) = await monitor.FindAsync(node, stop).ConfigureAwait(false);
+        return await monitor.ConfirmAsync(node.Id, bmc, stop).ConfigureAwait(false) is { } doubt
+            ? throw new IOException(doubt)
+            : bmc;
+    }
+
+    /// <summary>Records a restart that the incident does not have yet, which starts the delay again on every server.</summary>
+    /// <returns>The decision; null: there is no such restart.</returns>
+    private async Task<string?> FindRestartAsync(BmcTarget bmc, Incident incident, CancellationToken stop)
+    {
+        if (!monitor.ReadsLogs)
+        {
+            return null;
+        }
+
+        var before = monitor.Before(incident, bmc)?.Position;
+        var (position, records) = await agent.ReadLogAsync(bmc, before, stop).ConfigureAwait(false);
+        if (RestartWatch.Find(records, before, position.Clock, settings.Delay) is not { } restart)
+        {
+            return null;
+        }
+
+        var summary = $"the delay starts again, because the BMC has logged a restart: {restart.Line.Trim()}";
+        var step = Store.AttachmentBounds.Fit(Step(Restarted, summary));
+        if (HangRules.Step(incident, Restarted)?.Attachment.Summary == step.Summary)
+        {
+            return null;
+        }
+
+        await sink.AttachAsync(incident.Id, step, null, stop).ConfigureAwait(false);
+        return summary;
     }
 
     /// <summary>What the machine itself says against a cycle; null: nothing.</summary>
     private async Task<string?> InspectAsync(TopologyNode node, BmcTarget bmc, CancellationToken stop)
     {
-        if (!ports.TryReserve(node.Id))
+        if (!await ports.ReserveAsync(node.Id, stop).ConfigureAwait(false))
         {
             throw new IOException("somebody is sending SysRq to the node");
         }
@@ -131,6 +215,10 @@ public sealed class PowerCycler(
             var port =
                 await ports.FindAsync(node, "", stop).ConfigureAwait(false)
                 ?? throw new IOException("the node has no console");
+            if (ProofRules.Doubt(await sink.ViewAsync(stop).ConfigureAwait(false), node.Id, port) is { } doubt)
+            {
+                throw new IOException($"the console is not verified: {doubt}");
+            }
 
             // The agent would switch on a node that is off, so the power is read last too.
             return await CheckPowerAsync().ConfigureAwait(false)

@@ -16,23 +16,34 @@ public sealed class PowerQuery(IEvidenceSink sink, BmcMonitor monitor, PowerAgen
     /// <summary>Asks the BMC. A null doubt confirms that the node is off.</summary>
     public async Task<(string Bmc, bool? IsOn, string? Doubt)> AskAsync(TopologyNode node, CancellationToken stop)
     {
+        var (bmc, isOn, doubt, _) = await ReadAsync(node, stop).ConfigureAwait(false);
+        return (bmc, isOn, doubt);
+    }
+
+    internal async Task<(string Bmc, bool? IsOn, string? Doubt, bool IsUnverified)> ReadAsync(
+        TopologyNode node,
+        CancellationToken stop
+    )
+    {
         if (!await slots.WaitAsync(QueueTimeout, stop).ConfigureAwait(false))
         {
-            return ("", null, "too many power queries are waiting for BMCs; try again");
+            return ("", null, "too many power queries are waiting for BMCs; try again", false);
         }
 
         BmcTarget? bmc = null;
         try
         {
-            bmc = await monitor.FindAsync(node, stop).ConfigureAwait(false);
+            (bmc, _) = await monitor.FindAsync(node, stop).ConfigureAwait(false);
+            var unverified = await monitor.ConfirmAsync(node.Id, bmc, stop).ConfigureAwait(false);
             var before = await sink.ViewAsync(stop).ConfigureAwait(false);
             var isOn = await agent.IsOnAsync(bmc, stop).ConfigureAwait(false);
             var after = await sink.ViewAsync(stop).ConfigureAwait(false);
-            return ($"{bmc.Address}", isOn, isOn ? "the power is on" : Doubt(before, node.Id) ?? Doubt(after, node.Id));
+            var doubt = isOn ? "the power is on" : Doubt(before, node.Id) ?? Doubt(after, node.Id) ?? unverified;
+            return ($"{bmc.Address}", isOn, doubt, unverified is not null);
         }
         catch (IOException error)
         {
-            return ($"{bmc?.Address}", null, error.Message);
+            return ($"{bmc?.Address}", null, error.Message, false);
         }
         finally
         {

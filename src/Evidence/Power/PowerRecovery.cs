@@ -22,6 +22,7 @@ public sealed class PowerRecovery(
 )
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ResumePause = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<IncidentId, Candidate> candidates = [];
 
@@ -109,9 +110,8 @@ public sealed class PowerRecovery(
                 Note(one, PowerCycler.AlreadyCycled);
             }
 
-            return IsCycling(incident) && cycle.Attachment.Collector == view.Node && !one.IsDone
-                ? FollowAsync(one, cycler.RecordInterruptionAsync(incident, stop))
-                : null;
+            var mayResume = IsCycling(incident) && !one.IsDone && !settings.IsDryRun;
+            return mayResume ? Resume(view, one, cycle.Attachment.Collector, stop) : null;
         }
 
         if (
@@ -160,6 +160,26 @@ public sealed class PowerRecovery(
         return FollowAsync(one, cycler.TryAsync(one.Node, incident, stop));
     }
 
+    /// <summary>Takes over a cycle that has not ended with the power on, unless another server is still at it.</summary>
+    private Task? Resume(ClusterView view, Candidate one, NodeId owner, CancellationToken stop)
+    {
+        if (owner != view.Node && view.IsHeard(owner) && !MayBeLeftOff(one.Incident, Now))
+        {
+            one.ResumeAt = null;
+            return null;
+        }
+
+        // The first pause lets a fence agent finish that has outlived its rasd.
+        if (view.At < (one.ResumeAt ??= view.At + (ResumePause * Math.Pow(2, Math.Min(one.Resumes, 6)))))
+        {
+            return null;
+        }
+
+        (one.ResumeAt, one.Resumes) = (null, one.Resumes + 1);
+        const string failure = "the power cycle was interrupted, and the power is on";
+        return FollowAsync(one, cycler.EnsureOnAsync(one.Node, one.Incident, failure, stop));
+    }
+
     private async Task FollowAsync(Candidate one, Task<(bool IsFinal, string Summary)> action)
     {
         try
@@ -192,5 +212,7 @@ public sealed class PowerRecovery(
         public string? Obstacle { get; set; }
         public string Decision { get; set; } = "";
         public bool IsDone { get; set; }
+        public Instant? ResumeAt { get; set; }
+        public int Resumes { get; set; }
     }
 }

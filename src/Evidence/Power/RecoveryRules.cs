@@ -14,8 +14,29 @@ internal static class RecoveryRules
     public const string Spared = "power-spared";
     public const string DryRun = "power-dry-run";
 
+    /// <summary>The newest restart by somebody else.</summary>
+    public const string Restarted = "power-restarted";
+
+    /// <summary>An attempt to switch the node on again has failed.</summary>
+    public const string LeftOff = "power-left-off";
+
+    // Longer than a cycle and a retry can take.
+    private const long CycleMsMax = 12 * TimeSpan.MillisecondsPerMinute;
+
+    /// <summary>A cycle has begun, and the power has not been seen on since.</summary>
     public static bool IsCycling(Incident incident) =>
         Step(incident, Cycle) is not null && Step(incident, Cycled) is null;
+
+    public static bool MayBeLeftOff(Incident incident, long nowUnixMs) =>
+        IsCycling(incident)
+        && (Step(incident, LeftOff) is not null || nowUnixMs - Step(incident, Cycle)?.Attachment.UnixMs > CycleMsMax);
+
+    /// <summary>Why a node that a cycle may have left off is not switched on. An administrator's order comes first.</summary>
+    public static string? ObjectionToSwitchingOn(ClusterView view, Incident incident, long nowUnixMs) =>
+        (IsCycling(incident) ? null : "the power cycle has ended")
+        ?? (view.Master is null ? "the cluster has no master" : null)
+        ?? ObjectionToAnyAction(incident, view.HealthOf(incident.Victim), view.Book.NoticeRules, nowUnixMs)
+        ?? (view.Book.Conditions.IsQuarantined(incident.Victim) ? "the node is quarantined" : null);
 
     public static string? DoubtOfSilence(ClusterView view, Incident incident) =>
         view.Master is null ? "the cluster has no master"
@@ -63,6 +84,7 @@ internal static class RecoveryRules
                         or AttachmentTypes.Watchdog
                         or AttachmentTypes.Hypervisor
                         or AttachmentTypes.SysRq
+                || record.Attachment is { Type: AttachmentTypes.Action, Name: Restarted }
             )
             .Select(static record => record.Index.Value)
             .Concat(incident.Reports.Select(static report => report.Index.Value))

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using ClusterRas.Evidence.Consoles;
 using ClusterRas.Evidence.KernelLogs;
+using ClusterRas.Evidence.Verification;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Evidence.SysRq;
@@ -97,6 +98,11 @@ public sealed class HangPolicy(
                 return Postpone(incident, "this node does not have its console");
             }
 
+            if (ProofRules.WrongBmc(status.Book, node.Id, port) is { } wrong)
+            {
+                return Postpone(incident, $"{port.Location}: {wrong}");
+            }
+
             var claim = HangRun.Step(HangRules.Start, $"examining the node through {port.Location}");
             if (!await sink.ClaimAsync(incident.Id, claim, stop).ConfigureAwait(false))
             {
@@ -104,7 +110,7 @@ public sealed class HangPolicy(
             }
 
             Note(incident, "started");
-            var run = new HangRun(sink, classifier, port, incident, crashes);
+            var run = new HangRun(sink, classifier, ProofRules.Marked(status, node.Id, port), incident, crashes);
             var result = await run.RunAsync(stop).ConfigureAwait(false);
             if (PreparesRecovery && run.IsHung)
             {

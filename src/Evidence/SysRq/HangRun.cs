@@ -1,5 +1,6 @@
 using ClusterRas.Evidence.Consoles;
 using ClusterRas.Evidence.KernelLogs;
+using ClusterRas.Evidence.Verification;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Evidence.SysRq;
@@ -37,19 +38,33 @@ internal sealed class HangRun(
                 ?? await SendAsync('7', stop).ConfigureAwait(false)
                 ?? await SendAsync('t', stop).ConfigureAwait(false)
                 ?? await SendAsync('m', stop).ConfigureAwait(false);
+
+            // Silence proves a hang only on a console that answered while the node was healthy.
+            var view = await sink.ViewAsync(stop).ConfigureAwait(false);
+            var doubt = ProofRules.Doubt(view, incident.Victim, port);
+            IsHung &= doubt is null;
             if (objection is null && !crashes)
             {
-                IsHung = probe.Objection is null;
+                IsHung = doubt is null && probe.Objection is null;
                 return (true, "collected tasks and memory");
             }
 
-            // The task list may have taken minutes, and only now is the console known to work.
+            if (doubt is not null)
+            {
+                return (
+                    false,
+                    $"no crash: the console is not verified ({doubt}){(objection is null ? "" : $"; {objection}")}"
+                );
+            }
+
+            // The task list may have taken minutes.
             objection ??= probe.Objection ?? await CheckTypingAsync(stop).ConfigureAwait(false);
             IsHung |= objection is null;
             return objection is null ? await CrashAsync(stop).ConfigureAwait(false) : (false, $"no crash: {objection}");
         }
         catch (IOException error)
         {
+            IsHung = false;
             return (false, $"failed: {error.Message}");
         }
     }

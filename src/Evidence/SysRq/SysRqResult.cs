@@ -55,7 +55,8 @@ public sealed record SysRqResult(SysRqKey Key, SysRqOutcome Outcome, string Outp
     )
     {
         var isConfirmed = Outcome == SysRqOutcome.Confirmed;
-        var attachment = new Attachment(AttachmentTypes.SysRq, port.Source, UnixMs, Summary)
+        var mark = port.IsUnverified ? ConsolePort.UnverifiedMark : "";
+        var attachment = new Attachment(AttachmentTypes.SysRq, port.Source, UnixMs, Summary + mark)
         {
             // A failure must not replace the output of an earlier attempt.
             Name = isConfirmed ? $"{Key.Key}" : "failed",

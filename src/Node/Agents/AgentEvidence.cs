@@ -62,8 +62,9 @@ internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, ClusterC
 
         var details = new BootDetails(Field(wire.Kernel), wire.Taint, Field(wire.Model), Field(wire.Firmware))
         {
-            AgentVersion = book.FeatureLevel >= FeatureLevels.Inventory ? Field(wire.AgentVersion) : "",
-        };
+            AgentVersion = Field(wire.AgentVersion),
+            SystemUuid = Field(wire.SystemUuid),
+        }.AtLevel(book.FeatureLevel);
         if (book.Boots.Of(agent.Node, lives.Current.Boot)?.Details != details)
         {
             var uptimeMs = (long)AgentCall.Age(wire.UptimeMs).TotalMilliseconds;

@@ -20,6 +20,7 @@ internal sealed class AgentMonitor(
     PanicReportingTracker tracker,
     AgentReadiness readiness,
     Security.CertificateWatcher? certificates,
+    Collectors.Serial.AgentMarkerRequests markers,
     Action<Input> post,
     Action changed
 )
@@ -201,7 +202,8 @@ internal sealed class AgentMonitor(
         }
 
         var wantsReadiness = readiness.IsDue(beat.Node);
-        if (beat.WantsReply || wantsReadiness)
+        var wantsMarker = markers.Take(beat.Node);
+        if (beat.WantsReply || wantsReadiness || wantsMarker)
         {
             Span<byte> reply = stackalloc byte[AgentHeartbeat.Length];
             revision = revision == 0 ? AgentKeys.Revision(servers, options.ClusterKeys[0]) : revision;
@@ -210,6 +212,7 @@ internal sealed class AgentMonitor(
                 WantsReadiness = wantsReadiness,
                 AnswersProbes = true,
                 Certificate = certificates?.Current.Fingerprint ?? default,
+                WantsMarker = wantsMarker,
             }.Write(reply, key);
             DatagramSocket.Send(reader.Socket, reply, reader.SenderOf(index));
         }

@@ -32,6 +32,7 @@ internal static class AgentMonitorRegistration
                 provider.GetRequiredService<PanicReportingTracker>(),
                 provider.GetRequiredService<AgentReadiness>(),
                 provider.GetService<Security.CertificateWatcher>(),
+                provider.GetRequiredService<Collectors.Serial.AgentMarkerRequests>(),
                 provider.GetRequiredService<CoreGateway>().Post,
                 () => provider.GetRequiredService<StatusFeed>().Touch()
             ))

@@ -47,7 +47,7 @@ internal static class AccessRules
             ["clusterras.v1.SentryDrivers", "SetSettings"] => AccessRole.Admin,
             ["clusterras.v1.SerialConsoles", "ReadConsole" or "ReadPower"] => AccessRole.Viewer,
             ["clusterras.v1.SerialConsoles", "SendSysRq"] => AccessRole.Operator,
-            ["clusterras.v1.SerialConsoles", "SendDestructiveSysRq" or "AttachConsole"] => AccessRole.Admin,
+            ["clusterras.v1.SerialConsoles", "SendDestructiveSysRq" or "AttachConsole" or "Vouch"] => AccessRole.Admin,
             ["clusterras.v1.SerialRelay", _] => AccessRole.Node,
             ["clusterras.v1.Nodes", "ListNodes" or "ListRefusedJoins"] => AccessRole.Viewer,
             ["clusterras.v1.Nodes", "LabelNodes" or "QuarantineNodes" or "ReleaseNodes" or "ClearConditions"] =>

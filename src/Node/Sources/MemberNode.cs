@@ -58,10 +58,18 @@ internal sealed class MemberNode(
     public async Task<string> RequestAsync(Func<EntryPayload> create, CancellationToken stop)
     {
         var result = await cluster
-            .CommitAsync(_ => Task.FromResult(Proposal.Of(create())), Refreshed, stop)
+            .CommitAsync(_ => Task.FromResult(Proposal.Of(AtLevel(create()))), Refreshed, stop)
             .ConfigureAwait(false);
         return result.Reason;
     }
+
+    private EntryPayload AtLevel(EntryPayload request) =>
+        request is EntryPayload.BootDescribed boot
+            ? boot with
+            {
+                Details = boot.Details.AtLevel(map.Book.FeatureLevel),
+            }
+            : request;
 
     private static bool CanDescribe(NodeStatus status) =>
         status is { Master: not null, Book.FeatureLevel: >= FeatureLevels.Safeguards }

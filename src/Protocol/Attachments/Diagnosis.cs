@@ -16,6 +16,9 @@ public sealed record Diagnosis(
     /// <summary>Ends the cause of a hang that SysRq turned into a crash.</summary>
     public const string ForcedDump = "; dump forced by SysRq";
 
+    /// <summary>Starts the cause of a panic that a BMC has logged. Any kernel log says more.</summary>
+    public const string BmcPanic = "Kernel panic";
+
     private const int ReportRank = 3;
 
     /// <summary>Takes each value from the most reliable evidence that has it.</summary>
@@ -67,6 +70,8 @@ public sealed record Diagnosis(
             AttachmentSources.KernelModule => attachment.State.Length == 0 ? ReportRank : ReportRank + 2,
             _ => attachment.Type switch
             {
+                AttachmentTypes.BmcLog when attachment.Cause.StartsWith(BmcPanic, StringComparison.Ordinal) =>
+                    ReportRank + 3,
                 AttachmentTypes.BmcLog => ReportRank + 1,
                 AttachmentTypes.Hypervisor => ReportRank + 3,
                 AttachmentTypes.Watchdog => ReportRank + 4,

@@ -33,7 +33,8 @@ public sealed partial record IncidentBook
         retained.UnionWith(
             book.Incidents.Values.SelectMany(incident => incident.Attachments, (_, record) => record.Index)
         );
-        book = book with { Boots = Boots.RetainedBy(book) };
+        book = book with { Boots = Boots.RetainedBy(book), Proofs = Proofs.RetainedBy(book) };
+        retained.UnionWith(book.Proofs.Retained);
         retained.UnionWith(book.Boots.Retained);
         retained.UnionWith(book.Conditions.Retained);
         retained.UnionWith(book.FeatureLevelEntries);

@@ -48,6 +48,9 @@ public sealed partial record IncidentBook
     /// <summary>What the nodes ran in their boots.</summary>
     public BootIndex Boots { get; init; } = BootIndex.Empty;
 
+    /// <summary>Which BMCs and consoles have proved to be their nodes' own.</summary>
+    public ProofIndex Proofs { get; private init; } = ProofIndex.Empty;
+
     /// <summary>The conditions among <see cref="Incidents"/>.</summary>
     public ConditionIndex Conditions { get; private init; } = ConditionIndex.Empty;
 
@@ -156,6 +159,7 @@ public sealed partial record IncidentBook
             {
                 Agents = Agents.Apply(entry),
             },
+            EntryPayload.AccessChecked tested => this with { Proofs = Proofs.Apply(entry.Index, tested) },
             EntryPayload.BootDescribed described => this with { Boots = Boots.Apply(entry, described) },
             EntryPayload.FeatureLevelRaised raised when raised.Level > FeatureLevel => this with
             {

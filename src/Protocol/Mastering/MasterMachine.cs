@@ -177,6 +177,8 @@ internal sealed partial class MasterMachine : IHandlerContext
                 return Appended.Revocations.Decide(revoked, Book.FeatureLevel, entry => raft.Propose(entry));
             case EntryPayload.ConditionRequested request:
                 return conditions.Decide(request);
+            case EntryPayload.AccessChecked tested:
+                return ProofIndex.Decide(Appended, Book.FeatureLevel, tested, entry => raft.Propose(entry));
             case EntryPayload.BootDescribed described:
                 return BootIndex.Decide(Appended, Book.FeatureLevel, described, entry => raft.Propose(entry));
             case EntryPayload.Opened { IsFoundAtBoot: true } ended:

@@ -28,6 +28,9 @@ public readonly record struct AgentHeartbeatReply(
     /// <summary>The fingerprint of the server's TLS certificate; 0: it does not say.</summary>
     public UInt128 Certificate { get; init; }
 
+    /// <summary>The server asks the agent to print its console marker.</summary>
+    public bool WantsMarker { get; init; }
+
     /// <summary>Null: it is malformed, or not signed with this key.</summary>
     public static AgentHeartbeatReply? Read(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> key) =>
         bytes.Length == AgentHeartbeat.Length && bytes.StartsWith(Magic) && AgentHeartbeat.IsSigned(bytes, key)
@@ -42,6 +45,7 @@ public readonly record struct AgentHeartbeatReply(
                 WantsReadiness = (bytes[7] & 1) != 0,
                 AnswersProbes = (bytes[7] & 2) != 0,
                 Certificate = ReadUInt128BigEndian(bytes[12..]),
+                WantsMarker = (bytes[7] & 0x80) != 0,
             }
             : null;
 
@@ -51,7 +55,7 @@ public readonly record struct AgentHeartbeatReply(
         bytes[..AgentHeartbeat.SignedLength].Clear();
         Magic.CopyTo(bytes);
         (bytes[4], bytes[5], bytes[6]) = ((byte)Server.Value, (byte)Rail.Value, (byte?)Master?.Value ?? NoMaster);
-        bytes[7] = (byte)((WantsReadiness ? 1 : 0) | (AnswersProbes ? 2 : 0));
+        bytes[7] = (byte)((WantsReadiness ? 1 : 0) | (AnswersProbes ? 2 : 0) | (WantsMarker ? 0x80 : 0));
         WriteUInt32BigEndian(bytes[8..], Revision);
         WriteUInt128BigEndian(bytes[12..], Certificate);
         WriteUInt64BigEndian(bytes[28..], Sequence);

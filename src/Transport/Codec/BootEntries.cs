@@ -19,6 +19,7 @@ public static class BootEntries
             Model = details.Model,
             Firmware = details.Firmware,
             AgentVersion = details.AgentVersion,
+            SystemUuid = details.SystemUuid,
         };
         if (uptimeMs is { } known)
         {
@@ -40,7 +41,7 @@ public static class BootEntries
     internal static EntryPayload.BootDescribed Read(V1.BootDescribed wire, ref FieldCheck check)
     {
         var details = wire.Details ?? new();
-        string[] texts = [details.Kernel, details.Model, details.Firmware, details.AgentVersion];
+        string[] texts = [details.Kernel, details.Model, details.Firmware, details.AgentVersion, details.SystemUuid];
         if (details.UptimeMs > UptimeMsMax || texts.Any(static text => text.Length > BootDetails.MaxFieldBytes))
         {
             check.Refuse("the details of a boot are out of range");
@@ -52,6 +53,7 @@ public static class BootEntries
             new BootDetails(details.Kernel, details.Taint, details.Model, details.Firmware)
             {
                 AgentVersion = details.AgentVersion,
+                SystemUuid = details.SystemUuid,
             },
             (long)details.UptimeMs
         );

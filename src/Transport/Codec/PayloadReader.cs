@@ -145,6 +145,7 @@ internal static class PayloadReader
                 ref check
             ),
             V1.EntryPayload.PayloadOneofCase.JoinRefused => JoinEntries.Read(wire.JoinRefused, ref check),
+            V1.EntryPayload.PayloadOneofCase.AccessChecked => AccessEntries.Read(wire.AccessChecked, ref check),
             V1.EntryPayload.PayloadOneofCase.BootDescribed => BootEntries.Read(wire.BootDescribed, ref check),
             V1.EntryPayload.PayloadOneofCase.AgentRegistered => AgentEntries.Read(wire.AgentRegistered, ref check),
             V1.EntryPayload.PayloadOneofCase.AgentJoinRequested => AgentEntries.Read(

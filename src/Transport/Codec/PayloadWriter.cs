@@ -106,6 +106,7 @@ internal static class PayloadWriter
             },
             EntryPayload.ConditionChanged change => new() { ConditionChanged = ConditionEntries.Write(change) },
             EntryPayload.ConditionRequested request => new() { ConditionRequested = ConditionEntries.Write(request) },
+            EntryPayload.AccessChecked tested => new() { AccessChecked = AccessEntries.Write(tested) },
             EntryPayload.BootDescribed described => new() { BootDescribed = BootEntries.Write(described) },
             EntryPayload.Attached attached => new() { Attached = AttachmentEntries.Write(attached) },
             EntryPayload.HoldDecided hold => new()

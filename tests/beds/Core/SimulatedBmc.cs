@@ -18,6 +18,24 @@ public sealed class SimulatedBmc(string directory, string host, int port)
     /// <summary>An uncorrectable error at the sensor DIMM_B2.</summary>
     public const string DimmError = "0x0c 1 0x6f 1";
 
+    /// <summary>The default of <see cref="Uuid"/>.</summary>
+    public const string DefaultUuid = "01234567-89ab-cdef-0123-456789abcdef";
+
+    /// <summary>The machine has been powered up.</summary>
+    public const string Boot = "0x1d 4 0x6f 0";
+
+    /// <summary>While this file of the directory exists, the BMC ignores "power on".</summary>
+    public const string StuckFile = "stuck";
+
+    /// <summary>Its system GUID, and the SMBIOS UUID of a machine that matches it.</summary>
+    public string Uuid { get; init; } = DefaultUuid;
+
+    /// <summary>How many records its event log holds.</summary>
+    public int LogSize { get; init; } = 1000;
+
+    /// <summary>Its UDP port.</summary>
+    public int Port => port;
+
     /// <summary>The power changes so far: 0 for off, 1 for on. A resent packet counts once.</summary>
     public string Switches => File.ReadAllText($"{directory}/switches");
 
@@ -39,7 +57,7 @@ public sealed class SimulatedBmc(string directory, string host, int port)
             addr {host} {port}
             priv_limit admin
             allowed_auths_admin md5
-            guid 0123456789abcdef0123456789abcdef
+            guid {Guid.Parse(Uuid):N}
             endlan
             chassis_control "sh chassis"
             {(serialPort is null ? "" : $"sol \"telnet:127.0.0.1:{serialPort}\" 115200")}
@@ -54,7 +72,7 @@ public sealed class SimulatedBmc(string directory, string host, int port)
             $"""
             mc_setbmc 0x20
             mc_add 0x20 0 no-device-sdrs 1 1 1 0x9f 1 1
-            sel_enable 0x20 1000 0x0a
+            sel_enable 0x20 {LogSize} 0x0a
             main_sdr_add 0x20 0 0 0x51 3 19 0x20 0 1 0x20 1 0x0c 0x6f 0 0 0 0 0xc7 {string.Join(
                 ' ',
                 "DIMM_B2"u8.ToArray()
@@ -69,7 +87,7 @@ public sealed class SimulatedBmc(string directory, string host, int port)
             case "$*" in
             "get power") if [ -e off ]; then echo power:0; else echo power:1; fi ;;
             "set power 0") [ -e off ] && exit; printf 0 >>switches; : >off; [ ! -e {PidFile} ] || kill "$(cat {PidFile})" ;;
-            "set power 1") [ -e off ] || exit 0; printf 1 >>switches; rm -f off ;;
+            "set power 1") [ -e off ] && [ ! -e {StuckFile} ] || exit 0; printf 1 >>switches; rm -f off ;;
             esac
             """
         );

@@ -61,31 +61,48 @@ internal static class AgentSuite
         var failures = new List<string>();
         foreach (var (kind, backEnd) in runs)
         {
-            var clock = Stopwatch.StartNew();
-            await using var site = new Site(options, usesEtcd: backEnd == Etcd);
-            try
+            var site = new Site(options, usesEtcd: backEnd == Etcd);
+            if (await TryAsync(kind.Name, backEnd, $"agents-{kind.Name}-{backEnd}", site, kind.RunAsync) is { } failure)
             {
-                var result = await kind.RunAsync(site);
-                Console.WriteLine($"ok   {kind.Name} ({backEnd}; {clock.Elapsed.TotalSeconds:0} s): {result}");
-            }
-            catch (Exception e)
-            {
-                failures.Add($"FAIL {kind.Name} ({backEnd}): {(e is CheckFailedException ? e.Message : e)}");
-                Console.WriteLine(failures[^1]);
-                LineLog.Dump($"agents-{kind.Name}-{backEnd}", site.Logs);
-                if (options.Stay)
-                {
-                    Console.WriteLine(
-                        $"Until Ctrl-C, try: {Paths.Enter} {string.Join(' ', site.Cluster.Rasctl)} status"
-                    );
-                    await Task.Delay(Timeout.Infinite);
-                }
+                failures.Add(failure);
             }
         }
 
         failures.ForEach(Console.WriteLine);
         Console.WriteLine($"{runs.Count - failures.Count} passed, {failures.Count} failed, 0 skipped");
         return failures.Count == 0 ? 0 : 1;
+    }
+
+    /// <summary>Runs one scenario, prints its result and disposes of the site. Returns the failure; null: it passed.</summary>
+    public static async Task<string?> TryAsync(
+        string name,
+        string variant,
+        string logName,
+        Site site,
+        Func<Site, Task<string>> run
+    )
+    {
+        var clock = Stopwatch.StartNew();
+        await using var owned = site;
+        try
+        {
+            var result = await run(site);
+            Console.WriteLine($"ok   {name} ({variant}; {clock.Elapsed.TotalSeconds:0} s): {result}");
+            return null;
+        }
+        catch (Exception e)
+        {
+            var failure = $"FAIL {name} ({variant}): {(e is CheckFailedException ? e.Message : e)}";
+            Console.WriteLine(failure);
+            LineLog.Dump(logName, site.Logs);
+            if (site.Options.Stay)
+            {
+                Console.WriteLine($"Until Ctrl-C, try: {Paths.Enter} {string.Join(' ', site.Cluster.Rasctl)} status");
+                await Task.Delay(Timeout.Infinite);
+            }
+
+            return failure;
+        }
     }
 
     /// <param name="QuickOn">Its one back end in the quick pass; null: it is not in that pass.</param>

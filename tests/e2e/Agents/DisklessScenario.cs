@@ -41,10 +41,10 @@ internal static class DisklessScenario
         return $"{result.Value}, with its trace; back as node {closed.Node}";
     }
 
-    private static async Task<Guest> BootAsync(Site site)
+    /// <summary>Gives the guest its three files, and waits until its agent has joined.</summary>
+    public static async Task JoinAsync(Site site, Guest guest)
     {
         const string etc = "/etc/clusterras";
-        var guest = await site.BootAsync(GuestOf(site.Options));
         var config = new
         {
             version = 1,
@@ -56,9 +56,16 @@ internal static class DisklessScenario
         await guest.WriteFileAsync(config.ca, await File.ReadAllBytesAsync(site.Cluster.CaFile));
         await guest.WriteFileAsync(config.token_file, Encoding.ASCII.GetBytes(site.Cluster.JoinToken));
         await guest.RunAsync(
-            $"hostname {Guest.Name}; modprobe clusterras; /e2e/rasd agent --sources module >/dev/hvc1 2>&1 &"
+            $"hostname {Guest.Name}; /e2e/rasd agent --sources {guest.Spec.Sources} >/dev/hvc1 2>&1 &"
         );
         await guest.WaitAsync(guest.Log, @"agent\.joined");
+    }
+
+    private static async Task<Guest> BootAsync(Site site)
+    {
+        var guest = await site.BootAsync(GuestOf(site.Options));
+        await guest.RunAsync("modprobe clusterras");
+        await JoinAsync(site, guest);
         await guest.WaitAsync(guest.Log, @"module\.state.*\barmed\b");
         await Check.EventuallyAsync(async () =>
             Check.Contains("\"armed\"", await site.Rasctl.RunAsync("--json", "nodes", Guest.Name), "rasctl nodes")

@@ -58,6 +58,7 @@ internal static class PowerScenarios
             {
                 await cluster.MakeMasterAsync("n1");
                 await AllLogAsync(cluster, "Working BMCs: 1");
+                await cluster.WaitVerifiedAsync("BMC");
                 return new(await run(cluster));
             }
         )
@@ -68,7 +69,7 @@ internal static class PowerScenarios
             {
                 SerialPort = SerialPort,
                 // The machine gets stuck where it would reset.
-                QemuOptions = $"-no-shutdown -pidfile {SimulatedBmc.PidFile}",
+                QemuOptions = $"-no-shutdown -pidfile {SimulatedBmc.PidFile} -uuid {SimulatedBmc.DefaultUuid}",
                 HostPackages = [.. guest.HostPackages, "ipmitool", "openipmi", "fence-agents"],
                 SetupAsync = async cluster =>
                 {
@@ -103,6 +104,7 @@ internal static class PowerScenarios
     {
         Dictionary<LineLog, int> marks = [];
         await cluster.StartGettyAsync();
+        await cluster.WaitVerifiedAsync("console");
         await cluster.Guest.SendAsync("echo 1 >/proc/sys/kernel/sysrq; modprobe e2e_fault lockup=1");
         var incident = await cluster.ExpectIncidentAsync("silent", "");
         await cluster.ExpectSoonAsync(
@@ -137,6 +139,7 @@ internal static class PowerScenarios
     private static async Task<Incident> FrozenAsync(Cluster cluster)
     {
         await cluster.StartGettyAsync();
+        await cluster.WaitVerifiedAsync("console");
         await Task.WhenAll(Network.Rails.Select(Network.CutAsync));
         var cut = await cluster.ExpectIncidentAsync("silent", "");
         await cluster.ExpectSoonAsync($"events show {cut.Id} --json", "no crash: the console answers typing");
@@ -158,6 +161,8 @@ internal static class PowerScenarios
 
     private static async Task<Incident> DumpAsync(Cluster cluster)
     {
+        // This guest has no getty.
+        await cluster.ExpectSoonAsync("power vouch n3 console", "vouched for its console");
         await NfsServer.CutAfterAsync(4);
         var incident = (await DumpScenarios.CrashAsync(cluster, $"--nfs {NfsServer.Export}", Trigger.Sysrq)).Incident;
         await cluster.ExpectSoonAsync($"events show {incident.Id} --json", "dump-incomplete");

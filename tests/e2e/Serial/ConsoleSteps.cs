@@ -32,14 +32,25 @@ internal static class ConsoleSteps
         Check.That(!text.Contains(part, StringComparison.Ordinal), $"unexpected \"{part}\" in: {text}");
 
     /// <summary>Starts util-linux's getty, as systemd does on a serial console.</summary>
-    public static async Task StartGettyAsync(this Cluster cluster)
+    public static Task StartGettyAsync(this Cluster cluster) => cluster.Guest.StartGettyAsync();
+
+    /// <summary>Waits until a peer has recorded that the guest's "BMC" or "console" is verified, the console with an echo.</summary>
+    public static Task WaitVerifiedAsync(this Cluster cluster, string what) =>
+        Check.UntilAsync(
+            () => cluster.Peers.Any(node => cluster.PeerLog(node).Find(Verified(what)) is not null),
+            $"the verification of the guest's {what}"
+        );
+
+    public static string Verified(string what) => $"The {what} of {Guest.Name} is verified: (?!.*does not echo)";
+
+    public static async Task StartGettyAsync(this Guest guest)
     {
-        await cluster.Guest.RunAsync("setsid agetty -L 115200 ttyS0 vt100 >/dev/null 2>&1 & echo $! >/run/getty.pid");
+        await guest.RunAsync("setsid agetty -L 115200 ttyS0 vt100 >/dev/null 2>&1 & echo $! >/run/getty.pid");
         await Check.EventuallyAsync(async () =>
         {
             // Ends the line, which the fixture's log waits for.
-            await cluster.Guest.RunAsync("echo >/dev/ttyS0");
-            Check.That(cluster.Guest.Console.Find("login:") is not null, "no login prompt");
+            await guest.RunAsync("echo >/dev/ttyS0");
+            Check.That(guest.Console.Find("login:") is not null, "no login prompt");
         });
     }
 

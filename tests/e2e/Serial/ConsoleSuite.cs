@@ -98,6 +98,7 @@ internal static class ConsoleSuite
             Guest = scenario.Guest with
             {
                 HostPackages = ["ipmitool", "openipmi"],
+                QemuOptions = $"-uuid {SimulatedBmc.DefaultUuid}",
                 SetupAsync = ConsoleServers.StartBmcAsync,
             },
         };
@@ -192,6 +193,7 @@ internal static class ConsoleSuite
     private static async Task<Incident> HangAsync(Cluster cluster)
     {
         await cluster.StartGettyAsync();
+        await cluster.WaitVerifiedAsync("console");
         await cluster.Guest.RunAsync($"{EnableSysRq}; echo '<0>Kernel panic - not syncing: only text' >/dev/kmsg");
         await cluster.ExpectAsync("sysrq n3 s", "confirmed");
         Check.Equal(
@@ -223,6 +225,7 @@ internal static class ConsoleSuite
     private static async Task<Incident> HealthyAsync(Cluster cluster)
     {
         await cluster.StartGettyAsync();
+        await cluster.WaitVerifiedAsync("console");
         await cluster.Guest.RunAsync(EnableSysRq);
         await PrintAsync(cluster, "[   12.345678] Kernel panic - not syncing: only text");
         await Task.WhenAll(Network.Rails.Select(Network.CutAsync));

@@ -29,13 +29,29 @@ public sealed class BmcAccessTests : IDisposable
     }
 
     [Fact]
+    public async Task TheInventorysPrivilegeLevel_ReachesTheConsoleAndTheFenceAgent()
+    {
+        var (bmc, program) = (Target(Line("n1", "127.0.0.1", "P:x,L:op")), $"{folder}/fence_ipmilan");
+        await Processes.ProcessRunner.RunAsync(
+            new("/bin/sh", ["-c", "cat >$0; chmod +x $0", program]) { Input = "#!/bin/sh\ncat >$0.input\n" },
+            TimeSpan.FromMinutes(1),
+            Stop
+        );
+
+        await new PowerAgent(program, [], folder).SwitchOnAsync(bmc, Stop);
+
+        (await File.ReadAllLinesAsync($"{program}.input", Stop)).ShouldContain("privlvl=operator");
+        string.Join(' ', SolSession.Command(bmc).Arguments).ShouldEndWith("-L OPERATOR sol activate");
+    }
+
+    [Fact]
     public void ABmcOfTwoNodes_IsRefused() =>
         Should
             .Throw<IOException>(() => Target(Line("n1", "127.0.0.1") + Line("n2", "127.0.0.1:623")))
             .Message.ShouldContain("have the same BMC");
 
     [Fact]
-    public async Task FenceRedfish_Cycles_AndANodeThatStaysOffIsAFailure()
+    public async Task FenceRedfish_Cycles_AndALostOnIsAFailure()
     {
         Assert.SkipUnless(File.Exists(Redfish), "apt-get install fence-agents python3-requests");
         using var service = new RedfishStandIn();
@@ -50,9 +66,8 @@ public sealed class BmcAccessTests : IDisposable
         service.Login.ShouldBe("ops:a=b $c");
 
         service.StaysOff = true;
-        (await Should.ThrowAsync<IOException>(() => agent.CycleAsync(bmc, Stop))).Message.ShouldContain(
-            "did not come back on"
-        );
+        await Should.ThrowAsync<IOException>(() => agent.SwitchOnAsync(bmc, Stop));
+        (await agent.StatusAsync(bmc, Stop)).ShouldBeFalse();
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using ClusterRas.Evidence.Bmc;
+using ClusterRas.Evidence.Power;
 
 namespace ClusterRas.Evidence.Tests.Bmc;
 
@@ -6,6 +7,7 @@ namespace ClusterRas.Evidence.Tests.Bmc;
 public sealed class EventLogTests
 {
     private const string Info = " 00 00 00 50\n 51 01 00 70 3e 00 00 00 50 00 00 00 00 0a\n";
+    private const string Hot = "Temperature | Upper Non-recoverable going high";
 
     [Fact]
     public void Position_NeedsEveryReply()
@@ -56,12 +58,90 @@ public sealed class EventLogTests
         "Memory error: Memory: Uncorrectable ECC (x, DIMMC4)"
     )]
     [InlineData("Power Unit | AC lost | Asserted", "Power loss: Power Unit: AC lost")]
+    [InlineData(
+        "Processor | Transition to Non-recoverable | Asserted",
+        "CPU error: Processor: Transition to Non-recoverable"
+    )]
+    [InlineData(
+        "Memory | Transition to Non-recoverable | Asserted",
+        "Memory error: Memory: Transition to Non-recoverable"
+    )]
+    [InlineData(
+        "OS Critical Stop | Run-time critical stop | Asserted",
+        "Kernel panic: OS Critical Stop: Run-time critical stop"
+    )]
+    [InlineData("Button | Power Button pressed | Asserted", "Power button: Button: Power Button pressed")]
+    [InlineData($"{Hot} | Asserted", "Overheating: Temperature: Upper Non-recoverable going high")]
+    [InlineData($"{Hot} | Asserted;{Hot} | Deasserted", "")]
+    [InlineData(
+        "Event | DIMM 3 has an uncorrectable error | Asserted",
+        "Memory error: Event: DIMM 3 has an uncorrectable error"
+    )]
+    [InlineData("Event | DIMM 3 has a correctable error | Asserted", "")]
+    [InlineData(
+        "Event | Unrecoverable System Error (NMI) | Asserted",
+        "Bus error: Event: Unrecoverable System Error (NMI)"
+    )]
+    [InlineData(
+        "Event | Server Critical Fault, Regulator 2 | Asserted",
+        "Power loss: Event: Server Critical Fault, Regulator 2"
+    )]
     [InlineData("Processor | IERR | Deasserted", "")]
     [InlineData("Memory | Correctable ECC | Asserted", "")]
     [InlineData("Power Unit | Power off/down | Asserted", "")]
     [InlineData("Power Supply PS2 | Power Supply AC lost | Asserted", "")]
     public void Cause_IsTheMostSpecificFatalRecord(string log, string cause) =>
         SelCauses.Of(Records(log), wasDark: false, hadPower: false).ShouldBe(cause);
+
+    [Fact]
+    public void AMachineThatCooledDownBecauseItStopped_HasOverheated()
+    {
+        var restarted = Records($"{Hot} | Asserted;Power Unit | Power off/down | Asserted;{Hot} | Deasserted");
+
+        SelCauses.Of(restarted, wasDark: false, hadPower: false).ShouldStartWith("Overheating");
+        SelCauses
+            .Of(Records($"{Hot} | Asserted;{Hot} | Deasserted"), wasDark: true, hadPower: false)
+            .ShouldStartWith("Overheating");
+    }
+
+    [Fact]
+    public void PanicText_IsJoined_AndYieldsToAHardwareError()
+    {
+        var panic = SelRecord.ParseAll(
+            "2 | Linux kernel panic: Out of memo\n3 | Linux kernel panic: ry, and no \n4 | Linux kernel panic: more\n"
+        );
+
+        SelCauses.Of(panic, wasDark: false, hadPower: false).ShouldBe("Kernel panic: Out of memory, and no more");
+        SelCauses.Of([.. Records("Processor | IERR | Asserted"), .. panic], false, false).ShouldStartWith("CPU error");
+    }
+
+    [Fact]
+    public void AStormOfCorrectedErrors_HidesNothing()
+    {
+        var storm = string.Concat(Enumerable.Repeat(";Memory | Correctable ECC | Asserted", 3000));
+        var records = Records($"Processor | IERR | Asserted{storm}");
+
+        SelCauses.Of(records, wasDark: false, hadPower: false).ShouldStartWith("CPU error");
+        var lines = SelRecord.Format(records).TrimEnd().Split('\n');
+        (lines.Length, lines[^1]).ShouldBe((8, "[clusterras: 2994 repeats left out]"));
+        SelCauses
+            .ConditionsOf(records, default)
+            .Select(one => (one.Type, one.Subject))
+            .ShouldBe([("bmc-event", "cpu")]);
+    }
+
+    // The delay is 100 s, and the log ended at record 1 while the node ran.
+    [Theory]
+    [InlineData("2 | Pre-Init |950| System Boot Initiated | Initiated by power up | Asserted", true)]
+    [InlineData("2 | Pre-Init |950| Power Unit | Power off/down | Deasserted", true)]
+    [InlineData("2 | Pre-Init |950| Button | Reset Button pressed | Asserted", true)]
+    [InlineData("2 | Pre-Init |900| System Boot Initiated | Initiated by power up | Asserted", false)]
+    [InlineData("1 | Pre-Init |950| System Boot Initiated | Initiated by power up | Asserted", false)]
+    [InlineData("2 | Pre-Init |950| Memory | Correctable ECC | Asserted", false)]
+    public void ARestartWithinTheDelay_IsFound(string line, bool isFound) =>
+        (
+            RestartWatch.Find(SelRecord.ParseAll(line), new(0, (1, 950)), 1000, TimeSpan.FromSeconds(100)) is not null
+        ).ShouldBe(isFound);
 
     [Fact]
     public void UnpluggingAFailedNode_IsNotItsCause() =>

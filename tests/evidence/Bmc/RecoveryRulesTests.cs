@@ -52,6 +52,25 @@ public sealed class RecoveryRulesTests
     }
 
     [Fact]
+    public void ANodeThatMayBeLeftOff_IsSwitchedOn_OnlyWhileItsCycleIsOpen()
+    {
+        var cycling = Silent(1, Queued, Cycle);
+        var began = HangRules.Step(cycling, Cycle)!.Attachment.UnixMs;
+
+        MayBeLeftOff(cycling, began).ShouldBeFalse();
+        MayBeLeftOff(cycling, began + TimeSpan.MillisecondsPerHour).ShouldBeTrue();
+        MayBeLeftOff(Silent(1, Queued, Cycle, LeftOff), began).ShouldBeTrue();
+        MayBeLeftOff(Silent(1, Queued, Cycle, LeftOff, Cycled), began).ShouldBeFalse();
+        SwitchingOn(cycling).ShouldBeNull();
+        SwitchingOn(cycling with { Closed = CloseReason.Operator }).ShouldNotBeNull();
+        SwitchingOn(Silent(1, Queued, Cycle, Cycled)).ShouldNotBeNull();
+        LastProgress(Silent(1, Restarted)).ShouldBeGreaterThan(LastProgress(Silent()));
+
+        static string? SwitchingOn(Incident incident) =>
+            ObjectionToSwitchingOn(new FixedCluster([incident]).View, incident, 0);
+    }
+
+    [Fact]
     public void Budget_AllowsOneNodeAtATime_AndSomePerHour()
     {
         var (first, second) = (Silent(10, Queued, Cycle, Cycled), Silent(20, Queued));

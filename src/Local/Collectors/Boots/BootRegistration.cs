@@ -26,7 +26,9 @@ internal static partial class BootRegistration
             {
                 EntryPayload Request() => new EntryPayload.BootDescribed(node, boot, details, host.UptimeMs);
                 isRecorded = (await local.RequestAsync(Request, stop).ConfigureAwait(false)).Length == 0;
-                if (isRecorded)
+
+                // A cluster at an older feature level records all but the UUID.
+                if (isRecorded && recorded != details with { SystemUuid = "" })
                 {
                     LogRecorded(log, details.Kernel, details.Taint);
                 }

@@ -24,7 +24,10 @@ internal sealed class HostBoot(string root = "/")
                 ? model
                 : Text("sys/firmware/devicetree/base/model"),
             Dmi("bios_version", "bios_date")
-        );
+        )
+        {
+            SystemUuid = Text("sys/class/dmi/id/product_uuid"),
+        };
 
     private static string Cut(string text) => AttachmentBounds.Head(text, BootDetails.MaxFieldBytes).Trim();
 

@@ -9,6 +9,21 @@ internal static partial class PowerLog
     [LoggerMessage(EventName = "bmc.following", Level = LogLevel.Information, Message = "Working BMCs: {Count}")]
     public static partial void Following(ILogger log, int count);
 
+    /// <summary group="BMCs">A test has shown something new about whether a BMC or serial console is the node's own.</summary>
+    [LoggerMessage(
+        EventName = "bmc.verification",
+        Level = LogLevel.Information,
+        Message = "The {Kind} of {Target} is {State}: {Reason} ({Location})"
+    )]
+    public static partial void Tested(
+        ILogger log,
+        string kind,
+        string target,
+        string state,
+        string reason,
+        string location
+    );
+
     /// <summary group="BMCs">What power recovery did about a failed node, or why it did not act.</summary>
     /// <remarks>If it waits for a node that will not return, close that node's incident with rasctl events
     /// close.</remarks>

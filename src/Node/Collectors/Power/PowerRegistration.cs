@@ -2,6 +2,7 @@ using ClusterRas.Evidence;
 using ClusterRas.Evidence.Bmc;
 using ClusterRas.Evidence.Consoles;
 using ClusterRas.Evidence.Power;
+using ClusterRas.Evidence.Verification;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Node.Collectors.Power;
@@ -26,7 +27,13 @@ internal static class PowerRegistration
                 agent,
                 readsLogs: power.Evidence == "all",
                 testsAgent: recovers
-            ));
+            )
+            {
+                Ledger = provider.GetRequiredService<IAccessLedger>(),
+                Recorded = VerificationRegistration.ProofLogger(provider),
+            })
+            .AddVerification(options, monitorsBmcs: collects || recovers)
+            .AddProblemSource(_ => PowerProblems.LeftOff);
         if (collects || recovers)
         {
             services.AddMonitor(options.Node.Name);
@@ -61,6 +68,9 @@ internal static class PowerRegistration
                         .GetRequiredService<BmcMonitor>()
                         .RunAsync(count => PowerLog.Following(log, count), stop);
                 }
+            )
+            .AddProblemSource(provider =>
+                _ => PowerProblems.Of(self, provider.GetRequiredService<BmcMonitor>().Findings)
             )
             .AddProblemSource(provider =>
                 _ =>

@@ -17,14 +17,24 @@ internal sealed class ConsoleLocator(LocalConsoles local, StatusFeed feed, PeerC
 
     /// <param name="ways">Values of <see cref="V1.FindConsoleRequest.Via"/>, best first.</param>
     /// <returns>The peer, or null for this node.</returns>
-    public async Task<(RelayClient? Peer, string Via)> FindAsync(string name, string[] ways, CancellationToken stop)
+    public async Task<(RelayClient? Peer, string Via)> FindAsync(
+        string name,
+        string[] ways,
+        CancellationToken stop,
+        bool anyBmc = false
+    )
     {
         var target = local.NodeOf(name);
         var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
         List<string> problems = [];
         foreach (var via in ways)
         {
-            var request = new V1.FindConsoleRequest { NodeName = name, Via = via };
+            var request = new V1.FindConsoleRequest
+            {
+                NodeName = name,
+                Via = via,
+                AnyBmc = anyBmc,
+            };
             Answer? fallback = null;
             await foreach (var answer in AskAllAsync(status, request, stop).ConfigureAwait(false))
             {
@@ -67,6 +77,28 @@ internal sealed class ConsoleLocator(LocalConsoles local, StatusFeed feed, PeerC
         );
     }
 
+    /// <summary>Has a member print its console marker, and returns why it cannot; null: it has.</summary>
+    /// <exception cref="IOException">It does not answer.</exception>
+    public async Task<string?> RequestMarkerAsync(TopologyNode node, CancellationToken stop)
+    {
+        foreach (var die in node.Dies)
+        {
+            try
+            {
+                var reply = await Open(node, die)
+                    .PrintMarkerAsync(new(), deadline: DateTime.UtcNow + Timeout, cancellationToken: stop)
+                    .ConfigureAwait(false);
+                return reply.Problem == "" ? null : reply.Problem;
+            }
+            catch (RpcException)
+            {
+                stop.ThrowIfCancellationRequested();
+            }
+        }
+
+        throw new IOException($"{node.Name} does not answer the request to test its console");
+    }
+
     public void Dispose()
     {
         foreach (var channel in channels.Values)
@@ -97,7 +129,7 @@ internal sealed class ConsoleLocator(LocalConsoles local, StatusFeed feed, PeerC
     {
         foreach (var die in node.Dies)
         {
-            var peer = new RelayClient(channels.GetOrAdd((node.Id, die), key => peers.Open(key.Node, key.Die)));
+            var peer = Open(node, die);
             try
             {
                 return new(
@@ -115,6 +147,9 @@ internal sealed class ConsoleLocator(LocalConsoles local, StatusFeed feed, PeerC
 
         return new(node.Id, null, new());
     }
+
+    private RelayClient Open(TopologyNode node, TopologyDie die) =>
+        new(channels.GetOrAdd((node.Id, die), key => peers.Open(key.Node, key.Die)));
 
     private sealed record Answer(NodeId Node, RelayClient? Peer, V1.FindConsoleReply Reply);
 }

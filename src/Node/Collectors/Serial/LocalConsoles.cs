@@ -2,7 +2,9 @@ using ClusterRas.Evidence;
 using ClusterRas.Evidence.Consoles;
 using ClusterRas.Evidence.Power;
 using ClusterRas.Evidence.SysRq;
+using ClusterRas.Evidence.Verification;
 using ClusterRas.Fabric;
+using ClusterRas.Node.Sources.Kmsg;
 using ClusterRas.Protocol;
 using Google.Protobuf;
 using Grpc.Core;
@@ -18,6 +20,8 @@ internal sealed class LocalConsoles(
     IEvidenceSink sink,
     SysRqAttacher attacher,
     PowerQuery power,
+    Vouching vouching,
+    MarkerPrinter markers,
     ILoggerFactory logs,
     ConsoleOutput? output = null
 ) : V1.SerialRelay.SerialRelayBase
@@ -52,6 +56,14 @@ internal sealed class LocalConsoles(
 
         try
         {
+            if (request.AnyBmc)
+            {
+                return new()
+                {
+                    Found = (await ports.Bmcs.ReadAsync(stop).ConfigureAwait(false)).Find(node) is not null,
+                };
+            }
+
             return new() { Found = await ports.FindAsync(node, request.Via, stop).ConfigureAwait(false) is not null };
         }
         catch (IOException error)
@@ -79,7 +91,7 @@ internal sealed class LocalConsoles(
     public override async Task<V1.SysRqReply> RelaySysRq(V1.SysRqRequest request, ServerCallContext context)
     {
         var (node, key, stop) = (NodeOf(request.NodeName), KeyOf(request), context.CancellationToken);
-        if (!ports.TryReserve(node.Id))
+        if (!await ports.ReserveAsync(node.Id, stop).ConfigureAwait(false))
         {
             throw Refusal($"another operator or the hang policy is sending SysRq to {node.Name}; try again later");
         }
@@ -87,6 +99,15 @@ internal sealed class LocalConsoles(
         try
         {
             var port = await ports.FindAsync(node, request.Via, stop).ConfigureAwait(false) ?? throw NotHere(node);
+            var view = await sink.ViewAsync(stop).ConfigureAwait(false);
+            if (ProofRules.WrongBmc(view.Book, node.Id, port) is { } wrong)
+            {
+                throw Refusal(
+                    $"nothing was sent to {port.Location}: {wrong}; correct sol_consoles on {options.Node.Name}"
+                );
+            }
+
+            port = ProofRules.Marked(view, node.Id, port);
             if (key.IsDestructive)
             {
                 await AuditAsync("sysrq", request.Key, node, request.By, request.Why, stop).ConfigureAwait(false);
@@ -124,12 +145,13 @@ internal sealed class LocalConsoles(
 
     public override async Task<V1.PowerReading> RelayPower(V1.ReadPowerRequest request, ServerCallContext context)
     {
-        var (bmc, isOn, doubt) = await power
-            .AskAsync(NodeOf(request.NodeName), context.CancellationToken)
+        var (bmc, isOn, doubt, isUnverified) = await power
+            .ReadAsync(NodeOf(request.NodeName), context.CancellationToken)
             .ConfigureAwait(false);
         var reply = new V1.PowerReading
         {
             Bmc = bmc,
+            Unverified = isUnverified,
             ConfirmedOff = doubt is null,
             Reason = doubt ?? "",
         };
@@ -140,6 +162,29 @@ internal sealed class LocalConsoles(
 
         return reply;
     }
+
+    public override async Task<V1.VouchReply> RelayVouch(V1.VouchRequest request, ServerCallContext context)
+    {
+        var kind = request.Console ? AccessKind.Console : AccessKind.Bmc;
+        var warrant = new Warrant(request.By, request.Why, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        var order = new VouchOrder(kind, warrant, request.Withdraw, request.Force);
+        try
+        {
+            var target = await vouching
+                .RunAsync(NodeOf(request.NodeName), order, context.CancellationToken)
+                .ConfigureAwait(false);
+            return new() { Target = target };
+        }
+        catch (IOException error)
+        {
+            throw Refusal(error.Message);
+        }
+    }
+
+    public override async Task<V1.PrintMarkerReply> PrintMarker(
+        V1.PrintMarkerRequest request,
+        ServerCallContext context
+    ) => new() { Problem = await markers.PrintAsync(context.CancellationToken).ConfigureAwait(false) ?? "" };
 
     public override async Task RelayAttach(
         IAsyncStreamReader<V1.ConsoleInput> requestStream,

@@ -81,7 +81,9 @@ internal sealed class SerialConsolesService(LocalConsoles local, ConsoleLocator 
         var (node, stop) = (local.NodeOf(request.NodeName), context.CancellationToken);
         try
         {
-            var (peer, _) = await locator.FindAsync(node.Name, [AttachmentSources.Ipmi], stop).ConfigureAwait(false);
+            var (peer, _) = await locator
+                .FindAsync(node.Name, [AttachmentSources.Ipmi], stop, anyBmc: true)
+                .ConfigureAwait(false);
             return peer is null
                 ? await local.RelayPower(request, context).ConfigureAwait(false)
                 : await peer.RelayPowerAsync(request, deadline: DateTime.UtcNow + PowerTimeout, cancellationToken: stop)
@@ -97,6 +99,19 @@ internal sealed class SerialConsolesService(LocalConsoles local, ConsoleLocator 
                         : $"the node that has this BMC gave no answer ({error.StatusCode})",
             };
         }
+    }
+
+    public override async Task<V1.VouchReply> Vouch(V1.VouchRequest request, ServerCallContext context)
+    {
+        var stop = context.CancellationToken;
+        string[] ways = request.Console ? [AttachmentSources.Conman, AttachmentSources.Ipmi] : [AttachmentSources.Ipmi];
+        (request.By, request.Why, _) = ClusterService.Signed(request.By, request.Why);
+        var (peer, _) = await locator
+            .FindAsync(request.NodeName, ways, stop, anyBmc: !request.Console)
+            .ConfigureAwait(false);
+        return peer is null
+            ? await local.RelayVouch(request, context).ConfigureAwait(false)
+            : await peer.RelayVouchAsync(request, cancellationToken: stop).ConfigureAwait(false);
     }
 
     public override async Task AttachConsole(

@@ -53,6 +53,10 @@ clusterras_health_harmless:
   - notification_failed
   - tls_files
   - bmc_unavailable
+  - bmc_wrong
+  - bmc_unverified
+  - bmc_log_full
+  - console_unverified
   - condition_warning
   - condition_critical
   - quarantined

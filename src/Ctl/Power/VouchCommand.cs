@@ -1,0 +1,77 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Commands;
+using ClusterRas.Ctl.Json;
+using ClusterRas.Ctl.Serial;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Wire.V1;
+
+namespace ClusterRas.Ctl.Power;
+
+/// <summary><c>rasctl power vouch NODE bmc|console</c>.</summary>
+internal static class VouchCommand
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(90);
+
+    public static Command Create(AskingOptions asking, Surroundings surroundings)
+    {
+        var node = new Argument<string>("NODE") { Description = "A server or agent" };
+        var what = new Argument<string>("WHAT") { Description = "Its BMC, or its serial console and that it echoes" };
+        what.AcceptOnlyFromAmong("bmc", "console");
+        var withdraw = new Option<bool>("--withdraw") { Description = "Take the statement back" };
+        var force = new Option<bool>("--force") { Description = "Vouch for a BMC that was found to be wrong" };
+        var command = new Command("vouch", "State that a BMC or console which rasd cannot verify is the node's own.")
+        {
+            node,
+            what,
+            withdraw,
+            force,
+        };
+        var signing = new Signing();
+        signing.AddTo(command);
+        command.SetAction(
+            async (parsed, stop) =>
+            {
+                var (name, kind) = (parsed.GetRequiredValue(node), parsed.GetRequiredValue(what));
+                using var asked = await SerialCalls
+                    .ReachAsync(asking.Plan(parsed, surroundings), name, surroundings, stop)
+                    .ConfigureAwait(false);
+                var request = new VouchRequest
+                {
+                    NodeName = (await SerialCalls.FindAsync(asked, name, stop).ConfigureAwait(false)).NodeName,
+                    Console = kind == "console",
+                    Withdraw = parsed.GetValue(withdraw),
+                    Force = parsed.GetValue(force),
+                    By = signing.By(parsed),
+                    Why = signing.Why(parsed),
+                };
+                var client = new SerialConsoles.SerialConsolesClient(asked.Channel);
+                var reply = await asked
+                    .CallAsync(
+                        (_, options) => client.VouchAsync(request, options),
+                        Timeout,
+                        "see docs/recovery.md",
+                        stop
+                    )
+                    .ConfigureAwait(false);
+                var verb = request.Withdraw ? "no longer vouched for" : "vouched for";
+                surroundings.Out.WriteLine(
+                    asking.IsJson(parsed)
+                        ? JsonOf(request, kind, reply)
+                        : Printable.Of($"{request.NodeName}: {verb} its {kind} ({reply.Target})")
+                );
+                return ExitCode.Done;
+            }
+        );
+        return command;
+    }
+
+    private static string JsonOf(VouchRequest request, string kind, VouchReply reply) =>
+        JsonLine.Of(json =>
+        {
+            json.WriteString("node", request.NodeName);
+            json.WriteString("kind", kind);
+            json.WriteString("target", reply.Target);
+            json.WriteBoolean("vouched", !request.Withdraw);
+        });
+}

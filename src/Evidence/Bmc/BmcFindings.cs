@@ -1,0 +1,37 @@
+using ClusterRas.Evidence.Verification;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Evidence.Bmc;
+
+/// <summary>The BMCs that need an operator, although they may answer.</summary>
+internal sealed record BmcFindings(List<NodeFinding> Wrong, List<NodeFinding> Unverified, List<NodeFinding> FullLogs)
+{
+    public static BmcFindings Of(
+        ClusterView view,
+        IEnumerable<(TopologyNode Node, BmcTarget? Bmc, BmcReading? Reading)> watched
+    )
+    {
+        var findings = new BmcFindings([], [], []);
+        foreach (var (node, bmc, reading) in watched)
+        {
+            if (bmc is null)
+            {
+                continue;
+            }
+
+            if (ProofRules.Doubt(view.Book, node.Id, bmc) is { } doubt)
+            {
+                var isWrong = ProofRules.Find(view.Book, node.Id, bmc)?.Proof.State == ProofState.Wrong;
+                (isWrong ? findings.Wrong : findings.Unverified).Add(new(node.Name, $"{bmc}: {doubt}"));
+            }
+
+            if (reading is { Position.IsFull: true } && reading.Bmc.IsSame(bmc))
+            {
+                findings.FullLogs.Add(new(node.Name, $"{bmc} may drop new records"));
+            }
+        }
+
+        return findings;
+    }
+}

@@ -1,0 +1,15 @@
+namespace ClusterRas.Evidence.Bmc;
+
+/// <summary>One visit to a BMC, which changes nothing there. Every failure is an <see cref="IOException"/>.</summary>
+internal interface IBmcReader : IAsyncDisposable
+{
+    Task<bool> IsOnAsync(CancellationToken stop);
+
+    /// <summary>The system GUID as 32 hex digits, in the BMC's byte order; empty: it has none.</summary>
+    Task<string> ReadGuidAsync(CancellationToken stop);
+
+    Task<SelPosition> ReadPositionAsync(CancellationToken stop);
+
+    /// <summary>The last <see cref="SelRecord.PerLogMax"/> records of a log that is not empty, oldest first.</summary>
+    Task<List<SelRecord>> ListAsync(CancellationToken stop);
+}

@@ -1,0 +1,219 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Evidence.Bmc;
+
+/// <summary>Reads documents from one Redfish service. It logs in at its first read, and out when it is disposed.</summary>
+/// <remarks>The login goes only to the inventory's address: no proxy, and no link or redirect to another host.</remarks>
+internal sealed class RedfishSession(BmcTarget bmc, bool verifiesCertificate) : IAsyncDisposable
+{
+    public const string Root = "/redfish/v1/";
+
+    private const int DocumentBytesMax = 16 << 20;
+    private const int RedirectsMax = 3;
+
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LogoutTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly HttpClient http = CreateClient(verifiesCertificate);
+    private readonly Uri origin = new($"https://{bmc.Address}");
+    private bool isLoggedIn;
+    private Uri? session;
+
+    /// <summary>The BMC's clock at its last reply; null: it did not say.</summary>
+    public DateTimeOffset? Date { get; private set; }
+
+    /// <summary>A string property; empty: it is missing or something else.</summary>
+    public static string Text(JsonElement parent, string name)
+    {
+        try
+        {
+            return Child(parent, name) is { ValueKind: JsonValueKind.String } text ? text.GetString()! : "";
+        }
+        catch (InvalidOperationException)
+        {
+            // It escapes half of a surrogate pair.
+            return "";
+        }
+    }
+
+    /// <summary>A property, or an undefined element.</summary>
+    public static JsonElement Child(JsonElement parent, string name) =>
+        parent.ValueKind == JsonValueKind.Object && parent.TryGetProperty(name, out var child) ? child : default;
+
+    public static List<JsonElement> Items(JsonElement parent, string name) =>
+        Child(parent, name) is { ValueKind: JsonValueKind.Array } items ? [.. items.EnumerateArray()] : [];
+
+    /// <summary>The path that a reference names; empty: none.</summary>
+    public static string Link(JsonElement reference) => Text(reference, "@odata.id");
+
+    public IOException Failure(string reason) => new($"{bmc}: Redfish: {Spelling.Plain(reason, 300)}");
+
+    /// <exception cref="IOException">It cannot be read.</exception>
+    public async Task<JsonElement> GetAsync(string path, CancellationToken stop)
+    {
+        if (!isLoggedIn)
+        {
+            await LoginAsync(stop).ConfigureAwait(false);
+            isLoggedIn = true;
+        }
+
+        using var reply = await SendAsync(HttpMethod.Get, Resolve(path), null, stop).ConfigureAwait(false);
+        return reply.IsSuccessStatusCode
+            ? await ParseAsync(reply, stop).ConfigureAwait(false) ?? throw Failure($"{path} is not JSON")
+            : throw Refusal(reply, path);
+    }
+
+    // A BMC has few sessions, and one that is left open can lock everybody out until it expires.
+    public async ValueTask DisposeAsync()
+    {
+        try
+        {
+            using var timeout = new CancellationTokenSource(LogoutTimeout);
+            if (session is not null)
+            {
+                (await SendAsync(HttpMethod.Delete, session, null, timeout.Token).ConfigureAwait(false)).Dispose();
+            }
+        }
+        catch (Exception error) when (error is IOException or OperationCanceledException)
+        {
+            // The BMC expires it.
+        }
+
+        http.Dispose();
+    }
+
+    private static HttpClient CreateClient(bool verifiesCertificate)
+    {
+        var handler = new SocketsHttpHandler
+        {
+            UseProxy = false,
+            AllowAutoRedirect = false,
+            UseCookies = false,
+            ConnectTimeout = TimeSpan.FromSeconds(10),
+        };
+        if (!verifiesCertificate)
+        {
+#pragma warning disable CA5359 // The operator has set ssl_insecure.
+            handler.SslOptions.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
+#pragma warning restore CA5359
+        }
+
+        var client = new HttpClient(handler)
+        {
+            Timeout = RequestTimeout,
+            MaxResponseContentBufferSize = DocumentBytesMax,
+        };
+        client.DefaultRequestHeaders.Accept.Add(new("application/json"));
+        client.DefaultRequestHeaders.Add("OData-Version", "4.0");
+        return client;
+    }
+
+    private static async Task<JsonElement?> ParseAsync(HttpResponseMessage reply, CancellationToken stop)
+    {
+        // Through a string, so that a byte order mark or a byte that is not UTF-8 does no harm.
+        var text = Encoding.UTF8.GetString(await reply.Content.ReadAsByteArrayAsync(stop).ConfigureAwait(false));
+        try
+        {
+            return JsonElement.Parse(text.TrimStart('\uFEFF'));
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private async Task LoginAsync(CancellationToken stop)
+    {
+        using var root = await SendAsync(HttpMethod.Get, Resolve(Root), null, stop).ConfigureAwait(false);
+        var links = Child(await ParseAsync(root, stop).ConfigureAwait(false) ?? default, "Links");
+        if (Link(Child(links, "Sessions")) is { Length: > 0 } sessions)
+        {
+            // Not cancellable, because only the reply says which session to close.
+            var login = new JsonObject { ["UserName"] = bmc.Login.User, ["Password"] = bmc.Login.Password };
+            using var reply = await SendAsync(
+                    HttpMethod.Post,
+                    Resolve(sessions),
+                    login.ToJsonString(),
+                    CancellationToken.None
+                )
+                .ConfigureAwait(false);
+            if (reply.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden)
+            {
+                throw Refusal(reply, sessions);
+            }
+
+            if (reply.IsSuccessStatusCode && reply.Headers.TryGetValues("X-Auth-Token", out var tokens))
+            {
+                http.DefaultRequestHeaders.TryAddWithoutValidation("X-Auth-Token", tokens.First());
+                var created = await ParseAsync(reply, CancellationToken.None).ConfigureAwait(false) ?? default;
+                var location = reply.Headers.Location?.OriginalString ?? Link(created);
+                session = location.Length > 0 ? Resolve(location) : null;
+                return;
+            }
+        }
+
+        // It has no sessions, or none left.
+        var basic = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{bmc.Login.User}:{bmc.Login.Password}"));
+        http.DefaultRequestHeaders.Authorization = new("Basic", basic);
+    }
+
+    /// <summary>Takes only the path of a link. A BMC may name itself by another host name.</summary>
+    private Uri Resolve(string link) =>
+        Uri.TryCreate(origin, link, out var uri) && link.Length > 0 && uri.Scheme is "https" or "http"
+            ? new($"https://{bmc.Address}{uri.PathAndQuery}")
+            : throw Failure("a document lacks a link that is needed");
+
+    private IOException Refusal(HttpResponseMessage reply, string path) =>
+        Failure(
+            reply.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden
+                ? $"HTTP {(int)reply.StatusCode}; check the user and password"
+                : $"HTTP {(int)reply.StatusCode} for {path}"
+        );
+
+    private async Task<HttpResponseMessage> SendAsync(HttpMethod method, Uri uri, string? json, CancellationToken stop)
+    {
+        try
+        {
+            for (var redirects = 0; ; redirects++)
+            {
+                using var request = new HttpRequestMessage(method, uri);
+                request.Content = json is null
+                    ? null
+                    : new StringContent(json, new MediaTypeHeaderValue("application/json"));
+
+                // The login needs a new connection: it is not repeated if the BMC has closed the old one.
+                request.Headers.ConnectionClose = !isLoggedIn;
+                var reply = await http.SendAsync(request, stop).ConfigureAwait(false);
+                Date = reply.Headers.Date;
+                if (
+                    (int)reply.StatusCode / 100 != 3
+                    || reply.Headers.Location is not { } next
+                    || redirects == RedirectsMax
+                )
+                {
+                    return reply;
+                }
+
+                reply.Dispose();
+                uri = Resolve(next.OriginalString);
+            }
+        }
+        catch (HttpRequestException error)
+        {
+            var advice =
+                error.HttpRequestError == HttpRequestError.SecureConnectionError
+                    ? "; trust its CA, or add ssl_insecure=1 to power_agent_options"
+                    : "";
+            throw Failure(error.GetBaseException().Message + advice);
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            throw Failure("no answer");
+        }
+    }
+}

@@ -1,0 +1,56 @@
+using System.Diagnostics;
+using System.Text;
+using ClusterRas.Evidence.Consoles;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Evidence.Verification;
+
+/// <summary>Asks a node to print its <see cref="ConsoleMarker"/>. Returns why it cannot; null: the request has left.</summary>
+internal delegate Task<string?> MarkerRequest(TopologyNode node, CancellationToken stop);
+
+/// <summary>A line that only one boot of one machine prints. Where it arrives, that machine's console is.</summary>
+internal static class ConsoleMarker
+{
+    private const int Requests = 4;
+
+    private static readonly TimeSpan PerRequest = TimeSpan.FromSeconds(3);
+
+    public static string Of(BootId boot) => $"clusterras: console test {boot.Value:x32}";
+
+    /// <summary>Listens and types nothing. Returns why the marker did not arrive; null: it did.</summary>
+    /// <exception cref="IOException">The console cannot be reached.</exception>
+    public static async Task<string?> AwaitAsync(
+        ConsolePort port,
+        BootId boot,
+        Func<Task<string?>> request,
+        CancellationToken stop
+    )
+    {
+        var session = await port.OpenAsync(stop).ConfigureAwait(false);
+        await using (session.ConfigureAwait(false))
+        {
+            var (reader, marker, text) = (new ConsoleReader(session), Of(boot), "");
+            for (var count = 0; count < Requests; count++)
+            {
+                if (await request().ConfigureAwait(false) is { } refusal)
+                {
+                    return refusal;
+                }
+
+                var clock = Stopwatch.StartNew();
+                while (PerRequest - clock.Elapsed is { Ticks: > 0 } left)
+                {
+                    var bytes = await reader.ReadAsync(left, stop).ConfigureAwait(false);
+                    text = text[^Math.Min(text.Length, marker.Length)..] + Encoding.Latin1.GetString(bytes.Span);
+                    if (text.Contains(marker, StringComparison.Ordinal))
+                    {
+                        return null;
+                    }
+                }
+            }
+
+            return "a line that the node's kernel printed did not arrive";
+        }
+    }
+}

@@ -1,0 +1,77 @@
+using ClusterRas.Evidence.Consoles;
+using ClusterRas.Evidence.Power;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Evidence.Verification;
+
+/// <summary>An operator's statement that a BMC or console is the node's own, or its withdrawal.</summary>
+/// <param name="IsForced">It replaces the finding that the BMC is wrong.</param>
+internal sealed record VouchOrder(AccessKind Kind, Warrant Warrant, bool IsWithdrawal, bool IsForced);
+
+/// <summary>Audits and records a <see cref="VouchOrder"/> for the BMC or console that this node has.</summary>
+internal sealed class Vouching(IEvidenceSink sink, IAccessLedger ledger, ConsolePorts ports, PowerAgent agent)
+{
+    /// <returns>The target.</returns>
+    /// <exception cref="IOException">It was refused.</exception>
+    public async Task<string> RunAsync(TopologyNode node, VouchOrder order, CancellationToken stop)
+    {
+        var view = await sink.ViewAsync(stop).ConfigureAwait(false);
+        if (view.Book.FeatureLevel < FeatureLevels.Inventory)
+        {
+            throw new IOException(FeatureLevels.Refusal(FeatureLevels.Inventory));
+        }
+
+        var (target, guid) = await LocateAsync(view, node, order, stop).ConfigureAwait(false);
+        view = await sink.ViewAsync(stop).ConfigureAwait(false);
+        var current = view.Book.Proofs.Find(node.Id, order.Kind, target);
+        if (order.IsWithdrawal && current?.Proof.State != ProofState.Vouched)
+        {
+            throw new IOException($"nobody has vouched for {target}");
+        }
+
+        if (current?.Proof is { State: ProofState.Wrong } wrong && !order.IsForced)
+        {
+            throw new IOException($"{target}: {wrong.Reason}; correct sol_consoles, or add --force");
+        }
+
+        var (state, verb) = order.IsWithdrawal
+            ? (ProofState.Unverified, "withdrew the statement")
+            : (ProofState.Vouched, "vouched");
+        var proof = new AccessProof(order.Kind, target, state, ProofRules.Fit($"{order.Warrant.By} {verb} for it"))
+        {
+            SystemUuid = SystemUuids.Of(view.Book, node.Id) ?? "",
+            BmcGuid = guid,
+        };
+        var detail =
+            $"{(order.IsWithdrawal ? "withdraw " : "")}{(order.Kind == AccessKind.Bmc ? "" : "console ")}{target}";
+        var refusal =
+            await sink.AuditAsync("vouch", node.Id, detail, order.Warrant, stop).ConfigureAwait(false)
+            ?? await ledger.RecordAsync(node.Id, proof, current, stop).ConfigureAwait(false);
+        return refusal == "" ? target : throw new IOException(refusal);
+    }
+
+    private async Task<(string Target, string Guid)> LocateAsync(
+        ClusterView view,
+        TopologyNode node,
+        VouchOrder order,
+        CancellationToken stop
+    )
+    {
+        if (order.Kind == AccessKind.Console)
+        {
+            var port =
+                await ports.FindAsync(node, "", stop).ConfigureAwait(false)
+                ?? throw new IOException("the node has no console");
+            return (ProofRules.TargetOf(view, port), "");
+        }
+
+        var bmc = (await ports.Bmcs.ReadAsync(stop).ConfigureAwait(false)).Get(node);
+        var reader = agent.Open(bmc);
+        await using (reader.ConfigureAwait(false))
+        {
+            var guid = order.IsWithdrawal ? "" : await reader.ReadGuidAsync(stop).ConfigureAwait(false);
+            return (ProofRules.TargetOf(bmc), guid);
+        }
+    }
+}

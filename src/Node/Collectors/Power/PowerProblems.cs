@@ -1,0 +1,90 @@
+using ClusterRas.Evidence.Bmc;
+using ClusterRas.Evidence.Power;
+using ClusterRas.Evidence.SysRq;
+using ClusterRas.Evidence.Verification;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Collectors.Power;
+
+/// <summary>The health problems of BMCs, consoles and power cycles.</summary>
+internal static class PowerProblems
+{
+    private const int HostsLengthMax = 400;
+
+    public static IEnumerable<HealthProblem> Of(string self, BmcFindings findings)
+    {
+        if (Summarize(findings.Wrong) is var (_, wrong))
+        {
+            yield return HealthProblem.Warning(
+                "bmc_wrong",
+                self,
+                $"{self} has the wrong BMC for {wrong}",
+                $"correct the addresses in sol_consoles on {self}; until then these BMCs are neither read nor switched"
+            );
+        }
+
+        if (Summarize(findings.Unverified) is var (node, unverified))
+        {
+            yield return HealthProblem.Warning(
+                "bmc_unverified",
+                self,
+                $"{self} has not verified the BMC of {unverified}",
+                $"check the address in sol_consoles on {self}; if it is right, boot the node with console= set to the BMC's serial port, "
+                    + $"or run rasctl power vouch {node} bmc; until then no such node is power cycled or confirmed as off"
+            );
+        }
+
+        if (Summarize(findings.FullLogs) is var (_, full))
+        {
+            yield return HealthProblem.Warning(
+                "bmc_log_full",
+                self,
+                $"{self} found the BMC's event log full on {full}",
+                $"save and clear the log, as with ipmitool sel clear; touch sol_consoles on {self} to test again"
+            );
+        }
+    }
+
+    public static IEnumerable<HealthProblem> OfConsoles(string self, IReadOnlyList<NodeFinding> findings)
+    {
+        if (Summarize(findings) is var (node, unverified))
+        {
+            yield return HealthProblem.Warning(
+                "console_unverified",
+                self,
+                $"{self} has not verified the serial console of {unverified}",
+                "boot the node with console= set to that port, keep a getty on it and enable a source such as kmsg, "
+                    + $"or run rasctl power vouch {node} console; until then no such node is crashed or power cycled"
+            );
+        }
+    }
+
+    /// <summary>From the ledger, so that it shows even when no server with the BMC is left.</summary>
+    public static IEnumerable<HealthProblem> LeftOff(NodeStatus status)
+    {
+        var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        return from incident in HangRules.OpenIncidents(status.Book)
+            where RecoveryRules.MayBeLeftOff(incident, now)
+            let node = status.Nodes.NameOf(incident.Victim)
+            select HealthProblem.Critical(
+                "power_left_off",
+                node,
+                $"a power cycle of {node} has not ended with the power on (incident {incident.Id})",
+                $"switch {node} on, or leave it off and run rasctl events close {incident.Id}"
+            );
+    }
+
+    /// <summary>The first node, and the host list with that node's reason; null: there are no findings.</summary>
+    private static (string Node, string Text)? Summarize(IReadOnlyList<NodeFinding> findings)
+    {
+        if (findings.MinBy(static one => one.Node, StringComparer.Ordinal) is not { } first)
+        {
+            return null;
+        }
+
+        var hosts = HostList.Compress(findings.Select(static one => one.Node), HostsLengthMax);
+        var example = findings.Count == 1 ? ":" : $"; for {first.Node},";
+        return (first.Node, $"{hosts}{example} {first.Reason}");
+    }
+}

@@ -1,0 +1,64 @@
+namespace ClusterRas.Protocol;
+
+/// <summary>A way to reach a machine that does not depend on its operating system.</summary>
+public enum AccessKind
+{
+    /// <summary>Not set; refused.</summary>
+    None = 0,
+
+    /// <summary>Its BMC.</summary>
+    Bmc = 1,
+
+    /// <summary>Its serial console.</summary>
+    Console = 2,
+}
+
+/// <summary>Whether a BMC or console belongs to the node that the inventory says.</summary>
+public enum ProofState
+{
+    /// <summary>Not set; refused.</summary>
+    None = 0,
+
+    /// <summary>The test showed neither.</summary>
+    Unverified = 1,
+
+    /// <summary>The test showed that it does.</summary>
+    Verified = 2,
+
+    /// <summary>An operator says that it does.</summary>
+    Vouched = 3,
+
+    /// <summary>It belongs to another machine.</summary>
+    Wrong = 4,
+}
+
+/// <summary>The result of testing a BMC or console while its node was healthy.</summary>
+/// <param name="Target">The BMC or console server that was tested.</param>
+/// <param name="Reason">What was seen, for the operator.</param>
+public sealed record AccessProof(AccessKind Kind, string Target, ProofState State, string Reason)
+{
+    /// <summary>Longest text, in characters.</summary>
+    public const int TextLengthMax = 300;
+
+    /// <summary>The boot whose marker arrived; zero: the proof does not rest on a marker.</summary>
+    public BootId Boot { get; init; }
+
+    /// <summary>The machine that it holds for, across boots; empty: unknown.</summary>
+    public string SystemUuid { get; init; } = "";
+
+    /// <summary>What the BMC gave as its system GUID, so that another BMC at the same address is noticed.</summary>
+    public string BmcGuid { get; init; } = "";
+
+    /// <summary>The console echoes typing.</summary>
+    public bool Echoes { get; init; }
+
+    /// <summary>It is within the limits of the log.</summary>
+    public bool IsValid =>
+        Kind is AccessKind.Bmc or AccessKind.Console
+        && State is >= ProofState.Unverified and <= ProofState.Wrong
+        && Math.Max(Target.Length, Reason.Length) <= TextLengthMax
+        && Math.Max(SystemUuid.Length, BmcGuid.Length) <= BootDetails.MaxFieldBytes;
+}
+
+/// <summary>A proof and its log entry.</summary>
+public sealed record ProofRecord(LogIndex Index, AccessProof Proof);

@@ -1,0 +1,80 @@
+using System.Collections.Immutable;
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The newest proof for each BMC and console of each node. Immutable.</summary>
+/// <remarks>Servers may have different inventories, so a proof holds only for the target that it names.</remarks>
+public sealed class ProofIndex
+{
+    private const int PerNodeMax = 8;
+
+    private readonly ImmutableDictionary<NodeId, ImmutableList<ProofRecord>> records;
+
+    private ProofIndex(ImmutableDictionary<NodeId, ImmutableList<ProofRecord>> records) => this.records = records;
+
+    /// <summary>Nothing was tested.</summary>
+    public static ProofIndex Empty { get; } = new([]);
+
+    internal IEnumerable<LogIndex> Retained =>
+        records.Values.SelectMany(static list => list, static (_, record) => record.Index);
+
+    /// <summary>Null: that target was not tested for the node.</summary>
+    public ProofRecord? Find(NodeId node, AccessKind kind, string target) =>
+        records.GetValueOrDefault(node)?.Find(record => record.Proof.Kind == kind && record.Proof.Target == target);
+
+    /// <summary>The node's consoles have been tested, and its marker arrived on none.</summary>
+    public bool HasOnlyMuteConsoles(NodeId node) =>
+        records.GetValueOrDefault(node)?.FindAll(static record => record.Proof.Kind == AccessKind.Console)
+            is [_, ..] consoles
+        && consoles.TrueForAll(static record => record.Proof.State == ProofState.Unverified);
+
+    /// <returns>Why the master refuses the request; empty: it is in the log.</returns>
+    internal static string Decide(
+        IncidentBook appended,
+        int level,
+        EntryPayload.AccessChecked request,
+        Func<EntryPayload, bool> propose
+    )
+    {
+        if (level < FeatureLevels.Inventory)
+        {
+            return FeatureLevels.Refusal(FeatureLevels.Inventory);
+        }
+
+        if (!appended.Lives.ContainsKey(request.Node))
+        {
+            return "the node has never joined";
+        }
+
+        if (appended.Proofs.Holds(request))
+        {
+            return "";
+        }
+
+        if ((appended.Proofs.Find(request)?.Index ?? default) != request.Replaces)
+        {
+            return "a newer test has been recorded";
+        }
+
+        return propose(request) ? "" : AttachmentRules.Retry;
+    }
+
+    internal bool Holds(EntryPayload.AccessChecked request) => Find(request)?.Proof == request.Proof;
+
+    internal ProofIndex Apply(LogIndex index, EntryPayload.AccessChecked change)
+    {
+        var replaced = Find(change);
+        var kept = (records.GetValueOrDefault(change.Node) ?? []).Where(record => record != replaced);
+        return new(records.SetItem(change.Node, [.. kept.TakeLast(PerNodeMax - 1), new(index, change.Proof)]));
+    }
+
+    internal ProofIndex RetainedBy(IncidentBook book)
+    {
+        var gone = records.Keys.Where(node => !book.Lives.ContainsKey(node)).ToList();
+        return gone.Count == 0 ? this : new(records.RemoveRange(gone));
+    }
+
+    private ProofRecord? Find(EntryPayload.AccessChecked change) =>
+        Find(change.Node, change.Proof.Kind, change.Proof.Target);
+}

@@ -1,0 +1,128 @@
+using ClusterRas.Evidence.Bmc;
+using ClusterRas.Evidence.Power;
+
+namespace ClusterRas.Evidence.Tests.Bmc;
+
+/// <summary>Synthetic documents in the shapes of the Redfish specification.</summary>
+public sealed class RedfishTests : IDisposable
+{
+    private const string SystemPath = "/redfish/v1/Systems/1";
+    private const string Log = "/logs/SEL";
+
+    private readonly RedfishStandIn service = new();
+
+    public RedfishTests()
+    {
+        Serve("/redfish/v1/", "{'Systems': {'@odata.id': '/all'}, 'Links': {'Sessions': {'@odata.id': '/sessions'}}}");
+        Serve("/all", $"{{'Members': [{{'@odata.id': '{SystemPath}'}}]}}");
+        Serve(
+            SystemPath,
+            "{'PowerState': 'On', 'UUID': '0A0B0C0D-1a1b-2a2b-3a3b-4a4b4c4d4e4f', 'LogServices': {'@odata.id': '/logs'}}"
+        );
+        Serve("/logs", $"{{'Members': [{{'@odata.id': '/logs/Audit'}}, {{'@odata.id': '{Log}'}}]}}");
+        Serve(
+            Log,
+            "{'Entries': {'@odata.id': '/entries'}, 'OverWritePolicy': 'NeverOverWrites', 'MaxNumberOfRecords': 3}"
+        );
+    }
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    public void Dispose() => service.Dispose();
+
+    [Fact]
+    public async Task OneSession_ReadsPowerUuidAndEveryPage_AndIsClosed()
+    {
+        // The newest comes first, one entry is only a link, and the last page leads back to the first.
+        Serve(
+            "/entries",
+            "{'Members': [{'Id': '10', 'Message': 'Fan 2 is slow\\u001b[2J'}, {'@odata.id': '/entries/9'}], 'Members@odata.nextLink': 'https://bmc.invalid/entries?$skip=2'}"
+        );
+        Serve(
+            "/entries/9",
+            "{'Id': '9', 'SensorType': 'Memory', 'EntryCode': 'Assert', 'Message': 'Uncorrectable ECC'}"
+        );
+        Serve(
+            "/entries?$skip=2",
+            "{'Members': [{'Id': '8', 'Message': '\\ud800'}], 'Members@odata.nextLink': '/entries'}"
+        );
+
+        await using (var reader = Open())
+        {
+            (await reader.IsOnAsync(Stop)).ShouldBeTrue();
+            (await reader.ReadGuidAsync(Stop)).ShouldBe("0a0b0c0d1a1b2a2b3a3b4a4b4c4d4e4f");
+            var position = await reader.ReadPositionAsync(Stop);
+            var records = await reader.ListAsync(Stop);
+
+            (position.Last?.Id, position.IsFull).ShouldBe((10, true));
+            records.Select(record => record.Id).ShouldBe([8, 9, 10]);
+            SelRecord.Format(records).ShouldNotContain('\e');
+            SelCauses.Of(records, wasDark: false, hadPower: false).ShouldBe("Memory error: Memory: Uncorrectable ECC");
+        }
+
+        service.Sessions.ShouldBe(["POST", "DELETE"]);
+    }
+
+    [Theory]
+    [InlineData(SystemPath, "{'PowerState': null}", "unexpected PowerState")]
+    [InlineData(SystemPath, "<html>", "is not JSON")]
+    [InlineData("/all", "{'Members': [{}, {}]}", "it has 2 systems")]
+    [InlineData("/all", "{'Members': [{'@odata.id': 'mailto:ops'}]}", "lacks a link")]
+    [InlineData("/all", "{'Members': [{'@odata.id': '/gone'}]}", "HTTP 404 for /gone")]
+    public async Task AFaultyDocument_IsNeverOff_AndLeavesNoSession(string path, string json, string error)
+    {
+        Serve(path, json);
+
+        await using (var reader = Open())
+        {
+            (await Should.ThrowAsync<IOException>(() => reader.IsOnAsync(Stop))).Message.ShouldContain(error);
+        }
+
+        service.Sessions.ShouldBe(["POST", "DELETE"]);
+    }
+
+    [Theory]
+    [InlineData("Off", false)]
+    [InlineData("PoweringOff", true)]
+    public async Task TheInventory_CanNameTheSystem_AndWithoutSessionsTheLoginIsBasic(string state, bool isOn)
+    {
+        Serve("/redfish/v1/", "{}");
+        Serve("/blade/2", $"{{'PowerState': '{state}'}}");
+        await using var reader = Open("/blade/2");
+
+        (await reader.IsOnAsync(Stop)).ShouldBe(isOn);
+
+        service.Login.ShouldBe("ops:secret");
+    }
+
+    [Fact]
+    public async Task AnUntrustedCertificate_GetsNoLogin()
+    {
+        await using var reader = new PowerAgent("fence_ipmilan", [], "").Open(Target(""));
+
+        (await Should.ThrowAsync<IOException>(() => reader.IsOnAsync(Stop))).Message.ShouldContain("trust its CA");
+
+        service.Sessions.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void TheInventory_ChoosesTheFenceAgentOfEachNode()
+    {
+        var agent = new PowerAgent("/usr/sbin/fence_ipmilan", [], "");
+
+        agent.NameFor(Target("")).ShouldBe("fence_redfish");
+        agent.NameFor(Target("", "ipmi")).ShouldBe("fence_ipmilan");
+    }
+
+    private void Serve(string path, string json) => service.Documents[path] = json.Replace('\'', '"');
+
+    private IBmcReader Open(string system = "") =>
+        new PowerAgent("fence_ipmilan", ["ssl_insecure=1"], "").Open(Target(system));
+
+    private BmcTarget Target(string system, string protocol = "redfish") =>
+        new BmcInventory(
+            ["sol.conf"],
+            "",
+            _ => $"CONSOLE name=\"n1\" dev=\"{protocol}:{service.Address}{system}\" ipmiopts=\"U:ops,P:secret\""
+        ).Get(new(new(1), "n1", null, []));
+}
