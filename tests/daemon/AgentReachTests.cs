@@ -35,6 +35,9 @@ public sealed class AgentReachTests : IDisposable
         await agent.StopAsync();
         (await OnAgentAsync("health")).Output.ShouldStartWith("UNKNOWN: this machine is an agent");
         await FailedFeatureIsShownAsync(agent, logind);
+
+        await cluster[1].StopAsync();
+        (await OnAgentAsync("report", "oom", "--window", "1s")).Error.ShouldContain("the agent keeps the report");
     }
 
     /// <summary>On demand, because it waits for several self-checks.</summary>

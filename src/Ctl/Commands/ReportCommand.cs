@@ -14,6 +14,11 @@ internal static class ReportCommand
     private const int NotAcked = 3;
     private const int HandlerRefused = 4;
 
+    private const string KeptByServer =
+        "rasd keeps the report and delivers it later.\n  is there a master? rasctl status";
+    private const string KeptByAgent =
+        "the agent keeps the report and delivers it later.\n  has it joined, and does it reach the servers? rasctl health";
+
     private static readonly Dictionary<string, EventKind> Kinds = Enum.GetValues<EventKind>()
         .Where(kind => Protocol.EventKindRules.IsReportable((Protocol.EventKind)kind))
         .ToDictionary(kind => EnumNames.Word(kind));
@@ -53,7 +58,14 @@ internal static class ReportCommand
                     var answer = await agent
                         .AskAsync(new() { Report = request }, wait + asking.Within(parsed), stop)
                         .ConfigureAwait(false);
-                    return Write(asking.IsJson(parsed), surroundings, answer.Name, request.Kind, answer.Report);
+                    return Write(
+                        asking.IsJson(parsed),
+                        surroundings,
+                        answer.Name,
+                        request.Kind,
+                        answer.Report,
+                        KeptByAgent
+                    );
                 }
 
                 var plan = await LocalNode
@@ -76,13 +88,21 @@ internal static class ReportCommand
                         stop
                     )
                     .ConfigureAwait(false);
-                return Write(asking.IsJson(parsed), surroundings, node.Name, request.Kind, reply);
+                return Write(asking.IsJson(parsed), surroundings, node.Name, request.Kind, reply, KeptByServer);
             }
         );
         return command;
     }
 
-    private static int Write(bool isJson, Surroundings surroundings, string node, EventKind kind, ReportReply reply)
+    /// <param name="kept">What becomes of a report without an ack.</param>
+    private static int Write(
+        bool isJson,
+        Surroundings surroundings,
+        string node,
+        EventKind kind,
+        ReportReply reply,
+        string kept
+    )
     {
         var acked = reply.Ending == ReportEnding.Acked && reply.HasIncident;
         if (isJson)
@@ -114,10 +134,7 @@ internal static class ReportCommand
                 NotAcked,
                 "recorded after the window ended"
             ),
-            _ when !acked => throw new RefusedException(
-                NotAcked,
-                "no ack within the window; rasd keeps the report and delivers it later.\n  is there a master? rasctl status"
-            ),
+            _ when !acked => throw new RefusedException(NotAcked, $"no ack within the window; {kept}"),
             { Result: > 0 } when kind == EventKind.PowerOff => throw new RefusedException(
                 HandlerRefused,
                 "the power-off was vetoed"
