@@ -1,11 +1,13 @@
-# What the kubernetes handler needs. Its kubeconfig must authenticate as the user "clusterras".
+# What the controller and the kubernetes handler need. The kubeconfig must authenticate as the user "clusterras".
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: { name: clusterras }
 rules:
   - { apiGroups: [""], resources: [nodes], verbs: [get, list, patch] }
-  # Only for mark --evict, and optional: lets it declare a dead node not ready at once.
+  # For Node conditions, and to declare a dead node not ready at once.
   - { apiGroups: [""], resources: [nodes/status], verbs: [get, patch] }
+  # For the Events of crashes.
+  - { apiGroups: [""], resources: [events], verbs: [create] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

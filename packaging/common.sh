@@ -122,7 +122,6 @@ stage_units() {
 stage_schedulers() {
     local unit prefix=${2%/}
     install -D -t "$1/libexec/clusterras" "$root"/deploy/schedulers/{slurm,kubernetes}
-    install -m 644 -t "$1/libexec/clusterras" "$root/deploy/schedulers/scheduler.sh"
     install -D -m 644 -t "$1/lib/systemd/system" "$root/deploy/systemd/clusterras-release@.timer"
     unit=$(<"$root/deploy/systemd/clusterras-release@.service")
     write_file "$1/lib/systemd/system/clusterras-release@.service" <<<"${unit%%/usr/*}${prefix//%/%%}/${unit#*/usr/}"

@@ -97,6 +97,7 @@ internal static class Rasctl
                 new ConmanSetup.ConsoleCheckCommand(asking, surroundings).Create(),
             }
         );
+        root.Add(new Schedulers.SchedulerCommands(asking, surroundings).Create());
         root.Add(Power.PowerCommands.Create(asking, surroundings));
         root.Add(Serial.SysRqCommand.Create(asking, surroundings));
         root.Add(NotifyCommand.Create(asking, surroundings));

@@ -317,6 +317,18 @@ public sealed record ClusterOption(
         "nobody notices a node that was powered off by mistake"
     );
 
+    /// <summary>The cap on automatic quarantine.</summary>
+    public static readonly ClusterOption QuarantineMaxPercent = new(
+        Limits,
+        "quarantine_max_percent",
+        10,
+        1,
+        100,
+        "percentage of the nodes that may be in automatic quarantine at once (at least one node)",
+        "nodes that keep crashing keep getting work",
+        "a kernel that crashes everywhere takes the whole cluster out of service"
+    );
+
     /// <summary>All of them, in the order in which they are written.</summary>
     public static ImmutableArray<ClusterOption> All { get; } =
     [
@@ -344,6 +356,7 @@ public sealed record ClusterOption(
         QuarantineBoots,
         QuarantineHours,
         NodesMaySleep,
+        QuarantineMaxPercent,
     ];
 
     /// <summary>What its value must be, for problems.</summary>

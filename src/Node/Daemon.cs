@@ -9,6 +9,7 @@ using ClusterRas.Node.Collectors.Power;
 using ClusterRas.Node.Collectors.Serial;
 using ClusterRas.Node.Conditions;
 using ClusterRas.Node.Inventory;
+using ClusterRas.Node.Schedulers;
 using ClusterRas.Node.Security;
 using ClusterRas.Node.Services;
 using ClusterRas.Node.Sources;
@@ -73,6 +74,7 @@ internal static class Daemon
             .AddStats(options)
             .AddSerialConsoles(options.Serial)
             .AddPower(options)
+            .AddScheduler(options)
             .AddHandlers(options)
             .AddNotifications(options)
             .AddSystemdWatchdog(provider => provider.GetRequiredService<CoreGateway>().AskAsync((_, _) => true))

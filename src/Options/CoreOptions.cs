@@ -343,6 +343,7 @@ internal static class CoreOptions
         ConsoleHosts,
         Handlers,
         Notifications,
+        .. SchedulerOptions.All,
         .. MachineOptions.Declarations,
         .. SerialConsoleOptions.All,
         Wires,

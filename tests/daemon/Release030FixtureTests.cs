@@ -53,20 +53,4 @@ public sealed class Release030FixtureTests() : ReleaseFixtureTests("0.3.0")
 
         static bool IsResumed(string line) => line.Contains("agent.resumed", StringComparison.Ordinal);
     }
-
-    [Fact]
-    public async Task SchedulerSettings_AreAllRead()
-    {
-        var shown = await Command.OutputOfAsync([
-            "env",
-            $"CLUSTERRAS_SCHEDULER_CONFIG={At("schedulers.json")}",
-            $"PATH={Path.GetDirectoryName(Programs.Rasctl)}:{Environment.GetEnvironmentVariable("PATH")}",
-            "bash",
-            "-c",
-            """. "$0" && read_settings && echo "$drains $percent ${check[*]} $check_seconds $max_age" """,
-            Path.Combine(Programs.Root, "deploy/schedulers/scheduler.sh"),
-        ]);
-
-        shown.Trim().ShouldBe("true 25 /usr/local/sbin/check-node --quick 30 90");
-    }
 }

@@ -28,6 +28,7 @@ public sealed class OptionsTests : IDisposable
                 ClusterOption.QuarantineBoots,
                 ClusterOption.QuarantineHours,
                 ClusterOption.NodesMaySleep,
+                ClusterOption.QuarantineMaxPercent,
             ])
         )
         {

@@ -29,7 +29,9 @@ public sealed class ConditionTests
         quarantineFailures: 3,
         quarantineBoots: 3
     );
-    private readonly NodeId node;
+    private NodeId node;
+    private string name = "cn1";
+    private string address = "10.0.0.1";
     private int boot = 1;
 
     public ConditionTests()
@@ -231,6 +233,36 @@ public sealed class ConditionTests
     }
 
     [Fact]
+    public void AutomaticQuarantine_StopsAtItsCap_WhichOperatorsNeitherFillNorMeet()
+    {
+        var (first, manual) = (node, site.Join("cn3", "10.0.0.3"));
+        Quarantine(manual);
+        FailThreeTimes();
+        (node, name, address) = (site.Join("cn2", "10.0.0.2", ++boot), "cn2", "10.0.0.2");
+        FailThreeTimes();
+
+        Quarantined().ShouldBe([first, manual]);
+        QuarantineCap.Spared(site.Book, site.Cluster.Status(site.Cluster.Master).Map.Topology, StartMs).ShouldBe([node]);
+        Quarantine(new(0));
+
+        site.Ask(new EntryPayload.ConditionRequested(first, Condition.OfQuarantine(""), true, Commit, "anna")).ShouldBe("");
+        site.Run(1);
+        Quarantined().ShouldBe([new(0), manual, node]);
+
+        IEnumerable<NodeId> Quarantined() => Conditions.Active.Select(record => record.Node);
+
+        void Quarantine(NodeId one) =>
+            site.Ask(new EntryPayload.ConditionRequested(one, Condition.OfQuarantine("by anna"), false, Commit, "anna")).ShouldBe("");
+
+        void FailThreeTimes()
+        {
+            Fail();
+            Fail();
+            Fail();
+        }
+    }
+
+    [Fact]
     public void BelowTheirFeatureLevel_NothingOfConditionsIsSent()
     {
         var old = new MiniCluster(3);
@@ -298,7 +330,7 @@ public sealed class ConditionTests
     {
         site.Cluster.Give(
             site.Cluster.Master,
-            new Input.Asked(ulong.MaxValue, site.Request("cn1", "10.0.0.1", ++boot))
+            new Input.Asked(ulong.MaxValue, site.Request(name, address, ++boot))
         );
         site.Run(2);
     }

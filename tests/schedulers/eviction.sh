@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2034,SC2154 # shares variables with suite.sh
 # mark --evict, with Kubernetes' own controllers and scheduler at their default timing. Kubelets and kernels are stand-ins.
-manual_filter='.[0].handlers[0].command += ["--evict"]'
+[[ -n ${controller-} ]] || manual_filter='.[0].handlers[0].command += ["--evict"]'
 rasd_options=(--sources kdump "--sol-consoles=$PWD/sol.conf")
 declare -A addresses=([n3]=127.0.0.13 [other1]=127.0.0.14)
 
@@ -91,7 +91,7 @@ for node in n3 other1; do
     eventually pod_is "db-$node" n2
     echo "     panic to proven death: $((proven - panicked)) s; proven death to replacement pod: $((SECONDS - proven)) s (aim: 30 s)"
     await_handler "$node"
-    taint_is "$node" "clusterras-$incident"
+    eventually taint_is "$node" "clusterras-$incident"
     # The kubelet starts last, so that it is the rejoin that removes the taint.
     settings '{check: ["/bin/false"]}'
     restart "$node"
@@ -119,8 +119,8 @@ hang n3
 await_handler n3
 release
 eventually pod_is queue 'n3 terminating'
+eventually grep -q 'node/n3 is not known to be dead: it has sent no signed' release.log n[12].log
 taint_is n3 ''
-grep -q 'node/n3 is not known to be dead' release.log
 passed "silence alone does not set the taint"
 
 kube patch clusterrole clusterras --type=json --patch '[{"op": "remove", "path": "/rules/1"}]' >>kubectl.log
@@ -128,7 +128,7 @@ kube patch clusterrole clusterras --type=json --patch '[{"op": "remove", "path":
 admin power vouch n3 bmc >>report.log
 echo 0 >power
 release
-taint_is n3 "clusterras-$incident"
+eventually taint_is n3 "clusterras-$incident"
 eventually pod_is queue n2
 passed "a power-off that the BMC confirms does, also with a role that cannot patch nodes/status"
 

@@ -93,8 +93,11 @@ boot n3
 notified opened muted
 all_up
 release
+is_marked n3 "$incident" "panic: muted"
+end_maintenance
+release
 is_free n3
-passed "a muted master that panics is marked, and the timer's command releases it"
+passed "a master that panics in maintenance is marked, and released only after the maintenance"
 
 CLUSTERRAS_CAUSE=BUG CLUSTERRAS_MESSAGE=other CLUSTERRAS_SIGNATURE=ab12 CLUSTERRAS_DUMPING=1 mark other1 1 2>>mark.log
 mark n2 999999 2>>mark.log

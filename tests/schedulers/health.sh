@@ -1,15 +1,7 @@
 # shellcheck shell=bash disable=SC2016,SC2034,SC2154 # shares variables with suite.sh
 # Quarantine, drains and the check before release. Conditions come from a check that rasd runs on each node.
 manual_filter='.[1].channels[0] |= (.events += ["condition"] | .group = true | .group_wait_ms = 200)'
-node_filter='.checks = [{name: "disk", interval_seconds: 1, command: ["/bin/sh", "\(env.PWD)/\($node).check"]}]'
-
-# fault NODE EXIT-CODE [TEXT]: waits until the cluster shows the result.
-fault() {
-    local severities=(null '"warning"' '"critical"')
-    printf '%s\n' "${3:-broken}" >"$1.text"
-    echo "cat $PWD/$1.text; exit $2" >check.new && mv check.new "$1.check"
-    eventually shows "[.nodes[0].conditions[] | select(.type == \"check\")][0].severity == ${severities[$2]}" nodes "$1" --node n1
-}
+with_checks
 
 rejoin() {
     boot n3
@@ -17,7 +9,6 @@ rejoin() {
     all_up
 }
 
-touch {n1,n2,n3,other1}.check
 set_up
 start_cluster
 admit_agents

@@ -43,13 +43,12 @@ state() {
 
 snapshot() { kube get node "$1" -o json; }
 is_free() { equal "$(state "$1")" 'false|site=:NoSchedule'; }
-is_marked() { equal "$(state "$1")" "true|site=:NoSchedule|clusterras/failed=$2:NoSchedule|$1|$3|$2"; }
-hold() { { kube uncordon "$1" && kube cordon "$1"; } >>kubectl.log; }
+is_marked() { equal "$(state "$1")" "false|site=:NoSchedule|clusterras/failed=$2:NoSchedule|${4:-$1}|$3|$2"; }
+hold() { kube drain "$1" >>kubectl.log; }
 is_held() { equal "$(state "$1")" 'true|site=:NoSchedule'; }
 unhold() { kube uncordon "$1" >>kubectl.log; }
 # shellcheck disable=SC2053 # a pattern
-is_drained() { [[ $(state "$1") == 'true|site=:NoSchedule|'$2'|'[1-9]* ]] || equal "$(state "$1")" "drained for $2"; }
-list_drained() { kube get nodes --field-selector spec.unschedulable=true -o name | cut -d/ -f2; }
+is_drained() { [[ $(state "$1") == 'false|site=:NoSchedule|clusterras/drained='[1-9]*':NoSchedule|'$2'|'[1-9]* ]] || equal "$(state "$1")" "drained for $2"; }
 work_continues() { [[ $(state n3) != *NoExecute* ]]; }
 before_panic() { :; }
 after_panic() { :; }
@@ -63,11 +62,24 @@ further_steps() {
     kube label node host.example clusterras/node=n1 >>kubectl.log
     mark n1 1 2>>mark.log
     mark n1 2 --evict 2>>mark.log
-    equal "$(state host.example)" 'true|site=:NoSchedule|clusterras/failed=2:NoExecute|n1|panic|2'
+    equal "$(state host.example)" 'false|site=:NoSchedule|clusterras/failed=2:NoExecute|n1|panic|2'
     is_free n1
     release
     is_free host.example
     passed "a node is found by its label, a second incident replaces the mark, and --evict taints with NoExecute"
+
+    settings '{cordon: true}'
+    mark n1 3 2>>mark.log
+    equal "$(state host.example)" 'true|site=:NoSchedule|clusterras/failed=3:NoSchedule|n1|panic|3'
+    settings '{}'
+    release
+    is_free host.example
+    kube patch node n2 --field-manager=clusterras --type=merge --patch '{"spec": {"unschedulable": true, "taints": [{"key": "site", "effect": "NoSchedule"}]},
+        "metadata": {"labels": {"clusterras/drained": "n2", "clusterras/failed": null},
+            "annotations": {"clusterras/incident": null, "clusterras/condition": "1", "clusterras/cause": "oops: x"}}}' >>kubectl.log
+    release
+    is_free n2
+    passed "the cordon setting also cordons; that cordon and one of release 0.3.0 are removed"
 
     # This kubectl lets an administrator in between the handler's read and its first write.
     mkdir racing
@@ -79,6 +91,6 @@ exec kubectl "$@"
 END
     chmod +x racing/kubectl
     PATH=$PWD/racing:$PATH mark n3 1 2>>mark.log
-    equal "$(state n3)" 'true|race=:NoSchedule|site=:NoSchedule|clusterras/failed=1:NoSchedule|n3|panic|1'
+    equal "$(state n3)" 'false|race=:NoSchedule|site=:NoSchedule|clusterras/failed=1:NoSchedule|n3|panic|1'
     passed "a taint that is added during a mark is kept"
 }

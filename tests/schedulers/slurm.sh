@@ -4,6 +4,7 @@ export SLURM_CONF=$PWD/slurm.conf
 
 set_up() {
     mkdir state spool
+    install /dev/stdin reboot <<<$'#!/bin/sh\necho >>'"$PWD/reboots"
     cat >"$SLURM_CONF" <<END
 ClusterName=lab
 SlurmctldHost=localhost(127.0.0.1)
@@ -17,11 +18,16 @@ SlurmdSpoolDir=$PWD/spool
 SlurmctldPidFile=$PWD/slurmctld.pid
 SlurmdPidFile=$PWD/slurmd.pid
 SlurmdTimeout=0
+RebootProgram=$PWD/reboot
+SelectType=select/cons_tres
+SelectTypeParameters=CR_CPU
+SlurmdParameters=config_overrides
+SchedulerParameters=batch_sched_delay=0
 SuspendProgram=/bin/true
 ResumeProgram=/bin/true
 SuspendTime=86400
 SuspendTimeout=600
-NodeName=N1,n2,n3,other1 NodeAddr=127.0.0.11,127.0.0.12,127.0.0.13,127.0.0.14 Port=6821-6824
+NodeName=N1,n2,n3,other1 NodeAddr=127.0.0.11,127.0.0.12,127.0.0.13,127.0.0.14 Port=6821-6824 CPUs=2
 ${synthetic:+NodeName=cn[1-$synthetic] NodeAddr=127.1.[0-$((synthetic / 250 - 1))].[1-250]}
 PartitionName=all Nodes=ALL Default=YES
 PartitionName=second Nodes=n3 Hidden=YES
@@ -51,7 +57,6 @@ hold() { scontrol update "NodeName=$1" State=DRAIN 'Reason=bad DIMM'; }
 is_held() { equal "$(state "$1")" 'drained|bad DIMM'; }
 unhold() { scontrol update "NodeName=$1" State=RESUME; }
 is_drained() { state_matches "$1" "drain*|ClusterRas condition [1-9]*: $2"; }
-list_drained() { sinfo -hN -p all -t drain -o %N; }
 work_continues() { job_is RUNNING; }
 job_is() { equal "$(squeue -h -t all -j "$job" -o %T)" "$1"; }
 
@@ -61,9 +66,13 @@ before_panic() {
 }
 
 after_panic() {
-    local before
     eventually job_is NODE_FAIL
     # slurmd comes back before rasd and reports a reboot, which must not replace the reason.
+    reboot_slurmd
+}
+
+reboot_slurmd() {
+    local before
     before=$(scontrol show node n3 | grep BootTime)
     stop slurmd
     spawn slurmd slurmd -D -b -N n3 -f "$SLURM_CONF"

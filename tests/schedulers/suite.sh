@@ -37,9 +37,12 @@ refused() {
 
 admin() { rasctl --credentials cluster/admin "$@"; }
 shows() { equal "$(admin "${@:2}" --json | jq "$1")" true; }
-release() { CLUSTERRAS_TOPOLOGY=$PWD/cluster/n1/topology.json "$handler" release 2>>release.log; }
+timer() { CLUSTERRAS_TOPOLOGY=$PWD/cluster/n1/topology.json "$handler" release; }
+release() { if [[ -n ${controller-} ]]; then next_pass; else timer 2>>release.log; fi; }
 newest() { admin events list --victim "$1" --kind panic --kind silent --count 1 --json | jq -e '(.incidents // [.])[0].id'; }
-handled() { eventually shows '.handler_results[0].outcome == "done"' events show "$incident"; }
+handled() {
+    eventually shows '.handler_results[0].outcome == "done" or any(.attachments[]; .name == "scheduler-mark")' events show "$incident"
+}
 notified() { eventually shows "any(.notices[]; .moment == \"$1\" and .stage == \"$2\")" events show "$incident"; }
 all_up() { eventually shows 'all(.members[]; .health == "up" and .voter and .open_incident == null)' status --node n1; }
 
@@ -49,7 +52,9 @@ mark() {
         "$handler" mark "${@:3}"
 }
 
-settings() { jq -n "$1" >settings.new && mv settings.new schedulers.json; }
+settings() { jq -n "${base_settings:-"{}"} + $1" >settings.new && mv settings.new schedulers.json; }
+
+end_maintenance() { admin mute remove "$(admin mute list --json | jq '.mutes[0].id')" >>report.log; }
 
 # limits JQ-OBJECT
 limits() {
@@ -74,6 +79,10 @@ join_agent() {
 
 boot() {
     cat /proc/sys/kernel/random/uuid >"cluster/$1/boot-id"
+    start "$1"
+}
+
+start() {
     spawn "$1" env "CLUSTERRAS_TOPOLOGY=$PWD/cluster/$1/topology.json" \
         rasd --config "cluster/$1/rasd.json" --boot-id-file "cluster/$1/boot-id" "${rasd_options[@]}"
 }
@@ -85,17 +94,47 @@ panic() {
     handled
 }
 
-# A part may set jq filters: manual_filter for [handlers, channels], and node_filter for the file of each $node.
+# Each node gets a check whose result is set by fault.
+with_checks() {
+    touch {n1,n2,n3,other1}.check
+    node_filter='.checks = [{name: "disk", interval_seconds: 1, command: ["/bin/sh", "\(env.PWD)/\($node).check"]}]'
+}
+
+# fault NODE EXIT-CODE [TEXT]: waits until the cluster shows the result.
+fault() {
+    local severities=(null '"warning"' '"critical"')
+    printf '%s\n' "${3:-broken}" >"$1.text"
+    echo "cat $PWD/$1.text; exit $2" >check.new && mv check.new "$1.check"
+    eventually shows "[.nodes[0].conditions[] | select(.type == \"check\")][0].severity == ${severities[$2]}" nodes "$1" --node n1
+}
+
+has_problem() { equal "$(admin health --json | jq --arg code "$1" 'any(.problems[]; .code == $code)')" "${2:-true}"; }
+
+# is_blocked NODE TEXT: the controller has looked at the node, and says why it leaves it.
+is_blocked() { shows "any(.blocked[]; .node == \"$1\" and (.detail | contains(\"$2\")))" scheduler status; }
+
+# Waits until the controller has made a whole pass that began after this call.
+next_pass() {
+    for _ in 1 2; do eventually shows ".planned_unix_ms > $(date +%s%3N)" scheduler status; done
+}
+
+# The manual's JSON blocks are the controller's option, and then the handler and the channel.
+manual() { sed -n '/^```json/,/^```/{/^```/!p}' "$here/../../docs/schedulers.md" | jq -s "$@"; }
+
+# A part may set controller=1, and jq filters: manual_filter for [rasd.json, notifications.json], and node_filter for the file of each $node.
 start_cluster() {
     local node
     jq -n '{version: 1, cluster: "lab", timing: {profile: "calm"},
         nodes: [range(1; 4) | {name: "n\(.)", addresses: ["127.0.0.1\(.)"]}]}' >topology.json
     rasctl init --topology topology.json >init.log
-    # The handler and the channel are the manual's, plus the optional kind "silent" and time for a busy machine.
-    sed -n '/^```json/,/^```/{/^```/!p}' "$here/../../docs/schedulers.md" | jq -s --arg handler "$handler" '
-        .[1].channels[0].timeout_ms = 80000 | .[0].handlers[0].deadline_ms = 80000 |
-        (.[0].handlers[0], .[1].channels[0]) |= (.command[0] = $handler | .events = (.events + ["silent"] | unique))' |
-        jq "${manual_filter:-.}" >manual.json
+    if [[ -n ${controller-} ]]; then
+        manual --arg scheduler "$scheduler" '[map(select(.scheduler))[0] | .scheduler = $scheduler]'
+    else
+        # Plus the optional kind "silent", and time for a busy machine.
+        manual --arg handler "$handler" 'map(select(.handlers or .channels)) |
+            .[1].channels[0].timeout_ms = 80000 | .[0].handlers[0].deadline_ms = 80000 |
+            (.[0].handlers[0], .[1].channels[0]) |= (.command[0] = $handler | .events = (.events + ["silent"] | unique))'
+    fi | jq "${manual_filter:-.}" >manual.json
     for node in n1 n2 n3; do
         jq '.[1]' manual.json >"cluster/$node/notifications.json"
         jq -s '.[0] + .[1][0] + {data: "data"} | del(.sources)' "cluster/$node/rasd.json" manual.json |
@@ -104,7 +143,7 @@ start_cluster() {
         boot "$node"
     done
     all_up
-    eventually shows '.handlers | length == 1' status
+    [[ -n ${controller-} ]] || eventually shows '.handlers | length == 1' status
 }
 
 # shellcheck source=/dev/null

@@ -1,4 +1,5 @@
 using ClusterRas.Console.View;
+using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Conditions;
@@ -13,6 +14,7 @@ internal static partial class ClusterConditionsRegistration
             .AddSingleton<AgentConditionCalls>()
             .AddSingleton<IConditionSink, MemberConditionSink>()
             .AddProblemSource(_ => status => ConditionSummary.Of(status).Problems)
+            .AddProblemSource(_ => status => QuarantineCapProblems(status, DateTimeOffset.UtcNow))
             .AddSingleton(provider =>
             {
                 var (map, log) = (provider.GetRequiredService<CurrentMap>(), provider.Logger("rasd"));
@@ -21,6 +23,21 @@ internal static partial class ClusterConditionsRegistration
                     fact => Write(log, map, (fact as Fact.EntryCommitted)?.Entry)
                 );
             });
+
+    internal static IEnumerable<HealthProblem> QuarantineCapProblems(NodeStatus status, DateTimeOffset now)
+    {
+        var (book, topology) = (status.Book, status.Map.Topology);
+        if (QuarantineCap.Spared(book, topology, now.ToUnixTimeMilliseconds()) is [_, ..] spared)
+        {
+            var hosts = Services.NodeResolver.Shown(spared.Select(status.Nodes.NameOf));
+            yield return HealthProblem.Warning(
+                "quarantine_cap_reached",
+                null,
+                $"not quarantined despite repeated failures: {hosts}; quarantine_max_percent allows {QuarantineCap.Of(book, topology)} at once",
+                "look for a common cause with rasctl events crashes; then release repaired nodes, or use rasctl nodes quarantine NODE"
+            );
+        }
+    }
 
     private static void Write(ILogger log, CurrentMap map, Entry? entry)
     {

@@ -45,6 +45,9 @@ internal sealed record NodeOptions : LocalOptions
     /// <summary>Null: this node does not analyze vmcores.</summary>
     public Evidence.DumpAnalysis.AnalysisSettings? DumpAnalysis { get; init; }
 
+    /// <summary>Null: this node does not run the controller for Slurm or Kubernetes.</summary>
+    public SchedulerOptions? Scheduler { get; init; }
+
     /// <summary>Devices or FIFOs that give kernel records.</summary>
     public ImmutableArray<string> Devices { get; init; } = [];
 

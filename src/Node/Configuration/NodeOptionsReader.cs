@@ -59,6 +59,7 @@ internal static class NodeOptionsReader
             Handlers = [.. values.Get(CoreOptions.Handlers).Select(HandlerOf)],
             Channels = channels,
             Serial = settings.Serial,
+            Scheduler = settings.Scheduler,
             TagPath = BootTag.PathOf(values.Get(CoreOptions.BootIdFile), topology.Cluster, node.Name),
             Protocol = TunedProtocol.Of(topology),
             InventoryPath = values.Get(CoreOptions.Inventory),

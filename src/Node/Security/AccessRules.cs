@@ -42,6 +42,7 @@ internal static class AccessRules
             ["clusterras.v1.Link", "Open" or "Bulk"] => AccessRole.Node,
             ["clusterras.v1.Events", "Report" or "Subscribe" or "Complete"] => AccessRole.Reporter,
             ["clusterras.v1.Readiness", "CheckNode" or "CheckCluster"] => AccessRole.Viewer,
+            ["clusterras.v1.Scheduler", "GetScheduler"] => AccessRole.Viewer,
             ["clusterras.v1.Statistics", "GetStats"] => AccessRole.Viewer,
             ["clusterras.v1.SentryDrivers", "GetSettings" or "GetMonitorStatus"] => AccessRole.Viewer,
             ["clusterras.v1.SentryDrivers", "SetSettings"] => AccessRole.Admin,
@@ -73,6 +74,7 @@ internal static class AccessRules
         {
             ["clusterras.v1.Readiness", "CheckNode"] => true,
             ["clusterras.v1.Attachments", "GetText"] => true,
+            ["clusterras.v1.Scheduler", "GetScheduler"] => true,
             _ => false,
         };
 

@@ -64,6 +64,7 @@ internal static class ApiRegistration
         routes.MapGrpcService<NodesService>();
         routes.MapGrpcService<ReadinessService>();
         routes.MapGrpcService<NotificationsService>();
+        routes.MapGrpcService<Schedulers.SchedulerService>();
         routes.MapGrpcService<Sources.SentryDriversService>();
         routes.MapGrpcService<LinkService>();
         routes.MapGrpcService<Collectors.Serial.SerialConsolesService>();
@@ -86,6 +87,7 @@ internal static class ApiRegistration
             Wire.V1.Nodes.Descriptor,
             Wire.V1.Readiness.Descriptor,
             Wire.V1.Notifications.Descriptor,
+            Wire.V1.Scheduler.Descriptor,
             Wire.V1.SentryDrivers.Descriptor,
             Wire.V1.SerialConsoles.Descriptor,
             Wire.V1.SerialRelay.Descriptor,

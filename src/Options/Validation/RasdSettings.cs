@@ -26,6 +26,7 @@ internal sealed class RasdSettings
         Node = (Values.Get(CoreOptions.Node) ?? input.HostName) is { } name ? Topology?.FindHost(name) : null;
         Etcd = EtcdSettings.Read(Values);
         Serial = SerialConsoleOptions.Read(Values);
+        Scheduler = SchedulerOptions.Read(Values);
         Machines = MachineOptions.Read(Values, Topology);
         Notifications = ReadNamedFile(
             CoreOptions.Notifications,
@@ -79,6 +80,8 @@ internal sealed class RasdSettings
     public EtcdSettings? Etcd { get; }
 
     public SerialConsoleOptions Serial { get; }
+
+    public SchedulerOptions? Scheduler { get; }
 
     public MachineOptions Machines { get; }
 

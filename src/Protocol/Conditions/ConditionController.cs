@@ -16,6 +16,10 @@ internal sealed class ConditionController(
     private const int UncommittedMax = 128;
 
     private readonly SortedSet<NodeId> toReview = [];
+
+    // Due for quarantine, but above the cap.
+    private readonly SortedSet<NodeId> spared = [];
+    private (ConditionIndex? Of, int Count) quarantined;
     private long lastUnixMs;
 
     private ConditionIndex Conditions => state.Appended.Conditions;
@@ -68,6 +72,12 @@ internal sealed class ConditionController(
         }
 
         lastUnixMs = entry.UnixMs ?? lastUnixMs;
+        if (entry.Payload is EntryPayload.Joined or EntryPayload.ConditionChanged { IsCleared: true } && spared.Count > 0 && HasRoom())
+        {
+            toReview.UnionWith(spared);
+            spared.Clear();
+        }
+
         switch (entry.Payload)
         {
             case EntryPayload.NoOp or EntryPayload.MapChanged or EntryPayload.AgentsRemoved:
@@ -105,11 +115,31 @@ internal sealed class ConditionController(
     private bool IsRemoved(NodeId node) =>
         nodes.FindNode(node) is null && !state.Committed.Agents.Expected.ContainsKey(node);
 
-    private bool TrySettle(NodeId node) =>
-        IsRemoved(node)
-            ? Conditions.ActiveOf(node).All(record => Clear(record, ""))
-            : QuarantineRule.Reason(state.Appended, map.Topology.Tuning, node, lastUnixMs) is not { } reason
-                || Set(node, Condition.OfQuarantine(reason));
+    private bool TrySettle(NodeId node)
+    {
+        spared.Remove(node);
+        if (IsRemoved(node))
+        {
+            return Conditions.ActiveOf(node).All(record => Clear(record, ""));
+        }
+
+        if (QuarantineRule.Reason(state.Appended, map.Topology.Tuning, node, lastUnixMs) is not { } reason)
+        {
+            return true;
+        }
+
+        return HasRoom() ? Set(node, Condition.OfQuarantine(reason)) : spared.Add(node);
+    }
+
+    private bool HasRoom()
+    {
+        if (quarantined.Of != Conditions)
+        {
+            quarantined = (Conditions, QuarantineCap.Used(Conditions));
+        }
+
+        return quarantined.Count < QuarantineCap.Of(state.Appended, map.Topology);
+    }
 
     private string? Refusal(EntryPayload.ConditionRequested request, ConditionRecord? current)
     {

@@ -143,10 +143,13 @@ internal sealed class LocalConsoles(
         }
     }
 
-    public override async Task<V1.PowerReading> RelayPower(V1.ReadPowerRequest request, ServerCallContext context)
+    public override Task<V1.PowerReading> RelayPower(V1.ReadPowerRequest request, ServerCallContext context) =>
+        ReadPowerAsync(request, context.CancellationToken);
+
+    public async Task<V1.PowerReading> ReadPowerAsync(V1.ReadPowerRequest request, CancellationToken stop)
     {
         var (bmc, isOn, doubt, isUnverified) = await power
-            .ReadAsync(NodeOf(request.NodeName), context.CancellationToken)
+            .ReadAsync(NodeOf(request.NodeName), stop)
             .ConfigureAwait(false);
         var reply = new V1.PowerReading
         {

@@ -76,16 +76,19 @@ internal sealed class SerialConsolesService(LocalConsoles local, ConsoleLocator 
             : await peer.RelaySysRqAsync(request, cancellationToken: context.CancellationToken).ConfigureAwait(false);
     }
 
-    public override async Task<V1.PowerReading> ReadPower(V1.ReadPowerRequest request, ServerCallContext context)
+    public override Task<V1.PowerReading> ReadPower(V1.ReadPowerRequest request, ServerCallContext context) =>
+        ReadPowerAsync(request, context.CancellationToken);
+
+    public async Task<V1.PowerReading> ReadPowerAsync(V1.ReadPowerRequest request, CancellationToken stop)
     {
-        var (node, stop) = (local.NodeOf(request.NodeName), context.CancellationToken);
+        var node = local.NodeOf(request.NodeName);
         try
         {
             var (peer, _) = await locator
                 .FindAsync(node.Name, [AttachmentSources.Ipmi], stop, anyBmc: true)
                 .ConfigureAwait(false);
             return peer is null
-                ? await local.RelayPower(request, context).ConfigureAwait(false)
+                ? await local.ReadPowerAsync(request, stop).ConfigureAwait(false)
                 : await peer.RelayPowerAsync(request, deadline: DateTime.UtcNow + PowerTimeout, cancellationToken: stop)
                     .ConfigureAwait(false);
         }

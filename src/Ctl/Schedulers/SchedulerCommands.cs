@@ -1,0 +1,171 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Ctl.Json;
+using ClusterRas.Ctl.Text;
+using ClusterRas.Wire.V1;
+
+namespace ClusterRas.Ctl.Schedulers;
+
+/// <summary><c>rasctl scheduler status|mark|release</c>.</summary>
+internal sealed class SchedulerCommands(AskingOptions asking, Surroundings surroundings)
+{
+    private const int DoneShown = 20;
+
+    public Command Create() =>
+        new("scheduler", "Inspect the controller for Slurm and Kubernetes, or run its handlers.")
+        {
+            CreateStatus(),
+            CreateHandler(
+                new("mark", "As a handler: take the failed node out of the scheduler."),
+                new("--evict") { Description = "Also move its pods, once it is proven dead" },
+                static (handler, evicts, stop) => handler.MarkAsync(evicts, stop)
+            ),
+            CreateHandler(
+                new("release", "Without the controller: drain unhealthy nodes and return recovered ones, once."),
+                new("--dry-run") { Description = "Only print what it would do, and what it cannot" },
+                static (handler, isDryRun, stop) => handler.ReleaseAsync(isDryRun, stop)
+            ),
+        };
+
+    private static void Write(Page page, SchedulerStatus status)
+    {
+        var master = Printable.Of(status.NodeName);
+        if (status.Scheduler.Length == 0)
+        {
+            page.Line($"The controller is off on the master {master}. To turn it on, set \"scheduler\" in rasd.json.");
+            return;
+        }
+
+        var title = $"{Printable.Of(status.Scheduler)}{(status.DryRun ? " (dry run)" : "")}, run by {master}";
+        page.Line(
+            status.HasPlannedUnixMs
+                ? $"{title}: {status.KnownCount} nodes, drain cap {status.DrainCap}, last read at {Spans.Time(status.PlannedUnixMs)}"
+                : $"{title}: not read yet"
+        );
+        if (status.UnknownHosts.Length > 0)
+        {
+            page.Line($"Not in the scheduler: {Printable.Of(status.UnknownHosts)}");
+        }
+
+        foreach (var problem in status.Problems)
+        {
+            page.Line($"WARNING: {Printable.Of(problem)}", Tone.Uneasy);
+        }
+
+        var sheet = new Sheet("STATE", "NODE", "ACTION", "INCIDENT", "AT", "DETAIL");
+        Add("blocked", status.Blocked);
+        Add("planned", status.Planned);
+        Add("done", status.Done.Take(DoneShown));
+        if (sheet.Rows.Count > 0)
+        {
+            page.Line();
+            page.Table(sheet);
+        }
+
+        if (status.OmittedCount > 0)
+        {
+            page.Line($"{status.OmittedCount} more are blocked or planned.");
+        }
+
+        void Add(string state, IEnumerable<SchedulerStep> steps)
+        {
+            foreach (var step in steps)
+            {
+                sheet.Add(
+                    state,
+                    Printable.Of(step.NodeName),
+                    Printable.Of(step.Action).Replace('_', ' '),
+                    step.HasIncident ? $"{step.Incident}" : "",
+                    step.HasUnixMs ? Spans.Time(step.UnixMs) : "",
+                    Printable.Of(step.Detail)
+                );
+            }
+        }
+    }
+
+    private static string Json(SchedulerStatus status) =>
+        JsonLine.Of(json =>
+        {
+            json.Word("node", status.NodeName);
+            json.Word("scheduler", status.Scheduler);
+            json.WriteBoolean("dry_run", status.DryRun);
+            json.Number("planned_unix_ms", status.HasPlannedUnixMs ? status.PlannedUnixMs : null);
+            json.WordList("problems", status.Problems);
+            json.WriteNumber("known_count", status.KnownCount);
+            json.Word("unknown_hosts", status.UnknownHosts);
+            json.WriteNumber("drain_cap", status.DrainCap);
+            json.List("done", status.Done, WriteStep);
+            json.List("planned", status.Planned, WriteStep);
+            json.List("blocked", status.Blocked, WriteStep);
+            json.WriteNumber("omitted_count", status.OmittedCount);
+        });
+
+    private static void WriteStep(System.Text.Json.Utf8JsonWriter json, SchedulerStep step)
+    {
+        json.Word("node", step.NodeName);
+        json.Word("action", step.Action);
+        json.Number("incident", step.HasIncident ? step.Incident : null);
+        json.Word("detail", step.Detail);
+        json.Number("unix_ms", step.HasUnixMs ? step.UnixMs : null);
+    }
+
+    private Command CreateStatus()
+    {
+        var command = new Command("status", "Show what the controller has done, what it plans and what it cannot do.");
+        command.SetAction(
+            async (parsed, stop) =>
+            {
+                using var asked = await ConnectAsync(parsed, stop).ConfigureAwait(false);
+                var client = new Scheduler.SchedulerClient(asked.Channel);
+                var status = await asked
+                    .CallAsync(
+                        (_, options) => client.GetSchedulerAsync(new(), options),
+                        TimeSpan.Zero,
+                        "check the cluster: rasctl status",
+                        stop
+                    )
+                    .ConfigureAwait(false);
+                if (asking.IsJson(parsed))
+                {
+                    await surroundings.Out.WriteLineAsync(Json(status)).ConfigureAwait(false);
+                }
+                else
+                {
+                    Write(Page.On(surroundings), status);
+                }
+
+                return ExitCode.Done;
+            }
+        );
+        return command;
+    }
+
+    private Command CreateHandler(
+        Command command,
+        Option<bool> flag,
+        Func<SchedulerHandler, bool, CancellationToken, Task<int>> run
+    )
+    {
+        var scheduler = new Argument<string>("SCHEDULER") { Description = "The scheduler" };
+        scheduler.AcceptOnlyFromAmong("slurm", "kubernetes");
+        command.Add(scheduler);
+        command.Add(flag);
+        command.SetAction(
+            (parsed, stop) =>
+            {
+                var (name, isSet) = (parsed.GetRequiredValue(scheduler), parsed.GetValue(flag));
+                if (isSet && (name, flag.Name) == ("slurm", "--evict"))
+                {
+                    throw RefusedException.Usage("--evict is for kubernetes; Slurm always ends a failed node's jobs.");
+                }
+
+                var trigger = new HandlerEvent(Environment.GetEnvironmentVariable);
+                return run(new(name, trigger, limit => ConnectAsync(parsed, limit), surroundings.Error), isSet, stop);
+            }
+        );
+        return command;
+    }
+
+    private Task<ReachedNode> ConnectAsync(ParseResult parsed, CancellationToken stop) =>
+        Reach.AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop);
+}

@@ -1,0 +1,175 @@
+using System.Collections.Immutable;
+using ClusterRas.Fabric;
+using ClusterRas.Node.Services;
+using ClusterRas.Options;
+using ClusterRas.Schedulers;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Node.Schedulers;
+
+/// <summary>What the controller has done and cannot do, for the log, health and the API. Thread-safe.</summary>
+internal sealed class SchedulerBoard(string self, SchedulerOptions options, ILogger log)
+{
+    private const int DoneMax = 100;
+    private const int ListedMax = 1000;
+    private const string Details = "see rasctl scheduler status";
+
+    private ImmutableList<V1.SchedulerStep> done = [];
+    private HashSet<(StepKind, string, ulong)> rehearsed = [];
+    private volatile string? schedulerError;
+    private volatile string? settingsError;
+    private volatile string? difference;
+    private long plannedUnixMs;
+
+    /// <summary>Has the latest plan, and the steps that wait.</summary>
+    public Reconciler? Reconciler { get; set; }
+
+    public void Note(StepResult result)
+    {
+        switch (result.Outcome)
+        {
+            case Outcome.Done:
+                var step = Describe(result.Step, result.Message);
+                step.UnixMs = (ulong)DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+                ImmutableInterlocked.Update(ref done, list => [step, .. list.Take(DoneMax - 1)]);
+                SchedulerLog.Done(log, result.Message);
+                break;
+            case Outcome.Waiting:
+                SchedulerLog.Waiting(log, result.Message);
+                break;
+            default:
+                SchedulerLog.Failed(log, result.Message);
+                break;
+        }
+    }
+
+    /// <param name="error">Null: it has answered.</param>
+    public void NoteScheduler(string? error) => schedulerError = LogIfNew(schedulerError, error);
+
+    /// <param name="error">Null: they are valid.</param>
+    public void NoteSettings(string? error) => settingsError = LogIfNew(settingsError, error);
+
+    /// <param name="master">Null: this server is master.</param>
+    public void NoteMaster(V1.SchedulerStatus? master) =>
+        difference =
+            master is null || (master.Scheduler, master.DryRun) == (options.Name, options.IsDryRun)
+                ? null
+                : $"{self} has the scheduler {Mode(options.Name, options.IsDryRun)}, but the master {master.NodeName} has {Mode(master.Scheduler, master.DryRun)}";
+
+    public void NotePlan(Plan? plan)
+    {
+        Volatile.Write(ref plannedUnixMs, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        if (plan is not null && options.IsDryRun)
+        {
+            foreach (var step in plan.Steps.Where(step => !rehearsed.Contains((step.Kind, step.Name, step.Incident))))
+            {
+                SchedulerLog.Planned(log, step.Action, step.Name, step.Text);
+            }
+
+            rehearsed = [.. plan.Steps.Select(static step => (step.Kind, step.Name, step.Incident))];
+        }
+    }
+
+    public IEnumerable<HealthProblem> Problems()
+    {
+        if (difference is { } differs)
+        {
+            yield return Problem("scheduler_differs", differs, "give every server the same scheduler options, and restart its rasd");
+        }
+
+        if (settingsError is { } invalid)
+        {
+            yield return Problem("scheduler_settings", $"{self} only marks failed nodes: {invalid}", "correct the file; it needs no restart");
+        }
+
+        if (schedulerError is { } error)
+        {
+            var fix = $"check that {options.Name} is running, and that its client works for rasd on {self}";
+            yield return Problem("scheduler_unavailable", $"{self} cannot read {options.Name}: {error}", fix);
+            yield break;
+        }
+
+        if (Reconciler is not { Plan: { } plan } reconciler)
+        {
+            yield break;
+        }
+
+        if (plan.Names.Count == 0)
+        {
+            yield return Problem("scheduler_knows_no_node", plan.NoMatch(options.Name), Plan.NoMatchFix(options.Name));
+        }
+
+        if (reconciler.Setbacks.Where(static one => one.Outcome == Outcome.Failed).ToList() is [var first, .. var more])
+        {
+            var others = more.Count > 0 ? $" (and {more.Count} more)" : "";
+            yield return Problem("scheduler_step_failed", $"{self} {first.Message}{others}", $"it is retried; {Details}");
+        }
+
+        if (plan.CapProblem is { } capped)
+        {
+            yield return Problem("drain_cap_reached", capped, $"repair nodes, quarantine the worst, or raise drain_max_percent; {Details}");
+        }
+    }
+
+    public V1.SchedulerStatus Status()
+    {
+        var status = new V1.SchedulerStatus
+        {
+            NodeName = self,
+            Scheduler = options.Name,
+            DryRun = options.IsDryRun,
+            Problems = { Problems().Select(static problem => problem.Message) },
+            Done = { done },
+        };
+        if (Reconciler is not { Plan: { } plan } reconciler)
+        {
+            return status;
+        }
+
+        var setbacks = reconciler.Setbacks;
+        var stuck = setbacks.Select(static one => (one.Step.Kind, one.Step.Name)).ToHashSet();
+        var planned = plan.Steps.Where(step => !stuck.Contains((step.Kind, step.Name))).ToList();
+        var blocked = setbacks
+            .Select(static one => Describe(one.Step, one.Message))
+            .Concat(plan.Obstacles.Select(static one => new V1.SchedulerStep { NodeName = one.Node, Detail = one.Reason }))
+            .ToList();
+        status.PlannedUnixMs = (ulong)Volatile.Read(ref plannedUnixMs);
+        (status.KnownCount, status.DrainCap) = ((uint)plan.Names.Count, (uint)plan.Cap);
+        status.UnknownHosts = NodeResolver.Shown(plan.Unknown);
+        status.Planned.AddRange(planned.Take(ListedMax).Select(static step => Describe(step, step.Text)));
+        status.Blocked.AddRange(blocked.Take(ListedMax));
+        status.OmittedCount = (uint)(planned.Count + blocked.Count - status.Planned.Count - status.Blocked.Count);
+        return status;
+    }
+
+    private static string Mode(string name, bool isDryRun) =>
+        name.Length == 0 ? "none" : name + (isDryRun ? " as a dry run" : "");
+
+    private static V1.SchedulerStep Describe(Step step, string detail)
+    {
+        var described = new V1.SchedulerStep
+        {
+            NodeName = step.Node,
+            Action = step.Action,
+            Detail = detail,
+        };
+        if (step.Incident > 0)
+        {
+            described.Incident = step.Incident;
+        }
+
+        return described;
+    }
+
+    private HealthProblem Problem(string code, string message, string fix) => HealthProblem.Warning(code, self, message, fix);
+
+    private string? LogIfNew(string? before, string? error)
+    {
+        if (error is not null && error != before)
+        {
+            SchedulerLog.Unavailable(log, error);
+        }
+
+        return error;
+    }
+}

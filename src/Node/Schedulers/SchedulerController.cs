@@ -1,0 +1,156 @@
+using ClusterRas.Console.View;
+using ClusterRas.Evidence;
+using ClusterRas.Options;
+using ClusterRas.Protocol;
+using ClusterRas.Schedulers;
+
+namespace ClusterRas.Node.Schedulers;
+
+/// <summary>Runs the reconciler while this server is master. The core never waits for it.</summary>
+internal sealed class SchedulerController : IDisposable
+{
+    private const int IntervalsPerProbe = 20;
+
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(3);
+
+    private readonly SchedulerOptions options;
+    private readonly StatusFeed feed;
+    private readonly SchedulerBoard board;
+    private readonly IScheduler scheduler;
+    private readonly Reconciler reconciler;
+    private readonly TimeProvider time = TimeProvider.System;
+    private volatile SchedulerSettings settings = SchedulerSettings.OfController;
+
+    public SchedulerController(
+        SchedulerOptions options,
+        StatusFeed feed,
+        MasterClusterAccess cluster,
+        SchedulerBoard board
+    )
+    {
+        (this.options, this.feed, this.board) = (options, feed, board);
+        scheduler = IScheduler.Create(options.Name);
+        reconciler = new(scheduler, cluster, time, board.Note);
+        board.Reconciler = reconciler;
+    }
+
+    /// <summary>A pass when something has changed or is to be retried, and at the interval.</summary>
+    public async Task ReconcileAsync(CancellationToken stop)
+    {
+        Inputs? seen = null;
+        var (lastAt, pause) = (0L, TimeSpan.Zero);
+        while (true)
+        {
+            var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+            var inputs = status.IsReady ? Inputs.Of(status, reconciler.Plan) : null;
+            if (inputs is null && seen is not null)
+            {
+                reconciler.Forget();
+            }
+
+            if (inputs != seen || (inputs is not null && reconciler.IsDue) || time.GetElapsedTime(lastAt) >= pause)
+            {
+                seen = inputs;
+                var hasWorked = await PassAsync(status.IsReady, stop).ConfigureAwait(false);
+                var interval = settings.Interval * (status.IsReady ? 1 : IntervalsPerProbe);
+                var retry = status.IsReady ? RetryAfter : settings.Interval;
+                (lastAt, pause) = (time.GetTimestamp(), hasWorked || interval < retry ? interval : retry);
+            }
+
+            await Task.Delay(Tick, stop).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Marks a node as soon as its failure is committed, even while a pass waits for a slow command.</summary>
+    public async Task MarkFailuresAsync(CancellationToken stop)
+    {
+        HashSet<IncidentId> started = [];
+        await foreach (var status in feed.WatchAsync(stop).ConfigureAwait(false))
+        {
+            var current = settings;
+            var due = SchedulerView
+                .Unmarked(status.Book)
+                .Where(incident => status.IsReady && SchedulerView.KindOf(incident) is { } kind && current.Mark.Contains(kind))
+                .ToList();
+            foreach (var incident in due.Where(incident => !started.Contains(incident.Id)))
+            {
+                reconciler.StartMark(status.Nodes.NameOf(incident.Victim), (ulong)incident.Id.Index.Value, current, stop);
+            }
+
+            started = [.. due.Select(static incident => incident.Id)];
+        }
+    }
+
+    public void Dispose() => reconciler.Dispose();
+
+    /// <returns>The settings were valid, and the scheduler has answered.</returns>
+    private async Task<bool> PassAsync(bool isMaster, CancellationToken stop)
+    {
+        var areSettingsValid = await ReadSettingsAsync(stop).ConfigureAwait(false);
+        try
+        {
+            if (!isMaster)
+            {
+                // So that a server that could not take over is found before it has to.
+                await scheduler.ListAsync(stop).ConfigureAwait(false);
+                board.NoteScheduler(null);
+                return areSettingsValid;
+            }
+
+            var startedAt = time.GetTimestamp();
+            var plan = await reconciler.PlanAsync(settings, stop).ConfigureAwait(false);
+            var rest = time.GetElapsedTime(startedAt);
+            board.NoteScheduler(null);
+            board.NotePlan(plan);
+            if (plan is not null && !options.IsDryRun)
+            {
+                var steps = plan.Steps.Where(step => areSettingsValid || step.Kind == StepKind.Mark);
+                await reconciler.ApplyAsync(steps, settings, stop).ConfigureAwait(false);
+            }
+
+            // While changes keep coming, a large or busy scheduler is being listed at most half of the time.
+            await Task.Delay(rest, stop).ConfigureAwait(false);
+            return areSettingsValid;
+        }
+        catch (SchedulerException error)
+        {
+            board.NoteScheduler(error.Message);
+            return false;
+        }
+    }
+
+    // After an error, the last valid settings still say which failures are marked.
+    private async Task<bool> ReadSettingsAsync(CancellationToken stop)
+    {
+        try
+        {
+            settings = await BlockingCall
+                .StartAsync(() => SchedulerSettings.OfController.Read(options.SettingsPath))
+                .WaitAsync(stop)
+                .ConfigureAwait(false);
+            board.NoteSettings(null);
+            return true;
+        }
+        catch (SchedulerException error)
+        {
+            board.NoteSettings(error.Message);
+            return false;
+        }
+    }
+
+    /// <summary>What a plan depends on in the cluster. The immutable parts of the state are compared by reference.</summary>
+    /// <param name="Returned">How many of the nodes that the latest plan waits for send heartbeats.</param>
+    private sealed record Inputs(Term Term, object Conditions, object Open, object Boots, object Mutes, int Unmarked, int Returned)
+    {
+        public static Inputs Of(NodeStatus status, Plan? plan)
+        {
+            var book = status.Book;
+            var returned = plan?.Obstacles.Count(obstacle =>
+                status.Nodes.FindNode(obstacle.Node) is { } node && status.StateOf(node.Id).IsRunning()
+            );
+            var unmarked = SchedulerView.Unmarked(book).Sum(static incident => (int)incident.Kind);
+            return new(status.Term, book.Conditions, book.Open, book.Lives, book.NoticeRules.Mutes, unmarked, returned ?? 0);
+        }
+    }
+}

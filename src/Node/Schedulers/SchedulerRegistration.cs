@@ -1,0 +1,53 @@
+using Grpc.Core;
+
+namespace ClusterRas.Node.Schedulers;
+
+internal static class SchedulerRegistration
+{
+    private static readonly TimeSpan CompareEvery = TimeSpan.FromSeconds(10);
+
+    /// <summary>The API on every server; the controller where it is configured.</summary>
+    public static IServiceCollection AddScheduler(this IServiceCollection services, NodeOptions options)
+    {
+        services.AddSingleton<SchedulerService>();
+        if (options.Scheduler is not { } scheduler)
+        {
+            return services;
+        }
+
+        services
+            .AddSingleton(scheduler)
+            .AddSingleton(provider => new SchedulerBoard(options.Node.Name, scheduler, provider.Logger("scheduler")))
+            .AddSingleton<MasterClusterAccess>()
+            .AddSingleton<SchedulerController>()
+            .AddProblemSource(provider => _ => provider.GetRequiredService<SchedulerBoard>().Problems())
+            .AddWorker("scheduler controller", (provider, stop) => provider.GetRequiredService<SchedulerController>().ReconcileAsync(stop))
+            .AddWorker("comparison of the scheduler options", CompareWithMasterAsync);
+        return scheduler.IsDryRun
+            ? services
+            : services.AddWorker(
+                "marking of failed nodes",
+                (provider, stop) => provider.GetRequiredService<SchedulerController>().MarkFailuresAsync(stop)
+            );
+    }
+
+    // A master without the option does nothing, and cannot know that it should.
+    private static async Task CompareWithMasterAsync(IServiceProvider provider, CancellationToken stop)
+    {
+        var service = provider.GetRequiredService<SchedulerService>();
+        var board = provider.GetRequiredService<SchedulerBoard>();
+        using var timer = new PeriodicTimer(CompareEvery);
+        while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false))
+        {
+            try
+            {
+                board.NoteMaster(await service.AskMasterAsync(isForwarded: false, stop).ConfigureAwait(false));
+            }
+            catch (RpcException)
+            {
+                // A missing master is a problem of its own.
+                board.NoteMaster(null);
+            }
+        }
+    }
+}

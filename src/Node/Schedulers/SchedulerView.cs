@@ -1,0 +1,119 @@
+using ClusterRas.Console.View;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+using ClusterRas.Schedulers;
+using ClusterRas.Views;
+
+namespace ClusterRas.Node.Schedulers;
+
+/// <summary>Core state as the input of the controller's plan. Pure.</summary>
+internal static class SchedulerView
+{
+    public const string MarkAction = "scheduler-mark";
+    public const string RebootAction = "scheduler-reboot";
+
+    private const long HourMs = 3_600_000;
+
+    // Kubernetes drops an Event after an hour, and a new master must not create it again.
+    private const long CrashIsNewsMs = HourMs / 2;
+
+    // A fault that is back within this time was not cured by its reboot.
+    private const long SameFaultMs = 24 * HourMs;
+
+    /// <param name="name">Only this node; null: all.</param>
+    public static ClusterSnapshot Of(NodeStatus status, string? name, long now)
+    {
+        var (index, site) = ((ulong)status.CommitIndex.Value, status.Nodes);
+        if (name is not null)
+        {
+            return new(index, now, site.IdOf(name) is { } id ? [NodeOf(status, site.Listed(id)!, now)] : []);
+        }
+
+        var nodes = NodeQuery.Ordered(site);
+
+        // One order is recorded in each of the node's faults, with the same time.
+        var reboots =
+            from node in nodes
+            from record in status.Book.Conditions.HistoryOf(node.Id)
+            let at = RebootedAt(status.Book, record)
+            where at > now - HourMs
+            select (node.Id, at);
+        return new(index, now, [.. nodes.Select(node => NodeOf(status, site.Listed(node.Id)!, now))])
+        {
+            RecentReboots = reboots.Distinct().Count(),
+        };
+    }
+
+    /// <summary>The open failures for which no node has been marked yet.</summary>
+    public static IEnumerable<Incident> Unmarked(IncidentBook book) =>
+        book
+            .Open.Keys.Select(book.OpenFatal)
+            .OfType<Incident>()
+            .Where(static incident => incident.Hold.State == HoldState.None && ActionOf(incident, MarkAction) is null);
+
+    /// <summary>Null: the node survives this kind, or may still veto it.</summary>
+    public static FailureKind? KindOf(Incident incident) =>
+        incident.Kind switch
+        {
+            EventKind.Panic => FailureKind.Panic,
+            EventKind.KernelReboot => FailureKind.Reboot,
+            EventKind.Silent => FailureKind.Unresponsive,
+            _ => null,
+        };
+
+    private static ClusterNode NodeOf(NodeStatus status, TopologyNode node, long now)
+    {
+        var book = status.Book;
+        var known = ClusterNode.Of(NodeMessages.Of(status, node));
+        var open = book.OpenFatal(node.Id);
+        var crash = book.OutagesOf(node.Id)
+            .LastOrDefault(incident => incident.OpenedUnixMs > now - CrashIsNewsMs && IsCrash(incident));
+        var rebootedFor = book
+            .Conditions.HistoryOf(node.Id)
+            .Where(record => RebootedAt(book, record) is { } at && (record.IsActive || at > now - SameFaultMs))
+            .Select(static record => record.Condition.Type)
+            .ToList();
+        return known with
+        {
+            Failure = open is { Hold.State: HoldState.None } ? FailureOf(open) : null,
+            Crash = crash is null ? null : FailureOf(crash),
+            Conditions = [.. known.Conditions.Select(one => one with { HadReboot = rebootedFor.Contains(one.Type) })],
+            InMaintenance = book.NoticeRules.Mutes.Values.Any(mute =>
+                mute.IsMaintenance && mute.UntilUnixMs > now && mute.Includes(node.Id)
+            ),
+        };
+    }
+
+    // Silence is a crash once the node has booted again.
+    private static bool IsCrash(Incident incident) =>
+        incident.IsOutage()
+        && (incident.IsCrash() || incident is { Kind: EventKind.Silent, Closed: CloseReason.Rebooted });
+
+    private static Failure? FailureOf(Incident incident)
+    {
+        if (KindOf(incident) is not { } kind)
+        {
+            return null;
+        }
+
+        var diagnosis = Diagnosis.Of(incident);
+        var cause = diagnosis.Cause.Length > 0 ? diagnosis.Cause : incident.Message;
+        var text = Failure.Describe(kind, cause, diagnosis.Signature, diagnosis.IsDumping);
+        return new((ulong)incident.Id.Index.Value, kind, text, incident.OpenedUnixMs ?? 0)
+        {
+            IsMarked = ActionOf(incident, MarkAction) is not null,
+        };
+    }
+
+    private static long? RebootedAt(IncidentBook book, ConditionRecord record) =>
+        book.Incidents.GetValueOrDefault(record.Incident) is { } incident
+            ? ActionOf(incident, RebootAction)?.UnixMs
+            : null;
+
+    private static Attachment? ActionOf(Incident incident, string name) =>
+        incident
+            .Attachments.FirstOrDefault(record =>
+                record.Attachment.Key == (AttachmentTypes.Action, AttachmentSources.Policy, name)
+            )
+            ?.Attachment;
+}

@@ -1,0 +1,21 @@
+namespace ClusterRas.Schedulers;
+
+/// <summary>Observes a scheduler and applies steps, without deciding. Failures are a <see cref="SchedulerException"/>.</summary>
+internal interface IScheduler
+{
+    Task<IReadOnlyList<SchedulerNode>> ListAsync(CancellationToken stop);
+
+    /// <summary>At least the nodes that best match one of ours. It may be faster than the whole list.</summary>
+    Task<IReadOnlyList<SchedulerNode>> SearchAsync(string node, CancellationToken stop);
+
+    /// <summary>Null: there is no node of this name.</summary>
+    Task<SchedulerNode?> ReadAsync(string name, CancellationToken stop);
+
+    /// <param name="target">What <see cref="ReadAsync"/> has just returned.</param>
+    /// <returns>What was done, for the log; null: it was so already.</returns>
+    Task<string?> ApplyAsync(Step step, SchedulerNode target, SchedulerSettings settings, CancellationToken stop);
+
+    /// <param name="name">slurm or kubernetes.</param>
+    static IScheduler Create(string name) =>
+        name == "slurm" ? new SlurmScheduler(new Tool("scontrol").RunAsync) : new KubernetesScheduler(Kubectl.RunAsync);
+}

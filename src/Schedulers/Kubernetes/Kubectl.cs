@@ -1,0 +1,40 @@
+namespace ClusterRas.Schedulers;
+
+/// <summary>The <see cref="Client"/> of Kubernetes.</summary>
+internal static class Kubectl
+{
+    private const string KubeconfigDefault = "/etc/clusterras/kubeconfig";
+
+    public static Task<string> RunAsync(IReadOnlyList<string> arguments, string input, CancellationToken stop)
+    {
+        // With an empty kubeconfig, kubectl would look for a server by itself.
+        var kubeconfig = Environment.GetEnvironmentVariable("KUBECONFIG") is [_, ..] named ? named : KubeconfigDefault;
+        if (!HasContent(kubeconfig))
+        {
+            throw new SchedulerException($"cannot read {kubeconfig}; put a kubeconfig there, or name one in KUBECONFIG");
+        }
+
+        // Under systemd there is no writable home directory for the cache.
+        string[] cache = Environment.GetEnvironmentVariable("RUNTIME_DIRECTORY") is [_, ..] directory
+            ? [$"--cache-dir={directory}/kubectl"]
+            : [];
+        return new Tool("kubectl").RunAsync(
+            [$"--kubeconfig={kubeconfig}", "--request-timeout=10s", .. cache, .. arguments],
+            input,
+            stop
+        );
+    }
+
+    private static bool HasContent(string path)
+    {
+        try
+        {
+            using var file = File.OpenRead(path);
+            return file.ReadByte() >= 0;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+}

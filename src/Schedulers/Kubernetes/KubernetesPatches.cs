@@ -1,0 +1,144 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using static ClusterRas.Schedulers.KubernetesNode;
+
+namespace ClusterRas.Schedulers;
+
+/// <summary>The documents that we send. A patch with a resource version fails if somebody has changed the node since.</summary>
+internal static class KubernetesPatches
+{
+    /// <summary>Replaces our mark. A taint and not a cordon, because kubectl drain leaves no trace on a cordoned node.</summary>
+    public static JsonObject Mark(KubernetesNode node, Step step, SchedulerSettings settings)
+    {
+        var isFailure = step.Kind == StepKind.Mark;
+        var (key, id) = (isFailure ? Failed : Drained, $"{step.Incident}");
+        var patch = Unmarked(node, Taint(key, id, isFailure && settings.Evict ? "NoExecute" : "NoSchedule"));
+        patch["metadata"]!["labels"]![key] = step.Node;
+        patch["metadata"]!["annotations"]![isFailure ? IncidentAnnotation : ConditionAnnotation] = id;
+        patch["metadata"]!["annotations"]![CauseAnnotation] = step.Text;
+        if (settings.Cordon)
+        {
+            patch["spec"]!["unschedulable"] = true;
+        }
+
+        return patch;
+    }
+
+    public static JsonObject Release(KubernetesNode node)
+    {
+        var patch = Unmarked(node);
+        if (node.HasOurCordon)
+        {
+            patch["spec"]!["unschedulable"] = null;
+        }
+
+        return patch;
+    }
+
+    public static JsonObject Evict(KubernetesNode node, Step step)
+    {
+        var patch = WithTaints(node, [.. node.Taints, Taint(OutOfService, EvictionPrefix + step.Incident, "NoExecute")]);
+        patch["metadata"]!["annotations"] = new JsonObject
+        {
+            [DeadBootAnnotation] = node.BootId.Length > 0 ? node.BootId : null,
+        };
+        return patch;
+    }
+
+    public static JsonObject EndEviction(KubernetesNode node) =>
+        WithTaints(node, node.Taints.Where(static taint => !IsOurEviction(taint)));
+
+    /// <summary>For the status, which is merged by the conditions' types.</summary>
+    public static JsonObject NotReady(KubernetesNode node, Step step)
+    {
+        var ready = Condition("Ready", "Unknown", "ClusterRasNodeDead", $"ClusterRas incident {step.Incident}");
+        ready["lastTransitionTime"] = Now();
+        return Status(node, [ready]);
+    }
+
+    public static JsonObject Publish(KubernetesNode node, Step step) =>
+        Status(
+            node,
+            step.Conditions.Select(wanted =>
+            {
+                var condition = Condition(wanted.Type, wanted.IsTrue ? "True" : "False", wanted.Reason, wanted.Message);
+                condition["lastHeartbeatTime"] = Now();
+                if (!node.Published!.Value.Any(old => old.Type == wanted.Type && old.IsTrue == wanted.IsTrue))
+                {
+                    condition["lastTransitionTime"] = Now();
+                }
+
+                return condition;
+            })
+        );
+
+    /// <summary>Its name makes a second copy fail. Like a kubelet, it gives the node's name as the uid.</summary>
+    public static JsonObject CrashEvent(KubernetesNode node, Step step) =>
+        new()
+        {
+            ["apiVersion"] = "v1",
+            ["kind"] = "Event",
+            ["metadata"] = new JsonObject
+            {
+                ["name"] = $"{step.Node}.clusterras-{step.Incident}",
+                ["namespace"] = "default",
+            },
+            ["involvedObject"] = new JsonObject
+            {
+                ["kind"] = "Node",
+                ["name"] = node.Name,
+                ["uid"] = node.Name,
+            },
+            ["type"] = "Warning",
+            ["reason"] = "NodeCrashed",
+            ["message"] = $"ClusterRas incident {step.Incident}: {step.Text}",
+            ["source"] = new JsonObject { ["component"] = FieldManager },
+            ["firstTimestamp"] = Now(),
+            ["lastTimestamp"] = Now(),
+            ["count"] = 1,
+        };
+
+    private static JsonObject Unmarked(KubernetesNode node, params JsonNode[] taints)
+    {
+        var patch = WithTaints(node, [.. node.Taints.Where(static taint => !IsOurs(taint)), .. taints]);
+        patch["metadata"]!["labels"] = Removed(Failed, Drained);
+        patch["metadata"]!["annotations"] = Removed(
+            IncidentAnnotation,
+            ConditionAnnotation,
+            CauseAnnotation,
+            DeadBootAnnotation
+        );
+        return patch;
+    }
+
+    private static JsonObject Removed(params string[] keys) =>
+        new(keys.Select(static key => KeyValuePair.Create(key, (JsonNode?)null)));
+
+    private static JsonObject WithTaints(KubernetesNode node, IEnumerable<JsonNode> taints) =>
+        Patch(node, "spec", new() { ["taints"] = new JsonArray([.. taints.Select(static one => one.DeepClone())]) });
+
+    private static JsonObject Status(KubernetesNode node, IEnumerable<JsonObject> conditions) =>
+        Patch(node, "status", new() { ["conditions"] = new JsonArray([.. conditions]) });
+
+    private static JsonObject Patch(KubernetesNode node, string part, JsonObject changes) =>
+        new() { ["metadata"] = new JsonObject { ["resourceVersion"] = node.Version }, [part] = changes };
+
+    private static JsonObject Taint(string key, string value, string effect) =>
+        new()
+        {
+            ["key"] = key,
+            ["value"] = value,
+            ["effect"] = effect,
+        };
+
+    private static JsonObject Condition(string type, string status, string reason, string message) =>
+        new()
+        {
+            ["type"] = type,
+            ["status"] = status,
+            ["reason"] = reason,
+            ["message"] = message,
+        };
+
+    private static string Now() => DateTime.UtcNow.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,128 @@
+using System.Text.Json.Nodes;
+
+namespace ClusterRas.Schedulers;
+
+/// <summary>Drives <c>kubectl</c>.</summary>
+internal sealed class KubernetesScheduler(Client kubectl) : IScheduler
+{
+    private static readonly string[] OfSpec = ["--type=merge"];
+    private static readonly string[] OfStatus = ["--type=strategic", "--subresource=status"];
+
+    public Task<IReadOnlyList<SchedulerNode>> ListAsync(CancellationToken stop) => GetAsync([], false, stop);
+
+    public async Task<IReadOnlyList<SchedulerNode>> SearchAsync(string node, CancellationToken stop)
+    {
+        var labelled = await GetAsync([$"--selector={KubernetesNode.AliasLabel}={node}"], false, stop)
+            .ConfigureAwait(false);
+        if (labelled.Count > 0)
+        {
+            return labelled;
+        }
+
+        return await ReadAsync(node, stop).ConfigureAwait(false) is { Alias: null } exact
+            ? [exact]
+            : await ListAsync(stop).ConfigureAwait(false);
+    }
+
+    public async Task<SchedulerNode?> ReadAsync(string name, CancellationToken stop) =>
+        await GetAsync([$"--field-selector=metadata.name={name}"], true, stop).ConfigureAwait(false) is [var node]
+            ? node
+            : null;
+
+    public Task<string?> ApplyAsync(Step step, SchedulerNode target, SchedulerSettings settings, CancellationToken stop)
+    {
+        var node = (KubernetesNode)target;
+        var (title, verb) = ($"node/{node.Name}", settings.Cordon ? "cordoned and tainted" : "tainted");
+        return step.Kind switch
+        {
+            StepKind.Mark when node.Mark is { IsFailure: true } mark && mark.Incident == step.Incident =>
+                Task.FromResult<string?>(null),
+            StepKind.Mark => Patch(
+                KubernetesPatches.Mark(node, step, settings),
+                $"{verb} {title} for incident {step.Incident}"
+            ),
+            StepKind.Drain => Patch(KubernetesPatches.Mark(node, step, settings), $"{verb} {title} for {step.Text}"),
+            StepKind.Release => Patch(KubernetesPatches.Release(node), $"released {title} after {node.Mark}"),
+            StepKind.Evict => EvictAsync(node, step, stop),
+            StepKind.EndEviction => Patch(
+                KubernetesPatches.EndEviction(node),
+                $"{title} has returned; removed its out-of-service taint"
+            ),
+            StepKind.Publish => Patch(KubernetesPatches.Publish(node, step), $"set {step.Text} on {title}"),
+            StepKind.Announce => AnnounceAsync(node, step, stop),
+            _ => throw new ArgumentException($"Kubernetes has no step {step.Kind}.", nameof(step)),
+        };
+
+        async Task<string?> Patch(JsonObject patch, string done)
+        {
+            await PatchAsync(node, patch, stop).ConfigureAwait(false);
+            return done;
+        }
+    }
+
+    private async Task<string?> EvictAsync(KubernetesNode node, Step step, CancellationToken stop)
+    {
+        var version = await PatchAsync(node, KubernetesPatches.Evict(node, step), stop).ConfigureAwait(false);
+        var done = $"set node/{node.Name} out of service";
+        if (!node.IsReady)
+        {
+            return done;
+        }
+
+        try
+        {
+            // The taint takes effect only on a node that is not ready, which Kubernetes needs most of a minute to notice.
+            var patch = KubernetesPatches.NotReady(node with { Version = version }, step);
+            await PatchAsync(node, patch, stop).ConfigureAwait(false);
+            return $"{done} and not ready";
+        }
+        catch (SchedulerException error)
+        {
+            return $"{done}; its pods move once Kubernetes finds it not ready, because nodes/status was not patched ({error.Message})";
+        }
+    }
+
+    private async Task<string?> AnnounceAsync(KubernetesNode node, Step step, CancellationToken stop)
+    {
+        try
+        {
+            var json = KubernetesPatches.CrashEvent(node, step).ToJsonString();
+            await kubectl(["create", "--validate=false", "--filename=-"], json, stop).ConfigureAwait(false);
+            return $"created an Event on node/{node.Name} for incident {step.Incident}";
+        }
+        catch (SchedulerException error) when (error.Message.Contains("(AlreadyExists)", StringComparison.Ordinal))
+        {
+            return null;
+        }
+    }
+
+    /// <returns>The new resource version.</returns>
+    private async Task<string> PatchAsync(KubernetesNode node, JsonObject patch, CancellationToken stop)
+    {
+        string[] arguments =
+        [
+            "patch",
+            "node",
+            node.Name,
+            $"--field-manager={KubernetesNode.FieldManager}",
+            .. patch.ContainsKey("status") ? OfStatus : OfSpec,
+            // Not an argument, which every user of the machine could read: the cause comes from a kernel log.
+            "--patch-file=/dev/stdin",
+            "--output=jsonpath={.metadata.resourceVersion}",
+        ];
+        try
+        {
+            return await kubectl(arguments, patch.ToJsonString(), stop).ConfigureAwait(false);
+        }
+        catch (SchedulerException error) when (error.Message.Contains("(Conflict)", StringComparison.Ordinal))
+        {
+            throw new SchedulerException(error.Message, Trouble.Conflict);
+        }
+    }
+
+    private async Task<IReadOnlyList<SchedulerNode>> GetAsync(string[] filter, bool isFull, CancellationToken stop)
+    {
+        string[] arguments = ["get", "nodes", .. filter, $"--output={KubernetesNode.Template(isFull)}"];
+        return KubernetesNode.Parse(await kubectl(arguments, "", stop).ConfigureAwait(false));
+    }
+}

@@ -1,0 +1,120 @@
+using System.Collections.Immutable;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Schedulers;
+
+/// <summary>What the cluster knows about its nodes, while it has a master.</summary>
+/// <param name="Index">The commit index. Incident numbers are log indexes too.</param>
+internal sealed record ClusterSnapshot(ulong Index, long UnixMs, IReadOnlyList<ClusterNode> Nodes)
+{
+    /// <summary>The reboots that the controller has ordered in the last hour.</summary>
+    public int RecentReboots { get; init; }
+}
+
+internal enum Presence
+{
+    /// <summary>It sends heartbeats and has no open failure.</summary>
+    Running,
+
+    /// <summary>It has failed, or is not heard.</summary>
+    Missing,
+
+    /// <summary>It is shutting down or was switched off on purpose, or is in a state that this version does not know.</summary>
+    Off,
+
+    NeverJoined,
+}
+
+/// <summary>A server or agent.</summary>
+internal sealed record ClusterNode(string Name, Presence Presence)
+{
+    public string Boot { get; init; } = "";
+
+    public ulong? OpenIncident { get; init; }
+
+    /// <summary>The open incident, if automatic actions may start for it.</summary>
+    public Failure? Failure { get; init; }
+
+    /// <summary>Its latest crash, open or closed, if that was recent.</summary>
+    public Failure? Crash { get; init; }
+
+    /// <summary>The active warnings and critical conditions.</summary>
+    public ImmutableArray<NodeCondition> Conditions { get; init; } = [];
+
+    public bool InMaintenance { get; init; }
+
+    public static ClusterNode Of(V1.NodeView view) =>
+        new(view.Name, PresenceOf(view))
+        {
+            Boot = view.Life?.Boot ?? "",
+            OpenIncident = view.HasOpenIncident ? view.OpenIncident : null,
+            Conditions =
+            [
+                .. view
+                    .Conditions.Where(static one => one.Condition.Severity >= V1.ConditionSeverity.Warning)
+                    .Select(NodeCondition.Of),
+            ],
+        };
+
+    private static Presence PresenceOf(V1.NodeView view) =>
+        view.State switch
+        {
+            V1.NodeState.Up or V1.NodeState.Degraded when !view.HasOpenIncident => Presence.Running,
+            V1.NodeState.NeverJoined => Presence.NeverJoined,
+            _ when view.Life is null => Presence.NeverJoined,
+            V1.NodeState.Unknown or V1.NodeState.AgentDown or V1.NodeState.Unreachable => Presence.Missing,
+            V1.NodeState.Silent or V1.NodeState.Panicked or V1.NodeState.Rebooting => Presence.Missing,
+            _ => Presence.Off,
+        };
+}
+
+internal enum FailureKind
+{
+    Panic,
+    Reboot,
+    Unresponsive,
+}
+
+/// <param name="Text">Such as "panic: Oops (signature ab12)", as <see cref="PlainText"/>.</param>
+internal sealed record Failure(ulong Incident, FailureKind Kind, string Text, long UnixMs)
+{
+    /// <summary>The node has been marked for it. If the mark is gone, an administrator has removed it.</summary>
+    public bool IsMarked { get; init; }
+
+    public static string Describe(FailureKind kind, string cause, string signature, bool isDumping)
+    {
+        var text = kind.ToString().ToLowerInvariant();
+        text += cause.Length > 0 ? $": {PlainText.Of(cause)}" : "";
+        text += signature.Length > 0 ? $" (signature {PlainText.Of(signature)})" : "";
+        return isDumping ? $"{text} (writing a dump)" : text;
+    }
+}
+
+/// <param name="Text">Such as "check disk: sda is full", as <see cref="PlainText"/>.</param>
+internal sealed record NodeCondition(ulong Incident, string Type, string Text, bool IsCritical)
+{
+    public const string Quarantine = "quarantine";
+
+    public bool IsQuarantine => Type == Quarantine;
+
+    public bool ClearsOnReboot { get; init; }
+
+    /// <summary>The controller has already rebooted the node for this fault.</summary>
+    public bool HadReboot { get; init; }
+
+    public static NodeCondition Of(V1.ConditionView view)
+    {
+        var condition = view.Condition;
+        var title = $"{condition.Type} {condition.Subject}".TrimEnd();
+        var words = PlainText.Of($"{title}: {condition.Reason}").Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        return new(
+            view.Incident,
+            condition.Type,
+            string.Join(' ', words),
+            condition.Severity == V1.ConditionSeverity.Critical
+        )
+        {
+            ClearsOnReboot = condition.Clearing == V1.ConditionClearing.Reboot,
+        };
+    }
+}

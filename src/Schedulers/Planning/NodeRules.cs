@@ -1,0 +1,222 @@
+namespace ClusterRas.Schedulers;
+
+/// <summary>What one node needs, apart from the limits of the whole cluster. Pure.</summary>
+internal sealed class NodeRules
+{
+    // An older panic is not about the boot that the scheduler has started since.
+    private const long FreshPanicMs = 60_000;
+
+    private readonly ClusterSnapshot cluster;
+    private readonly ClusterNode node;
+    private readonly SchedulerNode target;
+    private readonly SchedulerSettings settings;
+    private readonly List<NodeCondition> faults;
+    private readonly Step? main;
+
+    public NodeRules(ClusterSnapshot cluster, ClusterNode node, SchedulerNode target, SchedulerSettings settings)
+    {
+        (this.cluster, this.node, this.target, this.settings) = (cluster, node, target, settings);
+        faults = [.. node.Conditions.Where(one => one.IsQuarantine || (settings.Drain && one.IsCritical))];
+        main = MarkFailure() ?? Settle();
+    }
+
+    /// <summary>Why it is not in the state that its health calls for.</summary>
+    public string? Obstacle { get; private set; }
+
+    /// <summary>We keep it out of service for a condition.</summary>
+    public bool CountsTowardsCap => target.Mark is { } mark && (!mark.IsFailure || faults.Count > 0);
+
+    private Failure? Failure => node.Failure is { } open && settings.Mark.Contains(open.Kind) ? open : null;
+
+    private bool IsAnothersMark => target is { Mark: not null, MarkedFor: { } owner } && owner != node.Name;
+
+    public IEnumerable<Step> Steps()
+    {
+        Step?[] steps = [main, Eviction(), Announcement(), Publication()];
+        return steps.OfType<Step>();
+    }
+
+    private Step? MarkFailure()
+    {
+        if (Failure is not { IsMarked: false } failure)
+        {
+            return null;
+        }
+
+        // Slurm never powers up a node that is down, so it could not rejoin.
+        var isFreshPanic = failure.Kind == FailureKind.Panic && cluster.UnixMs - failure.UnixMs < FreshPanicMs;
+        if (target.IsPoweredDown || (target.IsBooting && !isFreshPanic))
+        {
+            return null;
+        }
+
+        if (target.UpSinceUnixMs > failure.UnixMs)
+        {
+            return Wait($"not marked for incident {failure.Incident}: the scheduler has seen it come up since");
+        }
+
+        return target is { HeldFor: not null, HasJobs: false }
+            ? null
+            : Step(StepKind.Mark, failure.Incident, failure.Text);
+    }
+
+    private Step? Settle()
+    {
+        if (target.HeldFor is { } reason)
+        {
+            return faults.Count > 0 || Failure is not null
+                ? Wait($"it is already out of service for another reason: {PlainText.Of(reason)}")
+                : null;
+        }
+
+        if (target.Mark is not { } mark)
+        {
+            return faults.Count > 0 ? NewDrain() : null;
+        }
+
+        if (IsAnothersMark)
+        {
+            return Wait($"{target.Name} is marked for the node {PlainText.Of(target.MarkedFor!)}");
+        }
+
+        if (mark.Incident > cluster.Index && !(mark.IsFailure && target.IsPoweredDown))
+        {
+            return Wait($"it is marked for {mark}, which is not in this server's log");
+        }
+
+        return faults.Count > 0 ? Keep(mark) : Release(mark);
+    }
+
+    private Step? NewDrain()
+    {
+        if (target.IsOutOfService)
+        {
+            return Wait($"it is drained later if it is still unhealthy: {target.Order ?? "it is out of service"}");
+        }
+
+        if (faults.Exists(static fault => fault.IsQuarantine))
+        {
+            return settings.Drain || settings.IsController ? Drain() : null;
+        }
+
+        // A node that is off cannot clear its conditions, and would never be started again.
+        var since = faults.Min(static fault => fault.Incident);
+        var isOff = node.Presence is Presence.Off or Presence.NeverJoined || target.IsPoweredDown;
+        return isOff || since > cluster.Index ? null : Drain() with { QueuedSince = since };
+    }
+
+    private Step? Keep(Mark mark)
+    {
+        var drain = Drain();
+        if (!target.IsOutOfService)
+        {
+            return drain;
+        }
+
+        if (node.Presence != Presence.Running || target.Order is not null)
+        {
+            return null;
+        }
+
+        var isCurrent =
+            !mark.IsFailure
+            && mark.Incident == drain.Incident
+            && mark.Text.StartsWith(drain.Text, StringComparison.Ordinal);
+        return isCurrent ? Reboot(drain) : drain;
+    }
+
+    private Step? Reboot(Step drain)
+    {
+        var wouldHelp = faults.TrueForAll(static fault => fault is { ClearsOnReboot: true, IsQuarantine: false });
+        if (!settings.IsController || settings.RebootsPerHour == 0 || !wouldHelp || !target.CanReboot)
+        {
+            return null;
+        }
+
+        if (node.InMaintenance)
+        {
+            return Wait("it is not rebooted during its maintenance");
+        }
+
+        return faults.Exists(static fault => fault.HadReboot)
+            ? Wait("it has already had its reboot for this fault")
+            : drain with
+            {
+                Kind = StepKind.Reboot,
+            };
+    }
+
+    private Step? Release(Mark mark)
+    {
+        var isBack = node.Presence == Presence.Running || (target.IsPoweredDown && node.Presence != Presence.NeverJoined);
+        if (!isBack)
+        {
+            return Wait(node.OpenIncident is { } open ? $"incident {open} is open" : "it sends no heartbeats");
+        }
+
+        if (node.InMaintenance)
+        {
+            return Wait("it is in maintenance");
+        }
+
+        return target.Order is { } order ? Wait(order) : Step(StepKind.Release, mark.Incident, mark.Text);
+    }
+
+    private Step? Eviction()
+    {
+        if (target.Mark is not { IsFailure: true } mark || mark.Incident > cluster.Index || IsAnothersMark)
+        {
+            return null;
+        }
+
+        if (!target.IsEvicted)
+        {
+            var isDue = target is { AwaitsEviction: true, HasRebooted: false } && node.OpenIncident == mark.Incident;
+            return isDue ? Step(StepKind.Evict, mark.Incident, node.Failure?.Text ?? mark.Text) : null;
+        }
+
+        // The kubelet's new boot counts too, because the eviction may keep rasd's pod away.
+        var hasReturned =
+            target.HasRebooted
+            || node.Presence == Presence.Running
+            || (node.OpenIncident ?? mark.Incident) != mark.Incident;
+        return hasReturned ? Step(StepKind.EndEviction, mark.Incident, mark.Text) : null;
+    }
+
+    private Step? Announcement() =>
+        settings.IsController && target.Published is not null && node.Crash is { } crash
+            ? Step(StepKind.Announce, crash.Incident, crash.Text)
+            : null;
+
+    private Step? Publication()
+    {
+        if (!settings.IsController || target.Published is not { } published)
+        {
+            return null;
+        }
+
+        var changes = NodeConditions.Changes(node, Failure, published);
+        var text = string.Join(", ", changes.Select(static one => $"{one.Type}={one.IsTrue}"));
+        return changes.IsEmpty ? null : Step(StepKind.Publish, 0, text) with { Conditions = changes };
+    }
+
+    private Step Drain()
+    {
+        var fault = faults.MaxBy(static fault => (fault.IsQuarantine, fault.Incident))!;
+        return Step(StepKind.Drain, fault.Incident, fault.Text);
+    }
+
+    private Step Step(StepKind kind, ulong incident, string text) =>
+        new(kind, node.Name, target.Name, incident, text)
+        {
+            From = target.Mark,
+            Boot = node.Boot,
+            IsPoweredDown = target.IsPoweredDown,
+        };
+
+    private Step? Wait(string reason)
+    {
+        Obstacle ??= reason;
+        return null;
+    }
+}

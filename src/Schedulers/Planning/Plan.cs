@@ -1,0 +1,90 @@
+using System.Collections.Immutable;
+
+namespace ClusterRas.Schedulers;
+
+/// <summary>In order of urgency.</summary>
+internal enum StepKind
+{
+    /// <summary>Takes a failed node out of service, and ends its jobs.</summary>
+    Mark,
+
+    /// <summary>Declares a node out of service, if it is proven dead.</summary>
+    Evict,
+
+    EndEviction,
+
+    /// <summary>Stops new work on a node.</summary>
+    Drain,
+
+    /// <summary>Returns a node to service, if it passes the check.</summary>
+    Release,
+
+    Reboot,
+
+    /// <summary>Creates the Event of a crash.</summary>
+    Announce,
+
+    /// <summary>Writes Node conditions.</summary>
+    Publish,
+}
+
+/// <summary>One change to one node of the scheduler.</summary>
+/// <param name="Node">Our name for the node.</param>
+/// <param name="Name">The scheduler's.</param>
+/// <param name="Incident">The failure or condition that it is about; 0: none.</param>
+internal sealed record Step(StepKind Kind, string Node, string Name, ulong Incident, string Text)
+{
+    /// <summary>The mark that the plan saw.</summary>
+    public Mark? From { get; init; }
+
+    /// <summary>The boot that the plan saw.</summary>
+    public string Boot { get; init; } = "";
+
+    public bool IsPoweredDown { get; init; }
+
+    /// <summary>A new automatic drain, which needs room below the cap: the number of the node's oldest fault.</summary>
+    public ulong? QueuedSince { get; init; }
+
+    /// <summary>What <see cref="StepKind.Publish"/> writes.</summary>
+    public ImmutableArray<PublishedCondition> Conditions { get; init; } = [];
+
+    /// <summary>As rasctl shows it.</summary>
+    public string Action => Kind == StepKind.EndEviction ? "end_eviction" : Kind.ToString().ToLowerInvariant();
+}
+
+/// <summary>Why a node is not in the state that its health calls for.</summary>
+internal sealed record Obstacle(string Node, string Reason);
+
+/// <param name="Names">The scheduler's name for each of our nodes that it knows.</param>
+/// <param name="Unknown">Our nodes that it does not know.</param>
+/// <param name="Capped">Unhealthy nodes that stay in service, the next first.</param>
+/// <param name="Cap">How many nodes may be out of service for a condition before new automatic drains wait.</param>
+internal sealed record Plan(
+    IReadOnlyList<Step> Steps,
+    IReadOnlyList<Obstacle> Obstacles,
+    IReadOnlyDictionary<string, string> Names,
+    IReadOnlyList<string> Unknown,
+    IReadOnlyList<string> Capped,
+    int Cap,
+    int JoinedCount
+)
+{
+    public string? CapProblem =>
+        Capped.Count switch
+        {
+            0 => null,
+            1 => $"1 unhealthy node stays in service (next: {Capped[0]}): {Allowance}",
+            _ => $"{Capped.Count} unhealthy nodes stay in service (next: {Capped[0]}): {Allowance}",
+        };
+
+    private string Allowance => $"drain_max_percent allows {Cap} of {JoinedCount}";
+
+    public static string NoMatchFix(string scheduler) =>
+        scheduler == "slurm"
+            ? "check that SLURM_CONF names the right cluster, and that each NodeName is the node's name here"
+            : "check the kubeconfig, or label the nodes: kubectl label node NAME clusterras/node=NODE";
+
+    /// <summary>The problem if <see cref="Names"/> is empty.</summary>
+    public string NoMatch(string scheduler) =>
+        $"{scheduler} knows no node of this cluster" + (Unknown is [var first, ..] ? $", such as {first}" : "");
+}

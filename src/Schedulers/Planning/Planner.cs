@@ -1,0 +1,72 @@
+namespace ClusterRas.Schedulers;
+
+/// <summary>Turns the state of the cluster and of the scheduler into steps. A pure function.</summary>
+internal static class Planner
+{
+    /// <param name="listed">Read before <paramref name="cluster"/>, so that no mark is judged by an older state.</param>
+    public static Plan Make(ClusterSnapshot cluster, IReadOnlyList<SchedulerNode> listed, SchedulerSettings settings)
+    {
+        var matcher = new NameMatcher(listed);
+        var marked = listed.Where(static target => target.Mark is not null).ToLookup(static target => target.MarkedFor);
+        var (steps, obstacles, unknown) = (new List<Step>(), new List<Obstacle>(), new List<string>());
+        var names = new Dictionary<string, string>();
+        var (joined, drained) = (0, 0);
+        foreach (var node in cluster.Nodes)
+        {
+            var found = matcher.Find(node.Name);
+            if (found is [var target])
+            {
+                var rules = new NodeRules(cluster, node, target, settings);
+                names[node.Name] = target.Name;
+                joined += node.Presence == Presence.NeverJoined ? 0 : 1;
+                drained += rules.CountsTowardsCap ? 1 : 0;
+                steps.AddRange(rules.Steps());
+                if (rules.Obstacle is { } reason)
+                {
+                    obstacles.Add(new(node.Name, reason));
+                }
+            }
+            else if (found.Count > 1)
+            {
+                obstacles.Add(new(node.Name, NameMatcher.Ambiguity(found)));
+            }
+            else
+            {
+                unknown.Add(node.Name);
+            }
+
+            // A mark outlives the match that it was made for, as when the label is moved.
+            steps.AddRange(
+                marked[node.Name]
+                    .Where(other => other.Name != names.GetValueOrDefault(node.Name))
+                    .SelectMany(other => new NodeRules(cluster, node, other, settings).Steps())
+                    .Where(static step => step.Kind is StepKind.Release or StepKind.EndEviction)
+            );
+        }
+
+        var cap = Math.Max(1, joined * settings.DrainMaxPercent / 100);
+
+        // Handlers on several servers share no lock. They keep to the cap because all fill it in the order of the log.
+        var capped = steps
+            .Where(static step => step.QueuedSince is not null)
+            .OrderBy(static step => step.QueuedSince)
+            .Skip(cap - drained)
+            .ToList();
+        var unbudgeted = steps
+            .Where(static step => step.Kind == StepKind.Reboot)
+            .OrderBy(static step => step.Incident)
+            .Skip(settings.RebootsPerHour - cluster.RecentReboots)
+            .ToList();
+        obstacles.AddRange(capped.Select(step => new Obstacle(step.Node, $"the drain cap is reached: {step.Text}")));
+        obstacles.AddRange(unbudgeted.Select(step => new Obstacle(step.Node, "reboots_per_hour is used up")));
+        return new(
+            [.. steps.Except([.. capped, .. unbudgeted]).OrderBy(static step => step.Kind)],
+            obstacles,
+            names,
+            unknown,
+            [.. capped.Select(static step => step.Node)],
+            cap,
+            joined
+        );
+    }
+}

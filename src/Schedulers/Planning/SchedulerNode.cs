@@ -1,0 +1,64 @@
+using System.Collections.Immutable;
+
+namespace ClusterRas.Schedulers;
+
+/// <summary>What we have written on a node in the scheduler.</summary>
+/// <param name="IsFailure">The node has failed; otherwise it is drained for a condition.</param>
+/// <param name="Text">May end with what the scheduler has added.</param>
+internal sealed record Mark(bool IsFailure, ulong Incident, string Text)
+{
+    public override string ToString() => $"{(IsFailure ? "incident" : "condition")} {Incident}";
+}
+
+/// <summary>A Kubernetes Node condition of ours.</summary>
+internal sealed record PublishedCondition(string Type, bool IsTrue, string Reason, string Message);
+
+/// <summary>A node as the scheduler has it, in the terms that the plan needs.</summary>
+internal record SchedulerNode(string Name)
+{
+    /// <summary>The name in our cluster that an administrator has assigned to it.</summary>
+    public string? Alias { get; init; }
+
+    /// <summary>Its name without the domain, where that may be used to match it.</summary>
+    public string? ShortName { get; init; }
+
+    public Mark? Mark { get; init; }
+
+    /// <summary>The name in our cluster for which <see cref="Mark"/> was made, where the scheduler records that.</summary>
+    public string? MarkedFor { get; init; }
+
+    /// <summary>The reason for which somebody else keeps it out of service. It is never replaced.</summary>
+    public string? HeldFor { get; init; }
+
+    /// <summary>An order that a release would cancel, such as "a reboot is pending".</summary>
+    public string? Order { get; init; }
+
+    /// <summary>It gets no new work.</summary>
+    public bool IsOutOfService { get; init; }
+
+    public bool HasJobs { get; init; }
+
+    /// <summary>Power saving has switched it off, and switches it on only if it is in service.</summary>
+    public bool IsPoweredDown { get; init; }
+
+    /// <summary>The scheduler itself is booting or rebooting it.</summary>
+    public bool IsBooting { get; init; }
+
+    /// <summary>The scheduler can reboot it now without harming a job or a reservation.</summary>
+    public bool CanReboot { get; init; }
+
+    /// <summary>When the scheduler last saw it come up.</summary>
+    public long? UpSinceUnixMs { get; init; }
+
+    /// <summary>Its mark asks for its pods to be moved once it is proven dead, and nobody has done that yet.</summary>
+    public bool AwaitsEviction { get; init; }
+
+    /// <summary>We have declared it out of service, so its pods start elsewhere.</summary>
+    public bool IsEvicted { get; init; }
+
+    /// <summary>It has reported another boot than the one that was evicted.</summary>
+    public bool HasRebooted { get; init; }
+
+    /// <summary>Null: the scheduler has neither conditions nor events.</summary>
+    public ImmutableArray<PublishedCondition>? Published { get; init; }
+}

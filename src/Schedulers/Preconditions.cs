@@ -1,0 +1,119 @@
+using ClusterRas.Processes;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Schedulers;
+
+/// <summary>The slow questions before a step: the site's check before a release, and the proof of death before an eviction.</summary>
+internal static class Preconditions
+{
+    // Only a signed report can become a proof, and it does so soon.
+    private static readonly TimeSpan ProofComesWithin = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan ProofWaitMin = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ProofInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan BmcTimeout = TimeSpan.FromSeconds(10);
+
+    public static bool IsSlow(Step step, SchedulerSettings settings) =>
+        step.Kind == StepKind.Evict || (step.Kind == StepKind.Release && !settings.Check.IsEmpty);
+
+    /// <returns>Why the step must wait; null: it may go ahead.</returns>
+    public static Task<string?> ObjectionAsync(
+        Step step,
+        IClusterState cluster,
+        SchedulerSettings settings,
+        CancellationToken stop
+    ) => step.Kind == StepKind.Evict ? DoubtOfDeathAsync(step, (IDeathEvidence)cluster, settings, stop) : CheckAsync(step, settings, stop);
+
+    private static async Task<string?> CheckAsync(Step step, SchedulerSettings settings, CancellationToken stop)
+    {
+        var command = new ProcessCommand("/bin/sh", ["-c", "exec \"$0\" \"$@\" >&2", .. settings.Check, step.Name])
+        {
+            Environment = [("CLUSTERRAS_NODE", step.Node), ("CLUSTERRAS_POWERED_DOWN", step.IsPoweredDown ? "1" : "0")],
+            Output = null,
+            Error = null,
+        };
+        var result = await ProcessRunner.RunAsync(command, settings.CheckTimeout, stop).ConfigureAwait(false);
+        var start = $"{step.Name} stays out of service: the check";
+        return result switch
+        {
+            { ExitCode: 0 } => null,
+            { ExitCode: { } code } => $"{start} exited with {code}",
+            { IsTimedOut: true } => $"{start} did not end within {settings.CheckTimeout.TotalSeconds} s",
+            _ => $"{start} {result.Summary}",
+        };
+    }
+
+    // Kubernetes starts the pods of an evicted node elsewhere without asking it, so doubt means no.
+    private static async Task<string?> DoubtOfDeathAsync(
+        Step step,
+        IDeathEvidence cluster,
+        SchedulerSettings settings,
+        CancellationToken stop
+    )
+    {
+        var doubt = await DoubtOfReportAsync(step, cluster, settings.MaxAge, stop).ConfigureAwait(false);
+        if (doubt is null)
+        {
+            return null;
+        }
+
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(BmcTimeout);
+        string ofBmc;
+        try
+        {
+            var power = await cluster.ReadPowerAsync(step.Node, limit.Token).ConfigureAwait(false);
+            if (power.ConfirmedOff)
+            {
+                return null;
+            }
+
+            ofBmc = power.Reason;
+        }
+        catch (Exception) when (limit.IsCancellationRequested && !stop.IsCancellationRequested)
+        {
+            ofBmc = "its BMC did not answer in time";
+        }
+        catch (SchedulerException error)
+        {
+            ofBmc = error.Message;
+        }
+
+        return $"node/{step.Name} is not known to be dead: {doubt}; {ofBmc}";
+    }
+
+    private static async Task<string?> DoubtOfReportAsync(
+        Step step,
+        IDeathEvidence cluster,
+        TimeSpan maxAge,
+        CancellationToken stop
+    )
+    {
+        var incident = await cluster.ReadIncidentAsync(step.Incident, stop).ConfigureAwait(false);
+        if (!incident.Reports.Any(IsSignedPanic))
+        {
+            return "it has sent no signed panic report";
+        }
+
+        var age = DateTimeOffset.UtcNow - DateTimeOffset.FromUnixTimeMilliseconds((long)incident.OpenedUnixMs);
+        var wait = Math.Clamp((ProofComesWithin - age).Ticks, ProofWaitMin.Ticks, ProofComesWithin.Ticks);
+        var watch = System.Diagnostics.Stopwatch.StartNew();
+        while (true)
+        {
+            var reply = await cluster.ConfirmDeathAsync(step.Node, maxAge + watch.Elapsed, stop).ConfigureAwait(false);
+            if (reply.Dead)
+            {
+                return reply.Incident == step.Incident ? null : $"it has failed again, in incident {reply.Incident}";
+            }
+
+            if (watch.Elapsed.Ticks >= wait)
+            {
+                return reply.Reason;
+            }
+
+            await Task.Delay(ProofInterval, stop).ConfigureAwait(false);
+        }
+    }
+
+    private static bool IsSignedPanic(V1.ReportView report) =>
+        report is { Kind: V1.EventKind.Panic, Door: V1.ReportDoor.KernelModule or V1.ReportDoor.CrashKernel };
+}

@@ -1,0 +1,102 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace ClusterRas.Schedulers;
+
+/// <summary>A record of <c>scontrol show node</c>.</summary>
+/// <remarks>The flags and reasons are those of Slurm 22.05 and 26.05: slurm_protocol_defs.c, node_mgr.c and proc_req.c.</remarks>
+internal sealed partial record SlurmNode(string Name, string Reason, bool IsDown) : SchedulerNode(Name)
+{
+    private const string NameKey = "NodeName=";
+    private const string Indent = "   ";
+    private const string ReasonIndent = "          ";
+
+    /// <summary>Slurm wrote the reason because the reboot order had none.</summary>
+    public bool HasDefaultReason => Reason is "" or "reboot requested" or "Reboot ASAP";
+
+    /// <exception cref="SchedulerException">A record has no state.</exception>
+    public static IReadOnlyList<SlurmNode> Parse(string output) =>
+        [.. $"\n{output}".Split($"\n{NameKey}").Skip(1).Select(static record => ParseRecord(record.Split('\n')))];
+
+    private static SlurmNode ParseRecord(string[] lines)
+    {
+        var name = lines[0].Split(' ')[0];
+        var state =
+            Value("State")?.Split(' ')[0] ?? throw new SchedulerException($"scontrol shows no state for {name}");
+        var reason = Signature().Replace(Value("Reason") ?? "", "");
+        var moreLines = lines
+            .SkipWhile(static line => !line.StartsWith($"{Indent}Reason=", StringComparison.Ordinal))
+            .Skip(1)
+            .TakeWhile(static line => line.StartsWith(ReasonIndent, StringComparison.Ordinal))
+            .Select(static line => line[ReasonIndent.Length..]);
+        var hasBooted = long.TryParse(Value("BootTime")?.Split(' ')[0], CultureInfo.InvariantCulture, out var booted);
+        return Of(name, state, string.Join('\n', [reason, .. moreLines])) with
+        {
+            UpSinceUnixMs = hasBooted ? booted * 1000 : null,
+        };
+
+        string? Value(string key)
+        {
+            var start = $"{Indent}{key}=";
+            return Array.Find(lines, line => line.StartsWith(start, StringComparison.Ordinal))?[start.Length..];
+        }
+    }
+
+    private static SlurmNode Of(string name, string state, string reason)
+    {
+        var flags = state.Split('+').Select(static flag => flag.TrimEnd('*')).ToHashSet();
+        var node = new SlurmNode(name, reason, flags.Contains("DOWN"))
+        {
+            Mark = MarkOf(reason),
+            Order = OrderOf(flags),
+            IsOutOfService = flags.Overlaps(["DOWN", "DRAIN", "FAIL", "FUTURE"]),
+            HasJobs = flags.Overlaps(["ALLOCATED", "MIXED"]),
+            IsPoweredDown = flags.Overlaps(["POWERING_DOWN", "POWERED_DOWN"]),
+            IsBooting = flags.Overlaps(["POWERING_UP", "REBOOT_ISSUED"]),
+            CanReboot =
+                flags.Contains("IDLE")
+                && flags.IsSubsetOf(["IDLE", "DRAIN", "CLOUD", "DYNAMIC_NORM", "DYNAMIC_FUTURE", "PLANNED"]),
+        };
+
+        // A plain reboot order has a reason too, but the node takes jobs until it happens to be idle.
+        var isOrderOnly = flags.Contains("REBOOT_REQUESTED") && node.HasDefaultReason;
+        return node is { IsOutOfService: true, Mark: null } && !isOrderOnly
+            ? node with
+            {
+                HeldFor = reason.Length > 0 ? reason : state,
+            }
+            : node;
+    }
+
+    private static Mark? MarkOf(string reason)
+    {
+        // Slurm adds these when it leaves a node down after a reboot: for nextstate=DOWN, and when it has given up on the order.
+        var isLeftDown =
+            reason.Contains(" : reboot complete", StringComparison.Ordinal)
+            || reason.Contains(" : reboot timed out", StringComparison.Ordinal);
+        return !isLeftDown && OurReason().Match(reason) is { Success: true, Groups: var parts }
+            ? new(parts[1].Value == "incident", ulong.Parse(parts[2].Value, CultureInfo.InvariantCulture), parts[3].Value)
+            : null;
+    }
+
+    private static string? OrderOf(HashSet<string> flags)
+    {
+        if (flags.Overlaps(["REBOOT_REQUESTED", "REBOOT_ISSUED"]))
+        {
+            return "a reboot is pending";
+        }
+
+        if (flags.Contains("POWER_DOWN"))
+        {
+            return "a power-down is pending";
+        }
+
+        return flags.Contains("INVALID_REG") ? "Slurm has rejected its registration" : null;
+    }
+
+    [GeneratedRegex(@"\AClusterRas (incident|condition) ([0-9]{1,19}): (.*)\z")]
+    private static partial Regex OurReason();
+
+    [GeneratedRegex(@" \[[^\[\]]*@[^\[\]]*\]\s*\z")]
+    private static partial Regex Signature();
+}

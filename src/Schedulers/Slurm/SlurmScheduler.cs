@@ -1,0 +1,81 @@
+namespace ClusterRas.Schedulers;
+
+/// <summary>Drives <c>scontrol</c>. Slurm has no conditional update, so a reason set between a read and its write is lost.</summary>
+internal sealed class SlurmScheduler(Client scontrol)
+    : IScheduler
+{
+    public async Task<IReadOnlyList<SchedulerNode>> ListAsync(CancellationToken stop) =>
+        SlurmNode.Parse(await RunAsync(["--all", "show", "nodes"], stop).ConfigureAwait(false));
+
+    public async Task<IReadOnlyList<SchedulerNode>> SearchAsync(string node, CancellationToken stop) =>
+        await ReadAsync(node, stop).ConfigureAwait(false) is { } exact
+            ? [exact]
+            : await ListAsync(stop).ConfigureAwait(false);
+
+    public async Task<SchedulerNode?> ReadAsync(string name, CancellationToken stop)
+    {
+        try
+        {
+            var output = await RunAsync(["--all", "show", "node", name], stop).ConfigureAwait(false);
+            return SlurmNode.Parse(output).FirstOrDefault(node => node.Name == name);
+        }
+        catch (SchedulerException error) when (error.Message.EndsWith($"{name} not found", StringComparison.Ordinal))
+        {
+            return null;
+        }
+    }
+
+    public async Task<string?> ApplyAsync(
+        Step step,
+        SchedulerNode target,
+        SchedulerSettings settings,
+        CancellationToken stop
+    )
+    {
+        var node = (SlurmNode)target;
+        switch (step.Kind)
+        {
+            case StepKind.Mark when node is { IsDown: true, Mark.IsFailure: true } && node.Mark.Incident == step.Incident:
+                return null;
+            case StepKind.Mark when node.HeldFor is not null:
+                await UpdateAsync(node, ["State=DOWN", $"Reason=\"{node.Reason}\""], stop).ConfigureAwait(false);
+                return $"set {node.Name} down for incident {step.Incident}, and kept its reason";
+            case StepKind.Mark:
+                await UpdateAsync(node, ["State=DOWN", Reason("incident", step, node)], stop).ConfigureAwait(false);
+                return $"set {node.Name} down for incident {step.Incident}";
+            case StepKind.Drain:
+                await UpdateAsync(node, ["State=DRAIN", Reason("condition", step, node)], stop).ConfigureAwait(false);
+                return $"drained {node.Name} for {step.Text}";
+            case StepKind.Release:
+                // Unlike RESUME, UNDRAIN does not cancel a reboot that was ordered a moment ago.
+                await UpdateAsync(node, [node.IsDown ? "State=RESUME" : "State=UNDRAIN"], stop).ConfigureAwait(false);
+                return $"resumed {node.Name} after {node.Mark}";
+            case StepKind.Reboot:
+                // Without ASAP or nextstate, the node stays drained after the boot, until it has passed its check.
+                await RunAsync(["reboot", node.Name], stop).ConfigureAwait(false);
+                return $"ordered a reboot of {node.Name} for {step.Text}";
+            default:
+                throw new ArgumentException($"Slurm has no step {step.Kind}.", nameof(step));
+        }
+    }
+
+    private static string Reason(string type, Step step, SlurmNode node)
+    {
+        var ofReboot = node is { Mark: null, HasDefaultReason: false } ? $" (was: {PlainText.Of(node.Reason)})" : "";
+        return $"Reason=ClusterRas {type} {step.Incident}: {step.Text}{ofReboot}";
+    }
+
+    private async Task UpdateAsync(SlurmNode node, string[] changes, CancellationToken stop)
+    {
+        try
+        {
+            await RunAsync(["update", $"NodeName={node.Name}", .. changes], stop).ConfigureAwait(false);
+        }
+        catch (SchedulerException error) when (error.Message.Contains("Invalid node state", StringComparison.Ordinal))
+        {
+            throw new SchedulerException(error.Message, Trouble.Conflict);
+        }
+    }
+
+    private Task<string> RunAsync(string[] arguments, CancellationToken stop) => scontrol(arguments, "", stop);
+}

@@ -1,0 +1,107 @@
+using System.Text.Json.Nodes;
+using ClusterRas.Schedulers;
+
+namespace ClusterRas.Node.Tests.Schedulers;
+
+/// <summary>Node objects with a domain, that take merge patches. tests/schedulers checks the real API server.</summary>
+internal sealed class ModelKubernetes(IEnumerable<string> names) : ModelScheduler
+{
+    private const string ByName = "--field-selector=metadata.name=";
+
+    private readonly List<Node> nodes = [.. names.Select(name => new Node($"{name}.lab.example"))];
+
+    public override IReadOnlyList<ModelNode> Nodes => nodes;
+
+    public override IScheduler Adapt(Client client) => new KubernetesScheduler(client);
+
+    public override string Run(IReadOnlyList<string> arguments, string input) =>
+        arguments.ToArray() switch
+        {
+            ["get", "nodes", _] => string.Concat(nodes.Select(node => node.Show())),
+            ["get", "nodes", var filter, _] => Find(filter[ByName.Length..]).Show(),
+            ["patch", "node", var name, ..] => Find(name).Patch(JsonNode.Parse(input)!.AsObject()),
+            _ => throw new ArgumentException(string.Join(' ', arguments)),
+        };
+
+    private Node Find(string name) => nodes.Single(node => node.Name == name);
+
+    private sealed class Node(string name) : ModelNode(name)
+    {
+        private readonly JsonObject state = JsonNode
+            .Parse("""{"metadata": {"labels": {}, "annotations": {}}, "spec": {"taints": []}}""")!
+            .AsObject();
+        private readonly Dictionary<string, string> conditions = [];
+        private int version;
+        private bool hasSiteTaint;
+
+        public override bool TakesWork => !IsHeld && !Taints.Any(taint => (string?)taint!["key"] != "site");
+
+        public override string? Mark =>
+            state["metadata"]!["annotations"]!
+                .AsObject()
+                .Select(one => one.Key.Split('/')[1])
+                .SingleOrDefault(key => key is "incident" or "condition");
+
+        private JsonArray Taints => state["spec"]!["taints"]!.AsArray();
+
+        public string Show()
+        {
+            var metadata = state["metadata"]!;
+            string[] parts = [.. new[] { metadata["labels"], metadata["annotations"], state["spec"] }.Select(part => part!.ToJsonString())];
+            return $"{Name}\t{version}\t{string.Join('\t', parts)}\t[{string.Join(',', conditions.Values)}]\t\t\n";
+        }
+
+        public string Patch(JsonObject patch)
+        {
+            ((string?)patch["metadata"]!["resourceVersion"]).ShouldBe($"{version++}");
+            foreach (var condition in patch["status"]?["conditions"]?.AsArray() ?? [])
+            {
+                conditions[(string)condition!["type"]!] = condition.ToJsonString();
+            }
+
+            Merge(state, patch);
+            ((bool?)state["spec"]!["unschedulable"] ?? false).ShouldBe(IsHeld, "the cordon is the administrator's");
+            Taints.Count(taint => (string?)taint!["key"] == "site").ShouldBe(hasSiteTaint ? 1 : 0);
+            return $"{version}";
+        }
+
+        public override string Disturb(Random random)
+        {
+            version++;
+            switch (random.Next(4))
+            {
+                case 0 when !hasSiteTaint:
+                    hasSiteTaint = true;
+                    Taints.Add(new JsonObject { ["key"] = "site", ["effect"] = "PreferNoSchedule" });
+                    return "taint";
+                case 1:
+                    Taints.RemoveAll(taint => (string?)taint!["key"] != "site");
+                    return "remove our taint";
+                default:
+                    state["spec"]!["unschedulable"] = IsHeld = !IsHeld;
+                    return IsHeld ? "drain" : "uncordon";
+            }
+        }
+
+        public override void Settle() { }
+
+        private static void Merge(JsonObject target, JsonObject patch)
+        {
+            foreach (var (key, value) in patch)
+            {
+                if (value is null)
+                {
+                    target.Remove(key);
+                }
+                else if (value is JsonObject inner && target[key] is JsonObject existing)
+                {
+                    Merge(existing, inner);
+                }
+                else
+                {
+                    target[key] = value.DeepClone();
+                }
+            }
+        }
+    }
+}

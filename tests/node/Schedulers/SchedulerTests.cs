@@ -1,0 +1,181 @@
+using ClusterRas.Node.Schedulers;
+using ClusterRas.Protocol;
+using ClusterRas.Schedulers;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Node.Tests.Schedulers;
+
+public sealed class SchedulerTests : IDisposable
+{
+    private static readonly NodeCondition Oops = new(5, "oops", "oops: x", IsCritical: true) { ClearsOnReboot = true };
+    private static readonly ClusterNode Healthy = new("n1", Presence.Running);
+    private static readonly SchedulerSettings Settings = SchedulerSettings.OfController with { RebootsPerHour = 1 };
+
+    private readonly string file = Path.GetTempFileName();
+
+    public void Dispose() => File.Delete(file);
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task AnyHistory_KeepsOrdersAndTheCap_AndEndsInTheRightState(bool isSlurm)
+    {
+        var count = int.TryParse(Environment.GetEnvironmentVariable("CLUSTERRAS_SCHEDULER_SEEDS"), out var more) ? more : 200;
+        HashSet<StepKind> applied = [];
+        for (var seed = 0; seed < count; seed++)
+        {
+            using var run = new ControllerRun(seed, isSlurm, applied);
+            var error = await Record.ExceptionAsync(run.RunAsync);
+            error.ShouldBeNull($"seed {seed}:\n{string.Join('\n', run.History)}");
+        }
+
+        StepKind[] expected = [StepKind.Mark, StepKind.Drain, StepKind.Release, isSlurm ? StepKind.Reboot : StepKind.Publish];
+        applied.ShouldBe(expected, ignoreOrder: true);
+    }
+
+    // The states and reasons are those that the sources of Slurm 22.05 and 26.05 produce.
+    [Theory]
+    [InlineData("healthy", "IDLE+DRAIN", "ClusterRas condition 5: oops: x : reboot issued", "release")]
+    [InlineData("healthy", "DOWN+NOT_RESPONDING", "ClusterRas incident 4: panic : Not responding", "release")]
+    [InlineData("healthy", "MIXED+DRAIN+REBOOT_REQUESTED", "ClusterRas condition 5: oops: x", "")]
+    [InlineData("healthy", "DOWN+DRAIN+REBOOT_ISSUED", "ClusterRas condition 5: oops: x : reboot issued", "")]
+    [InlineData("healthy", "DOWN", "ClusterRas condition 5: oops: x : reboot issued : reboot complete", "")]
+    [InlineData("healthy", "DOWN+DRAIN", "ClusterRas condition 5: oops: x : reboot issued : reboot timed out", "")]
+    [InlineData("healthy", "MIXED+DRAIN+POWER_DOWN", "ClusterRas condition 5: oops: x", "")]
+    [InlineData("healthy", "IDLE+DRAIN", "ClusterRas condition 5: oops: x\n          do not touch", "")]
+    [InlineData("healthy", "IDLE+DRAIN", "ClusterRas condition 500: newer than this server's log", "")]
+    [InlineData("critical", "MIXED+REBOOT_REQUESTED", "reboot requested", "drain")]
+    [InlineData("critical", "MIXED+DRAIN+REBOOT_REQUESTED", "Reboot ASAP", "")]
+    [InlineData("critical", "IDLE+POWERED_DOWN", "", "")]
+    [InlineData("critical", "IDLE+FAIL", "failing", "")]
+    [InlineData("critical", "IDLE+DRAIN", "ClusterRas condition 5: oops: x", "reboot")]
+    [InlineData("critical", "IDLE+COMPLETING+DRAIN", "ClusterRas condition 5: oops: x", "")]
+    [InlineData("critical", "IDLE+DRAIN+MAINTENANCE+RESERVED", "ClusterRas condition 5: oops: x", "")]
+    [InlineData("panic", "MIXED+DRAIN+REBOOT_REQUESTED", "Reboot ASAP", "mark")]
+    [InlineData("panic", "ALLOCATED+DRAIN", "bad DIMM", "mark")]
+    [InlineData("panic", "IDLE+DRAIN", "bad DIMM", "")]
+    [InlineData("panic", "IDLE+POWERING_UP", "", "mark")]
+    [InlineData("reboot", "IDLE+POWERING_UP", "", "")]
+    [InlineData("reboot", "IDLE+POWERING_DOWN", "", "")]
+    [InlineData("reboot", "DOWN+POWERED_DOWN", "ClusterRas incident 4: reboot", "release")]
+    public void ASlurmState_GetsItsStep(string health, string state, string reason, string action)
+    {
+        var node = health switch
+        {
+            "healthy" => Healthy,
+            "critical" => Healthy with { Conditions = [Oops] },
+            _ => Failed(Enum.Parse<FailureKind>(health, ignoreCase: true)),
+        };
+
+        Actions(node, Slurm(state, reason)).ShouldBe(action);
+    }
+
+    [Fact]
+    public void ANodeThatHasBootedSinceItsFailure_IsNotMarked()
+    {
+        Actions(Failed(FailureKind.Panic), Slurm("MIXED", "", bootTime: 999)).ShouldBe("mark");
+        Actions(Failed(FailureKind.Panic), Slurm("MIXED", "", bootTime: 1001)).ShouldBe("");
+    }
+
+    [Theory]
+    [InlineData((int)V1.NodeState.PoweredOff, true)]
+    [InlineData((int)V1.NodeState.Off, true)]
+    [InlineData((int)V1.NodeState.ShuttingDown, true)]
+    [InlineData((int)V1.NodeState.NeverJoined, false)]
+    [InlineData(99, true)]
+    [InlineData((int)V1.NodeState.Unknown, false)]
+    public void ANodeThatIsOffOrHasNeverJoined_IsNeitherDrainedNorReleased(int state, bool hasJoined)
+    {
+        var node = ClusterNode.Of(new() { Name = "n1", State = (V1.NodeState)state, Life = hasJoined ? new() : null });
+
+        Actions(node with { Conditions = [Oops] }, Slurm("IDLE", "")).ShouldBe("");
+        Actions(node, Slurm("IDLE+DRAIN", "ClusterRas condition 5: oops: x")).ShouldBe("");
+        Actions(node with { Conditions = [new(6, "quarantine", "q", true)] }, Slurm("IDLE", "")).ShouldBe("drain");
+    }
+
+    [Fact]
+    public void InAStorm_TheOldestConditionsFillTheCap()
+    {
+        var nodes = Enumerable
+            .Range(1, 2000)
+            .Select(at => new ClusterNode($"cn{at}", Presence.Running)
+            {
+                Conditions = at > 1500 ? [Oops with { Incident = (ulong)(2001 - at) }] : [],
+            })
+            .ToList();
+        var listed = nodes.Select(node => new SchedulerNode(node.Name.ToUpperInvariant())).ToList();
+
+        var plan = Planner.Make(new(500, 0, nodes), listed, Settings with { DrainMaxPercent = 2 });
+
+        plan.Steps.Select(step => step.Name).ShouldBe(Enumerable.Range(1961, 40).Select(at => $"CN{at}"));
+        plan.CapProblem.ShouldBe("460 unhealthy nodes stay in service (next: cn1960): drain_max_percent allows 40 of 2000");
+    }
+
+    [Fact]
+    public void TheView_HasFailuresMaintenanceAndReboots_FromTheLog()
+    {
+        var site = new SickSite(racks: 3);
+        var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        var fault = site.Set(48, new("gpu-failed", "", ConditionSeverity.Critical, "Xid 79", ConditionClearing.Reboot));
+        Attach(fault, SchedulerView.RebootAction);
+
+        var (before, later) = (View(now), View(now + 3_600_001));
+        Attach(site.Panic, SchedulerView.MarkAction);
+
+        before.Nodes.Count(node => node.InMaintenance).ShouldBe(1);
+        before.Nodes.Single(node => node.Failure is not null).Failure!.IsMarked.ShouldBeFalse();
+        View(now).Nodes.Single(node => node.Failure is not null).Failure!.IsMarked.ShouldBeTrue();
+        (before.RecentReboots, later.RecentReboots).ShouldBe((1, 0));
+        later.Nodes.SelectMany(node => node.Conditions).Single(one => one.HadReboot).Text.ShouldBe("gpu-failed: Xid 79");
+
+        ClusterSnapshot View(long at) => SchedulerView.Of(site.Site.Status(), null, at);
+
+        void Attach(long incident, string name) =>
+            site.Site.Known.Log(
+                new EntryPayload.Attached(
+                    new(new(incident)),
+                    new(AttachmentTypes.Action, AttachmentSources.Policy, now, "") { Name = name },
+                    default
+                )
+            );
+    }
+
+    [Fact]
+    public void TheSettingsOfRelease030_AreAllRead()
+    {
+        var read = SchedulerSettings.OfHandlers.Read(Path.Combine(Beds.Core.Programs.Root, "tests/fixtures/0.3.0/schedulers.json"));
+
+        (read.Drain, read.DrainMaxPercent, read.CheckTimeout.TotalSeconds, read.MaxAge.TotalSeconds).ShouldBe((true, 25, 30, 90));
+        read.Check.ShouldBe(["/usr/local/sbin/check-node", "--quick"]);
+    }
+
+    [Theory]
+    [InlineData("", "expected one JSON object")]
+    [InlineData("{\r\n\"drain\" true}", "line 2, column 9")]
+    [InlineData("{\"chek\": []}", "unknown setting \"chek\"")]
+    [InlineData("{\"check\": [\"relative\"]}", "an absolute path")]
+    [InlineData("\uFEFF{\"mark\": [\"oom\"]} \r\n", "use panic, reboot or silent")]
+    [InlineData("{\"reboots_per_hour\": 1.5}", "a whole number from 0 to 1000")]
+    public void BadSettings_AreRefused_WithTheFileAndTheFault(string text, string fault)
+    {
+        File.WriteAllText(file, text);
+
+        var error = Should.Throw<SchedulerException>(() => Settings.Read(file));
+
+        error.Message.ShouldStartWith(file);
+        error.Message.ShouldContain(fault);
+    }
+
+    private static ClusterNode Failed(FailureKind kind) =>
+        new("n1", Presence.Missing) { OpenIncident = 7, Failure = new(7, kind, "text", 1_000_000) };
+
+    private static SlurmNode Slurm(string state, string reason, int bootTime = 0)
+    {
+        var lines = reason.Split('\n', 2);
+        var why = reason.Length == 0 ? "" : $"   Reason={lines[0]} [root@1700000000]\n{lines.ElementAtOrDefault(1)}\n";
+        return SlurmNode.Parse($"NodeName=n1 Arch=x86_64\n   State={state} Weight=1\n   BootTime={bootTime} X=1\n{why}").Single();
+    }
+
+    private static string Actions(ClusterNode node, SchedulerNode target) =>
+        string.Join(' ', Planner.Make(new(100, 1_000_000, [node]), [target], Settings).Steps.Select(step => step.Action));
+}
