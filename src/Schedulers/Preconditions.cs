@@ -21,7 +21,10 @@ internal static class Preconditions
         IClusterState cluster,
         SchedulerSettings settings,
         CancellationToken stop
-    ) => step.Kind == StepKind.Evict ? DoubtOfDeathAsync(step, (IDeathEvidence)cluster, settings, stop) : CheckAsync(step, settings, stop);
+    ) =>
+        step.Kind == StepKind.Evict
+            ? DoubtOfDeathAsync(step, (IDeathEvidence)cluster, settings, stop)
+            : CheckAsync(step, settings, stop);
 
     private static async Task<string?> CheckAsync(Step step, SchedulerSettings settings, CancellationToken stop)
     {

@@ -59,7 +59,11 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster) : 
             );
 
         Task<string?> LockAndApplyAsync() =>
-            WithinAsync(nodeLocks.GetOrAdd(step.Name, static _ => new(1)), () => RepeatAsync(step, settings, stop), stop);
+            WithinAsync(
+                nodeLocks.GetOrAdd(step.Name, static _ => new(1)),
+                () => RepeatAsync(step, settings, stop),
+                stop
+            );
     }
 
     public void Dispose()
@@ -90,10 +94,13 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster) : 
             StepKind.Mark or StepKind.Publish => true,
             StepKind.Announce or StepKind.Evict => fresh.Incident == planned.Incident,
             // Only the plan knows whether there is room below the cap.
-            StepKind.Drain => fresh.From == planned.From && (fresh.QueuedSince is null || planned.QueuedSince is not null),
+            StepKind.Drain => fresh.From == planned.From
+                && (fresh.QueuedSince is null || planned.QueuedSince is not null),
             // A check holds only for the boot that it saw.
             StepKind.Release => fresh.From == planned.From
-                && (settings.Check.IsEmpty || (fresh.Boot, fresh.IsPoweredDown) == (planned.Boot, planned.IsPoweredDown)),
+                && (
+                    settings.Check.IsEmpty || (fresh.Boot, fresh.IsPoweredDown) == (planned.Boot, planned.IsPoweredDown)
+                ),
             _ => fresh.From == planned.From,
         };
 
@@ -131,7 +138,9 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster) : 
         return step.Kind switch
         {
             StepKind.Mark => await MarkAsync(step, target, settings, stop).ConfigureAwait(false),
-            StepKind.Reboot when cluster is not IStepJournal journal || !await journal.ClaimRebootAsync(step.Node, stop).ConfigureAwait(false) => null,
+            StepKind.Reboot
+                when cluster is not IStepJournal journal
+                    || !await journal.ClaimRebootAsync(step.Node, stop).ConfigureAwait(false) => null,
             _ => await scheduler.ApplyAsync(step, target, settings, stop).ConfigureAwait(false),
         };
     }

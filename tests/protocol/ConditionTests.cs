@@ -242,17 +242,21 @@ public sealed class ConditionTests
         FailThreeTimes();
 
         Quarantined().ShouldBe([first, manual]);
-        QuarantineCap.Spared(site.Book, site.Cluster.Status(site.Cluster.Master).Map.Topology, StartMs).ShouldBe([node]);
+        QuarantineCap
+            .Spared(site.Book, site.Cluster.Status(site.Cluster.Master).Map.Topology, StartMs)
+            .ShouldBe([node]);
         Quarantine(new(0));
 
-        site.Ask(new EntryPayload.ConditionRequested(first, Condition.OfQuarantine(""), true, Commit, "anna")).ShouldBe("");
+        site.Ask(new EntryPayload.ConditionRequested(first, Condition.OfQuarantine(""), true, Commit, "anna"))
+            .ShouldBe("");
         site.Run(1);
         Quarantined().ShouldBe([new(0), manual, node]);
 
         IEnumerable<NodeId> Quarantined() => Conditions.Active.Select(record => record.Node);
 
         void Quarantine(NodeId one) =>
-            site.Ask(new EntryPayload.ConditionRequested(one, Condition.OfQuarantine("by anna"), false, Commit, "anna")).ShouldBe("");
+            site.Ask(new EntryPayload.ConditionRequested(one, Condition.OfQuarantine("by anna"), false, Commit, "anna"))
+                .ShouldBe("");
 
         void FailThreeTimes()
         {
@@ -328,10 +332,7 @@ public sealed class ConditionTests
 
     private void Reboot()
     {
-        site.Cluster.Give(
-            site.Cluster.Master,
-            new Input.Asked(ulong.MaxValue, site.Request(name, address, ++boot))
-        );
+        site.Cluster.Give(site.Cluster.Master, new Input.Asked(ulong.MaxValue, site.Request(name, address, ++boot)));
         site.Run(2);
     }
 }

@@ -17,6 +17,7 @@ condition_is() {
 
 described() { kube describe node n3.lab.example >describe.log && grep -q "$1" describe.log; }
 
+equal "$(kubectl auth can-i patch nodes 2>>kubectl.log)" yes
 kube delete node n1 n2 n3 >>kubectl.log
 start_cluster
 eventually has_problem scheduler_knows_no_node
@@ -54,8 +55,17 @@ eventually described "Warning  *NodeCrashed .*ClusterRas incident $incident: pan
 eventually has_problem scheduler_step_failed false
 passed "kubectl describe node shows a crash; a missing permission shows in health, and the step is retried"
 
-hold n3.lab.example
+kube taint node n3.lab.example clusterras/failed- >>kubectl.log
+next_pass
+[[ $(state n3.lab.example) != *clusterras/failed=* ]]
 boot n3
+eventually is_free n3.lab.example
+passed "a taint that an administrator removes is not set again for the same failure"
+
+fault n3 2
+eventually is_drained n3.lab.example 'check disk: broken'
+hold n3.lab.example
+fault n3 0
 eventually is_held n3.lab.example
 eventually condition_is ClusterRasFailed 'False Cleared'
 admin transfer >>report.log

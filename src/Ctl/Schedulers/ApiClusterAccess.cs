@@ -14,10 +14,12 @@ internal sealed class ApiClusterAccess(ReachedNode asked) : IDeathEvidence
     public async Task<ClusterSnapshot?> ObserveAsync(string? node, CancellationToken stop)
     {
         // The nodes are read after the index, so that they are at least as new.
-        var status = await CallAsync((client, call) => client.GetStatusAsync(new(), call), 0, stop).ConfigureAwait(false);
+        var status = await CallAsync((client, call) => client.GetStatusAsync(new(), call), 0, stop)
+            .ConfigureAwait(false);
         var listing = await Refusable(asked.ListNodesAsync(new() { Hosts = node ?? "" }, int.MaxValue, stop))
             .ConfigureAwait(false);
-        var mutes = await CallAsync((client, call) => client.ListMutesAsync(new(), call), 0, stop).ConfigureAwait(false);
+        var mutes = await CallAsync((client, call) => client.ListMutesAsync(new(), call), 0, stop)
+            .ConfigureAwait(false);
         if (status.Master is not { HasNode: true } || !listing.HasAgeMs)
         {
             return null;
@@ -58,13 +60,17 @@ internal sealed class ApiClusterAccess(ReachedNode asked) : IDeathEvidence
         {
             var client = new Scheduler.SchedulerClient(asked.Channel);
             var deadline = DateTime.UtcNow.AddSeconds(10);
-            return await client.GetSchedulerAsync(new(), deadline: deadline, cancellationToken: stop).ConfigureAwait(false);
+            return await client
+                .GetSchedulerAsync(new(), deadline: deadline, cancellationToken: stop)
+                .ConfigureAwait(false);
         }
         catch (RpcException error) when (!stop.IsCancellationRequested)
         {
             return error.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition
                 ? null
-                : throw new SchedulerException($"cannot ask the master whether it runs the controller: {FailureWords.Of(error)}");
+                : throw new SchedulerException(
+                    $"cannot ask the master whether it runs the controller: {FailureWords.Of(error)}"
+                );
         }
     }
 

@@ -12,7 +12,8 @@ internal sealed class HandlerEvent(Func<string, string?> environment)
     public bool IsDrill => this["DRILL"] == "1";
 
     /// <summary>A condition has been set. Handlers and channels spell the kind differently.</summary>
-    public bool IsNewCondition => this["KIND"] == "Condition" || (this["KIND"], this["MOMENT"]) == ("condition", "opened");
+    public bool IsNewCondition =>
+        this["KIND"] == "Condition" || (this["KIND"], this["MOMENT"]) == ("condition", "opened");
 
     /// <summary>A channel's first notification, after which nothing is to be released.</summary>
     public bool IsOpening => this["MOMENT"] == "opened" && this["UPDATE"] != "escalated";
@@ -24,7 +25,8 @@ internal sealed class HandlerEvent(Func<string, string?> environment)
     private string this[string name] => environment($"CLUSTERRAS_{name}") ?? "";
 
     /// <summary>A run for an event does slow work only for that event's nodes. The timer does it for all.</summary>
-    public bool Concerns(string node) => Victim.Length == 0 || node == Victim || this["NODES"].Split(' ').Contains(node);
+    public bool Concerns(string node) =>
+        Victim.Length == 0 || node == Victim || this["NODES"].Split(' ').Contains(node);
 
     /// <summary>Null: the node survives this kind, or its power-off can still be vetoed.</summary>
     /// <exception cref="SchedulerException">This is not a handler's environment.</exception>

@@ -34,7 +34,9 @@ internal sealed class SchedulerHandler(
 
     /// <summary>Goes by the cluster's state, not by the event: it is safe at any time, and makes up for missed runs.</summary>
     public Task<int> ReleaseAsync(bool isDryRun, CancellationToken stop) =>
-        RunAsync(() => trigger is { IsOpening: true, IsNewCondition: false } ? Task.CompletedTask : ReconcileAsync(isDryRun, stop));
+        RunAsync(() =>
+            trigger is { IsOpening: true, IsNewCondition: false } ? Task.CompletedTask : ReconcileAsync(isDryRun, stop)
+        );
 
     private async Task<int> RunAsync(Func<Task> run)
     {
@@ -87,7 +89,10 @@ internal sealed class SchedulerHandler(
         var settings = SchedulerSettings.OfHandlers.Read();
         using var asked = await connect(stop).ConfigureAwait(false);
         var cluster = new ApiClusterAccess(asked);
-        if (await cluster.ReadControllerAsync(stop).ConfigureAwait(false) is { DryRun: false } master && master.Scheduler == name)
+        if (
+            await cluster.ReadControllerAsync(stop).ConfigureAwait(false) is { DryRun: false } master
+            && master.Scheduler == name
+        )
         {
             Log($"the master {master.NodeName} runs the controller, so this handler or timer can be removed");
             if (!isDryRun)
@@ -112,7 +117,9 @@ internal sealed class SchedulerHandler(
             return;
         }
 
-        await reconciler.ApplyAsync(plan.Steps.Where(step => IsInScope(step, settings)), settings, stop).ConfigureAwait(false);
+        await reconciler
+            .ApplyAsync(plan.Steps.Where(step => IsInScope(step, settings)), settings, stop)
+            .ConfigureAwait(false);
         await reconciler.SettleAsync().ConfigureAwait(false);
 
         // Releases make room below the cap.

@@ -39,7 +39,10 @@ internal sealed class MasterClusterAccess(
     public async Task<bool> ClaimRebootAsync(string node, CancellationToken stop)
     {
         var snapshot = await ObserveAsync(node, stop).ConfigureAwait(false);
-        var faults = snapshot?.Nodes.SelectMany(static one => one.Conditions).Where(static one => one.IsCritical).ToList();
+        var faults = snapshot
+            ?.Nodes.SelectMany(static one => one.Conditions)
+            .Where(static one => one.IsCritical)
+            .ToList();
         var claim = Action(SchedulerView.RebootAction, $"ordering a reboot of {node} through Slurm");
         foreach (var fault in faults ?? [])
         {

@@ -74,12 +74,20 @@ internal sealed class SchedulerBoard(string self, SchedulerOptions options, ILog
     {
         if (difference is { } differs)
         {
-            yield return Problem("scheduler_differs", differs, "give every server the same scheduler options, and restart its rasd");
+            yield return Problem(
+                "scheduler_differs",
+                differs,
+                "give every server the same scheduler options, and restart its rasd"
+            );
         }
 
         if (settingsError is { } invalid)
         {
-            yield return Problem("scheduler_settings", $"{self} only marks failed nodes: {invalid}", "correct the file; it needs no restart");
+            yield return Problem(
+                "scheduler_settings",
+                $"{self} only marks failed nodes: {invalid}",
+                "correct the file; it needs no restart"
+            );
         }
 
         if (schedulerError is { } error)
@@ -102,12 +110,20 @@ internal sealed class SchedulerBoard(string self, SchedulerOptions options, ILog
         if (reconciler.Setbacks.Where(static one => one.Outcome == Outcome.Failed).ToList() is [var first, .. var more])
         {
             var others = more.Count > 0 ? $" (and {more.Count} more)" : "";
-            yield return Problem("scheduler_step_failed", $"{self} {first.Message}{others}", $"it is retried; {Details}");
+            yield return Problem(
+                "scheduler_step_failed",
+                $"{self} {first.Message}{others}",
+                $"it is retried; {Details}"
+            );
         }
 
         if (plan.CapProblem is { } capped)
         {
-            yield return Problem("drain_cap_reached", capped, $"repair nodes, quarantine the worst, or raise drain_max_percent; {Details}");
+            yield return Problem(
+                "drain_cap_reached",
+                capped,
+                $"repair nodes, quarantine the worst, or raise drain_max_percent; {Details}"
+            );
         }
     }
 
@@ -131,7 +147,9 @@ internal sealed class SchedulerBoard(string self, SchedulerOptions options, ILog
         var planned = plan.Steps.Where(step => !stuck.Contains((step.Kind, step.Name))).ToList();
         var blocked = setbacks
             .Select(static one => Describe(one.Step, one.Message))
-            .Concat(plan.Obstacles.Select(static one => new V1.SchedulerStep { NodeName = one.Node, Detail = one.Reason }))
+            .Concat(
+                plan.Obstacles.Select(static one => new V1.SchedulerStep { NodeName = one.Node, Detail = one.Reason })
+            )
             .ToList();
         status.PlannedUnixMs = (ulong)Volatile.Read(ref plannedUnixMs);
         (status.KnownCount, status.DrainCap) = ((uint)plan.Names.Count, (uint)plan.Cap);
@@ -161,7 +179,8 @@ internal sealed class SchedulerBoard(string self, SchedulerOptions options, ILog
         return described;
     }
 
-    private HealthProblem Problem(string code, string message, string fix) => HealthProblem.Warning(code, self, message, fix);
+    private HealthProblem Problem(string code, string message, string fix) =>
+        HealthProblem.Warning(code, self, message, fix);
 
     private string? LogIfNew(string? before, string? error)
     {

@@ -71,11 +71,18 @@ internal sealed class SchedulerController : IDisposable
             var current = settings;
             var due = SchedulerView
                 .Unmarked(status.Book)
-                .Where(incident => status.IsReady && SchedulerView.KindOf(incident) is { } kind && current.Mark.Contains(kind))
+                .Where(incident =>
+                    status.IsReady && SchedulerView.KindOf(incident) is { } kind && current.Mark.Contains(kind)
+                )
                 .ToList();
             foreach (var incident in due.Where(incident => !started.Contains(incident.Id)))
             {
-                reconciler.StartMark(status.Nodes.NameOf(incident.Victim), (ulong)incident.Id.Index.Value, current, stop);
+                reconciler.StartMark(
+                    status.Nodes.NameOf(incident.Victim),
+                    (ulong)incident.Id.Index.Value,
+                    current,
+                    stop
+                );
             }
 
             started = [.. due.Select(static incident => incident.Id)];
@@ -141,7 +148,15 @@ internal sealed class SchedulerController : IDisposable
 
     /// <summary>What a plan depends on in the cluster. The immutable parts of the state are compared by reference.</summary>
     /// <param name="Returned">How many of the nodes that the latest plan waits for send heartbeats.</param>
-    private sealed record Inputs(Term Term, object Conditions, object Open, object Boots, object Mutes, int Unmarked, int Returned)
+    private sealed record Inputs(
+        Term Term,
+        object Conditions,
+        object Open,
+        object Boots,
+        object Mutes,
+        int Unmarked,
+        int Returned
+    )
     {
         public static Inputs Of(NodeStatus status, Plan? plan)
         {
@@ -150,7 +165,15 @@ internal sealed class SchedulerController : IDisposable
                 status.Nodes.FindNode(obstacle.Node) is { } node && status.StateOf(node.Id).IsRunning()
             );
             var unmarked = SchedulerView.Unmarked(book).Sum(static incident => (int)incident.Kind);
-            return new(status.Term, book.Conditions, book.Open, book.Lives, book.NoticeRules.Mutes, unmarked, returned ?? 0);
+            return new(
+                status.Term,
+                book.Conditions,
+                book.Open,
+                book.Lives,
+                book.NoticeRules.Mutes,
+                unmarked,
+                returned ?? 0
+            );
         }
     }
 }

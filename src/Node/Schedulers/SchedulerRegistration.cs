@@ -21,7 +21,10 @@ internal static class SchedulerRegistration
             .AddSingleton<MasterClusterAccess>()
             .AddSingleton<SchedulerController>()
             .AddProblemSource(provider => _ => provider.GetRequiredService<SchedulerBoard>().Problems())
-            .AddWorker("scheduler controller", (provider, stop) => provider.GetRequiredService<SchedulerController>().ReconcileAsync(stop))
+            .AddWorker(
+                "scheduler controller",
+                (provider, stop) => provider.GetRequiredService<SchedulerController>().ReconcileAsync(stop)
+            )
             .AddWorker("comparison of the scheduler options", CompareWithMasterAsync);
         return scheduler.IsDryRun
             ? services

@@ -72,7 +72,11 @@ internal sealed class ConditionController(
         }
 
         lastUnixMs = entry.UnixMs ?? lastUnixMs;
-        if (entry.Payload is EntryPayload.Joined or EntryPayload.ConditionChanged { IsCleared: true } && spared.Count > 0 && HasRoom())
+        if (
+            entry.Payload is EntryPayload.Joined or EntryPayload.ConditionChanged { IsCleared: true }
+            && spared.Count > 0
+            && HasRoom()
+        )
         {
             toReview.UnionWith(spared);
             spared.Clear();

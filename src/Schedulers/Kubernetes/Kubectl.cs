@@ -11,7 +11,9 @@ internal static class Kubectl
         var kubeconfig = Environment.GetEnvironmentVariable("KUBECONFIG") is [_, ..] named ? named : KubeconfigDefault;
         if (!HasContent(kubeconfig))
         {
-            throw new SchedulerException($"cannot read {kubeconfig}; put a kubeconfig there, or name one in KUBECONFIG");
+            throw new SchedulerException(
+                $"cannot read {kubeconfig}; put a kubeconfig there, or name one in KUBECONFIG"
+            );
         }
 
         // Under systemd there is no writable home directory for the cache.

@@ -37,7 +37,10 @@ internal static class KubernetesPatches
 
     public static JsonObject Evict(KubernetesNode node, Step step)
     {
-        var patch = WithTaints(node, [.. node.Taints, Taint(OutOfService, EvictionPrefix + step.Incident, "NoExecute")]);
+        var patch = WithTaints(
+            node,
+            [.. node.Taints, Taint(OutOfService, EvictionPrefix + step.Incident, "NoExecute")]
+        );
         patch["metadata"]!["annotations"] = new JsonObject
         {
             [DeadBootAnnotation] = node.BootId.Length > 0 ? node.BootId : null,
@@ -121,7 +124,11 @@ internal static class KubernetesPatches
         Patch(node, "status", new() { ["conditions"] = new JsonArray([.. conditions]) });
 
     private static JsonObject Patch(KubernetesNode node, string part, JsonObject changes) =>
-        new() { ["metadata"] = new JsonObject { ["resourceVersion"] = node.Version }, [part] = changes };
+        new()
+        {
+            ["metadata"] = new JsonObject { ["resourceVersion"] = node.Version },
+            [part] = changes,
+        };
 
     private static JsonObject Taint(string key, string value, string effect) =>
         new()

@@ -118,8 +118,10 @@ internal sealed class NodeRules
             return null;
         }
 
+        // At a second reboot, Slurm 22.05 replaces a reason that still tells of the first, and the mark would be lost.
         var isCurrent =
             !mark.IsFailure
+            && !mark.Text.Contains(" : reboot issued", StringComparison.Ordinal)
             && mark.Incident == drain.Incident
             && mark.Text.StartsWith(drain.Text, StringComparison.Ordinal);
         return isCurrent ? Reboot(drain) : drain;
@@ -148,7 +150,8 @@ internal sealed class NodeRules
 
     private Step? Release(Mark mark)
     {
-        var isBack = node.Presence == Presence.Running || (target.IsPoweredDown && node.Presence != Presence.NeverJoined);
+        var isBack =
+            node.Presence == Presence.Running || (target.IsPoweredDown && node.Presence != Presence.NeverJoined);
         if (!isBack)
         {
             return Wait(node.OpenIncident is { } open ? $"incident {open} is open" : "it sends no heartbeats");

@@ -75,7 +75,11 @@ internal sealed partial record SlurmNode(string Name, string Reason, bool IsDown
             reason.Contains(" : reboot complete", StringComparison.Ordinal)
             || reason.Contains(" : reboot timed out", StringComparison.Ordinal);
         return !isLeftDown && OurReason().Match(reason) is { Success: true, Groups: var parts }
-            ? new(parts[1].Value == "incident", ulong.Parse(parts[2].Value, CultureInfo.InvariantCulture), parts[3].Value)
+            ? new(
+                parts[1].Value == "incident",
+                ulong.Parse(parts[2].Value, CultureInfo.InvariantCulture),
+                parts[3].Value
+            )
             : null;
     }
 

@@ -1,8 +1,7 @@
 namespace ClusterRas.Schedulers;
 
 /// <summary>Drives <c>scontrol</c>. Slurm has no conditional update, so a reason set between a read and its write is lost.</summary>
-internal sealed class SlurmScheduler(Client scontrol)
-    : IScheduler
+internal sealed class SlurmScheduler(Client scontrol) : IScheduler
 {
     public async Task<IReadOnlyList<SchedulerNode>> ListAsync(CancellationToken stop) =>
         SlurmNode.Parse(await RunAsync(["--all", "show", "nodes"], stop).ConfigureAwait(false));
@@ -35,7 +34,8 @@ internal sealed class SlurmScheduler(Client scontrol)
         var node = (SlurmNode)target;
         switch (step.Kind)
         {
-            case StepKind.Mark when node is { IsDown: true, Mark.IsFailure: true } && node.Mark.Incident == step.Incident:
+            case StepKind.Mark
+                when node is { IsDown: true, Mark.IsFailure: true } && node.Mark.Incident == step.Incident:
                 return null;
             case StepKind.Mark when node.HeldFor is not null:
                 await UpdateAsync(node, ["State=DOWN", $"Reason=\"{node.Reason}\""], stop).ConfigureAwait(false);

@@ -93,7 +93,10 @@ internal sealed class ControllerRun : IStepJournal, IDisposable
     public Task<bool> ClaimRebootAsync(string node, CancellationToken stop)
     {
         var at = Array.FindIndex(nodes, one => one.Name == node);
-        nodes[at] = nodes[at] with { Conditions = [.. nodes[at].Conditions.Select(one => one with { HadReboot = true })] };
+        nodes[at] = nodes[at] with
+        {
+            Conditions = [.. nodes[at].Conditions.Select(one => one with { HadReboot = true })],
+        };
         (++claims).ShouldBeLessThanOrEqualTo(RebootBudget);
         return Task.FromResult(true);
     }
@@ -149,10 +152,16 @@ internal sealed class ControllerRun : IStepJournal, IDisposable
         var choice = random.Next(14);
         nodes[at] = choice switch
         {
-            0 or 1 => node with { Conditions = node.Conditions.Add(new(id, "oops", "oops: x", true) { ClearsOnReboot = choice == 0 }) },
+            0 or 1 => node with
+            {
+                Conditions = node.Conditions.Add(new(id, "oops", "oops: x", true) { ClearsOnReboot = choice == 0 }),
+            },
             2 => node with { Conditions = node.Conditions.Add(new(id, "hung-task", "hung-task: x", false)) },
             3 or 4 => node with { Conditions = node.Conditions.RemoveAll(one => !one.IsQuarantine) },
-            5 => node with { Conditions = IsQuarantined(node) ? others : others.Add(new(id, "quarantine", "quarantine: x", true)) },
+            5 => node with
+            {
+                Conditions = IsQuarantined(node) ? others : others.Add(new(id, "quarantine", "quarantine: x", true)),
+            },
             6 => node with { InMaintenance = !node.InMaintenance },
             7 when node.Presence == Presence.Running => node with
             {
@@ -161,10 +170,15 @@ internal sealed class ControllerRun : IStepJournal, IDisposable
                 Failure = new(id, FailureKind.Panic, "panic", 0),
             },
             7 or 8 => node with { Presence = Presence.Running, OpenIncident = null, Failure = null, Boot = $"{id}" },
-            9 when node.Failure is null => node with { Presence = random.Next(2) == 0 ? Presence.Off : Presence.Missing },
+            9 when node.Failure is null => node with
+            {
+                Presence = random.Next(2) == 0 ? Presence.Off : Presence.Missing,
+            },
             _ => node,
         };
-        History.Add(choice > 9 ? $"{node.Name}: {model.Nodes[at].Disturb(random)}" : $"{node.Name}: event {choice} at {id}");
+        History.Add(
+            choice > 9 ? $"{node.Name}: {model.Nodes[at].Disturb(random)}" : $"{node.Name}: event {choice} at {id}"
+        );
     }
 
     private string RunCommand(IReadOnlyList<string> arguments, string input)
@@ -178,7 +192,10 @@ internal sealed class ControllerRun : IStepJournal, IDisposable
             var (node, target) = (nodes[at], model.Nodes[at]);
             if ((was.Mark is not null && target.Mark is null) || (!was.TakesWork && target.TakesWork))
             {
-                (node.Presence, node.InMaintenance, IsCritical(node)).ShouldBe((Presence.Running, false, false), "a release");
+                (node.Presence, node.InMaintenance, IsCritical(node)).ShouldBe(
+                    (Presence.Running, false, false),
+                    "a release"
+                );
             }
 
             if ((was.Mark != "incident" && target.Mark == "incident") || (was.HasJob && !target.HasJob))
@@ -195,8 +212,13 @@ internal sealed class ControllerRun : IStepJournal, IDisposable
 
             if (!was.HasRebootOrder && target.HasRebootOrder)
             {
-                (was.TakesWork, was.HasJob, target.IsHeld, node.InMaintenance, IsQuarantined(node)).ShouldBe(default, "a reboot");
-                node.Conditions.Where(one => one.IsCritical).ToList().ForEach(one => (one.ClearsOnReboot && rebootedFor.Add(one.Incident)).ShouldBeTrue());
+                (was.TakesWork, was.HasJob, target.IsHeld, node.InMaintenance, IsQuarantined(node)).ShouldBe(
+                    default,
+                    "a reboot"
+                );
+                node.Conditions.Where(one => one.IsCritical)
+                    .ToList()
+                    .ForEach(one => (one.ClearsOnReboot && rebootedFor.Add(one.Incident)).ShouldBeTrue());
             }
         }
 
@@ -216,7 +238,9 @@ internal sealed class ControllerRun : IStepJournal, IDisposable
     private void AssertRightStates()
     {
         AssertThatNoFailedNodeHasAJob();
-        var drained = nodes.Zip(model.Nodes).Count(pair => pair.Second.Mark == "condition" || (pair.Second.Mark is not null && IsCritical(pair.First)));
+        var drained = nodes
+            .Zip(model.Nodes)
+            .Count(pair => pair.Second.Mark == "condition" || (pair.Second.Mark is not null && IsCritical(pair.First)));
         foreach (var (node, target) in nodes.Zip(model.Nodes))
         {
             var mayBeDrained = drained < Cap && node.Presence != Presence.Off;

@@ -47,7 +47,12 @@ internal sealed class ModelKubernetes(IEnumerable<string> names) : ModelSchedule
         public string Show()
         {
             var metadata = state["metadata"]!;
-            string[] parts = [.. new[] { metadata["labels"], metadata["annotations"], state["spec"] }.Select(part => part!.ToJsonString())];
+            string[] parts =
+            [
+                .. new[] { metadata["labels"], metadata["annotations"], state["spec"] }.Select(part =>
+                    part!.ToJsonString()
+                ),
+            ];
             return $"{Name}\t{version}\t{string.Join('\t', parts)}\t[{string.Join(',', conditions.Values)}]\t\t\n";
         }
 

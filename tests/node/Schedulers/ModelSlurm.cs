@@ -33,8 +33,7 @@ internal sealed class ModelSlurm(IEnumerable<string> names) : ModelScheduler
 
         public override bool TakesWork => !isDown && !flags.Contains("DRAIN");
 
-        public override string? Mark =>
-            !IsHeld && reason?.Split(' ') is ["ClusterRas", var type, ..] ? type : null;
+        public override string? Mark => !IsHeld && reason?.Split(' ') is ["ClusterRas", var type, ..] ? type : null;
 
         public string Show()
         {
@@ -112,7 +111,8 @@ internal sealed class ModelSlurm(IEnumerable<string> names) : ModelScheduler
             {
                 flags.RemoveWhere(flag => flag == "DRAIN" && nextState is not null);
                 (isDown, HasRebootOrder) = (nextState == "DOWN", false);
-                IsHeld |= isDown || (flags.Contains("DRAIN") && !reason!.StartsWith("ClusterRas", StringComparison.Ordinal));
+                IsHeld |=
+                    isDown || (flags.Contains("DRAIN") && !reason!.StartsWith("ClusterRas", StringComparison.Ordinal));
                 reason = TakesWork ? null : reason + (isDown ? " : reboot complete" : "");
                 nextState = null;
             }

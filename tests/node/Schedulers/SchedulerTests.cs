@@ -20,7 +20,9 @@ public sealed class SchedulerTests : IDisposable
     [InlineData(false)]
     public async Task AnyHistory_KeepsOrdersAndTheCap_AndEndsInTheRightState(bool isSlurm)
     {
-        var count = int.TryParse(Environment.GetEnvironmentVariable("CLUSTERRAS_SCHEDULER_SEEDS"), out var more) ? more : 200;
+        var count = int.TryParse(Environment.GetEnvironmentVariable("CLUSTERRAS_SCHEDULER_SEEDS"), out var more)
+            ? more
+            : 200;
         HashSet<StepKind> applied = [];
         for (var seed = 0; seed < count; seed++)
         {
@@ -29,7 +31,13 @@ public sealed class SchedulerTests : IDisposable
             error.ShouldBeNull($"seed {seed}:\n{string.Join('\n', run.History)}");
         }
 
-        StepKind[] expected = [StepKind.Mark, StepKind.Drain, StepKind.Release, isSlurm ? StepKind.Reboot : StepKind.Publish];
+        StepKind[] expected =
+        [
+            StepKind.Mark,
+            StepKind.Drain,
+            StepKind.Release,
+            isSlurm ? StepKind.Reboot : StepKind.Publish,
+        ];
         applied.ShouldBe(expected, ignoreOrder: true);
     }
 
@@ -49,6 +57,9 @@ public sealed class SchedulerTests : IDisposable
     [InlineData("critical", "IDLE+POWERED_DOWN", "", "")]
     [InlineData("critical", "IDLE+FAIL", "failing", "")]
     [InlineData("critical", "IDLE+DRAIN", "ClusterRas condition 5: oops: x", "reboot")]
+    [InlineData("critical", "IDLE+DRAIN", "ClusterRas condition 5: oops: x : reboot issued", "drain")]
+    [InlineData("critical", "IDLE+BLOCKED+DRAIN", "ClusterRas condition 5: oops: x", "")]
+    [InlineData("healthy", "DOWN+DRAIN", "Node unexpectedly rebooted", "")]
     [InlineData("critical", "IDLE+COMPLETING+DRAIN", "ClusterRas condition 5: oops: x", "")]
     [InlineData("critical", "IDLE+DRAIN+MAINTENANCE+RESERVED", "ClusterRas condition 5: oops: x", "")]
     [InlineData("panic", "MIXED+DRAIN+REBOOT_REQUESTED", "Reboot ASAP", "mark")]
@@ -71,6 +82,14 @@ public sealed class SchedulerTests : IDisposable
     }
 
     [Fact]
+    public void ADrainTaintThatRelease030LeftBehind_IsRemoved()
+    {
+        const string Spec = """{"taints": [{"key": "clusterras/drained", "value": "5", "effect": "NoSchedule"}]}""";
+
+        Actions(Healthy, KubernetesNode.Parse($"n1\t1\t\t\t{Spec}\t\t\t\n").Single()).ShouldBe("release");
+    }
+
+    [Fact]
     public void ANodeThatHasBootedSinceItsFailure_IsNotMarked()
     {
         Actions(Failed(FailureKind.Panic), Slurm("MIXED", "", bootTime: 999)).ShouldBe("mark");
@@ -86,7 +105,14 @@ public sealed class SchedulerTests : IDisposable
     [InlineData((int)V1.NodeState.Unknown, false)]
     public void ANodeThatIsOffOrHasNeverJoined_IsNeitherDrainedNorReleased(int state, bool hasJoined)
     {
-        var node = ClusterNode.Of(new() { Name = "n1", State = (V1.NodeState)state, Life = hasJoined ? new() : null });
+        var node = ClusterNode.Of(
+            new()
+            {
+                Name = "n1",
+                State = (V1.NodeState)state,
+                Life = hasJoined ? new() : null,
+            }
+        );
 
         Actions(node with { Conditions = [Oops] }, Slurm("IDLE", "")).ShouldBe("");
         Actions(node, Slurm("IDLE+DRAIN", "ClusterRas condition 5: oops: x")).ShouldBe("");
@@ -108,7 +134,9 @@ public sealed class SchedulerTests : IDisposable
         var plan = Planner.Make(new(500, 0, nodes), listed, Settings with { DrainMaxPercent = 2 });
 
         plan.Steps.Select(step => step.Name).ShouldBe(Enumerable.Range(1961, 40).Select(at => $"CN{at}"));
-        plan.CapProblem.ShouldBe("460 unhealthy nodes stay in service (next: cn1960): drain_max_percent allows 40 of 2000");
+        plan.CapProblem.ShouldBe(
+            "460 unhealthy nodes stay in service (next: cn1960): drain_max_percent allows 40 of 2000"
+        );
     }
 
     [Fact]
@@ -126,7 +154,10 @@ public sealed class SchedulerTests : IDisposable
         before.Nodes.Single(node => node.Failure is not null).Failure!.IsMarked.ShouldBeFalse();
         View(now).Nodes.Single(node => node.Failure is not null).Failure!.IsMarked.ShouldBeTrue();
         (before.RecentReboots, later.RecentReboots).ShouldBe((1, 0));
-        later.Nodes.SelectMany(node => node.Conditions).Single(one => one.HadReboot).Text.ShouldBe("gpu-failed: Xid 79");
+        later
+            .Nodes.SelectMany(node => node.Conditions)
+            .Single(one => one.HadReboot)
+            .Text.ShouldBe("gpu-failed: Xid 79");
 
         ClusterSnapshot View(long at) => SchedulerView.Of(site.Site.Status(), null, at);
 
@@ -143,9 +174,13 @@ public sealed class SchedulerTests : IDisposable
     [Fact]
     public void TheSettingsOfRelease030_AreAllRead()
     {
-        var read = SchedulerSettings.OfHandlers.Read(Path.Combine(Beds.Core.Programs.Root, "tests/fixtures/0.3.0/schedulers.json"));
+        var read = SchedulerSettings.OfHandlers.Read(
+            Path.Combine(Beds.Core.Programs.Root, "tests/fixtures/0.3.0/schedulers.json")
+        );
 
-        (read.Drain, read.DrainMaxPercent, read.CheckTimeout.TotalSeconds, read.MaxAge.TotalSeconds).ShouldBe((true, 25, 30, 90));
+        (read.Drain, read.DrainMaxPercent, read.CheckTimeout.TotalSeconds, read.MaxAge.TotalSeconds).ShouldBe(
+            (true, 25, 30, 90)
+        );
         read.Check.ShouldBe(["/usr/local/sbin/check-node", "--quick"]);
     }
 
@@ -173,9 +208,14 @@ public sealed class SchedulerTests : IDisposable
     {
         var lines = reason.Split('\n', 2);
         var why = reason.Length == 0 ? "" : $"   Reason={lines[0]} [root@1700000000]\n{lines.ElementAtOrDefault(1)}\n";
-        return SlurmNode.Parse($"NodeName=n1 Arch=x86_64\n   State={state} Weight=1\n   BootTime={bootTime} X=1\n{why}").Single();
+        return SlurmNode
+            .Parse($"NodeName=n1 Arch=x86_64\n   State={state} Weight=1\n   BootTime={bootTime} X=1\n{why}")
+            .Single();
     }
 
     private static string Actions(ClusterNode node, SchedulerNode target) =>
-        string.Join(' ', Planner.Make(new(100, 1_000_000, [node]), [target], Settings).Steps.Select(step => step.Action));
+        string.Join(
+            ' ',
+            Planner.Make(new(100, 1_000_000, [node]), [target], Settings).Steps.Select(step => step.Action)
+        );
 }
