@@ -74,8 +74,9 @@ internal sealed class SchedulerBoard(string self, SchedulerOptions options, ILog
     {
         if (difference is { } differs)
         {
-            yield return Problem(
+            yield return HealthProblem.Warning(
                 "scheduler_differs",
+                self,
                 differs,
                 "give every server the same scheduler options, and restart its rasd"
             );
@@ -83,8 +84,9 @@ internal sealed class SchedulerBoard(string self, SchedulerOptions options, ILog
 
         if (settingsError is { } invalid)
         {
-            yield return Problem(
+            yield return HealthProblem.Warning(
                 "scheduler_settings",
+                self,
                 $"{self} only marks failed nodes: {invalid}",
                 "correct the file; it needs no restart"
             );
@@ -93,7 +95,12 @@ internal sealed class SchedulerBoard(string self, SchedulerOptions options, ILog
         if (schedulerError is { } error)
         {
             var fix = $"check that {options.Name} is running, and that its client works for rasd on {self}";
-            yield return Problem("scheduler_unavailable", $"{self} cannot read {options.Name}: {error}", fix);
+            yield return HealthProblem.Warning(
+                "scheduler_unavailable",
+                self,
+                $"{self} cannot read {options.Name}: {error}",
+                fix
+            );
             yield break;
         }
 
@@ -104,14 +111,20 @@ internal sealed class SchedulerBoard(string self, SchedulerOptions options, ILog
 
         if (plan.Names.Count == 0)
         {
-            yield return Problem("scheduler_knows_no_node", plan.NoMatch(options.Name), Plan.NoMatchFix(options.Name));
+            yield return HealthProblem.Warning(
+                "scheduler_knows_no_node",
+                self,
+                plan.NoMatch(options.Name),
+                Plan.NoMatchFix(options.Name)
+            );
         }
 
         if (reconciler.Setbacks.Where(static one => one.Outcome == Outcome.Failed).ToList() is [var first, .. var more])
         {
             var others = more.Count > 0 ? $" (and {more.Count} more)" : "";
-            yield return Problem(
+            yield return HealthProblem.Warning(
                 "scheduler_step_failed",
+                self,
                 $"{self} {first.Message}{others}",
                 $"it is retried; {Details}"
             );
@@ -119,8 +132,9 @@ internal sealed class SchedulerBoard(string self, SchedulerOptions options, ILog
 
         if (plan.CapProblem is { } capped)
         {
-            yield return Problem(
+            yield return HealthProblem.Warning(
                 "drain_cap_reached",
+                self,
                 capped,
                 $"repair nodes, quarantine the worst, or raise drain_max_percent; {Details}"
             );
@@ -178,9 +192,6 @@ internal sealed class SchedulerBoard(string self, SchedulerOptions options, ILog
 
         return described;
     }
-
-    private HealthProblem Problem(string code, string message, string fix) =>
-        HealthProblem.Warning(code, self, message, fix);
 
     private string? LogIfNew(string? before, string? error)
     {

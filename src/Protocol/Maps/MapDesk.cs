@@ -81,7 +81,7 @@ internal sealed class MapDesk(MapInForce map, IReplicatedLog raft, ClusterState 
         {
             var what = level switch
             {
-                FeatureLevels.Inventory => "nodes_may_sleep and quarantine_boots need",
+                FeatureLevels.Inventory => "nodes_may_sleep, quarantine_boots and quarantine_max_percent need",
                 FeatureLevels.Conditions => "quarantine_failures and quarantine_hours need",
                 FeatureLevels.Agents => "agent_port needs",
                 _ => "silent_nodes_max and handler_calls_max need",
