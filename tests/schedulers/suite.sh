@@ -54,7 +54,7 @@ mark() {
 
 settings() { jq -n "${base_settings:-"{}"} + $1" >settings.new && mv settings.new schedulers.json; }
 
-end_maintenance() { admin mute remove "$(admin mute list --json | jq '.mutes[0].id')" >>report.log; }
+end_maintenance() { admin mute end "$(admin mute list --json | jq '.mutes[0].id')" >>report.log; }
 
 # limits JQ-OBJECT
 limits() {
