@@ -46,5 +46,6 @@ passed "maintenance and an administrator's drain outlast the fault"
 
 timer 2>release.log
 grep -q 'runs the controller' release.log
-admin scheduler status | tee status.log | grep -q '^done  *n3  *release'
+admin scheduler status >status.log
+grep -q '^done  *n3  *release' status.log
 passed "rasctl shows what was done, and the old timer leaves the work to the controller"
