@@ -64,7 +64,7 @@ internal static class SchedulerView
     private static ClusterNode NodeOf(NodeStatus status, TopologyNode node, long now)
     {
         var book = status.Book;
-        var known = ClusterNode.Of(NodeMessages.Of(status, node));
+        var known = ClusterNode.Of(NodeMessages.Of(status, node, ownVersion: ""));
         var open = book.OpenFatal(node.Id);
         var crash = book.OutagesOf(node.Id)
             .LastOrDefault(incident => incident.OpenedUnixMs > now - CrashIsNewsMs && IsCrash(incident));
