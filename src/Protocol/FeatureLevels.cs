@@ -38,7 +38,11 @@ public static class FeatureLevels
     {
         return tuning switch
         {
-            _ when Sets(Fabric.ClusterOption.NodesMaySleep, Fabric.ClusterOption.QuarantineBoots, Fabric.ClusterOption.QuarantineMaxPercent) => Inventory,
+            _ when Sets(
+                    Fabric.ClusterOption.NodesMaySleep,
+                    Fabric.ClusterOption.QuarantineBoots,
+                    Fabric.ClusterOption.QuarantineMaxPercent
+                ) => Inventory,
             _ when Sets(Fabric.ClusterOption.QuarantineFailures, Fabric.ClusterOption.QuarantineHours) => Conditions,
             _ when tuning[Fabric.ClusterOption.AgentPort] != 0 => Agents,
             _ when Sets(Fabric.ClusterOption.SilentNodesMax, Fabric.ClusterOption.HandlerCallsMax) => Safeguards,

@@ -4,6 +4,8 @@ namespace ClusterRas.Protocol.Tests;
 
 public class AgentIdentityTests
 {
+    private static readonly bool[] Both = [false, true];
+
     private static readonly AgentTerms Dynamic = new(HasDynamicAddresses: true, 0);
     private static readonly Warrant Anna = new("anna", "", 0);
 
@@ -20,8 +22,8 @@ public class AgentIdentityTests
         var node = site.Join("cn1", "10.9.0.1");
         var cases =
             from presence in Enum.GetValues<AgentPresence>()
-            from isDynamic in new[] { false, true }
-            from isApproved in new[] { false, true }
+            from isDynamic in Both
+            from isApproved in Both
             select (presence, isDynamic, isApproved);
         foreach (var (presence, isDynamic, isApproved) in cases)
         {
