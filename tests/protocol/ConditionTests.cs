@@ -205,6 +205,27 @@ public sealed class ConditionTests
     }
 
     [Fact]
+    public void RepeatedFaults_StopAtTheCapToo()
+    {
+        var first = node;
+        FailInThreeBoots();
+        (node, name, address) = (site.Join("cn2", "10.0.0.2", ++boot), "cn2", "10.0.0.2");
+        FailInThreeBoots();
+
+        Conditions.Active.Single().Node.ShouldBe(first);
+        QuarantineCap
+            .Spared(site.Book, site.Cluster.Status(site.Cluster.Master).Map.Topology, StartMs)
+            .ShouldBe([node]);
+
+        void FailInThreeBoots()
+        {
+            BootWith(LostGpu);
+            BootWith(LostGpu);
+            BootWith(LostGpu);
+        }
+    }
+
+    [Fact]
     public void ACleanBoot_AnotherDevice_Warnings_Checks_AndOldFaults_DoNotAddUp()
     {
         var check = LostGpu with { Type = "check", Clearing = ConditionClearing.Check };
