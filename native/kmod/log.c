@@ -5,6 +5,7 @@
 #include "context.h"
 #include "crypto.h"
 #include "log.h"
+#include "task.h"
 
 /* Bounds the work, whatever the size of the log buffer. */
 #define RECORDS_MAX 8192
@@ -166,8 +167,12 @@ u32 cras_log_prepare(const struct cras_event *event)
 	static bool prepared;
 
 	if (!prepared && is_open && event->config->log_bytes) {
+		size_t task_len = strlen(cras_task_line());
+
 		prepared = true;
-		read_log(event->config->log_bytes);
+		read_log(event->config->log_bytes - task_len);
+		memcpy(text + text_len, cras_task_line(), task_len);
+		text_len += task_len;
 		encrypt(event);
 	}
 	return DIV_ROUND_UP(text_len, CRAS_PIECE_LEN);

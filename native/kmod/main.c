@@ -15,6 +15,7 @@
 #include "log.h"
 #include "report.h"
 #include "selftest.h"
+#include "task.h"
 
 /* Written under the RTNL lock. */
 static struct cras_config __rcu *active;
@@ -63,6 +64,7 @@ static int on_panic(struct notifier_block *block, unsigned long event, void *dat
 
 	if (CRAS_LOG_IS_LOCKLESS)
 		cras_log_open();
+	cras_task_note_panic(data ?: "");
 	waits = cras_report_panic(config, cras_context_note_panic(data ?: ""));
 	/* Dumpers run after all notifiers, in the order of registration: IPMI and pstore come before the wait. */
 	if (waits || (!CRAS_LOG_IS_LOCKLESS && config->log_bytes && cras_log_is_safe_in_dumper()))

@@ -57,6 +57,7 @@ internal static class EvidenceView
         WriteEntries(incident, view);
         var group = CrashGroup.Of(book, incident);
         (view.NextStep, view.NextCommand) = NextStep.Of(book, incident, names.Name(incident.Victim), group);
+        view.Workloads = WorkloadView.Of(incident, new(book));
         view.PrecedingConditions.Add(Preceding(book, incident).Select(ConditionMessages.Of));
         if (book.Boots.Of(incident) is { } boot)
         {

@@ -93,6 +93,7 @@ public static partial class StatsTables
             ("recovery_p90_ms", report.Recovered > 0 ? report.RecoveryP90Ms : null),
             ("recovery_mean_ms", report.Recovered > 0 ? report.RecoveryMeanMs : null),
             ("interval_ms", report.IntervalMs),
+            ("lost_jobs", report.LostJobs),
         ];
 
     private static Field[] Fields(IntervalStats row) =>
@@ -128,6 +129,7 @@ public static partial class StatsTables
             ("last_seen_unix_ms", row.LastSeenUnixMs),
             ("last_incident", row.LastIncident > 0 ? row.LastIncident : null),
             ("cause", row.Cause),
+            ("lost_jobs", row.LostJobs),
         ];
 
     private static Field[] Rated(int failures, double nodeDays) =>

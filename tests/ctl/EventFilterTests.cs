@@ -42,6 +42,8 @@ public sealed class EventFilterTests
     [InlineData("--since|1 month ago", 2, "--since takes an age")]
     [InlineData("--until|2026-02-30", 2, "--until takes an age")]
     [InlineData("--until|", 2, "--until")]
+    [InlineData("--job|", 2, "--job is empty")]
+    [InlineData("--job|7", 1, "this server cannot search by job")]
     [InlineData("--kind|crash", 2, "'panic'")]
     public async Task SkippedIncidentsAndBadValues_AreExplained(string options, int exitCode, string message)
     {

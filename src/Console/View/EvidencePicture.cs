@@ -44,6 +44,9 @@ public sealed record FindingsView(
 
     /// <summary>The conditions that preceded a failure, oldest first, or the one that the incident records.</summary>
     public IReadOnlyList<ConditionRow> Conditions { get; init; } = [];
+
+    /// <summary>What was running and what was lost, by label: running, killed, repeat and lost.</summary>
+    public IReadOnlyDictionary<string, string> Workloads { get; init; } = new Dictionary<string, string>();
 }
 
 /// <summary>What the victim was running; see <see cref="BootDetails"/>.</summary>
@@ -77,6 +80,7 @@ internal static class EvidencePicture
                 ? new(details.Kernel, details.TaintFlags, details.Model, details.Firmware, boot.UptimeMsAt(incident))
                 : null,
             NextStep = NextStep.Of(status.Book, incident, status.Of(incident.Victim), group),
+            Workloads = WorkloadView.Lines(WorkloadView.Of(incident, new(status.Book)), incident.Kind == EventKind.OutOfMemory).ToDictionary(),
             Conditions = [.. conditions.Select(ConditionRow.Of)],
         };
     }

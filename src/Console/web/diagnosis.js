@@ -18,6 +18,9 @@ const listed = 4;
  */
 const highlights = { analysis: "vmcore analysis", power: "BMC", action: "Last action" };
 
+/** @type {Record<string, string>} */
+const workloadLabels = { running: "Was running", killed: "Killed", repeat: "Repeat suspect", lost: "Lost" };
+
 const top = { sha256: "", frames: /** @type {string[]} */ ([]), retryAt: 0 };
 
 /** @param {string} sha256 Of a stack trace. */
@@ -51,7 +54,7 @@ function topFrames(findings) {
 const list = (...parts) => parts.filter(Boolean).join(", ");
 
 /** @type {(summary: Summary, findings: Findings) => import("preact").ComponentChild} */
-function cause({ message }, { diagnosis, attachments }) {
+function cause({ message }, { diagnosis, attachments, workloads }) {
   /** @type {(name: string, text: string) => import("preact").ComponentChild} */
   const line = (name, text) => h("p", null, h("span", { class: "note" }, `${name}: `), text);
   const others = new Map(attachments.map((one) => [one.cause ?? "", one]));
@@ -64,6 +67,7 @@ function cause({ message }, { diagnosis, attachments }) {
     message && !diagnosis.cause.includes(message) && line("Message", message),
     [...others].map(([text, one]) => !diagnosis.cause.includes(text) && line(`Also, ${origin(one.source, one.unauthenticated)}`, text)),
     diagnosis.note && line("Known issue", diagnosis.note),
+    Object.entries(workloads ?? {}).map(([label, text]) => line(workloadLabels[label] ?? label, text)),
     Object.entries(highlights).map(([type, name]) => {
       const newest = newestLast.findLast((one) => one.type === type);
       return newest && line(name, newest.summary);
@@ -125,7 +129,7 @@ export function firstScreen(summary, findings) {
   return h(
     "div",
     { class: "diagnosis", key: id },
-    (findings.diagnosis.cause || (crashKinds.includes(kind) && !drill)) && h("div", { class: "panel split" }, cause(summary, findings), topFrames(findings)),
+    (findings.diagnosis.cause || findings.workloads?.lost || (crashKinds.includes(kind) && !drill)) && h("div", { class: "panel split" }, cause(summary, findings), topFrames(findings)),
     h("dl", { class: "facts" }, kernel(findings), downtime(summary), dump(findings), recurrence(id, findings)),
     h(
       "div",

@@ -10,7 +10,7 @@ import { badge, table } from "./words.js";
  * @typedef {{ count: number, nodes: string[], incidents: number[] }} SameCrash
  * @typedef {{ kernel: string, taint: string, model: string, firmware: string, uptimeMs: number | null }} Boot
  * @typedef {{ diagnosis: Diagnosis, sameCrash: SameCrash | null, boot?: Boot | null, attachments: Attachment[], missing: { type: string, hint: string }[],
- *   nextStep?: { text: string, command: string }, conditions?: import("./conditions.js").Condition[] }} Findings
+ *   nextStep?: { text: string, command: string }, conditions?: import("./conditions.js").Condition[], workloads?: Record<string, string> }} Findings
  * @typedef {{ open: boolean, sha256: string, text: string, error: string }} Pane
  */
 

@@ -13,7 +13,7 @@ import { dateTime, duration, fact } from "./words.js";
  */
 /**
  * @typedef {Timed & { server: string, from_unix_ms: number, until_unix_ms: number, history_from_unix_ms: number | null, warnings: string[],
- *   node_count: number, failed_nodes: number, panics: number, planned: number, interruptions: number, recovered: number,
+ *   node_count: number, failed_nodes: number, panics: number, lost_jobs?: number, planned: number, interruptions: number, recovered: number,
  *   recovery_median_ms: number | null, recovery_p90_ms: number | null, interval_ms: number, intervals: (Timed & { start_unix_ms: number })[],
  *   nodes: (Timed & { name: string, last_failure_unix_ms: number, outlier: boolean })[], kernels: Group[], models: Group[],
  *   signatures: Signature[] }} Stats
@@ -57,4 +57,5 @@ export const mainFacts = (stats) => [
     stats.failures > 0 &&
       `${stats.recovered ? `p90 ${span(stats.recovery_p90_ms)}; ` : ""}${number(stats.recovered)} of ${number(stats.failures)} recovered`,
   ),
+  ...(stats.lost_jobs ? [fact("Lost jobs", number(stats.lost_jobs), "jobs or pods that were on the failed nodes")] : []),
 ];

@@ -44,6 +44,11 @@ internal static class EventsListCommand
             Description = "Only this crash signature, or its first digits",
             HelpName = "HEX",
         };
+        var job = new Option<string?>("--job")
+        {
+            Description = "Only incidents in which this Slurm job, pod or systemd unit was running or lost",
+            HelpName = "ID",
+        };
         var command = new Command("list", "List incidents, newest first.")
         {
             open,
@@ -51,6 +56,7 @@ internal static class EventsListCommand
             victim,
             kind,
             signature,
+            job,
             since,
             until,
             count,
@@ -70,6 +76,11 @@ internal static class EventsListCommand
                     throw RefusedException.Usage("--since is later than --until; swap them.");
                 }
 
+                if (parsed.GetValue(job) is { } name && string.IsNullOrWhiteSpace(name))
+                {
+                    throw RefusedException.Usage("--job is empty; give a job ID, a pod or a unit.");
+                }
+
                 var filter = new IncidentFilter(
                     [.. (parsed.GetValue(kind) ?? []).Select(name => name == "unresponsive" ? "silent" : name)],
                     parsed.GetValue(since),
@@ -77,6 +88,7 @@ internal static class EventsListCommand
                 )
                 {
                     Signature = parsed.GetValue(signature),
+                    Job = parsed.GetValue(job),
                 };
                 var request = new ListIncidentsRequest { VictimNodeName = parsed.GetValue(victim) ?? "" };
                 if (parsed.GetValue(open) || parsed.GetValue(closed))
@@ -96,7 +108,7 @@ internal static class EventsListCommand
                     );
                 }
 
-                Write(asking.IsJson(parsed), surroundings, asked, reply);
+                Write(asking.IsJson(parsed), surroundings, asked, reply, filter.Job);
                 return ExitCode.Done;
             }
         );
@@ -148,7 +160,7 @@ internal static class EventsListCommand
         return all;
     }
 
-    private static void Write(bool isJson, Surroundings surroundings, ReachedNode asked, ListIncidentsReply reply)
+    private static void Write(bool isJson, Surroundings surroundings, ReachedNode asked, ListIncidentsReply reply, string? job)
     {
         var names = new NodeNames(asked.Status);
         if (!reply.HasAgeMs || reply.AgeMs > OldMs)
@@ -172,7 +184,7 @@ internal static class EventsListCommand
         }
 
         var page = Page.On(surroundings);
-        new IncidentText(page, names).WriteList(reply.Incidents);
+        new IncidentText(page, names).WriteList(reply.Incidents, job);
         if (reply.More)
         {
             surroundings.Note($"showing the newest {reply.Incidents.Count}; use --count N for more.");

@@ -25,6 +25,7 @@ internal static class EvidenceJson
             json.List("preceding_conditions", incident.PrecedingConditions, Conditions.ConditionOutput.Write);
         }
 
+        WorkloadJson.Write(json, incident.Workloads);
         if (incident.SameCrash is { } group)
         {
             json.WriteStartObject("same_crash");

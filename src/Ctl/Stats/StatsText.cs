@@ -37,6 +37,11 @@ internal static class StatsText
             );
         }
 
+        if (report.LostJobs > 0)
+        {
+            page.Line($"lost jobs:     {report.LostJobs}");
+        }
+
         page.Line(
             $"not counted:   planned reboots ({report.Planned}), interruptions without a reboot ({report.Interruptions}), drills"
         );

@@ -12,6 +12,11 @@ internal sealed class IncidentBrief(Page page, NodeNames names, Incident inciden
     {
         WriteCause();
         Rows("frames", frames);
+        foreach (var (label, text) in WorkloadView.Lines(incident.Workloads, incident.Kind == EventKind.OutOfMemory))
+        {
+            Rows(label, text);
+        }
+
         WriteBoot();
         Rows("downtime", Dated(downtime));
         Rows("dump", OfType(AttachmentTypes.Dump).Select(Dump));

@@ -17,7 +17,8 @@ internal sealed class IncidentText(Page page, NodeNames names)
             : account.Ending;
     }
 
-    public void WriteList(IReadOnlyCollection<Incident> incidents)
+    /// <param name="job">The list is of this job's incidents, and says what happened to it.</param>
+    public void WriteList(IReadOnlyCollection<Incident> incidents, string? job = null)
     {
         if (incidents.Count == 0)
         {
@@ -31,6 +32,7 @@ internal sealed class IncidentText(Page page, NodeNames names)
             var account = new IncidentAccount(incident, names.Of);
             var notes = (string[])
                 [
+                    job is null ? "" : FateOf(incident, job),
                     incident.Drill ? "drill" : "",
                     incident is { Drill: true, Verdict: Verdict.Handled } ? "handled" : "",
                     incident.Verdict == Verdict.Failed ? "handler failed" : "",
@@ -92,6 +94,11 @@ internal sealed class IncidentText(Page page, NodeNames names)
             rows.ForEach(row => Step(row.What, row.Text));
         }
     }
+
+    private static string FateOf(Incident incident, string job) =>
+        incident.Kind == EventKind.OutOfMemory ? "killed"
+        : WorkloadView.IsRunning(incident.Workloads, job) ? "was running on the crashing CPU"
+        : "lost with the node";
 
     private static string Excerpt(string message)
     {

@@ -47,6 +47,7 @@ public static class LogAttachments
                 Note = crash.Note,
             };
             refusal = await sink.AttachAsync(incident, trace, crash.Trace, stop).ConfigureAwait(false);
+            log = log with { Task = null };
         }
         else if (crash.Note.Length > 0)
         {

@@ -19,6 +19,9 @@ public sealed class HistoryFile(string folder)
             cause TEXT NOT NULL) STRICT;
         """;
 
+    // Release 0.3.0 neither creates nor reads it.
+    private const string LostJobs = "CREATE TABLE IF NOT EXISTS lost_jobs(id INTEGER PRIMARY KEY, count INTEGER NOT NULL) STRICT";
+
     private static readonly TimeSpan BusyTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>The SQLite database.</summary>
@@ -116,6 +119,7 @@ public sealed class HistoryFile(string folder)
             );
         }
 
+        var lost = ReadLostJobs(database);
         var (outages, texts) = (new List<OutageRow>(), new HashSet<string>());
         for (row = database.Statement("SELECT * FROM outages ORDER BY id"); row.Step(); )
         {
@@ -131,10 +135,27 @@ public sealed class HistoryFile(string folder)
                     Shared(texts, row.Text(7)),
                     Shared(texts, row.Text(8))
                 )
+                {
+                    LostJobs = lost.GetValueOrDefault(row.Long(0)),
+                }
             );
         }
 
         return new(extent, boots, outages);
+    }
+
+    private static Dictionary<long, int> ReadLostJobs(SqliteConnection database)
+    {
+        var lost = new Dictionary<long, int>();
+        if (database.Number("SELECT count(*) FROM sqlite_master WHERE name = 'lost_jobs'") > 0)
+        {
+            for (var row = database.Statement("SELECT * FROM lost_jobs"); row.Step(); )
+            {
+                lost[row.Long(0)] = (int)row.Long(1);
+            }
+        }
+
+        return lost;
     }
 
     private static T Shared<T>(HashSet<T> known, T value) =>
@@ -181,6 +202,12 @@ public sealed class HistoryFile(string folder)
                 .Bind(8, outage.Signature)
                 .Bind(9, outage.Cause)
                 .Run();
+        }
+
+        database.Execute(LostJobs);
+        foreach (var outage in rows.Outages.Where(static outage => outage.LostJobs > 0))
+        {
+            database.Statement("INSERT OR REPLACE INTO lost_jobs VALUES(?1, ?2)").Bind(1, outage.Id).Bind(2, outage.LostJobs).Run();
         }
 
         database.Execute("COMMIT");

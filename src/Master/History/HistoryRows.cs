@@ -51,6 +51,9 @@ public readonly record struct OutageRow(
     string Cause
 )
 {
+    /// <summary>See <see cref="Casualties.NewCount"/>.</summary>
+    public int LostJobs { get; init; }
+
     /// <summary>It counts against the node.</summary>
     public bool IsFailure => Kind is OutageKind.Panic or OutageKind.Unresponsive;
 

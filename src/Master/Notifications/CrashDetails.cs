@@ -42,6 +42,15 @@ public sealed record CrashDetails
     /// <summary>The node that watches the dump's directory.</summary>
     public string DumpNode { get; init; } = "";
 
+    /// <summary>The process that was on the crashing CPU or was killed, with its job, pod or unit.</summary>
+    public string Running { get; init; } = "";
+
+    /// <summary>Set if that workload was running in the same crash on another node.</summary>
+    public string RepeatSuspect { get; init; } = "";
+
+    /// <summary>The first few of the jobs or pods that were on the node.</summary>
+    public string Lost { get; init; } = "";
+
     /// <summary>The text that <see cref="Frames"/> are read from.</summary>
     internal string TraceDigest { get; init; } = "";
 
@@ -59,6 +68,9 @@ public sealed record CrashDetails
             ("occurrence_nodes", Occurrences > 0 ? $"{OccurrenceNodes}" : ""),
             ("dump", DumpPath),
             ("dump_state", DumpState),
+            ("running", Running),
+            ("repeat_suspect", RepeatSuspect),
+            ("lost", Lost),
         }.Select(static pair => (pair.Name, InertText.OneLine(pair.Value)));
 
     /// <summary>A complete dump if there is one, else the latest; null: none.</summary>

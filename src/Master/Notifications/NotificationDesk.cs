@@ -75,6 +75,9 @@ public sealed class NotificationDesk(
     private Term masterTerm;
     private volatile bool isMaster;
 
+    /// <summary>See <see cref="NotificationPlan.AwaitsCasualties"/>.</summary>
+    public bool AwaitsCasualties { get; init; }
+
     /// <summary>A fact of the core; on its thread.</summary>
     public void Note(Fact fact)
     {
@@ -251,7 +254,10 @@ public sealed class NotificationDesk(
             status,
             time.GetUtcNow().ToUnixTimeMilliseconds(),
             time.GetElapsedTime(masterSince.Value)
-        );
+        )
+        {
+            AwaitsCasualties = AwaitsCasualties,
+        };
         var soonest = Timeout.InfiniteTimeSpan;
         foreach (var (id, since) in pending.ToArray())
         {

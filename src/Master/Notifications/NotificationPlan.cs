@@ -56,6 +56,9 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
     private static readonly NotificationStep Over = new NotificationStep.Over();
     private static readonly NotificationStep UntilChanged = new NotificationStep.Wait(null);
 
+    /// <summary>A scheduler controller lists the jobs of a failed node, which is worth a short wait too.</summary>
+    public bool AwaitsCasualties { get; init; }
+
     /// <summary>The next step of one notification.</summary>
     /// <remarks>An update is <see cref="NotificationStep.Over"/> while it is not due: ask again after a report or an attachment.</remarks>
     /// <param name="age">Since the incident was seen here.</param>
@@ -91,14 +94,17 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
         : incident.IsOngoing ? new NotificationStep.Wait(TimeSpan.FromMilliseconds(mute.Mute.UntilUnixMs - nowUnixMs))
         : new NotificationStep.Record(NoticeStage.Muted, $"mute {mute.Index}, by {mute.Mute.Warrant.By}");
 
-    private static NotificationStep.Send WithModuleLog(Incident incident, NotificationChannel channel) =>
+    private NotificationStep.Send WithModuleLog(Incident incident, NotificationChannel channel) =>
         new(1)
         {
             Hold =
                 channel.Policy.SendsUpdates
                 && incident is { Kind: EventKind.Panic, IsOpen: true }
                 && incident.Reports.Exists(static report => report.Words.Id.Door == ReportDoor.KernelModule)
-                && !incident.Attachments.Any(static record => record.Attachment.Type == AttachmentTypes.StackTrace)
+                && (
+                    !incident.Attachments.Any(static record => record.Attachment.Type == AttachmentTypes.StackTrace)
+                    || (AwaitsCasualties && !incident.Attachments.Any(static record => record.Attachment.Name == ActionNames.SchedulerMark))
+                )
                     ? ModuleLogWait
                     : TimeSpan.Zero,
         };

@@ -6,7 +6,10 @@ namespace ClusterRas.Master.Notifications;
 /// <param name="now">By the wall clock.</param>
 internal sealed class NotificationText(NodeStatus status, DateTimeOffset now)
 {
+    private const int LostShown = 5;
+
     // Built once for all members of a group.
+    private readonly RepeatSuspects repeats = new(status.Book);
     private readonly Lazy<Dictionary<string, (int Times, int Nodes)>> recurrences = new(() =>
         status
             .Book.Incidents.Values.Where(static incident => incident is { Attachments.Count: > 0, IsDrill: false })
@@ -61,6 +64,7 @@ internal sealed class NotificationText(NodeStatus status, DateTimeOffset now)
             .Where(one => one.Type == AttachmentTypes.StackTrace && one.Signature == diagnosis.Signature)
             .MaxBy(one => one.Source == diagnosis.CauseSource);
         var dump = CrashDetails.DumpOf(incident);
+        var lost = Casualties.Of(incident);
         return new CrashDetails
         {
             Cause = diagnosis.Cause,
@@ -74,6 +78,9 @@ internal sealed class NotificationText(NodeStatus status, DateTimeOffset now)
             DumpPath = dump?.Location ?? "",
             DumpState = dump?.State ?? "",
             DumpNode = dump is null ? "" : NameOf(status, dump.Collector),
+            Running = RunningTask.Of(incident)?.Text(lost) ?? "",
+            RepeatSuspect = repeats.Of(incident)?.Text ?? "",
+            Lost = lost?.Text(LostShown) ?? "",
         };
     }
 

@@ -88,6 +88,9 @@ public static class WebhookBody
         json.WriteNumber("occurrence_nodes", details.OccurrenceNodes);
         json.WriteString("dump", details.DumpPath);
         json.WriteString("dump_state", details.DumpState);
+        json.WriteString("running", details.Running);
+        json.WriteString("repeat_suspect", details.RepeatSuspect);
+        json.WriteString("lost", details.Lost);
     }
 
     private static void WriteStrings(Utf8JsonWriter json, string name, IEnumerable<string> values)

@@ -118,6 +118,11 @@ internal sealed class EvidenceSink(
 
             var collector = attachment.Collector.IsAgent ? attachment.Collector : status.Node;
             attachment = AttachmentBounds.Fit(attachment) with { Collector = collector };
+            if (status.Book.FeatureLevel < FeatureLevels.Inventory)
+            {
+                attachment = attachment with { Task = null, Casualties = null };
+            }
+
             var current = AttachmentRules.Current(incident, attachment);
             if (current is not null && attachment.Claim != 0)
             {

@@ -16,7 +16,8 @@ internal sealed class Notifier : IDisposable
         Func<string, CancellationToken, Task<IReadOnlyList<string>?>> readFrames,
         Func<bool> hasReportBacklog,
         ILogger log,
-        TimeProvider time
+        TimeProvider time,
+        bool awaitsCasualties = false
     ) =>
         desk = new NotificationDesk(
             [
@@ -48,7 +49,10 @@ internal sealed class Notifier : IDisposable
                 Forgotten = (incident, channel) => log.NoticeForgotten(incident.Index.Value, channel),
             },
             time
-        );
+        )
+        {
+            AwaitsCasualties = awaitsCasualties,
+        };
 
     /// <summary>On the loop's thread.</summary>
     public void Note(Fact fact) => desk.Note(fact);

@@ -45,6 +45,7 @@ internal sealed class ClusterService(
         var status = await feed.ReadAsync().ConfigureAwait(false);
         var isVictim = request.VictimNodeName.Length == 0 ? null : status.Nodes.Matcher(request.VictimNodeName);
         var count = request.Count == 0 ? IncidentsDefault : (int)Math.Min(request.Count, IncidentsMax);
+        count = request.Job.Length > 0 ? Math.Min(count, IncidentsDefault) : count;
         var kinds = request.Kinds.Select(EventsService.AnyKind).ToHashSet();
         var byTime = request.HasSinceUnixMs || request.HasUntilUnixMs;
         var until = request.HasUntilUnixMs ? request.UntilUnixMs : ulong.MaxValue;
@@ -59,6 +60,7 @@ internal sealed class ClusterService(
                 (!request.HasState || incident.IsOpen == (request.State == V1.IncidentState.Open))
                 && (isVictim is null || isVictim(incident.Victim))
                 && (kinds.Count == 0 || kinds.Contains(incident.Kind))
+                && (request.Job.Length == 0 || WorkloadView.Names(incident, request.Job))
             );
         var wanted = matching
             .Where(incident =>
@@ -76,7 +78,13 @@ internal sealed class ClusterService(
             reply.AgeMs = (ulong)Math.Max(0, age.TotalMilliseconds);
         }
 
-        reply.Incidents.AddRange(wanted.Take(count).Select(view.Of));
+        var repeats = new RepeatSuspects(status.Book);
+        foreach (var incident in wanted.Take(count))
+        {
+            reply.Incidents.Add(view.Of(incident));
+            reply.Incidents[^1].Workloads = request.Job.Length > 0 ? WorkloadView.Of(incident, repeats) : null;
+        }
+
         return reply;
     }
 

@@ -238,7 +238,10 @@ internal sealed class HistoryRecorder(SiteHistory history)
                 inMaintenance,
                 diagnosis.Signature,
                 AttachmentBounds.Head(diagnosis.Cause, CauseBytesMax)
-            ),
+            )
+            {
+                LostJobs = Casualties.Of(incident)?.NewCount ?? 0,
+            },
             known
         );
     }

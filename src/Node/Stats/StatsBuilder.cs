@@ -105,6 +105,7 @@ internal sealed class StatsBuilder
                     var (failed, interval) = (outage.IsOtherBoot ? "" : kernel, IntervalOf(outage.StartUnixMs));
                     Count(failed, new(1, 0, 0), outage.StartUnixMs);
                     intervals[interval].Failures++;
+                    report.LostJobs += outage.LostJobs;
                     CollectionsMarshal.GetValueRefOrAddDefault(charted, (failed, interval), out _)++;
                     lastFailure = Math.Max(lastFailure, outage.StartUnixMs);
                     if (span.End <= until && span.RecoveryMs(outage) is { } recovery)
@@ -161,6 +162,7 @@ internal sealed class StatsBuilder
         if (isInPeriod)
         {
             row.Failures++;
+            row.LostJobs += outage.LostJobs;
             row.Nodes += known.LastNode == outage.Node ? 0 : 1;
             known.LastNode = outage.Node;
             if (outage.StartUnixMs >= row.LastSeenUnixMs)

@@ -48,6 +48,12 @@ public sealed record Attachment(string Type, string Source, long UnixMs, string 
     /// <summary>Not zero: a random number, and the attachment is refused if its key is taken.</summary>
     public ulong Claim { get; init; }
 
+    /// <summary>The process that was on the crashing CPU. From <see cref="FeatureLevels.Inventory"/>.</summary>
+    public RunningTask? Task { get; init; }
+
+    /// <summary>What the scheduler had on the node. From <see cref="FeatureLevels.Inventory"/>.</summary>
+    public Casualties? Casualties { get; init; }
+
     /// <summary>Identifies it within its incident.</summary>
     public (string Type, string Source, string Name) Key => (Type, Source, Name);
 }

@@ -54,6 +54,9 @@ public static class ActionNames
 {
     /// <summary>Committed before a node is power cycled.</summary>
     public const string PowerCycle = "power-cycle";
+
+    /// <summary>The scheduler has been told of the failure. It carries the <see cref="Casualties"/>.</summary>
+    public const string SchedulerMark = "scheduler-mark";
 }
 
 /// <summary>Where an attachment comes from. Readers accept values that they do not know.</summary>

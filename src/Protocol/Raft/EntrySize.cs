@@ -34,6 +34,7 @@ public static class EntrySize
             EntryPayload.Recovered recovered => recovered.Lost.Count * ItemBytes,
             EntryPayload.Audited audited => ((audited.Action.Length + audited.Detail.Length) * CharacterBytes)
                 + (audited.MoreNodes.Count * NumberBytes),
+            EntryPayload.Attached attached => BytesOf(attached.Attachment),
             EntryPayload.JoinRefused refused => refused.Refusal.Reason.Length * CharacterBytes,
             EntryPayload.HoldDecided hold => hold.Incidents.Count * NumberBytes,
             EntryPayload.Muted muted => muted.MoreNodes.Count * NumberBytes,
@@ -44,6 +45,10 @@ public static class EntrySize
             EntryPayload.Unknown unknown => unknown.Bytes.Count,
             _ => 0,
         };
+
+    private static int BytesOf(Attachment attachment) =>
+        (attachment.Task is { } task ? (task.Command.Length + task.Cgroup.Length) * CharacterBytes : 0)
+        + (attachment.Casualties?.Listed.Sum(static one => ItemBytes + ((one.Id.Length + one.Name.Length + one.Owner.Length + one.Title.Length) * CharacterBytes)) ?? 0);
 
     private static int BytesOf(EventDetail? detail) =>
         detail switch

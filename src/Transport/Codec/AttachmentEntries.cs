@@ -33,6 +33,8 @@ public static class AttachmentEntries
             Attachment = Write(entry.Attachment),
             Replaces = (ulong)entry.Replaces.Value,
             Claim = entry.Attachment.Claim,
+            Task = entry.Attachment.Task is { } task ? WorkloadEntries.Write(task) : null,
+            Casualties = entry.Attachment.Casualties is { } lost ? WorkloadEntries.Write(lost) : null,
         };
 
     internal static EntryPayload.Attached Read(V1.Attached entry, ref FieldCheck check)
@@ -61,6 +63,8 @@ public static class AttachmentEntries
             IsUnauthenticated = wire.Unauthenticated,
             Collector = check.Monitored(true, wire.Collector, "collector"),
             Claim = entry.Claim,
+            Task = WorkloadEntries.Read(entry.Task, ref check),
+            Casualties = WorkloadEntries.Read(entry.Casualties, ref check),
         };
         return new(check.Incident(entry.Incident), attachment, check.Index(entry.Replaces, "replaces"));
     }

@@ -190,6 +190,7 @@ internal sealed class RealCluster : IDisposable
                 foreach (var one in shown.OfType<Incident>())
                 {
                     (one.BootDetails, one.NextStep, one.NextCommand) = (null, "", "");
+                    one.Workloads = null;
                     one.EntryUnixMs.Clear();
                     one.AttachmentLogIndexes.Clear();
                 }

@@ -48,6 +48,22 @@ public sealed class KmsgTests : IDisposable
     }
 
     [Fact]
+    public async Task Kill_KeepsTheCgroupOfItsOwnVictim_InWholeNames()
+    {
+        var host = await RunAsync(
+            new Host(
+                "6,0,0,-;oom-kill:constraint=CONSTRAINT_NONE,global_oom,task_memcg=/a/b,task=,task_memcg=/x,pid=1,uid=0\n",
+                "3,1,0,-;Out of memory: Killed process 1 (a)\n",
+                "3,2,0,-;Out of memory: Killed process 2 (b)\n",
+                $"6,3,0,-;oom-kill:constraint=CONSTRAINT_MEMCG,oom_memcg=/j,task_memcg=/j/{new string('k', 500)},task=c,pid=3,uid=0\n",
+                "3,4,0,-;Memory cgroup out of memory: Killed process 3 (c)\n"
+            )
+        );
+
+        host.Reports.Select(report => report.Text.Split("process ")[1]).ShouldBe(["1 (a) task_memcg=/a/b", "2 (b)", "3 (c) task_memcg=/j"]);
+    }
+
+    [Fact]
     public async Task Overrun_IsLoggedWithItsSize_AndReadingContinues()
     {
         var host = await RunAsync(new Host(Kill(0), null, Kill(8)));

@@ -45,6 +45,29 @@ public sealed class HistoryTests
     }
 
     [Fact]
+    public void LostJobs_CountOnlyForFailures_AndAreSavedInAnOlderFile()
+    {
+        var mark = new Attachment(AttachmentTypes.Action, AttachmentSources.Policy, 0, "") { Casualties = new(5, 3, []) };
+        log.Add(new EntryPayload.Attached(At(10).Open(Node, EventKind.Panic), mark, default));
+        At(20).Boot(Node, "old");
+        log.Add(new EntryPayload.Attached(At(30).Open(Node, EventKind.KernelReboot), mark, default));
+        Report().LostJobs.ShouldBe(3);
+
+        var folder = Directory.CreateTempSubdirectory();
+        try
+        {
+            var file = new HistoryFile(folder.FullName);
+            File.Copy(Path.Combine(Beds.Core.Programs.Root, "tests/fixtures/history-1.db"), file.Path);
+            file.Update(history.TakeUnsaved()!.Value.Rows);
+            file.Read()!.Outages.Sum(row => row.LostJobs).ShouldBe(6);
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    [Fact]
     public void ClosedByAnOperator_StaysDown_UnlessItIsHeardAgain()
     {
         var incident = At(10).Open(Node, EventKind.Silent);

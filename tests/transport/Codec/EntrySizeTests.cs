@@ -53,6 +53,15 @@ public sealed class EntrySizeTests
         {
             MoreNodes = [.. Enumerable.Range(1_000_000, EntryPayload.NodesMax - 1).Select(id => new NodeId(id))],
         };
+        yield return new EntryPayload.Attached(
+            Incident,
+            new("action", "policy", 1, Text)
+            {
+                Task = new(1, 1, Text, Text),
+                Casualties = Casualties.Of([.. Times(1000, new Workload(Workload.Job, "1") { Title = Text })], 1),
+            },
+            default
+        );
         yield return new EntryPayload.SilenceSeen(
             Incident,
             Times(Limits.NodeCountMax, Node),

@@ -9,14 +9,26 @@ internal sealed class KmsgFilter(IReadOnlySet<EventKind> kinds, ILogger log)
     private const long Second = 1_000_000;
     private const int RecentKillsMax = 64;
 
+    // Leaves room for the count of suppressed events.
+    private const int TextLengthMax = Fabric.FreeText.LengthMax - 48;
+
     /// <summary>A token bucket per rule, kept as the time at which it is full again.</summary>
     private readonly Dictionary<string, (long FullAt, long Suppressed)> buckets = [];
     private readonly Queue<(string Pid, long At)> recentKills = new();
+
+    // The kernel logs the victim's cgroup in the line before the kill.
+    private (string Pid, string Cgroup) chosen = ("", "");
 
     /// <summary>The event for a record; null: none. Call it for every record in order.</summary>
     /// <param name="replay">The record was handled before a restart and only restores the limits.</param>
     public (EventKind Kind, string Text)? Accept(KmsgRecord record, bool replay)
     {
+        if (record.FromKernel && record.Text.StartsWith("oom-kill:", StringComparison.Ordinal))
+        {
+            var summary = KernelLogClassifier.BuiltIn.ClassifyMessage(record.Text);
+            chosen = (summary["pid"], summary["cgroup"]);
+        }
+
         if (
             !record.FromKernel
             || KernelLogRule.Find(record.Text) is not { } rule
@@ -41,7 +53,15 @@ internal sealed class KmsgFilter(IReadOnlySet<EventKind> kinds, ILogger log)
         }
 
         buckets[rule.Name] = (Math.Max(fullAt, record.Microseconds) + refill, 0);
-        return (rule.Kind, suppressed == 0 ? record.Text : $"{record.Text} ({suppressed} similar events suppressed)");
+        var text = rule.Pid == chosen.Pid && chosen.Cgroup.Length > 0 ? WithCgroup(record.Text, chosen.Cgroup) : record.Text;
+        return (rule.Kind, suppressed == 0 ? text : $"{text} ({suppressed} similar events suppressed)");
+    }
+
+    // A path that is too long loses whole names, because a cut one could be another job's.
+    private static string WithCgroup(string kill, string cgroup)
+    {
+        var text = kill + RunningTask.CgroupLabel + cgroup;
+        return text.Length <= TextLengthMax ? text : text[..Math.Max(kill.Length, text.LastIndexOf('/', TextLengthMax))];
     }
 
     // With memory.oom.group the kernel can log its first victim again as a member of the group.

@@ -200,19 +200,23 @@ internal sealed class KernelEvidence(
     private Task<string?> AttachLogAsync(Incident incident, PanicLog pieces, long unixMs, CancellationToken stop)
     {
         var (text, afterLastGap) = pieces.Read();
-        var crash = classifier.Analyze(text);
+        var (logged, task) = RunningTask.Split(text);
+        var crash = classifier.Analyze(logged);
         var log = new Attachment(
             AttachmentTypes.KernelLog,
             AttachmentSources.KernelModule,
             unixMs,
             "The end of the kernel log, sent during the panic"
-        );
+        )
+        {
+            Task = task,
+        };
         if (pieces.Missing > 0)
         {
             log = log with { Summary = $"{log.Summary}; {Loss(pieces)}", State = AttachmentStates.Incomplete };
 
             // With frames missing, one bug would get a second signature.
-            if (crash.Signature != classifier.Analyze(afterLastGap).Signature)
+            if (crash.Signature != classifier.Analyze(RunningTask.Split(afterLastGap).Log).Signature)
             {
                 crash = crash with { Signature = "" };
             }

@@ -18,6 +18,7 @@ public sealed class KernelEvidenceTests : IEvidenceSink
         [  100.000002] Call Trace:
         [  100.000005]  panic+0x118/0x2f4
         [  100.000006]  test_fault+0x16/0x20
+        ** running task: pid=3 uid=4 comm=a.out cgroup=/slurm/uid_4/job_7 **
 
         """;
 
@@ -46,6 +47,8 @@ public sealed class KernelEvidenceTests : IEvidenceSink
             attached[(second, AttachmentTypes.StackTrace)]
         );
         whole.Value.Signature.ShouldNotBeEmpty();
+        whole.Text.ShouldNotBeNull().ShouldNotContain("running task");
+        cut.Value.Task.ShouldBe(new(3, 4, "a.out", "/slurm/uid_4/job_7"));
         (cut.Value.Cause, cut.Value.Signature).ShouldBe((whole.Value.Cause, whole.Value.Signature));
     }
 

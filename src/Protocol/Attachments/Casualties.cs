@@ -1,0 +1,55 @@
+using System.Text;
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The jobs or pods that a scheduler had on a node when it failed.</summary>
+/// <param name="Count">All of them.</param>
+/// <param name="NewCount">Without jobs that were lost with another node, and without pods that belong to the node itself.</param>
+/// <param name="Listed">The first ones.</param>
+public sealed record Casualties(int Count, int NewCount, EquatableArray<Workload> Listed)
+{
+    /// <summary>Most workloads that are listed.</summary>
+    public const int ListedMax = 128;
+
+    /// <summary>Most UTF-8 bytes of their texts together.</summary>
+    public const int TextBytesMax = 8192;
+
+    private const int TitleLengthMax = 32;
+
+    /// <summary>Lists as many as fit.</summary>
+    public static Casualties Of(IReadOnlyList<Workload> all, int newCount)
+    {
+        var bytes = 0;
+        var listed = all.Take(ListedMax)
+            .Select(static one => new Workload(one.Kind, Cut(one.Id))
+            {
+                Name = Cut(one.Name),
+                Owner = Cut(one.Owner),
+                Title = Cut(one.Title, TitleLengthMax),
+            })
+            .TakeWhile(one => (bytes += Encoding.UTF8.GetByteCount(one.Id + one.Name + one.Owner + one.Title)) <= TextBytesMax);
+        return new(all.Count, newCount, [.. listed]);
+    }
+
+    /// <summary>Null: no scheduler has listed them.</summary>
+    public static Casualties? Of(Incident incident) =>
+        incident.Attachments.Select(static record => record.Attachment.Casualties).LastOrDefault(static one => one is not null);
+
+    /// <summary><c>3 jobs: job 7 of alice, job 8 of bob and 1 more</c>; empty: there were none.</summary>
+    public string Text(int shownMax)
+    {
+        if (Listed.Count == 0)
+        {
+            return "";
+        }
+
+        var shown = Listed.Take(shownMax).Select(static one => one.Text).ToList();
+        var more = Count > shown.Count ? $" and {Count - shown.Count} more" : "";
+        return Count == 1 ? shown[0] : $"{Count} {Listed[0].Kind}s: {string.Join(", ", shown)}{more}";
+    }
+
+    // The result reads back from the log unchanged, even if the cut splits a character.
+    private static string Cut(string text, int lengthMax = FreeText.LengthMax) =>
+        Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text.Length <= lengthMax ? text : text[..lengthMax]));
+}

@@ -1,0 +1,84 @@
+using System.Text.RegularExpressions;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>A Slurm job, a pod or a systemd unit. Its texts are untrusted; empty ones are unknown.</summary>
+/// <param name="Kind"><see cref="Job"/>, <see cref="Pod"/> or <see cref="Unit"/>.</param>
+/// <param name="Id">As its cgroup has it: the job's number, the pod's UID or the unit's name.</param>
+public sealed partial record Workload(string Kind, string Id)
+{
+    /// <summary>A Slurm job.</summary>
+    public const string Job = "job";
+
+    /// <summary>A Kubernetes pod.</summary>
+    public const string Pod = "pod";
+
+    /// <summary>A systemd service or scope.</summary>
+    public const string Unit = "unit";
+
+    /// <summary>What its user calls it, if that is not <see cref="Id"/>: 123_4 for a task of an array, or NAMESPACE/POD.</summary>
+    public string Name { get; init; } = "";
+
+    /// <summary>A job's user, or a pod's controller, such as StatefulSet/db.</summary>
+    public string Owner { get; init; } = "";
+
+    /// <summary>A job's own name.</summary>
+    public string Title { get; init; } = "";
+
+    /// <summary><c>job 123_4 "train" of alice</c>.</summary>
+    public string Text =>
+        $"{Kind} {(Name.Length > 0 ? Name : Id)}"
+        + (Title.Length > 0 ? $" \"{Title}\"" : "")
+        + (Owner.Length > 0 ? $" of {Owner}" : "");
+
+    /// <summary>What its runs on other nodes have in common: a job's array or a pod's controller. Null: nothing, as for a login session.</summary>
+    public Workload? Family =>
+        Kind switch
+        {
+            Job => new(Job, Name.Contains('_', StringComparison.Ordinal) ? Name.Split('_')[0] : Id),
+            Pod => Owner.Length > 0 ? new(Pod, $"{Name.Split('/')[0]}/{Owner}") : null,
+            _ => Id.EndsWith(".service", StringComparison.Ordinal) && !Id.StartsWith("user@", StringComparison.Ordinal)
+                ? this
+                : null,
+        };
+
+    /// <summary>The owner of a cgroup of version 1 or 2; null: there is none.</summary>
+    /// <remarks>The outermost one counts, because users and containers can give any name to the cgroups inside their own.</remarks>
+    public static Workload? OfCgroup(string path)
+    {
+        if (!path.StartsWith("/user.slice/", StringComparison.Ordinal) && Scheduled().Match(path) is { Success: true } found)
+        {
+            return found.Groups["job"] is { Success: true } job
+                ? new(Job, job.Value)
+                : new(Pod, found.Groups["pod"].Value.Replace('_', '-'));
+        }
+
+        return SystemdUnit().Match(path) is { Success: true } unit ? new(Unit, unit.Groups[1].Value) : null;
+    }
+
+    /// <summary>Whether a user could mean it by this: a job, its array or heterogeneous job, a pod with or without its namespace, a UID or a unit.</summary>
+    public bool IsCalled(string text) =>
+        text.Length > 0
+        && (
+            text == Id
+            || text == Name
+            || (Kind == Job && text == Name.Split('_', '+')[0])
+            || (Kind == Pod && text == Name.Split('/')[^1])
+        );
+
+    // Since Slurm 26.05 a job's cgroup may be named by its SLUID.
+    [GeneratedRegex(
+        """
+        ^(?:/[^/]+)*?/(?:
+          (?:slurm(?:_[^/]+)?/uid_[0-9]+ | [^/]*slurmstepd\.scope) / (?:job_(?<job>[0-9]{1,10}) | (?<job>s[0-9A-Z]{13})) (?:/|\z)
+          | (?:kubepods/(?:besteffort/|burstable/)? | (?:[^/]*-)?kubepods-(?:besteffort-|burstable-)?)
+            pod(?<pod>[0-9a-f][-_0-9a-f]{31,35}) (?:\.slice|/|\z)
+        )
+        """,
+        RegexOptions.IgnorePatternWhitespace
+    )]
+    private static partial Regex Scheduled();
+
+    [GeneratedRegex(@"^(?:/[^/]+\.slice)*/([^/]+\.(?:service|scope))(?:/|\z)")]
+    private static partial Regex SystemdUnit();
+}

@@ -1,0 +1,59 @@
+using ClusterRas.Protocol;
+using ClusterRas.Transport;
+using V1 = ClusterRas.Wire.V1;
+
+namespace ClusterRas.Views;
+
+/// <summary>What was running in an incident and what was lost, in the API and as the lines that rasctl and the console show.</summary>
+internal static class WorkloadView
+{
+    private const int LostShown = 8;
+
+    /// <summary>Null: the incident names no workload.</summary>
+    public static V1.IncidentWorkloads? Of(Incident incident, RepeatSuspects repeats)
+    {
+        var (task, lost) = (RunningTask.Of(incident), Casualties.Of(incident));
+        if (task is null && lost is null)
+        {
+            return null;
+        }
+
+        return new()
+        {
+            Task = task is null ? null : WorkloadEntries.Write(task),
+            Running = task?.WorkloadIn(lost) is { } running ? WorkloadEntries.Write(running) : null,
+            Lost = lost is null ? null : WorkloadEntries.Write(lost),
+            Repeat = repeats.Of(incident) is { } repeat
+                ? new()
+                {
+                    Workload = WorkloadEntries.Write(repeat.Workload),
+                    NodeCount = (uint)repeat.NodeCount,
+                    Text = repeat.Text,
+                }
+                : null,
+            TaskText = task?.Text(lost) ?? "",
+            LostText = lost?.Text(LostShown) ?? "",
+        };
+    }
+
+    /// <summary>Whether a job, pod or unit of this name was running in the incident or was lost in it.</summary>
+    public static bool Names(Incident incident, string name) =>
+        Casualties.Of(incident) is var lost
+        && (
+            lost?.Listed.Any(one => one.IsCalled(name)) == true
+            || RunningTask.Of(incident)?.WorkloadIn(lost)?.IsCalled(name) == true
+        );
+
+    /// <summary>Whether the running workload has this name.</summary>
+    public static bool IsRunning(V1.IncidentWorkloads workloads, string name) =>
+        workloads.Running is { } one && new Workload(one.Kind, one.Id) { Name = one.Name }.IsCalled(name);
+
+    /// <summary>Labels and untrusted texts. None of them says "caused".</summary>
+    public static IEnumerable<(string Label, string Text)> Lines(V1.IncidentWorkloads? workloads, bool isOomKill) =>
+        new (string Label, string Text)[]
+        {
+            (isOomKill ? "killed" : "running", workloads?.TaskText ?? ""),
+            ("repeat", workloads?.Repeat?.Text ?? ""),
+            ("lost", workloads?.LostText ?? ""),
+        }.Where(static line => line.Text.Length > 0);
+}
