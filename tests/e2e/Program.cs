@@ -42,11 +42,12 @@ try
         "panic" => options.Panics > 0 ? PanicSuite.Campaign(options) : options.Select(PanicSuite.All),
         "kdump" => options.Select(KdumpSuite.All),
         "health" => options.Select(HealthSuite.All),
+        "jobs" => options.Select(ClusterRas.E2e.Jobs.JobSuite.All),
         "demo" => [],
         "watchdog" => options.Select(ClusterRas.E2e.Watchdog.WatchdogSuite.All),
         "sentry" => options.Select([]),
         _ => throw new FormatException(
-            $"unknown suite \"{options.Suite}\"; expected panic, kdump, console, health, watchdog, sentry, install or agents"
+            $"unknown suite \"{options.Suite}\"; expected panic, kdump, console, health, jobs, watchdog, sentry, install or agents"
         ),
     };
 }

@@ -132,7 +132,7 @@ public sealed class WorkloadTests
 
     [Theory]
     [InlineData(1, Casualties.ListedMax)]
-    [InlineData(1000, 15)]
+    [InlineData(1000, 31)]
     public void Casualties_AreBounded_ButAllAreCounted(int nameLength, int listed)
     {
         var lost = Casualties.Of([.. Enumerable.Repeat(Innocent with { Name = new('n', nameLength) }, 500)], 400);

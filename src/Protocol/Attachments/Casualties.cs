@@ -13,7 +13,7 @@ public sealed record Casualties(int Count, int NewCount, EquatableArray<Workload
     public const int ListedMax = 128;
 
     /// <summary>Most UTF-8 bytes of their texts together.</summary>
-    public const int TextBytesMax = 8192;
+    public const int TextBytesMax = 16 * 1024;
 
     private const int TitleLengthMax = 32;
 

@@ -47,6 +47,9 @@ internal sealed record GuestSpec(string Kernel = "6.1", string Nic = "virtio-net
     /// <summary>Debian packages to install on the host first.</summary>
     public string[] HostPackages { get; init; } = [];
 
+    /// <summary>Put Kubernetes' servers and kubectl on the host's PATH.</summary>
+    public bool NeedsKubernetes { get; init; }
+
     /// <summary>Host files (absolute, or relative to the repository) for the guest's /e2e, which is on its PATH.</summary>
     public string[] Files { get; init; } = [];
 
@@ -61,6 +64,7 @@ internal sealed record GuestSpec(string Kernel = "6.1", string Nic = "virtio-net
             .. Systemd ? [Disk] : Array.Empty<string>(),
             .. Drivers.Select(name => $"driver:{name}"),
             .. HostPackages.Select(name => $"package:{name}"),
+            .. NeedsKubernetes ? ["tool:kubernetes"] : Array.Empty<string>(),
             .. Files.Select(path => $"file:{path}"),
         ];
 

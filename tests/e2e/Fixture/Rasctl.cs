@@ -79,9 +79,13 @@ internal sealed record BootDetails(string Kernel, string? Model, string? Firmwar
 
 internal sealed record Details(int AckedCount, Report[] Reports, Attachment[] Attachments, BootDetails? BootDetails)
 {
+    public RunningTask? Running { get; init; }
+
     public Attachment? Find(string type, string source = "kernel_module") =>
         Attachments.SingleOrDefault(one => one.Type == type && one.Source == source);
 }
+
+internal sealed record RunningTask(string Command, string? Cgroup);
 
 internal sealed record Report(string Witness, string Door);
 

@@ -106,7 +106,12 @@ internal static class ContextCampaign
             isTraced = false;
         }
 
-        var isAcked = (await cluster.Rasctl.ShowAsync(incident)).AckedCount > 0;
-        return new(incident) { Delivery = new(groups, isReported, isAcked, isTraced, said) };
+        var details = await cluster.Rasctl.ShowAsync(incident);
+        if (isTraced && groups[0] is "process" or "interrupt" or "NMI" or "machine check")
+        {
+            Check.Equal(groups[0] == "process" ? "modprobe" : null, details.Running?.Command, "the running task");
+        }
+
+        return new(incident) { Delivery = new(groups, isReported, details.AckedCount > 0, isTraced, said) };
     }
 }

@@ -11,10 +11,14 @@ internal sealed record Trigger(string Command, string Kind, string Message)
 
     private const string NullDereference = "BUG: kernel NULL pointer dereference, address: 0000000000000000";
 
-    public static readonly Trigger Sysrq = new("echo c > /proc/sysrq-trigger", "panic", "sysrq triggered crash");
+    public static readonly Trigger Sysrq = new("echo c > /proc/sysrq-trigger", "panic", "sysrq triggered crash")
+    {
+        Running = "",
+    };
     public static readonly Trigger Oops = new("modprobe e2e_fault oops=1", "panic", "Fatal exception in interrupt")
     {
         Cause = $"{NullDereference} in crash",
+        Running = "",
     };
     public static readonly Trigger Null = new(
         "sysctl -q kernel.panic_on_oops=1; modprobe e2e_fault null=1",
@@ -23,6 +27,7 @@ internal sealed record Trigger(string Command, string Kind, string Message)
     )
     {
         Cause = $"{NullDereference} in write_to_null",
+        Running = "modprobe",
     };
     public static readonly Trigger Reboot = new($"{ShowNotices}; reboot -f", "reboot", "kernel: restart");
 
@@ -30,6 +35,9 @@ internal sealed record Trigger(string Command, string Kind, string Message)
 
     /// <summary>Part of the cause in the module's stack trace; null: it sends none.</summary>
     public string? Cause { get; init; } = Kind == "panic" ? Message : null;
+
+    /// <summary>The command that the module must name; empty: none; null: any.</summary>
+    public string? Running { get; init; }
 
     /// <summary>Matches the module's last console line, whatever the result.</summary>
     public string ResultPattern => $"clusterras: {Kind} (not )?(acked|sent).*";
@@ -92,6 +100,11 @@ internal sealed record Trigger(string Command, string Kind, string Message)
         var trace = await cluster.ExpectAttachmentAsync(incident, "stack-trace");
         Check.Contains(Cause, trace.Cause, "cause");
         Check.That(trace.Signature is not null, "the stack trace has no signature");
+        if (Running is not null)
+        {
+            Check.Equal(Running, (await cluster.Rasctl.ShowAsync(incident)).Running?.Command ?? "", "the running task");
+        }
+
         return new(incident) { TraceTime = TraceTime(cluster, incident) };
     }
 
