@@ -8,6 +8,11 @@ rules:
   - { apiGroups: [""], resources: [nodes/status], verbs: [get, patch] }
   # For the Events of crashes.
   - { apiGroups: [""], resources: [events], verbs: [create] }
+  # To record the pods that a failed node had.
+  - { apiGroups: [""], resources: [pods], verbs: [list] }
+  # To end the pods of a dead node at once. Remove these two unless you set "evict".
+  - { apiGroups: [""], resources: [pods], verbs: [delete] }
+  - { apiGroups: [""], resources: [pods/status], verbs: [get, patch] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

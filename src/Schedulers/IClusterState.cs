@@ -22,7 +22,13 @@ internal interface IDeathEvidence : IClusterState
 internal interface IStepJournal : IClusterState
 {
     /// <summary>Notes that a node has been marked, which sets <see cref="Failure.IsMarked"/>.</summary>
-    Task RecordMarkAsync(ulong incident, string summary, CancellationToken stop);
+    Task RecordMarkAsync(ulong incident, string summary, Protocol.Casualties? lost, CancellationToken stop);
+
+    /// <summary>Audits a hold before its first attempt.</summary>
+    Task BeginHoldAsync(Step hold, CancellationToken stop);
+
+    /// <summary>Notes its outcome, after which <see cref="ClusterNode.FindSuspect"/> no longer finds that job.</summary>
+    Task EndHoldAsync(Step hold, string summary, CancellationToken stop);
 
     /// <summary>Commits a reboot before it is ordered, which sets <see cref="NodeCondition.HadReboot"/>.</summary>
     /// <returns>False: it must not be ordered.</returns>

@@ -6,13 +6,14 @@ internal sealed class Reconciler(
     IScheduler scheduler,
     IClusterState cluster,
     TimeProvider time,
-    Action<StepResult> ended
+    Action<StepResult> ended,
+    IWorkloads? workloads = null
 ) : IDisposable
 {
     // The rest follow in the next pass, after any more urgent steps that have come up.
     private const int StepsPerPassMax = 256;
 
-    private readonly StepRunner runner = new(scheduler, cluster);
+    private readonly StepRunner runner = new(scheduler, cluster, workloads);
     private readonly Lock gate = new();
     private readonly Dictionary<StepKey, Task> running = [];
     private readonly Dictionary<StepKey, Setback> setbacks = [];

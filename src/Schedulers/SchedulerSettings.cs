@@ -11,7 +11,7 @@ internal sealed record SchedulerSettings
 
     private const int FileBytesMax = 64 * 1024;
     private const string Names =
-        "check, check_timeout_ms, cordon, drain, drain_max_percent, evict, interval_ms, mark, max_age_ms, reboots_per_hour";
+        "check, check_timeout_ms, cordon, drain, drain_max_percent, evict, hold_suspects, interval_ms, mark, max_age_ms, reboots_per_hour, tell_jobs";
 
     /// <summary>The defaults of the slurm and kubernetes handlers.</summary>
     public static SchedulerSettings OfHandlers { get; } = new();
@@ -36,6 +36,10 @@ internal sealed record SchedulerSettings
     public TimeSpan MaxAge { get; init; } = TimeSpan.FromSeconds(60);
 
     public bool Cordon { get; init; }
+
+    public bool TellJobs { get; init; } = true;
+
+    public bool HoldSuspects { get; init; }
 
     public int RebootsPerHour { get; init; }
 
@@ -104,6 +108,8 @@ internal sealed record SchedulerSettings
             "evict" => this with { Evict = Switch(member) },
             "max_age_ms" => this with { MaxAge = Milliseconds(member, 1000, 3_600_000) },
             "cordon" => this with { Cordon = Switch(member) },
+            "tell_jobs" => this with { TellJobs = Switch(member) },
+            "hold_suspects" => this with { HoldSuspects = Switch(member) },
             "reboots_per_hour" => this with { RebootsPerHour = Whole(member, 0, 1000) },
             "interval_ms" => this with { Interval = Milliseconds(member, 1000, 3_600_000) },
             _ => throw new JsonException($"unknown setting \"{PlainText.Of(member.Name)}\"; use {Names}"),

@@ -18,7 +18,8 @@ internal enum Outcome
 internal sealed record StepResult(Step Step, Outcome Outcome, string Message = "", Trouble Trouble = Trouble.Refused);
 
 /// <summary>Applies steps, each only if a fresh look at both sides still calls for it. Thread-safe.</summary>
-internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster) : IDisposable
+/// <param name="workloads">Null: jobs and pods are left alone, as by the handlers.</param>
+internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IWorkloads? workloads = null) : IDisposable
 {
     private const int StepsAtOnce = 16;
     private const int AttemptsMax = 8;
@@ -32,8 +33,11 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster) : 
     // Otherwise a release that has just looked could undo the mark of a new failure.
     private readonly ConcurrentDictionary<string, SemaphoreSlim> nodeLocks = [];
 
+    private readonly CasualtyFinder? casualties = workloads is null ? null : new(workloads, TimeProvider.System);
+
     public async Task<StepResult> RunAsync(Step step, SchedulerSettings settings, CancellationToken stop)
     {
+        var survey = step.Kind == StepKind.Mark ? casualties?.Begin(step, stop) : null;
         try
         {
             if (Preconditions.IsSlow(step, settings) && await AskAsync().ConfigureAwait(false) is { } objection)
@@ -43,11 +47,17 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster) : 
 
             var slots = step.Kind is StepKind.Mark or StepKind.Evict ? markSlots : otherSlots;
             var done = await WithinAsync(slots, LockAndApplyAsync, stop).ConfigureAwait(false);
+            if (done is not null && step.Kind == StepKind.Evict && workloads is not null)
+            {
+                done += await workloads.EvictAsync(step, stop).ConfigureAwait(false) is { } pods ? $"; {pods}" : "";
+            }
+
             return done is null ? new(step, Outcome.Needless) : new(step, Outcome.Done, done);
         }
         catch (SchedulerException error)
         {
-            var message = $"cannot {step.Action.Replace('_', ' ')} {step.Name}: {error.Message}";
+            var subject = step.Kind == StepKind.Hold ? $"job {step.Job}" : step.Name;
+            var message = $"cannot {step.Action.Replace('_', ' ')} {subject}: {error.Message}";
             return new(step, Outcome.Failed, message, error.Trouble);
         }
 
@@ -61,7 +71,7 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster) : 
         Task<string?> LockAndApplyAsync() =>
             WithinAsync(
                 nodeLocks.GetOrAdd(step.Name, static _ => new(1)),
-                () => RepeatAsync(step, settings, stop),
+                () => RepeatAsync(step, survey, settings, stop),
                 stop
             );
     }
@@ -92,7 +102,7 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster) : 
         && planned.Kind switch
         {
             StepKind.Mark or StepKind.Publish => true,
-            StepKind.Announce or StepKind.Evict => fresh.Incident == planned.Incident,
+            StepKind.Announce or StepKind.Evict or StepKind.Hold => fresh.Incident == planned.Incident,
             // Only the plan knows whether there is room below the cap.
             StepKind.Drain => fresh.From == planned.From
                 && (fresh.QueuedSince is null || planned.QueuedSince is not null),
@@ -104,13 +114,13 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster) : 
             _ => fresh.From == planned.From,
         };
 
-    private async Task<string?> RepeatAsync(Step step, SchedulerSettings settings, CancellationToken stop)
+    private async Task<string?> RepeatAsync(Step step, CasualtyFinder.Survey? survey, SchedulerSettings settings, CancellationToken stop)
     {
         for (var attempt = 1; ; attempt++)
         {
             try
             {
-                return await ApplyAsync(step, settings, stop).ConfigureAwait(false);
+                return await ApplyAsync(step, survey, settings, stop).ConfigureAwait(false);
             }
             catch (SchedulerException error) when (error.Trouble == Trouble.Conflict && attempt < AttemptsMax)
             {
@@ -119,7 +129,7 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster) : 
         }
     }
 
-    private async Task<string?> ApplyAsync(Step planned, SchedulerSettings settings, CancellationToken stop)
+    private async Task<string?> ApplyAsync(Step planned, CasualtyFinder.Survey? survey, SchedulerSettings settings, CancellationToken stop)
     {
         // The scheduler may be slow to answer, so the cluster is asked last.
         var target = await scheduler.ReadAsync(planned.Name, stop).ConfigureAwait(false);
@@ -137,7 +147,8 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster) : 
 
         return step.Kind switch
         {
-            StepKind.Mark => await MarkAsync(step, target, settings, stop).ConfigureAwait(false),
+            StepKind.Mark => await MarkAsync(step, target, survey, settings, stop).ConfigureAwait(false),
+            StepKind.Hold => await HoldAsync(step, stop).ConfigureAwait(false),
             StepKind.Reboot
                 when cluster is not IStepJournal journal
                     || !await journal.ClaimRebootAsync(step.Node, stop).ConfigureAwait(false) => null,
@@ -148,16 +159,37 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster) : 
     private async Task<string?> MarkAsync(
         Step step,
         SchedulerNode target,
+        CasualtyFinder.Survey? survey,
         SchedulerSettings settings,
         CancellationToken stop
     )
     {
+        var (lost, problem) = survey is null
+            ? (null, "")
+            : await casualties!.FinishAsync(survey, step, settings.TellJobs, stop).ConfigureAwait(false);
         var done = await scheduler.ApplyAsync(step, target, settings, stop).ConfigureAwait(false);
         if (cluster is IStepJournal journal)
         {
-            await journal.RecordMarkAsync(step.Incident, done ?? $"{step.Name} is marked", stop).ConfigureAwait(false);
+            var summary = (done ?? $"{step.Name} is marked") + problem;
+            await journal.RecordMarkAsync(step.Incident, summary, lost, stop).ConfigureAwait(false);
+            casualties?.Forget(step.Incident);
         }
 
+        return done is null ? null : done + problem;
+    }
+
+    private async Task<string?> HoldAsync(Step step, CancellationToken stop)
+    {
+        if (workloads is null || cluster is not IStepJournal journal)
+        {
+            return null;
+        }
+
+        await journal.BeginHoldAsync(step, stop).ConfigureAwait(false);
+        var done = await workloads.HoldAsync(step.Job, stop).ConfigureAwait(false)
+            ? $"held job {step.Job}, a repeat suspect; to undo that: scontrol release {step.Job}"
+            : $"job {step.Job}, a repeat suspect, has ended and needs no hold";
+        await journal.EndHoldAsync(step, done, stop).ConfigureAwait(false);
         return done;
     }
 }

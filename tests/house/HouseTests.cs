@@ -19,7 +19,7 @@ public partial class HouseTests
         ["Processes"] = 0,
         ["Wire"] = 0,
         ["Protocol"] = 1,
-        ["Schedulers"] = 1,
+        ["Schedulers"] = 2,
         ["Sentry"] = 1,
         ["Options"] = 1,
         ["Security"] = 1,

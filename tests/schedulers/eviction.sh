@@ -2,64 +2,8 @@
 # mark --evict, with Kubernetes' own controllers and scheduler at their default timing. Kubelets and kernels are stand-ins.
 [[ -n ${controller-} ]] || manual_filter='.[0].handlers[0].command += ["--evict"]'
 rasd_options=(--sources kdump "--sol-consoles=$PWD/sol.conf")
-declare -A addresses=([n3]=127.0.0.13 [other1]=127.0.0.14)
-
-report_ready() {
-    kube patch node "$1" --subresource=status --patch "$(jq -n --rawfile boot "cluster/$1/boot-id" '{status: {nodeInfo: {bootID: $boot},
-        allocatable: {pods: "10"}, conditions: [{type: "Ready", status: "True", lastHeartbeatTime: (now | todate)}]}}')" >>kubectl.log
-}
-
-# It also ends its terminating pods: Kubernetes evicts by name, and so at times evicts the replacement too.
-kubelet() {
-    while sleep 10; do
-        report_ready "$1" || continue
-        kube get pods --field-selector "spec.nodeName=$1" -o jsonpath='{.items[?(@.metadata.deletionTimestamp)].metadata.name}' |
-            xargs -r kubectl --kubeconfig=admin.kubeconfig delete pod --force --wait=false || continue
-    done
-}
-
-start_kubelet() { report_ready "$1" && spawn "kubelet-$1" kubelet "$1"; }
-pod_is() { equal "$(kube get pod "$1-0" -o json | jq -r '.spec.nodeName + if .metadata.deletionTimestamp then " terminating" else "" end')" "$2"; }
-taint_is() { equal "$(kube get node "$1" -o jsonpath='{.spec.taints[?(@.key=="node.kubernetes.io/out-of-service")].value}')" "$2"; }
-
-# start_pod NAME NODE: a StatefulSet whose pod starts on NODE, and can otherwise run only on n2.
-start_pod() {
-    kube cordon n2 >>kubectl.log
-    jq -n --arg name "$1" --arg node "$2" '{apiVersion: "apps/v1", kind: "StatefulSet", metadata: {name: $name}, spec: {
-        selector: {matchLabels: {app: $name}}, template: {metadata: {labels: {app: $name}}, spec: {
-            containers: [{name: "app", image: "none"}], tolerations: [{key: "site", operator: "Exists"}],
-            affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms:
-                [{matchFields: [{key: "metadata.name", operator: "In", values: [$node]}]} | ., (.matchFields[0].values = ["n2"])]}}}}}}}' |
-        kube create --validate=false -f - >>kubectl.log
-    eventually pod_is "$1" "$2"
-    kube uncordon n2 >>kubectl.log
-}
-
-hang() {
-    eventually test -s "cluster/$1/data/crash-notify.conf"
-    stop "kubelet-$1"
-    kill -STOP "${pids[$1]}"
-    nft -f - <<<"table inet cut { chain in { type filter hook input priority 0; ip daddr ${addresses[$1]} drop; }; }"
-}
-
-await_handler() {
-    eventually shows '.nodes[0].open_incident != null' nodes "$1"
-    incident=$(newest "$1")
-    handled
-}
-
-signed_panic() {
-    hang "$1"
-    python3 "$here/../support/signed-panic.py" "cluster/$1/data/crash-notify.conf"
-}
-
-restart() {
-    stop "$1"
-    nft delete table inet cut
-    rm "cluster/$1/data/crash-notify.conf"
-    if [[ $1 == other1 ]]; then join_agent; else boot "$1"; fi
-    all_up
-}
+# shellcheck source=tests/schedulers/crashes.sh
+. "$here/crashes.sh"
 
 start_bmc() {
     echo 'CONSOLE name="n3" dev="ipmi:127.0.0.1:9623" ipmiopts="U:ops,P:secret,C:3"' >sol.conf
@@ -78,9 +22,7 @@ admit_agents
 join_agent
 kube delete node n1 host.example >>kubectl.log
 for node in n2 n3 other1; do start_kubelet "$node"; done
-spawn controllers kube-controller-manager --kubeconfig=admin.kubeconfig --leader-elect=false --secure-port=0 \
-    --controllers={node-lifecycle,taint-eviction,pod-garbage-collector,statefulset,serviceaccount}-controller
-spawn kube-scheduler kube-scheduler --kubeconfig=admin.kubeconfig --leader-elect=false --secure-port=0
+start_controllers
 
 for node in n3 other1; do
     start_pod "db-$node" "$node"

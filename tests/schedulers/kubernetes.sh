@@ -1,18 +1,19 @@
 # shellcheck shell=bash
 # kube-apiserver with RBAC. Its nodes are API objects without a kubelet. Sourced by suite.sh.
 export KUBECONFIG=$PWD/clusterras.kubeconfig
+api_address=${api_address:-127.0.0.1}
 
 kube() { kubectl --kubeconfig=admin.kubeconfig "$@"; }
 
 set_up() {
     local user token
-    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=test -addext subjectAltName=IP:127.0.0.1 \
+    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=test -addext "subjectAltName=IP:$api_address" \
         -keyout server.key -out server.crt 2>openssl.log
     for user in admin,system:masters clusterras,handlers nobody,none; do
         token=$(openssl rand -hex 16)
         echo "$token,${user%,*},$user" >>tokens.csv
-        jq -n --arg token "$token" '{apiVersion: "v1", kind: "Config", "current-context": "test",
-            clusters: [{name: "test", cluster: {server: "https://127.0.0.1:6443", "certificate-authority": "server.crt"}}],
+        jq -n --arg token "$token" --arg server "https://$api_address:6443" '{apiVersion: "v1", kind: "Config", "current-context": "test",
+            clusters: [{name: "test", cluster: {server: $server, "certificate-authority": "server.crt"}}],
             users: [{name: "test", user: {token: $token}}],
             contexts: [{name: "test", context: {cluster: "test", user: "test"}}]}' >"${user%,*}.kubeconfig"
     done
@@ -26,7 +27,7 @@ set_up() {
 }
 
 start_server() {
-    spawn apiserver kube-apiserver --etcd-servers=http://127.0.0.1:2379 --{bind,advertise}-address=127.0.0.1 \
+    spawn apiserver kube-apiserver --etcd-servers=http://127.0.0.1:2379 --{bind,advertise}-address="$api_address" \
         --endpoint-reconciler-type=none --service-cluster-ip-range=10.0.0.0/24 --cert-dir=. \
         --tls-cert-file=server.crt --tls-private-key-file=server.key --token-auth-file=tokens.csv --authorization-mode=RBAC \
         --service-account-{,signing-}key-file=server.key --service-account-issuer=test \
@@ -53,6 +54,43 @@ work_continues() { [[ $(state n3) != *NoExecute* ]]; }
 before_panic() { :; }
 after_panic() { :; }
 after_rejoin() { :; }
+
+report_ready() {
+    kube patch node "$1" --subresource=status --patch "$(jq -n --rawfile boot "cluster/$1/boot-id" '{status: {nodeInfo: {bootID: $boot},
+        allocatable: {pods: "10"}, conditions: [{type: "Ready", status: "True", lastHeartbeatTime: (now | todate)}]}}')" >>kubectl.log
+}
+
+# It also ends its terminating pods: Kubernetes evicts by name, and so at times evicts the replacement too.
+kubelet() {
+    while sleep 10; do
+        report_ready "$1" || continue
+        kube get pods --field-selector "spec.nodeName=$1" -o jsonpath='{.items[?(@.metadata.deletionTimestamp)].metadata.name}' |
+            xargs -r kubectl --kubeconfig=admin.kubeconfig delete pod --force --wait=false || continue
+    done
+}
+
+start_kubelet() { report_ready "$1" && spawn "kubelet-$1" kubelet "$1"; }
+pod_is() { equal "$(kube get pod "$1-0" -o json | jq -r '.spec.nodeName + if .metadata.deletionTimestamp then " terminating" else "" end')" "$2"; }
+taint_is() { equal "$(kube get node "$1" -o jsonpath='{.spec.taints[?(@.key=="node.kubernetes.io/out-of-service")].value}')" "$2"; }
+
+# start_pod NAME NODE: a StatefulSet whose pod starts on NODE, and can otherwise run only on n2.
+start_pod() {
+    kube cordon n2 >>kubectl.log
+    jq -n --arg name "$1" --arg node "$2" '{apiVersion: "apps/v1", kind: "StatefulSet", metadata: {name: $name}, spec: {
+        selector: {matchLabels: {app: $name}}, template: {metadata: {labels: {app: $name}}, spec: {
+            containers: [{name: "app", image: "none"}], tolerations: [{key: "site", operator: "Exists"}],
+            affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms:
+                [{matchFields: [{key: "metadata.name", operator: "In", values: [$node]}]} | ., (.matchFields[0].values = ["n2"])]}}}}}}}' |
+        kube create --validate=false -f - >>kubectl.log
+    eventually pod_is "$1" "$2"
+    kube uncordon n2 >>kubectl.log
+}
+
+start_controllers() {
+    spawn controllers kube-controller-manager --kubeconfig=admin.kubeconfig --leader-elect=false --secure-port=0 \
+        --controllers={node-lifecycle,taint-eviction,pod-garbage-collector,statefulset,job,serviceaccount}-controller
+    spawn kube-scheduler kube-scheduler --kubeconfig=admin.kubeconfig --leader-elect=false --secure-port=0
+}
 
 further_steps() {
     KUBECONFIG=$PWD/nobody.kubeconfig refused Forbidden mark n1 1

@@ -28,7 +28,8 @@ internal static class NotificationsRegistration
                             : null,
                     () => evidence.IsPaused,
                     provider.Logger("notify"),
-                    TimeProvider.System
+                    TimeProvider.System,
+                    awaitsCasualties: options.Scheduler is { IsDryRun: false }
                 );
             })
             .AddScoped(provider =>

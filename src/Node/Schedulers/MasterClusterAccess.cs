@@ -27,12 +27,43 @@ internal sealed class MasterClusterAccess(
         return status.IsReady ? SchedulerView.Of(status, node, Now) : null;
     }
 
-    public async Task RecordMarkAsync(ulong incident, string summary, CancellationToken stop)
+    public async Task RecordMarkAsync(ulong incident, string summary, Casualties? lost, CancellationToken stop)
     {
-        var attachment = Action(SchedulerView.MarkAction, summary);
+        var attachment = Action(SchedulerView.MarkAction, summary) with { Casualties = lost };
         if (await sink.AttachAsync(IdOf(incident), attachment, null, stop).ConfigureAwait(false) is { } refusal)
         {
             throw new SchedulerException($"it is marked, but that cannot be recorded: {refusal}");
+        }
+    }
+
+    public async Task BeginHoldAsync(Step hold, CancellationToken stop)
+    {
+        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var incident =
+            status.Book.Incidents.GetValueOrDefault(IdOf(hold.Incident))
+            ?? throw new SchedulerException($"incident {hold.Incident} has expired");
+        if (SchedulerView.ActionOf(incident, SchedulerView.HoldAction) is not null)
+        {
+            return;
+        }
+
+        var warrant = new Warrant("scheduler controller", $"a repeat suspect in incident {hold.Incident}", Now);
+        var begun = Action(SchedulerView.HoldAction, $"holding job {hold.Job}") with { State = AttachmentStates.Incomplete };
+        var refusal =
+            await sink.AuditAsync("hold", incident.Victim, $"job {hold.Job}", warrant, stop).ConfigureAwait(false)
+            ?? await sink.AttachAsync(incident.Id, begun, null, stop).ConfigureAwait(false);
+        if (refusal is not null)
+        {
+            throw new SchedulerException($"it cannot be audited: {refusal}");
+        }
+    }
+
+    public async Task EndHoldAsync(Step hold, string summary, CancellationToken stop)
+    {
+        var ended = Action(SchedulerView.HoldAction, summary) with { State = AttachmentStates.Complete };
+        if (await sink.AttachAsync(IdOf(hold.Incident), ended, null, stop).ConfigureAwait(false) is { } refusal)
+        {
+            throw new SchedulerException($"its outcome cannot be recorded: {refusal}");
         }
     }
 

@@ -31,7 +31,7 @@ internal sealed class SchedulerController : IDisposable
     {
         (this.options, this.feed, this.board) = (options, feed, board);
         scheduler = IScheduler.Create(options.Name);
-        reconciler = new(scheduler, cluster, time, board.Note);
+        reconciler = new(scheduler, cluster, time, board.Note, IWorkloads.Create(options.Name));
         board.Reconciler = reconciler;
     }
 
@@ -155,6 +155,7 @@ internal sealed class SchedulerController : IDisposable
         object Boots,
         object Mutes,
         int Unmarked,
+        int Suspects,
         int Returned
     )
     {
@@ -172,6 +173,7 @@ internal sealed class SchedulerController : IDisposable
                 book.Lives,
                 book.NoticeRules.Mutes,
                 unmarked,
+                book.Open.Keys.Count(node => book.OpenFatal(node) is { } open && RunningTask.Of(open) is not null),
                 returned ?? 0
             );
         }

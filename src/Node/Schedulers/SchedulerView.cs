@@ -9,7 +9,8 @@ namespace ClusterRas.Node.Schedulers;
 /// <summary>Core state as the input of the controller's plan. Pure.</summary>
 internal static class SchedulerView
 {
-    public const string MarkAction = "scheduler-mark";
+    public const string MarkAction = ActionNames.SchedulerMark;
+    public const string HoldAction = "scheduler-hold";
     public const string RebootAction = "scheduler-reboot";
 
     private const long HourMs = 3_600_000;
@@ -24,9 +25,10 @@ internal static class SchedulerView
     public static ClusterSnapshot Of(NodeStatus status, string? name, long now)
     {
         var (index, site) = ((ulong)status.CommitIndex.Value, status.Nodes);
+        var repeats = new RepeatSuspects(status.Book);
         if (name is not null)
         {
-            return new(index, now, site.IdOf(name) is { } id ? [NodeOf(status, site.Listed(id)!, now)] : []);
+            return new(index, now, site.IdOf(name) is { } id ? [NodeOf(status, site.Listed(id)!, repeats, now)] : []);
         }
 
         var nodes = NodeQuery.Ordered(site);
@@ -38,7 +40,7 @@ internal static class SchedulerView
             let at = RebootedAt(status.Book, record)
             where at > now - HourMs
             select (node.Id, at);
-        return new(index, now, [.. nodes.Select(node => NodeOf(status, site.Listed(node.Id)!, now))])
+        return new(index, now, [.. nodes.Select(node => NodeOf(status, site.Listed(node.Id)!, repeats, now))])
         {
             RecentReboots = reboots.Distinct().Count(),
         };
@@ -61,7 +63,7 @@ internal static class SchedulerView
             _ => null,
         };
 
-    private static ClusterNode NodeOf(NodeStatus status, TopologyNode node, long now)
+    private static ClusterNode NodeOf(NodeStatus status, TopologyNode node, RepeatSuspects repeats, long now)
     {
         var book = status.Book;
         var known = ClusterNode.Of(NodeMessages.Of(status, node, ownVersion: ""));
@@ -77,12 +79,21 @@ internal static class SchedulerView
         {
             Failure = open is { Hold.State: HoldState.None } ? FailureOf(open) : null,
             Crash = crash is null ? null : FailureOf(crash),
+            FindSuspect = () => crash is null ? null : JobToHold(crash, repeats),
             Conditions = [.. known.Conditions.Select(one => one with { HadReboot = rebootedFor.Contains(one.Type) })],
             InMaintenance = book.NoticeRules.Mutes.Values.Any(mute =>
                 mute.IsMaintenance && mute.UntilUnixMs > now && mute.Includes(node.Id)
             ),
         };
     }
+
+    // One hold for a series of crashes, so that an administrator's release stands.
+    private static string? JobToHold(Incident crash, RepeatSuspects repeats) =>
+        repeats.Of(crash) is { Workload.Kind: Workload.Job, IsListed: true } suspect
+        && suspect.Incidents[^1].Id == crash.Id
+        && !suspect.Incidents.Any(static one => ActionOf(one, HoldAction)?.State == AttachmentStates.Complete)
+            ? suspect.Workload.Id
+            : null;
 
     // Silence is a crash once the node has booted again.
     private static bool IsCrash(Incident incident) =>
@@ -102,6 +113,7 @@ internal static class SchedulerView
         return new((ulong)incident.Id.Index.Value, kind, text, incident.OpenedUnixMs ?? 0)
         {
             IsMarked = ActionOf(incident, MarkAction) is not null,
+            Lost = Casualties.Of(incident),
         };
     }
 
@@ -110,7 +122,7 @@ internal static class SchedulerView
             ? ActionOf(incident, RebootAction)?.UnixMs
             : null;
 
-    private static Attachment? ActionOf(Incident incident, string name) =>
+    public static Attachment? ActionOf(Incident incident, string name) =>
         incident
             .Attachments.FirstOrDefault(record =>
                 record.Attachment.Key == (AttachmentTypes.Action, AttachmentSources.Policy, name)

@@ -68,7 +68,7 @@ public sealed class RepeatSuspects(IncidentBook book)
 
     private static Key? KeyOf(Incident incident) =>
         incident is { Attachments.Count: > 0, IsDrill: false, Kind: not EventKind.OutOfMemory }
-        && RunningTask.Of(incident)?.WorkloadIn(Casualties.Of(incident))?.Family is { } family
+        && RunningTask.Of(incident)?.WorkloadIn(Casualties.Of(incident))?.Family() is { } family
         && Diagnosis.Of(incident).Signature is { Length: > 0 } signature
             ? new(family, signature)
             : null;

@@ -32,7 +32,7 @@ public sealed partial record Workload(string Kind, string Id)
         + (Owner.Length > 0 ? $" of {Owner}" : "");
 
     /// <summary>What its runs on other nodes have in common: a job's array or a pod's controller. Null: nothing, as for a login session.</summary>
-    public Workload? Family =>
+    public Workload? Family() =>
         Kind switch
         {
             Job => new(Job, Name.Contains('_', StringComparison.Ordinal) ? Name.Split('_')[0] : Id),

@@ -7,6 +7,8 @@ namespace ClusterRas.Schedulers;
 /// <summary>The documents that we send. A patch with a resource version fails if somebody has changed the node since.</summary>
 internal static class KubernetesPatches
 {
+    private const string CrashReason = "NodeCrashed";
+
     /// <summary>Replaces our mark. A taint and not a cordon, because kubectl drain leaves no trace on a cordoned node.</summary>
     public static JsonObject Mark(KubernetesNode node, Step step, SchedulerSettings settings)
     {
@@ -75,26 +77,65 @@ internal static class KubernetesPatches
             })
         );
 
-    /// <summary>Its name makes a second copy fail. Like a kubelet, it gives the node's name as the uid.</summary>
-    public static JsonObject CrashEvent(KubernetesNode node, Step step) =>
+    /// <summary>Their names make second copies fail. The node's is last, so that a retry ends with its error, whatever became of a namespace.</summary>
+    public static JsonObject CrashEvents(KubernetesNode node, Step step)
+    {
+        var events = new JsonArray();
+        foreach (var pod in step.Lost?.Listed ?? [])
+        {
+            if (pod.Name.Split('/') is [var space, var name])
+            {
+                var involved = new JsonObject { ["kind"] = "Pod", ["namespace"] = space, ["name"] = name, ["uid"] = pod.Id };
+                events.Add((JsonNode)CrashEvent($"{pod.Id}.clusterras-{step.Incident}", space, involved, PodMessage(step)));
+            }
+        }
+
+        // Like a kubelet, it gives the node's name as the uid.
+        var ofNode = new JsonObject { ["kind"] = "Node", ["name"] = node.Name, ["uid"] = node.Name };
+        var message = $"ClusterRas incident {step.Incident}: {step.Text}";
+        events.Add((JsonNode)CrashEvent($"{step.Node}.clusterras-{step.Incident}", "default", ofNode, message));
+        return new() { ["apiVersion"] = "v1", ["kind"] = "List", ["items"] = events };
+    }
+
+    /// <summary>For a pod's status. It is refused if the name now belongs to another pod.</summary>
+    public static JsonObject FailPod(string uid, Step step)
+    {
+        var disruption = Condition("DisruptionTarget", "True", CrashReason, PodMessage(step));
+        disruption["lastTransitionTime"] = Now();
+        return new()
+        {
+            ["metadata"] = new JsonObject { ["uid"] = uid },
+            ["status"] = new JsonObject
+            {
+                ["phase"] = "Failed",
+                ["reason"] = CrashReason,
+                ["message"] = PodMessage(step),
+                ["conditions"] = new JsonArray(disruption),
+            },
+        };
+    }
+
+    public static JsonObject ForceDelete(string uid) =>
+        new()
+        {
+            ["apiVersion"] = "v1",
+            ["kind"] = "DeleteOptions",
+            ["gracePeriodSeconds"] = 0,
+            ["preconditions"] = new JsonObject { ["uid"] = uid },
+        };
+
+    private static string PodMessage(Step step) => $"ClusterRas incident {step.Incident} on {step.Name}: {step.Text}";
+
+    private static JsonObject CrashEvent(string name, string space, JsonObject involved, string message) =>
         new()
         {
             ["apiVersion"] = "v1",
             ["kind"] = "Event",
-            ["metadata"] = new JsonObject
-            {
-                ["name"] = $"{step.Node}.clusterras-{step.Incident}",
-                ["namespace"] = "default",
-            },
-            ["involvedObject"] = new JsonObject
-            {
-                ["kind"] = "Node",
-                ["name"] = node.Name,
-                ["uid"] = node.Name,
-            },
+            ["metadata"] = new JsonObject { ["name"] = name, ["namespace"] = space },
+            ["involvedObject"] = involved,
             ["type"] = "Warning",
-            ["reason"] = "NodeCrashed",
-            ["message"] = $"ClusterRas incident {step.Incident}: {step.Text}",
+            ["reason"] = CrashReason,
+            ["message"] = message,
             ["source"] = new JsonObject { ["component"] = FieldManager },
             ["firstTimestamp"] = Now(),
             ["lastTimestamp"] = Now(),

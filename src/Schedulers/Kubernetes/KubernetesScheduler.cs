@@ -86,9 +86,10 @@ internal sealed class KubernetesScheduler(Client kubectl) : IScheduler
     {
         try
         {
-            var json = KubernetesPatches.CrashEvent(node, step).ToJsonString();
+            var json = KubernetesPatches.CrashEvents(node, step).ToJsonString();
             await kubectl(["create", "--validate=false", "--filename=-"], json, stop).ConfigureAwait(false);
-            return $"created an Event on node/{node.Name} for incident {step.Incident}";
+            var pods = step.Lost is { Listed.Count: > 0 and var count } ? $" and on {count} of its pods" : "";
+            return $"created an Event on node/{node.Name}{pods} for incident {step.Incident}";
         }
         catch (SchedulerException error) when (error.Message.Contains("(AlreadyExists)", StringComparison.Ordinal))
         {

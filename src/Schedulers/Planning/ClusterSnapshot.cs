@@ -43,6 +43,9 @@ internal sealed record ClusterNode(string Name, Presence Presence)
 
     public bool InMaintenance { get; init; }
 
+    /// <summary>The Slurm job that has just been running in the same crash here as elsewhere, unless it has had its hold. It searches all incidents.</summary>
+    public Func<string?> FindSuspect { get; init; } = static () => null;
+
     public static ClusterNode Of(V1.NodeView view) =>
         new(view.Name, PresenceOf(view))
         {
@@ -80,6 +83,9 @@ internal sealed record Failure(ulong Incident, FailureKind Kind, string Text, lo
 {
     /// <summary>The node has been marked for it. If the mark is gone, an administrator has removed it.</summary>
     public bool IsMarked { get; init; }
+
+    /// <summary>What was recorded with the mark.</summary>
+    public Protocol.Casualties? Lost { get; init; }
 
     public static string Describe(FailureKind kind, string cause, string signature, bool isDumping)
     {

@@ -30,10 +30,11 @@ internal sealed class NodeRules
 
     private bool IsAnothersMark => target is { Mark: not null, MarkedFor: { } owner } && owner != node.Name;
 
+    /// <remarks>Lazy, so that a look for another step does not search for a suspect.</remarks>
     public IEnumerable<Step> Steps()
     {
-        Step?[] steps = [main, Eviction(), Announcement(), Publication()];
-        return steps.OfType<Step>();
+        Func<Step?>[] rules = [() => main, Eviction, Announcement, Publication, Hold];
+        return rules.Select(static rule => rule()).OfType<Step>();
     }
 
     private Step? MarkFailure()
@@ -186,9 +187,15 @@ internal sealed class NodeRules
         return hasReturned ? Step(StepKind.EndEviction, mark.Incident, mark.Text) : null;
     }
 
+    private Step? Hold() =>
+        settings is { IsController: true, HoldSuspects: true } && node.Crash is { } crash && node.FindSuspect() is { } job
+            ? Step(StepKind.Hold, crash.Incident, $"job {job} is a repeat suspect") with { Job = job }
+            : null;
+
+    // After the mark, which lists the pods.
     private Step? Announcement() =>
-        settings.IsController && target.Published is not null && node.Crash is { } crash
-            ? Step(StepKind.Announce, crash.Incident, crash.Text)
+        settings.IsController && target.Published is not null && node.Crash is { } crash && main?.Kind != StepKind.Mark
+            ? Step(StepKind.Announce, crash.Incident, crash.Text) with { Lost = settings.TellJobs ? crash.Lost : null }
             : null;
 
     private Step? Publication()

@@ -13,6 +13,9 @@ internal enum StepKind
 
     EndEviction,
 
+    /// <summary>Keeps a job that is a repeat suspect from starting again.</summary>
+    Hold,
+
     /// <summary>Stops new work on a node.</summary>
     Drain,
 
@@ -21,7 +24,7 @@ internal enum StepKind
 
     Reboot,
 
-    /// <summary>Creates the Event of a crash.</summary>
+    /// <summary>Creates the Events of a crash.</summary>
     Announce,
 
     /// <summary>Writes Node conditions.</summary>
@@ -47,6 +50,12 @@ internal sealed record Step(StepKind Kind, string Node, string Name, ulong Incid
 
     /// <summary>What <see cref="StepKind.Publish"/> writes.</summary>
     public ImmutableArray<PublishedCondition> Conditions { get; init; } = [];
+
+    /// <summary>The pods that <see cref="StepKind.Announce"/> gives an Event.</summary>
+    public Protocol.Casualties? Lost { get; init; }
+
+    /// <summary>What <see cref="StepKind.Hold"/> holds.</summary>
+    public string Job { get; init; } = "";
 
     /// <summary>As rasctl shows it.</summary>
     public string Action => Kind == StepKind.EndEviction ? "end_eviction" : Kind.ToString().ToLowerInvariant();

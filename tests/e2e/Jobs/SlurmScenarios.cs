@@ -64,7 +64,7 @@ internal static class SlurmScenarios
         );
         await JobSuite.ExpectListedAsync(cluster, job, "was running on the crashing CPU");
         await JobSuite.ExpectListedAsync(cluster, innocent, "lost with the node");
-        var comment = $"[ClusterRas incident {incident.Id} on n3: panic: ";
+        var comment = $"ClusterRas=\"incident {incident.Id} on n3: panic: ";
         var shown = await Child.RunAsync("scontrol", "show", "job", job);
         Check.Contains($"AdminComment={comment}", shown, "the job");
         Check.Contains("write_to_null", shown, "the job");

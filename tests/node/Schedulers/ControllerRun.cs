@@ -82,7 +82,11 @@ internal sealed class ControllerRun : IStepJournal, IDisposable
         return Task.FromResult(IsUnlucky() ? null : snapshot with { RecentReboots = claims });
     }
 
-    public Task RecordMarkAsync(ulong incident, string summary, CancellationToken stop)
+    public Task BeginHoldAsync(Step hold, CancellationToken stop) => throw new NotSupportedException();
+
+    public Task EndHoldAsync(Step hold, string summary, CancellationToken stop) => throw new NotSupportedException();
+
+    public Task RecordMarkAsync(ulong incident, string summary, Protocol.Casualties? lost, CancellationToken stop)
     {
         FailIfUnlucky();
         var at = Array.FindIndex(nodes, node => node.OpenIncident == incident);

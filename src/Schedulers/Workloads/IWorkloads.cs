@@ -1,0 +1,37 @@
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Schedulers;
+
+/// <summary>A job or pod, as the scheduler has it on a node.</summary>
+internal record Tenant(Workload Workload)
+{
+    /// <summary>Identifies this run of a job that has other nodes too; null: it has only one.</summary>
+    public string? SharedRun { get; init; }
+
+    /// <summary>It runs nowhere else, like the pod of a DaemonSet.</summary>
+    public bool BelongsToNode { get; init; }
+}
+
+/// <summary>The jobs or pods of a scheduler. Only the controller touches them. Failures are a <see cref="SchedulerException"/>.</summary>
+internal interface IWorkloads
+{
+    /// <summary>By node. The number of calls to the scheduler does not grow with that of the nodes.</summary>
+    Task<ILookup<string, Tenant>> ListAsync(IReadOnlySet<string> nodes, CancellationToken stop);
+
+    /// <summary>Writes the cause where a mark would make that impossible. Pods get an Event afterwards instead.</summary>
+    Task TellAsync(IReadOnlyList<(Step Mark, Tenant Tenant)> lost, CancellationToken stop) => Task.CompletedTask;
+
+    /// <summary>Ends the pods of a node that has just been declared out of service.</summary>
+    /// <returns>What was done; null: nothing.</returns>
+    Task<string?> EvictAsync(Step step, CancellationToken stop) => Task.FromResult<string?>(null);
+
+    /// <summary>Keeps a job, or all tasks of an array, from starting again.</summary>
+    /// <returns>False: it has ended for good.</returns>
+    Task<bool> HoldAsync(string job, CancellationToken stop) => Task.FromResult(false);
+
+    /// <param name="name">slurm or kubernetes.</param>
+    static IWorkloads Create(string name) =>
+        name == "slurm"
+            ? new SlurmJobs(new Tool("squeue").RunAsync, new Tool("scontrol").RunAsync)
+            : new KubernetesPods(Kubectl.RunAsync);
+}

@@ -1,0 +1,91 @@
+# shellcheck shell=bash disable=SC2016,SC2034,SC2154 # shares variables with suite.sh
+# What the controller does to Slurm's jobs. The kernels are stand-ins; ./x e2e jobs has real ones.
+controller=1 base_settings='{interval_ms: 2000}'
+rasd_options=(--sources kdump)
+# shellcheck source=tests/schedulers/crashes.sh
+. "$here/crashes.sh"
+
+field() { squeue -h -t all -j "$1" -O "$2:0"; }
+field_is() { equal "$(field "$1" "$2")" "$3"; }
+holds() { admin audit | grep -c 'hold.*job' || true; }
+
+# crash NODE JOB
+crash() {
+    signed_panic "$1" "/system.slice/slurmstepd.scope/job_$(field "$2" JobID)/step_batch"
+    await_handler "$1"
+    eventually shows '.running != null' events show "$incident"
+}
+
+# Slurm would wait two minutes before it starts a requeued job.
+run_on() {
+    eventually field_is "$2" State PENDING
+    scontrol update "JobId=$2" StartTime=now "ReqNodeList=$1"
+    eventually field_is "$2" NodeList "$1"
+}
+
+recover() {
+    restart "$1"
+    eventually is_free "$1"
+}
+
+settings '{}'
+set_up
+mkdir spool-other1
+sed 's|/spool$|/spool-other1|; s|/slurmd.pid$|/other1.pid|' slurm.conf >other1.conf
+spawn slurmd-other1 slurmd -D -N other1 -f "$PWD/other1.conf"
+start_cluster
+admit_agents
+join_agent
+admin transfer --to n1 >>report.log || shows '.master == "n1"' status
+eventually shows '.node == "n1" and .known_count == 4' scheduler status
+
+array=$(sbatch --parsable --array=1-3 --begin=now+1hour -J train --wrap 'sleep 600')
+scancel "${array}_2"
+run_on n3 "${array}_1"
+odd=$(sbatch --parsable --no-requeue -J $'a|b\n1|1|root|n3' -w n3 --wrap 'sleep 600')
+bystander=$(sbatch --parsable -w other1 --wrap 'sleep 600')
+eventually field_is "$odd" State RUNNING
+eventually field_is "$bystander" State RUNNING
+scontrol update "JobId=$odd" 'AdminComment={"ticket": "it'\''s 5"}'
+crash n3 "${array}_1"
+first=$incident
+shows ".lost_count == 2 and ([.lost[].title] | sort) == [\"a|b\\n1|1|root|n3\", \"train\"] and
+    .running.name == \"${array}_1\" and .running.owner == \"root\" and .repeat_suspect == null" events show "$incident"
+field_is "${array}_1" admin_comment "ClusterRas=\"incident $incident on n3: $(state n3 | sed 's/[^:]*: //')\""
+[[ $(field "$odd" admin_comment) == '{"ticket": "it'\''s 5"} ClusterRas="incident '"$incident on n3: panic"* ]]
+field_is "$bystander" admin_comment '(null)'
+field_is "${array}_3" admin_comment '(null)'
+shows "[.incidents[].id] == [$incident]" events list --job "$array"
+shows '.incidents == []' events list --job "$bystander"
+passed "the node's jobs are listed and told, whatever their names and comments; no other job is"
+
+recover n3
+run_on other1 "${array}_1"
+crash other1 "${array}_1"
+eventually shows ".repeat_suspect == {kind: \"job\", id: \"$array\", node_count: 2}" events show "$first"
+[[ $(field "${array}_1" admin_comment) == "ClusterRas=\"incident $incident on other1: "*([^=]) ]]
+next_pass
+equal "$(holds)" 0
+[[ $(field "${array}_1" PriorityLong) != 0 ]]
+passed "the same job in the same crash on a second node is named, but not held by default"
+
+settings '{hold_suspects: true}'
+eventually field_is "${array}_1" Reason JobHeldAdmin
+eventually shows 'any(.attachments[]; .name == "scheduler-hold" and .state == "complete")' events show "$incident"
+field_is "${array}_3" PriorityLong 0
+[[ $(field "$bystander" PriorityLong) != 0 ]]
+equal "$(holds)" 1
+admin events show "$incident" >>report.log
+passed "hold_suspects holds its array, with an audit record, and not the job that was only there"
+
+recover other1
+scontrol release "${array}_1"
+settings '{hold_suspects: true, tell_jobs: false}'
+run_on n3 "${array}_1"
+second=$incident
+crash n3 "${array}_1"
+next_pass
+equal "$(holds)" 1
+[[ $(field "${array}_1" PriorityLong) != 0 && $(field "${array}_1" admin_comment) == *" $second on other1"* ]]
+eventually shows '.lost_jobs == 5' stats
+passed "an administrator's release stands, tell_jobs turns the comment off, and the trends count the jobs"
