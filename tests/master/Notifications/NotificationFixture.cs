@@ -27,6 +27,8 @@ internal sealed class NotificationFixture : TimeProvider, INotificationDelivery
     /// <summary>The receiver takes requests and never answers.</summary>
     public bool Hangs { get; set; }
 
+    public bool AwaitsCasualties { get; set; }
+
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
     public bool IsAtMostOnce => false;
@@ -75,6 +77,9 @@ internal sealed class NotificationFixture : TimeProvider, INotificationDelivery
             new(AttachmentTypes.Dump, AttachmentSources.Kdump, 0, "") { Location = "/crash/vmcore", State = state }
         );
 
+    public void Attach(IncidentId id, Attachment attachment) =>
+        Known.Log(new EntryPayload.Attached(id, attachment, default));
+
     /// <summary>A new master, which has only the ledger.</summary>
     public void FailOver()
     {
@@ -89,9 +94,6 @@ internal sealed class NotificationFixture : TimeProvider, INotificationDelivery
         }
     }
 
-    private void Attach(IncidentId id, Attachment attachment) =>
-        Known.Log(new EntryPayload.Attached(id, attachment, default));
-
     private Words Words(int node, EventKind kind, string text, ReportDoor origin)
     {
         var words = Known.Word(1, node, kind, ++msgid, text.Length > 0 ? new EventDetail.Text(text) : null);
@@ -102,7 +104,7 @@ internal sealed class NotificationFixture : TimeProvider, INotificationDelivery
     {
         queue ??= new ChannelQueue(Channel, this);
         var status = Known.Status() with { At = Known.Now + now };
-        var plan = new NotificationPlan(status, (long)now.TotalMilliseconds, now);
+        var plan = new NotificationPlan(status, (long)now.TotalMilliseconds, now) { AwaitsCasualties = AwaitsCasualties };
         foreach (var incident in status.Book.Incidents.Values.Where(one => queue.RunningOf(one.Id) is null))
         {
             var due = NotificationPlan

@@ -134,6 +134,21 @@ public sealed class UpdateTests
             .ShouldBe([(0.25, "5ig"), (1, "")]);
     }
 
+    [Fact]
+    public void WithAScheduler_ItWaitsForTheLostJobsToo()
+    {
+        chat.AwaitsCasualties = true;
+        var id = chat.Open(2, EventKind.Panic, origin: ReportDoor.KernelModule);
+        chat.AttachTrace(id);
+        chat.AttachTrace(chat.Open(3, EventKind.Panic, origin: ReportDoor.KernelModule));
+        chat.Run(0.5);
+        var mark = new Attachment(AttachmentTypes.Action, AttachmentSources.Policy, 0, "");
+        chat.Attach(id, mark with { Name = ActionNames.SchedulerMark, Casualties = new(1, 1, [new("job", "7")]) });
+        chat.Run(5);
+
+        chat.Sent.Select(one => (one.At.TotalSeconds, one.Message.Details.Lost)).ShouldBe([(0.5, "job 7"), (1, "")]);
+    }
+
     [Theory]
     [InlineData(FeatureLevels.Attachments, true, 1)]
     [InlineData(FeatureLevels.Safeguards, false, 2)]
