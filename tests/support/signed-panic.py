@@ -16,10 +16,10 @@ def send(kind, peer, number, body=b""):
 for number, peer in enumerate(peers * 3, 1):
     send(1, peer, number)
 for cgroup in sys.argv[2:]:
-    log = f"""[ 9.0] Kernel panic - not syncing: synthetic
-[ 9.0] Call Trace:
-[ 9.0]  panic+0x118/0x2f4
-[ 9.0]  test_fault+0x16/0x20
+    log = f"""[    9.000000] Kernel panic - not syncing: synthetic
+[    9.000000] Call Trace:
+[    9.000000]  panic+0x118/0x2f4
+[    9.000000]  test_fault+0x16/0x20
 ** running task: pid=312 uid=0 comm=a.out cgroup={cgroup} **
 """
     cipher = ["openssl", "enc", "-aes-256-ctr", "-K", hmac.digest(key, b"clusterras log key 1", "sha256").hex(), "-iv", event[:12].hex() + "0" * 8]

@@ -90,7 +90,6 @@ internal static class SlurmScenarios
             cluster,
             "--job-name=crasher",
             "--nodes=2",
-            "--batch=head",
             $"--wrap=srun --export=HEAD={cluster.Home},PATH=/e2e:/usr/bin:/bin /bin/sh -c '{Rank}'"
         );
         var pidFile = Path.Combine(cluster.Home, "rank.pid");
@@ -139,7 +138,7 @@ internal static class SlurmScenarios
             SlurmdParameters=config_overrides
             SchedulerParameters=batch_sched_delay=0
             {ofNode}
-            NodeName=head NodeAddr={Network.Address(Network.Router, 0)} CPUs=2 Features=head
+            NodeName=head NodeAddr={Network.Address(Network.Router, 0)} CPUs=2
             NodeName=n3 NodeAddr={Network.Address(Guest.Node, 0)} CPUs=2
             PartitionName=all Nodes=ALL Default=YES
 
