@@ -81,6 +81,7 @@ passed "hold_suspects holds its array, with an audit record, and not the job tha
 recover other1
 scontrol release "${array}_1"
 settings '{hold_suspects: true, tell_jobs: false}'
+next_pass
 run_on n3 "${array}_1"
 second=$incident
 crash n3 "${array}_1"
