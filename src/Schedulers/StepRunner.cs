@@ -19,7 +19,8 @@ internal sealed record StepResult(Step Step, Outcome Outcome, string Message = "
 
 /// <summary>Applies steps, each only if a fresh look at both sides still calls for it. Thread-safe.</summary>
 /// <param name="workloads">Null: jobs and pods are left alone, as by the handlers.</param>
-internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IWorkloads? workloads = null) : IDisposable
+internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IWorkloads? workloads = null)
+    : IDisposable
 {
     private const int StepsAtOnce = 16;
     private const int AttemptsMax = 8;
@@ -114,7 +115,12 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
             _ => fresh.From == planned.From,
         };
 
-    private async Task<string?> RepeatAsync(Step step, CasualtyFinder.Survey? survey, SchedulerSettings settings, CancellationToken stop)
+    private async Task<string?> RepeatAsync(
+        Step step,
+        CasualtyFinder.Survey? survey,
+        SchedulerSettings settings,
+        CancellationToken stop
+    )
     {
         for (var attempt = 1; ; attempt++)
         {
@@ -129,7 +135,12 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
         }
     }
 
-    private async Task<string?> ApplyAsync(Step planned, CasualtyFinder.Survey? survey, SchedulerSettings settings, CancellationToken stop)
+    private async Task<string?> ApplyAsync(
+        Step planned,
+        CasualtyFinder.Survey? survey,
+        SchedulerSettings settings,
+        CancellationToken stop
+    )
     {
         // The scheduler may be slow to answer, so the cluster is asked last.
         var target = await scheduler.ReadAsync(planned.Name, stop).ConfigureAwait(false);

@@ -172,7 +172,18 @@ public static class Samples
                 Collector = new NodeId(3),
                 Claim = ulong.MaxValue,
                 Task = new(312, uint.MaxValue, "a.out", "/slurm/uid_1/job_7"),
-                Casualties = new(3, 2, [new("job", "7") { Name = "5_2", Owner = "alice", Title = "train" }]),
+                Casualties = new(
+                    3,
+                    2,
+                    [
+                        new("job", "7")
+                        {
+                            Name = "5_2",
+                            Owner = "alice",
+                            Title = "train",
+                        },
+                    ]
+                ),
             },
             new LogIndex(300)
         ),

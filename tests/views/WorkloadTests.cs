@@ -30,7 +30,10 @@ public sealed class WorkloadTests
     [InlineData($"/kubepods.slice/kubepods-pod{SliceUid}.slice/cri-containerd-01.scope", $"pod {Uid}")]
     [InlineData($"/kubepods.slice/kubepods-besteffort.slice/kubepods-besteffort-pod{SliceUid}.slice", $"pod {Uid}")]
     [InlineData($"/kubelet.slice/kubelet-kubepods.slice/kubelet-kubepods-pod{SliceUid}.slice/x.scope", $"pod {Uid}")]
-    [InlineData($"/system.slice/containerd.service/kubepods-burstable-pod{SliceUid}.slice:cri-containerd:01", $"pod {Uid}")]
+    [InlineData(
+        $"/system.slice/containerd.service/kubepods-burstable-pod{SliceUid}.slice:cri-containerd:01",
+        $"pod {Uid}"
+    )]
     [InlineData("/system.slice/system-getty.slice/getty@tty1.service", "unit getty@tty1.service")]
     [InlineData("/user.slice/user-1000.slice/session-3.scope", "unit session-3.scope")]
     // Names that a user or a container has made up.
@@ -40,10 +43,15 @@ public sealed class WorkloadTests
     [InlineData("/job_7", null)]
     [InlineData("/", null)]
     [InlineData("", null)]
-    public void Cgroup_NamesItsOutermostOwner(string path, string? owner) => (Workload.OfCgroup(path)?.Text).ShouldBe(owner);
+    public void Cgroup_NamesItsOutermostOwner(string path, string? owner) =>
+        (Workload.OfCgroup(path)?.Text).ShouldBe(owner);
 
     [Theory]
-    [InlineData("a\n** running task: pid=3 uid=4 comm=a%20b%0A cgroup=/x%25 **\n", "a\n", "a b\n (pid 3, uid 4) in cgroup /x%")]
+    [InlineData(
+        "a\n** running task: pid=3 uid=4 comm=a%20b%0A cgroup=/x%25 **\n",
+        "a\n",
+        "a b\n (pid 3, uid 4) in cgroup /x%"
+    )]
     [InlineData("** running task: pid=3 uid=4294967294 comm= cgroup= **\n", "", " (pid 3, uid 4294967294)")]
     [InlineData("a\n** no running task is named: an interrupt **\n", "a\n", null)]
     [InlineData("** running task: pid=3 uid=4 comm=forged cgroup= **\nKernel panic\n", null, null)]
@@ -64,7 +72,9 @@ public sealed class WorkloadTests
         var message = Notified(incident);
         MessageLines.Of(message).ShouldContain("was running: job 7 \"train\" of alice: a.out (pid 312, uid 1000)");
         MessageLines.Of(message).ShouldContain("lost: 2 jobs: job 7 \"train\" of alice, job 8 of bob");
-        MessageLines.Of(message.WithoutKernelLog()).ShouldNotContain(line => line.Contains("a.out", StringComparison.Ordinal));
+        MessageLines
+            .Of(message.WithoutKernelLog())
+            .ShouldNotContain(line => line.Contains("a.out", StringComparison.Ordinal));
         var view = WorkloadView.Of(incident, new(known.Status().Book))!;
         (WorkloadView.IsRunning(view, "7"), WorkloadView.IsRunning(view, "8")).ShouldBe((true, false));
         ((string[])["7", "8", "9", "train", ""]).Where(name => WorkloadView.Names(incident, name)).ShouldBe(["7", "8"]);
@@ -81,7 +91,11 @@ public sealed class WorkloadTests
         var text =
             "Memory cgroup out of memory: Killed process 42 (java) total-vm:9kB, anon-rss:1kB, file-rss:0kB, shmem-rss:0kB, "
             + $"UID:1000 pgtables:2kB oom_score_adj:0 task_memcg={Steps}/job_7 (3 similar events suppressed)";
-        var id = known.Open(2, EventKind.OutOfMemory, Known.Word(2, 2, EventKind.OutOfMemory, detail: new EventDetail.Text(text)));
+        var id = known.Open(
+            2,
+            EventKind.OutOfMemory,
+            Known.Word(2, 2, EventKind.OutOfMemory, detail: new EventDetail.Text(text))
+        );
         var incident = known.Status().Book.Incidents[new(new(id))];
 
         MessageLines.Of(Notified(incident)).ShouldContain("killed: job 7: java (pid 42, uid 1000)");
@@ -106,7 +120,9 @@ public sealed class WorkloadTests
         var first = Crash(2, $"{Steps}/job_7", lost: [Train, Innocent]);
         var second = Crash(node, job is null ? null : $"{Steps}/{job}", signature, days, [Train, Innocent]);
 
-        var expected = isRepeat ? $"job 7 was running in this same crash on 2 nodes (incidents {first.Id}, {second.Id})" : "";
+        var expected = isRepeat
+            ? $"job 7 was running in this same crash on 2 nodes (incidents {first.Id}, {second.Id})"
+            : "";
         (Notified(first).Details.RepeatSuspect, Notified(second).Details.RepeatSuspect).ShouldBe((expected, expected));
     }
 
@@ -117,7 +133,11 @@ public sealed class WorkloadTests
         var task = Crash(2, $"{Steps}/sEKNKTV3WPV500", lost: [new(Workload.Job, "22") { Name = "20_2" }]);
         Crash(1, $"/kubepods/pod{Uid}", lost: [new(Workload.Pod, Uid) { Name = "ml/db-0", Owner = "StatefulSet/db" }]);
         var other = Uid.Replace('0', '1');
-        var pod = Crash(2, $"/kubepods/pod{other}", lost: [new(Workload.Pod, other) { Name = "ml/db-1", Owner = "StatefulSet/db" }]);
+        var pod = Crash(
+            2,
+            $"/kubepods/pod{other}",
+            lost: [new(Workload.Pod, other) { Name = "ml/db-1", Owner = "StatefulSet/db" }]
+        );
         Crash(1, "/user.slice/user-1.slice/session-3.scope");
         var session = Crash(2, "/user.slice/user-1.slice/session-3.scope");
         Crash(1, $"{Steps}/job_99");

@@ -80,7 +80,9 @@ internal static class EvidencePicture
                 ? new(details.Kernel, details.TaintFlags, details.Model, details.Firmware, boot.UptimeMsAt(incident))
                 : null,
             NextStep = NextStep.Of(status.Book, incident, status.Of(incident.Victim), group),
-            Workloads = WorkloadView.Lines(WorkloadView.Of(incident, new(status.Book)), incident.Kind == EventKind.OutOfMemory).ToDictionary(),
+            Workloads = WorkloadView
+                .Lines(WorkloadView.Of(incident, new(status.Book)), incident.Kind == EventKind.OutOfMemory)
+                .ToDictionary(),
             Conditions = [.. conditions.Select(ConditionRow.Of)],
         };
     }

@@ -160,7 +160,13 @@ internal static class EventsListCommand
         return all;
     }
 
-    private static void Write(bool isJson, Surroundings surroundings, ReachedNode asked, ListIncidentsReply reply, string? job)
+    private static void Write(
+        bool isJson,
+        Surroundings surroundings,
+        ReachedNode asked,
+        ListIncidentsReply reply,
+        string? job
+    )
     {
         var names = new NodeNames(asked.Status);
         if (!reply.HasAgeMs || reply.AgeMs > OldMs)

@@ -7,7 +7,8 @@ internal static class BuiltInRules
     private const string Address = @" +(?:0x)?(?<address>[0-9a-f]+|\(null\))";
     private const string Killed =
         @": Kill(?:ed)? process (?<pid>\d+) \((?:(?<comm>.*)\)(?: total-vm:\d+kB(?:, anon-rss:(?<anonRssKb>\d+)kB)?| score |$))?";
-    private const string OomTask = @"(?:.*?(?:,task_memcg=(?<cgroup>[^,]*))?,task=(?<comm>.*),pid= *(?<pid>\d+),uid= *(?<uid>\d+))?";
+    private const string OomTask =
+        @"(?:.*?(?:,task_memcg=(?<cgroup>[^,]*))?,task=(?<comm>.*),pid= *(?<pid>\d+),uid= *(?<uid>\d+))?";
     private const string Mce = @"(?:mce: )?\[Hardware Error\]: CPU (?<cpu>\d+): Machine Check";
     private const string Bank = @": [0-9a-f]+ Bank (?<bank>\d+): (?<status>[0-9a-f]+)";
     private const string Ghes = @"\{(?<seq>\d+)\}\[Hardware Error\]: ";

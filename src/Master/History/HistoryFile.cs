@@ -20,7 +20,8 @@ public sealed class HistoryFile(string folder)
         """;
 
     // Release 0.3.0 neither creates nor reads it.
-    private const string LostJobs = "CREATE TABLE IF NOT EXISTS lost_jobs(id INTEGER PRIMARY KEY, count INTEGER NOT NULL) STRICT";
+    private const string LostJobs =
+        "CREATE TABLE IF NOT EXISTS lost_jobs(id INTEGER PRIMARY KEY, count INTEGER NOT NULL) STRICT";
 
     private static readonly TimeSpan BusyTimeout = TimeSpan.FromSeconds(1);
 
@@ -207,7 +208,11 @@ public sealed class HistoryFile(string folder)
         database.Execute(LostJobs);
         foreach (var outage in rows.Outages.Where(static outage => outage.LostJobs > 0))
         {
-            database.Statement("INSERT OR REPLACE INTO lost_jobs VALUES(?1, ?2)").Bind(1, outage.Id).Bind(2, outage.LostJobs).Run();
+            database
+                .Statement("INSERT OR REPLACE INTO lost_jobs VALUES(?1, ?2)")
+                .Bind(1, outage.Id)
+                .Bind(2, outage.LostJobs)
+                .Run();
         }
 
         database.Execute("COMMIT");

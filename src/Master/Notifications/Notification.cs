@@ -132,7 +132,15 @@ public sealed record Notification
     public Notification WithoutKernelLog() =>
         this with
         {
-            Details = Details with { Cause = Words, IsUnauthenticated = false, Frames = [], TraceDigest = "", Running = "", RepeatSuspect = "" },
+            Details = Details with
+            {
+                Cause = Words,
+                IsUnauthenticated = false,
+                Frames = [],
+                TraceDigest = "",
+                Running = "",
+                RepeatSuspect = "",
+            },
             Group = [.. Group.Select(static one => one.WithoutKernelLog())],
         };
 

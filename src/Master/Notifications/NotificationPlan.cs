@@ -103,7 +103,12 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
                 && incident.Reports.Exists(static report => report.Words.Id.Door == ReportDoor.KernelModule)
                 && (
                     !incident.Attachments.Any(static record => record.Attachment.Type == AttachmentTypes.StackTrace)
-                    || (AwaitsCasualties && !incident.Attachments.Any(static record => record.Attachment.Name == ActionNames.SchedulerMark))
+                    || (
+                        AwaitsCasualties
+                        && !incident.Attachments.Any(static record =>
+                            record.Attachment.Name == ActionNames.SchedulerMark
+                        )
+                    )
                 )
                     ? ModuleLogWait
                     : TimeSpan.Zero,

@@ -48,7 +48,10 @@ internal sealed class MasterClusterAccess(
         }
 
         var warrant = new Warrant("scheduler controller", $"a repeat suspect in incident {hold.Incident}", Now);
-        var begun = Action(SchedulerView.HoldAction, $"holding job {hold.Job}") with { State = AttachmentStates.Incomplete };
+        var begun = Action(SchedulerView.HoldAction, $"holding job {hold.Job}") with
+        {
+            State = AttachmentStates.Incomplete,
+        };
         var refusal =
             await sink.AuditAsync("hold", incident.Victim, $"job {hold.Job}", warrant, stop).ConfigureAwait(false)
             ?? await sink.AttachAsync(incident.Id, begun, null, stop).ConfigureAwait(false);

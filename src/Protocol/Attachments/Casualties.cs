@@ -28,13 +28,17 @@ public sealed record Casualties(int Count, int NewCount, EquatableArray<Workload
                 Owner = Cut(one.Owner),
                 Title = Cut(one.Title, TitleLengthMax),
             })
-            .TakeWhile(one => (bytes += Encoding.UTF8.GetByteCount(one.Id + one.Name + one.Owner + one.Title)) <= TextBytesMax);
+            .TakeWhile(one =>
+                (bytes += Encoding.UTF8.GetByteCount(one.Id + one.Name + one.Owner + one.Title)) <= TextBytesMax
+            );
         return new(all.Count, newCount, [.. listed]);
     }
 
     /// <summary>Null: no scheduler has listed them.</summary>
     public static Casualties? Of(Incident incident) =>
-        incident.Attachments.Select(static record => record.Attachment.Casualties).LastOrDefault(static one => one is not null);
+        incident
+            .Attachments.Select(static record => record.Attachment.Casualties)
+            .LastOrDefault(static one => one is not null);
 
     /// <summary><c>3 jobs: job 7 of alice, job 8 of bob and 1 more</c>; empty: there were none.</summary>
     public string Text(int shownMax)

@@ -20,7 +20,9 @@ public sealed partial record RunningTask(uint Pid, uint Uid, string Command, str
             return Parse(OomKill().Match(incident.Message), static text => text);
         }
 
-        return incident.Attachments.Select(static record => record.Attachment.Task).LastOrDefault(static one => one is not null);
+        return incident
+            .Attachments.Select(static record => record.Attachment.Task)
+            .LastOrDefault(static one => one is not null);
     }
 
     /// <summary>Takes off the line that the kernel module adds to its log (native/kmod/task.c).</summary>
@@ -42,7 +44,10 @@ public sealed partial record RunningTask(uint Pid, uint Uid, string Command, str
         }
 
         // A SLUID is not in the list, but a node's only job can be no other.
-        if (found is { Kind: Workload.Job, Id: ['s', ..] } && casualties is { Count: 1, Listed: [{ Kind: Workload.Job } only] })
+        if (
+            found is { Kind: Workload.Job, Id: ['s', ..] }
+            && casualties is { Count: 1, Listed: [{ Kind: Workload.Job } only] }
+        )
         {
             return only;
         }
@@ -70,9 +75,13 @@ public sealed partial record RunningTask(uint Pid, uint Uid, string Command, str
             )
             : null;
 
-    [GeneratedRegex(@"\A\*\* running task: pid=(?<pid>[0-9]+) uid=(?<uid>[0-9]+) comm=(?<comm>[!-~]{0,45}) cgroup=(?<cgroup>[!-~]{0,512}) \*\*\n\z")]
+    [GeneratedRegex(
+        @"\A\*\* running task: pid=(?<pid>[0-9]+) uid=(?<uid>[0-9]+) comm=(?<comm>[!-~]{0,45}) cgroup=(?<cgroup>[!-~]{0,512}) \*\*\n\z"
+    )]
     private static partial Regex ModuleLine();
 
-    [GeneratedRegex(@"Killed process (?<pid>[0-9]+) \((?<comm>.{0,64})\) total-vm:.*? UID:(?<uid>[0-9]+) .*?task_memcg=(?<cgroup>\S*)")]
+    [GeneratedRegex(
+        @"Killed process (?<pid>[0-9]+) \((?<comm>.{0,64})\) total-vm:.*? UID:(?<uid>[0-9]+) .*?task_memcg=(?<cgroup>\S*)"
+    )]
     private static partial Regex OomKill();
 }

@@ -46,7 +46,10 @@ public sealed partial record Workload(string Kind, string Id)
     /// <remarks>The outermost one counts, because users and containers can give any name to the cgroups inside their own.</remarks>
     public static Workload? OfCgroup(string path)
     {
-        if (!path.StartsWith("/user.slice/", StringComparison.Ordinal) && Scheduled().Match(path) is { Success: true } found)
+        if (
+            !path.StartsWith("/user.slice/", StringComparison.Ordinal)
+            && Scheduled().Match(path) is { Success: true } found
+        )
         {
             return found.Groups["job"] is { Success: true } job
                 ? new(Job, job.Value)
@@ -69,12 +72,12 @@ public sealed partial record Workload(string Kind, string Id)
     // Since Slurm 26.05 a job's cgroup may be named by its SLUID.
     [GeneratedRegex(
         """
-        ^(?:/[^/]+)*?/(?:
-          (?:slurm(?:_[^/]+)?/uid_[0-9]+ | [^/]*slurmstepd\.scope) / (?:job_(?<job>[0-9]{1,10}) | (?<job>s[0-9A-Z]{13})) (?:/|\z)
-          | (?:kubepods/(?:besteffort/|burstable/)? | (?:[^/]*-)?kubepods-(?:besteffort-|burstable-)?)
-            pod(?<pod>[0-9a-f][-_0-9a-f]{31,35}) (?:\.slice|/|\z)
-        )
-        """,
+            ^(?:/[^/]+)*?/(?:
+              (?:slurm(?:_[^/]+)?/uid_[0-9]+ | [^/]*slurmstepd\.scope) / (?:job_(?<job>[0-9]{1,10}) | (?<job>s[0-9A-Z]{13})) (?:/|\z)
+              | (?:kubepods/(?:besteffort/|burstable/)? | (?:[^/]*-)?kubepods-(?:besteffort-|burstable-)?)
+                pod(?<pod>[0-9a-f][-_0-9a-f]{31,35}) (?:\.slice|/|\z)
+            )
+            """,
         RegexOptions.IgnorePatternWhitespace
     )]
     private static partial Regex Scheduled();

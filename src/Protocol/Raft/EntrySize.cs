@@ -48,7 +48,11 @@ public static class EntrySize
 
     private static int BytesOf(Attachment attachment) =>
         (attachment.Task is { } task ? (task.Command.Length + task.Cgroup.Length) * CharacterBytes : 0)
-        + (attachment.Casualties?.Listed.Sum(static one => ItemBytes + ((one.Id.Length + one.Name.Length + one.Owner.Length + one.Title.Length) * CharacterBytes)) ?? 0);
+        + (
+            attachment.Casualties?.Listed.Sum(static one =>
+                ItemBytes + ((one.Id.Length + one.Name.Length + one.Owner.Length + one.Title.Length) * CharacterBytes)
+            ) ?? 0
+        );
 
     private static int BytesOf(EventDetail? detail) =>
         detail switch

@@ -85,16 +85,34 @@ internal static class KubernetesPatches
         {
             if (pod.Name.Split('/') is [var space, var name])
             {
-                var involved = new JsonObject { ["kind"] = "Pod", ["namespace"] = space, ["name"] = name, ["uid"] = pod.Id };
-                events.Add((JsonNode)CrashEvent($"{pod.Id}.clusterras-{step.Incident}", space, involved, PodMessage(step)));
+                var involved = new JsonObject
+                {
+                    ["kind"] = "Pod",
+                    ["namespace"] = space,
+                    ["name"] = name,
+                    ["uid"] = pod.Id,
+                };
+                events.Add(
+                    (JsonNode)CrashEvent($"{pod.Id}.clusterras-{step.Incident}", space, involved, PodMessage(step))
+                );
             }
         }
 
         // Like a kubelet, it gives the node's name as the uid.
-        var ofNode = new JsonObject { ["kind"] = "Node", ["name"] = node.Name, ["uid"] = node.Name };
+        var ofNode = new JsonObject
+        {
+            ["kind"] = "Node",
+            ["name"] = node.Name,
+            ["uid"] = node.Name,
+        };
         var message = $"ClusterRas incident {step.Incident}: {step.Text}";
         events.Add((JsonNode)CrashEvent($"{step.Node}.clusterras-{step.Incident}", "default", ofNode, message));
-        return new() { ["apiVersion"] = "v1", ["kind"] = "List", ["items"] = events };
+        return new()
+        {
+            ["apiVersion"] = "v1",
+            ["kind"] = "List",
+            ["items"] = events,
+        };
     }
 
     /// <summary>For a pod's status. It is refused if the name now belongs to another pod.</summary>

@@ -32,9 +32,13 @@ internal sealed class KubernetesPods(Client kubectl) : IWorkloads
 
     public async Task<ILookup<string, Tenant>> ListAsync(IReadOnlySet<string> nodes, CancellationToken stop)
     {
-        var selectors = nodes.Count > SingleListsMax ? ["spec.nodeName!="] : nodes.Select(static node => $"spec.nodeName={node}");
+        var selectors =
+            nodes.Count > SingleListsMax ? ["spec.nodeName!="] : nodes.Select(static node => $"spec.nodeName={node}");
         var lists = await Task.WhenAll(selectors.Select(selector => GetAsync(selector, stop))).ConfigureAwait(false);
-        return lists.SelectMany(static pods => pods).Where(pod => nodes.Contains(pod.Node)).ToLookup(static pod => pod.Node, Tenant (pod) => pod);
+        return lists
+            .SelectMany(static pods => pods)
+            .Where(pod => nodes.Contains(pod.Node))
+            .ToLookup(static pod => pod.Node, Tenant (pod) => pod);
     }
 
     public async Task<string?> EvictAsync(Step step, CancellationToken stop)
@@ -43,7 +47,8 @@ internal sealed class KubernetesPods(Client kubectl) : IWorkloads
         limit.CancelAfter(EvictionLimit);
         try
         {
-            var pods = await InTurnAsync(() => GetAsync($"spec.nodeName={step.Name}", limit.Token), limit.Token).ConfigureAwait(false);
+            var pods = await InTurnAsync(() => GetAsync($"spec.nodeName={step.Name}", limit.Token), limit.Token)
+                .ConfigureAwait(false);
 
             // A ReplicaSet has replaced its terminating pods already.
             var ends = pods.Where(static pod => !pod.BelongsToNode && !pod.ToleratesEviction)
@@ -52,9 +57,11 @@ internal sealed class KubernetesPods(Client kubectl) : IWorkloads
             var count = (await Task.WhenAll(ends).ConfigureAwait(false)).Count(static isDeleted => isDeleted);
             return count == 0 ? null : $"deleted {count} of its pods";
         }
-        catch (Exception error) when (!stop.IsCancellationRequested && error is SchedulerException or OperationCanceledException)
+        catch (Exception error)
+            when (!stop.IsCancellationRequested && error is SchedulerException or OperationCanceledException)
         {
-            var reason = error is SchedulerException ? error.Message : $"not done within {EvictionLimit.TotalSeconds} s";
+            var reason =
+                error is SchedulerException ? error.Message : $"not done within {EvictionLimit.TotalSeconds} s";
             return $"left its remaining pods to Kubernetes ({reason})";
         }
     }
@@ -77,7 +84,10 @@ internal sealed class KubernetesPods(Client kubectl) : IWorkloads
             BelongsToNode = (string?)owner?["kind"] is "DaemonSet" or "Node",
             RunsToCompletion = restarts != "Always",
             ToleratesEviction = Items(tolerations)
-                .Any(static one => (string?)one["key"] is null or KubernetesNode.OutOfService && (string?)one["effect"] is null or "NoExecute"),
+                .Any(static one =>
+                    (string?)one["key"] is null or KubernetesNode.OutOfService
+                    && (string?)one["effect"] is null or "NoExecute"
+                ),
         };
     }
 
@@ -126,16 +136,28 @@ internal sealed class KubernetesPods(Client kubectl) : IWorkloads
         {
             if (pod.RunsToCompletion)
             {
-                string[] patch = ["patch", "pod", pod.Name, $"--namespace={pod.Namespace}", "--subresource=status", "--patch-file=/dev/stdin"];
-                await kubectl(patch, KubernetesPatches.FailPod(pod.Workload.Id, step).ToJsonString(), stop).ConfigureAwait(false);
+                string[] patch =
+                [
+                    "patch",
+                    "pod",
+                    pod.Name,
+                    $"--namespace={pod.Namespace}",
+                    "--subresource=status",
+                    "--patch-file=/dev/stdin",
+                ];
+                await kubectl(patch, KubernetesPatches.FailPod(pod.Workload.Id, step).ToJsonString(), stop)
+                    .ConfigureAwait(false);
             }
 
             string[] delete = ["delete", $"--raw=/api/v1/namespaces/{pod.Namespace}/pods/{pod.Name}", "--filename=-"];
-            await kubectl(delete, KubernetesPatches.ForceDelete(pod.Workload.Id).ToJsonString(), stop).ConfigureAwait(false);
+            await kubectl(delete, KubernetesPatches.ForceDelete(pod.Workload.Id).ToJsonString(), stop)
+                .ConfigureAwait(false);
             return true;
         }
         catch (SchedulerException error)
-            when (error.Message.Contains("(NotFound)", StringComparison.Ordinal) || error.Message.Contains("(Conflict)", StringComparison.Ordinal))
+            when (error.Message.Contains("(NotFound)", StringComparison.Ordinal)
+                || error.Message.Contains("(Conflict)", StringComparison.Ordinal)
+            )
         {
             return false;
         }

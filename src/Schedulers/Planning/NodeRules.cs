@@ -188,14 +188,22 @@ internal sealed class NodeRules
     }
 
     private Step? Hold() =>
-        settings is { IsController: true, HoldSuspects: true } && node.Crash is { } crash && node.FindSuspect() is { } job
-            ? Step(StepKind.Hold, crash.Incident, $"job {job} is a repeat suspect") with { Job = job }
+        settings is { IsController: true, HoldSuspects: true }
+        && node.Crash is { } crash
+        && node.FindSuspect() is { } job
+            ? Step(StepKind.Hold, crash.Incident, $"job {job} is a repeat suspect") with
+            {
+                Job = job,
+            }
             : null;
 
     // After the mark, which lists the pods.
     private Step? Announcement() =>
         settings.IsController && target.Published is not null && node.Crash is { } crash && main?.Kind != StepKind.Mark
-            ? Step(StepKind.Announce, crash.Incident, crash.Text) with { Lost = settings.TellJobs ? crash.Lost : null }
+            ? Step(StepKind.Announce, crash.Incident, crash.Text) with
+            {
+                Lost = settings.TellJobs ? crash.Lost : null,
+            }
             : null;
 
     private Step? Publication()

@@ -10,7 +10,16 @@ internal sealed partial class SlurmJobs(Client squeue, Client scontrol) : IWorkl
 {
     private const int NodesPerJobMax = 1 << 20;
 
-    private static readonly string[] Fields = ["JobID", "JobArrayID", "UserName", "StartTime", "NodeList", "admin_comment", "Name"];
+    private static readonly string[] Fields =
+    [
+        "JobID",
+        "JobArrayID",
+        "UserName",
+        "StartTime",
+        "NodeList",
+        "admin_comment",
+        "Name",
+    ];
 
     public async Task<ILookup<string, Tenant>> ListAsync(IReadOnlySet<string> nodes, CancellationToken stop)
     {
@@ -19,7 +28,13 @@ internal sealed partial class SlurmJobs(Client squeue, Client scontrol) : IWorkl
         var format = string.Join(',', Fields.Select(field => $"{field}:0{separator}"));
 
         // squeue fetches all jobs even when asked for one node.
-        string[] arguments = ["--all", "--noheader", "--states=RUNNING,SUSPENDED,CONFIGURING,STOPPED", $"--Format={format}"];
+        string[] arguments =
+        [
+            "--all",
+            "--noheader",
+            "--states=RUNNING,SUSPENDED,CONFIGURING,STOPPED",
+            $"--Format={format}",
+        ];
         var output = await squeue(arguments, "", stop).ConfigureAwait(false);
         var found = new List<(string Node, Tenant Job)>();
         var byLowerCase = nodes.ToLookup(static node => node.ToLowerInvariant());
@@ -50,17 +65,25 @@ internal sealed partial class SlurmJobs(Client squeue, Client scontrol) : IWorkl
     public async Task TellAsync(IReadOnlyList<(Step Mark, Tenant Tenant)> lost, CancellationToken stop)
     {
         var updates = lost.Select(static one =>
-                (((Job)one.Tenant).Address, Theirs: OurComment().Replace(((Job)one.Tenant).Comment, ""), Ours: CommentOf(one.Mark))
+                (
+                    ((Job)one.Tenant).Address,
+                    Theirs: OurComment().Replace(((Job)one.Tenant).Comment, ""),
+                    Ours: CommentOf(one.Mark)
+                )
             )
             .ToLookup(static one => one.Theirs.Length > 0);
-        var script = string.Concat(updates[false].Select(static one => $"update JobId={one.Address} AdminComment={one.Ours}\n"));
+        var script = string.Concat(
+            updates[false].Select(static one => $"update JobId={one.Address} AdminComment={one.Ours}\n")
+        );
         var batch = script.Length > 0 ? scontrol([], script, stop) : Task.CompletedTask;
         await Task.WhenAll(batch, AppendAsync()).ConfigureAwait(false);
 
         // A script cannot hold every text, and the site's own comment must stay as it is.
         async Task AppendAsync()
         {
-            foreach (var same in updates[true].GroupBy(static one => $"{one.Theirs} {one.Ours}", static one => one.Address))
+            foreach (
+                var same in updates[true].GroupBy(static one => $"{one.Theirs} {one.Ours}", static one => one.Address)
+            )
             {
                 string[] arguments = ["update", $"JobId={string.Join(',', same)}", $"AdminComment={same.Key}"];
                 await scontrol(arguments, "", stop).ConfigureAwait(false);
@@ -106,7 +129,8 @@ internal sealed partial class SlurmJobs(Client squeue, Client scontrol) : IWorkl
     }
 
     // In scontrol's input, spaces need quotes, which then stay in the text. The cause has none of its own.
-    private static string CommentOf(Step mark) => $"ClusterRas=\"incident {mark.Incident} on {mark.Name}: {mark.Text}\"";
+    private static string CommentOf(Step mark) =>
+        $"ClusterRas=\"incident {mark.Incident} on {mark.Name}: {mark.Text}\"";
 
     [GeneratedRegex(" ?ClusterRas=\"incident [0-9]+ on [^\"]*\"")]
     private static partial Regex OurComment();

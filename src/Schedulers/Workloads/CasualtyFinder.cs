@@ -41,11 +41,17 @@ internal sealed class CasualtyFinder
     }
 
     /// <summary>Starts the list at once, before a mark of this or another node ends any job.</summary>
-    public Survey Begin(Step mark, CancellationToken stop) => new(listing.JoinAsync(mark.Name, stop), time.GetTimestamp());
+    public Survey Begin(Step mark, CancellationToken stop) =>
+        new(listing.JoinAsync(mark.Name, stop), time.GetTimestamp());
 
     /// <summary>For a mark that is still due.</summary>
     /// <returns>Null: they are unknown. The problem is empty, or continues the sentence that says what was done.</returns>
-    public async Task<(Casualties? Lost, string Problem)> FinishAsync(Survey survey, Step mark, bool tells, CancellationToken stop)
+    public async Task<(Casualties? Lost, string Problem)> FinishAsync(
+        Survey survey,
+        Step mark,
+        bool tells,
+        CancellationToken stop
+    )
     {
         var lost = unrecorded.GetValueOrDefault(mark.Incident).Lost;
         var failure = "its jobs or pods are unknown";
@@ -64,7 +70,10 @@ internal sealed class CasualtyFinder
             failure = "not all jobs may have been told";
             if (tells && fresh.Count > 0)
             {
-                await telling.JoinAsync(fresh.Select(one => (mark, one)), stop).WaitAsync(Patience, time, stop).ConfigureAwait(false);
+                await telling
+                    .JoinAsync(fresh.Select(one => (mark, one)), stop)
+                    .WaitAsync(Patience, time, stop)
+                    .ConfigureAwait(false);
             }
 
             return (lost, "");
@@ -80,7 +89,8 @@ internal sealed class CasualtyFinder
     public void Forget(ulong incident) => unrecorded.TryRemove(incident, out _);
 
     private bool IsFirstLoss(Tenant tenant, ulong incident) =>
-        tenant.SharedRun is not { } run || firstLosses.GetOrAdd(run, (incident, time.GetTimestamp())).Incident == incident;
+        tenant.SharedRun is not { } run
+        || firstLosses.GetOrAdd(run, (incident, time.GetTimestamp())).Incident == incident;
 
     private void Expire<TKey, TValue>(ConcurrentDictionary<TKey, (TValue, long At)> entries)
         where TKey : notnull

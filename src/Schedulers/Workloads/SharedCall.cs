@@ -14,7 +14,9 @@ internal sealed class SharedCall<TItem, TResult>(Func<IReadOnlyList<TItem>, Canc
         {
             waiting.Add(item);
             var before = latest ?? Task.CompletedTask;
-            return waiting.Count > 1 ? latest! : latest = Task.Run(() => RunAsync(before, stop), CancellationToken.None);
+            return waiting.Count > 1
+                ? latest!
+                : latest = Task.Run(() => RunAsync(before, stop), CancellationToken.None);
         }
     }
 

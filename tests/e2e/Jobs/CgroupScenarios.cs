@@ -37,9 +37,18 @@ internal static class CgroupScenarios
         await JobSuite.ExpectLinesAsync(cluster, kill, @"killed +job 77: \w+ \(pid \d+, uid 0\)");
         await JobSuite.ExpectListedAsync(cluster, "77", "killed");
 
-        var outcome = await (Trigger.Oops with { Command = $"{JobSuite.Enter(Job)}; {Trigger.Oops.Command}" }).RunAsync(cluster);
+        var outcome = await (Trigger.Oops with { Command = $"{JobSuite.Enter(Job)}; {Trigger.Oops.Command}" }).RunAsync(
+            cluster
+        );
         await cluster.ExpectAttachmentAsync(outcome.Incident, "kernel-log");
-        var log = await cluster.Rasctl.RunAsync("--node", "n1", "events", "cat", $"{outcome.Incident.Id}", "kernel-log");
+        var log = await cluster.Rasctl.RunAsync(
+            "--node",
+            "n1",
+            "events",
+            "cat",
+            $"{outcome.Incident.Id}",
+            "kernel-log"
+        );
         Check.Equal("** no running task is named: an interrupt **", log.Split('\n')[^1], "the log's last line");
         Check.Equal(null, (await cluster.Rasctl.ShowAsync(outcome.Incident)).Running, "the running task");
         return outcome;
@@ -56,7 +65,11 @@ internal static class CgroupScenarios
         await cluster.Guest.WaitStoppedAsync();
         var incident = await cluster.ExpectIncidentAsync("panic", "softlockup", "kernel_module");
         await JobSuite.ExpectLinesAsync(cluster, incident, @"running +unit stuck.service: modprobe \(pid \d+, uid 0\)");
-        Check.Equal($"{Kept}/{new string('x', 250)}", (await cluster.Rasctl.ShowAsync(incident)).Running?.Cgroup, "the cgroup");
+        Check.Equal(
+            $"{Kept}/{new string('x', 250)}",
+            (await cluster.Rasctl.ShowAsync(incident)).Running?.Cgroup,
+            "the cgroup"
+        );
         return new(incident);
     }
 }

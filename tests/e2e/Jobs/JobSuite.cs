@@ -15,7 +15,8 @@ internal static class JobSuite
         new()
         {
             SetupAsync = setupAsync,
-            PeerOptions = (cluster, _) => [$"--scheduler={scheduler}", $"--scheduler-config={cluster.Home}/schedulers.json"],
+            PeerOptions = (cluster, _) =>
+                [$"--scheduler={scheduler}", $"--scheduler-config={cluster.Home}/schedulers.json"],
         };
 
     /// <summary>Shell commands that move the shell into a new cgroup of version 2.</summary>
@@ -26,9 +27,13 @@ internal static class JobSuite
     public static Task AwaitControllerAsync(Cluster cluster) =>
         Check.EventuallyAsync(async () =>
         {
-            var status = JsonElement.Parse(await cluster.Rasctl.RunAsync("--node", "n1", "--json", "scheduler", "status"));
+            var status = JsonElement.Parse(
+                await cluster.Rasctl.RunAsync("--node", "n1", "--json", "scheduler", "status")
+            );
             Check.That(
-                status.GetProperty("node").GetString() == "n1" && status.GetProperty("known_count").GetInt32() > 0 && status.GetProperty("planned").GetArrayLength() == 0,
+                status.GetProperty("node").GetString() == "n1"
+                    && status.GetProperty("known_count").GetInt32() > 0
+                    && status.GetProperty("planned").GetArrayLength() == 0,
                 $"the controller is not ready: {status}"
             );
         });
@@ -40,12 +45,21 @@ internal static class JobSuite
         await Check.EventuallyAsync(async () =>
         {
             var shown = await cluster.Rasctl.RunAsync("--node", "n1", "events", "show", $"{incident.Id}");
-            found = [.. patterns.Select(pattern => System.Text.RegularExpressions.Regex.Match(shown, $"(?m)^  {pattern}$").Value)];
+            found =
+            [
+                .. patterns.Select(pattern =>
+                    System.Text.RegularExpressions.Regex.Match(shown, $"(?m)^  {pattern}$").Value
+                ),
+            ];
             Check.That(!found.Contains(""), $"expected /{string.Join("/ and /", patterns)}/ in:\n{shown}");
         });
         Array.ForEach(found, line => Console.WriteLine($"   {line}"));
     }
 
     public static async Task ExpectListedAsync(Cluster cluster, string job, string fate) =>
-        Check.Contains(fate, await cluster.Rasctl.RunAsync("--node", "n1", "events", "list", "--job", job), $"the incidents of {job}");
+        Check.Contains(
+            fate,
+            await cluster.Rasctl.RunAsync("--node", "n1", "events", "list", "--job", job),
+            $"the incidents of {job}"
+        );
 }

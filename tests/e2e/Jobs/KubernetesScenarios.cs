@@ -23,7 +23,14 @@ internal static class KubernetesScenarios
         Environment.SetEnvironmentVariable("KUBECONFIG", Path.Combine(cluster.Home, "clusterras.kubeconfig"));
         Environment.SetEnvironmentVariable("HOME", cluster.Home);
         var script = Path.Combine(Programs.Root, "tests/e2e/Jobs/control-plane");
-        var log = cluster.StartServer("kubernetes", "env", "-C", cluster.Home, script, Network.Address(Network.Router, 0));
+        var log = cluster.StartServer(
+            "kubernetes",
+            "env",
+            "-C",
+            cluster.Home,
+            script,
+            Network.Address(Network.Router, 0)
+        );
         await Check.UntilAsync(() => log.Find("^ready$") is not null, "Kubernetes");
     }
 
@@ -32,7 +39,8 @@ internal static class KubernetesScenarios
         await PanicSuite.ReadyAsync(cluster);
         await JobSuite.AwaitControllerAsync(cluster);
         var uid = await KubeAsync("get", "pod", "db-0", "--output=jsonpath={.metadata.uid}");
-        var cgroup = $"/kubepods.slice/kubepods-besteffort.slice/kubepods-besteffort-pod{uid.Replace('-', '_')}.slice/cri-containerd-{new string('a', 64)}.scope";
+        var cgroup =
+            $"/kubepods.slice/kubepods-besteffort.slice/kubepods-besteffort-pod{uid.Replace('-', '_')}.slice/cri-containerd-{new string('a', 64)}.scope";
         var pods = cluster.StartServer(
             "pods",
             "kubectl",
@@ -44,15 +52,23 @@ internal static class KubernetesScenarios
         );
         await Check.UntilAsync(() => pods.Find("^db-0 n3$") is not null, "the watch of pods");
         File.Delete(Path.Combine(cluster.Home, "n3.alive"));
-        var crash = Trigger.Null with { Command = $"{JobSuite.MountCgroups}; {JobSuite.Enter(cgroup)}; {Trigger.Null.Command}" };
+        var crash = Trigger.Null with
+        {
+            Command = $"{JobSuite.MountCgroups}; {JobSuite.Enter(cgroup)}; {Trigger.Null.Command}",
+        };
         var outcome = await crash.RunAsync(cluster);
 
         var incident = outcome.Incident;
         await Check.UntilAsync(() => pods.Find("^db-0 n2$") is not null, "the replacement");
         var replaced = DateTimeOffset.UtcNow - Stopwatch.GetElapsedTime(pods.ArrivalOf("^db-0 n2$"));
         var took = replaced - DateTimeOffset.FromUnixTimeMilliseconds(incident.OpenedUnixMs!.Value);
-        Console.WriteLine($"     panic to the replacement pod, with the proof of death: {took.TotalSeconds:0.0} s (stand-in kubelets)");
-        await Check.UntilAsync(() => cluster.PeerLog(1).Find("out of service.*deleted 2 of its pods") is not null, "the eviction");
+        Console.WriteLine(
+            $"     panic to the replacement pod, with the proof of death: {took.TotalSeconds:0.0} s (stand-in kubelets)"
+        );
+        await Check.UntilAsync(
+            () => cluster.PeerLog(1).Find("out of service.*deleted 2 of its pods") is not null,
+            "the eviction"
+        );
         await JobSuite.ExpectLinesAsync(
             cluster,
             incident,

@@ -39,7 +39,11 @@ internal static class SlurmScenarios
                 Cluster = JobSuite.With("slurm", StartServersAsync),
                 EndsCluster = true,
             },
-            new("slurm-alone", "the same without the controller, for comparison; cgroup v1; takes 7 minutes", AloneAsync)
+            new(
+                "slurm-alone",
+                "the same without the controller, for comparison; cgroup v1; takes 7 minutes",
+                AloneAsync
+            )
             {
                 Guest = WithSlurmd,
                 Cluster = new() { SetupAsync = StartServersAsync },
@@ -49,8 +53,17 @@ internal static class SlurmScenarios
 
     private static async Task<Outcome> WithControllerAsync(Cluster cluster)
     {
-        await StartGuestSlurmdAsync(cluster, $"{JobSuite.MountCgroups}; mkdir /sys/fs/cgroup/system.slice", "CgroupPlugin=cgroup/v2\nIgnoreSystemd=yes");
-        var innocent = await SubmitAsync(cluster, "--job-name=innocent", "--nodelist=n3", "--wrap=/e2e/busybox sleep 3000");
+        await StartGuestSlurmdAsync(
+            cluster,
+            $"{JobSuite.MountCgroups}; mkdir /sys/fs/cgroup/system.slice",
+            "CgroupPlugin=cgroup/v2\nIgnoreSystemd=yes"
+        );
+        var innocent = await SubmitAsync(
+            cluster,
+            "--job-name=innocent",
+            "--nodelist=n3",
+            "--wrap=/e2e/busybox sleep 3000"
+        );
         await Child.RunAsync("scontrol", "update", $"JobId={innocent}", "AdminComment=ticket 5");
         await JobSuite.AwaitControllerAsync(cluster);
         var (job, outcome) = await CrashAsync(cluster, "with ClusterRas");
@@ -69,7 +82,11 @@ internal static class SlurmScenarios
         Check.Contains($"AdminComment={comment}", shown, "the job");
         Check.Contains("write_to_null", shown, "the job");
         Console.WriteLine($"  {shown.Split('\n').First(line => line.Contains(comment, StringComparison.Ordinal))}");
-        Check.Contains($"AdminComment=ticket 5 {comment}", await Child.RunAsync("scontrol", "show", "job", innocent), "the other job");
+        Check.Contains(
+            $"AdminComment=ticket 5 {comment}",
+            await Child.RunAsync("scontrol", "show", "job", innocent),
+            "the other job"
+        );
         await Check.EventuallyAsync(async () =>
             Check.Contains("lost jobs:     2", await cluster.Rasctl.RunAsync("--node", "n1", "stats"), "the trends")
         );
@@ -78,7 +95,11 @@ internal static class SlurmScenarios
 
     private static async Task<Outcome> AloneAsync(Cluster cluster)
     {
-        await StartGuestSlurmdAsync(cluster, "mount -t tmpfs none /sys/fs/cgroup", "CgroupPlugin=cgroup/v1\nCgroupAutomount=yes");
+        await StartGuestSlurmdAsync(
+            cluster,
+            "mount -t tmpfs none /sys/fs/cgroup",
+            "CgroupPlugin=cgroup/v1\nCgroupAutomount=yes"
+        );
         var (job, outcome) = await CrashAsync(cluster, "Slurm alone");
         await JobSuite.ExpectLinesAsync(cluster, outcome.Incident, $@"running +job {job}: modprobe \(pid \d+, uid 0\)");
         return outcome;
@@ -93,28 +114,46 @@ internal static class SlurmScenarios
             $"--wrap=srun --export=HEAD={cluster.Home},PATH=/e2e:/usr/bin:/bin /bin/sh -c '{Rank}'"
         );
         var pidFile = Path.Combine(cluster.Home, "rank.pid");
-        await Check.UntilAsync(() => File.Exists(pidFile) && File.ReadAllText(pidFile).EndsWith('\n'), "the other rank");
+        await Check.UntilAsync(
+            () => File.Exists(pidFile) && File.ReadAllText(pidFile).EndsWith('\n'),
+            "the other rank"
+        );
         await cluster.Guest.RunAsync("sysctl -q kernel.panic_on_oops=1; until [ -p /tmp/go ]; do sleep 0.2; done");
         var ended = AwaitEndAsync($"/proc/{File.ReadAllText(pidFile).Trim()}");
         var outcome = await (Trigger.Null with { Command = "echo >/tmp/go" }).RunAsync(cluster);
         var took = await ended - DateTimeOffset.FromUnixTimeMilliseconds(outcome.Incident.OpenedUnixMs!.Value);
         Check.That(took > TimeSpan.Zero, "the other rank ended before the panic");
-        Console.WriteLine($"     panic to the end of the job's rank on another node, {label}: {took.TotalSeconds:0.00} s");
+        Console.WriteLine(
+            $"     panic to the end of the job's rank on another node, {label}: {took.TotalSeconds:0.00} s"
+        );
         return (job, outcome);
     }
 
     private static async Task<DateTimeOffset> AwaitEndAsync(string process)
     {
-        var hasEnded = await new Wait(TimeSpan.FromMinutes(10), 5) { MaxIntervalMs = 5 }.TryAsync(() => Task.FromResult(!Directory.Exists(process)));
+        var hasEnded = await new Wait(TimeSpan.FromMinutes(10), 5) { MaxIntervalMs = 5 }.TryAsync(() =>
+            Task.FromResult(!Directory.Exists(process))
+        );
         Check.That(hasEnded, "the job's other rank is still running");
         return DateTimeOffset.UtcNow;
     }
 
     private static async Task<string> SubmitAsync(Cluster cluster, params string[] options)
     {
-        var job = await Child.RunAsync(["sbatch", "--parsable", "--no-requeue", "--chdir=/", "--output=/dev/null", .. options]);
+        var job = await Child.RunAsync([
+            "sbatch",
+            "--parsable",
+            "--no-requeue",
+            "--chdir=/",
+            "--output=/dev/null",
+            .. options,
+        ]);
         await Check.EventuallyAsync(async () =>
-            Check.Equal("RUNNING", await Child.RunAsync("squeue", "-h", "-t", "all", "-j", job, "-o", "%T"), $"job {job} in {cluster.Home}")
+            Check.Equal(
+                "RUNNING",
+                await Child.RunAsync("squeue", "-h", "-t", "all", "-j", job, "-o", "%T"),
+                $"job {job} in {cluster.Home}"
+            )
         );
         return job;
     }

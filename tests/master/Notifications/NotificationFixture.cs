@@ -104,7 +104,10 @@ internal sealed class NotificationFixture : TimeProvider, INotificationDelivery
     {
         queue ??= new ChannelQueue(Channel, this);
         var status = Known.Status() with { At = Known.Now + now };
-        var plan = new NotificationPlan(status, (long)now.TotalMilliseconds, now) { AwaitsCasualties = AwaitsCasualties };
+        var plan = new NotificationPlan(status, (long)now.TotalMilliseconds, now)
+        {
+            AwaitsCasualties = AwaitsCasualties,
+        };
         foreach (var incident in status.Book.Incidents.Values.Where(one => queue.RunningOf(one.Id) is null))
         {
             var due = NotificationPlan

@@ -20,16 +20,29 @@ public sealed class CasualtyTests
     [Fact]
     public async Task NodesThatFailTogether_ShareTheList_AndTheirCommonJobIsToldAndCountedOnce()
     {
-        jobs = [Job("1", $"CN[1-{NodeCount}]"), Job("2", "cn7", "theirs ClusterRas=\"incident 3 on x: old\" too"), Job("3", "other")];
-        var marks = Enumerable.Range(1, NodeCount).Select(Mark).Select(mark => (mark, survey: finder.Begin(mark, Stop))).ToList();
+        jobs =
+        [
+            Job("1", $"CN[1-{NodeCount}]"),
+            Job("2", "cn7", "theirs ClusterRas=\"incident 3 on x: old\" too"),
+            Job("3", "other"),
+        ];
+        var marks = Enumerable
+            .Range(1, NodeCount)
+            .Select(Mark)
+            .Select(mark => (mark, survey: finder.Begin(mark, Stop)))
+            .ToList();
         answer.SetResult();
 
-        var results = await Task.WhenAll(marks.Select(one => finder.FinishAsync(one.survey, one.mark, tells: true, Stop)));
+        var results = await Task.WhenAll(
+            marks.Select(one => finder.FinishAsync(one.survey, one.mark, tells: true, Stop))
+        );
 
         lists.ShouldBeLessThanOrEqualTo(2);
         (results.Sum(one => one.Lost!.Count), results.Sum(one => one.Lost!.NewCount)).ShouldBe((NodeCount + 1, 2));
         updates.Count.ShouldBe(2);
-        updates.ShouldContain("update JobId=2 AdminComment=theirs too ClusterRas=\"incident 7 on cn7: panic: f [nic]\"");
+        updates.ShouldContain(
+            "update JobId=2 AdminComment=theirs too ClusterRas=\"incident 7 on cn7: panic: f [nic]\""
+        );
     }
 
     [Fact]
@@ -51,7 +64,9 @@ public sealed class CasualtyTests
     {
         var survey = finder.Begin(Mark(1), Stop);
         var overdue = survey with { At = survey.At - (60 * TimeProvider.System.TimestampFrequency) };
-        (await finder.FinishAsync(overdue, Mark(1), tells: true, Stop)).ShouldBe((null, "; its jobs or pods are unknown: no answer within 5 s"));
+        (await finder.FinishAsync(overdue, Mark(1), tells: true, Stop)).ShouldBe(
+            (null, "; its jobs or pods are unknown: no answer within 5 s")
+        );
 
         answer.SetException(new SchedulerException("squeue: refused"));
         (await finder.FinishAsync(survey, Mark(1), tells: true, Stop)).Problem.ShouldEndWith("squeue: refused");
@@ -59,7 +74,8 @@ public sealed class CasualtyTests
 
     private static Step Mark(int node) => new(StepKind.Mark, $"cn{node}", $"cn{node}", (ulong)node, "panic: f [nic]");
 
-    private static string[] Job(string id, string nodes, string comment = "(null)") => [id, id, "alice", "100", nodes, comment, "train"];
+    private static string[] Job(string id, string nodes, string comment = "(null)") =>
+        [id, id, "alice", "100", nodes, comment, "train"];
 
     private async Task<string> SqueueAsync(IReadOnlyList<string> arguments, string input, CancellationToken stop)
     {

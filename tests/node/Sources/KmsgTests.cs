@@ -60,7 +60,8 @@ public sealed class KmsgTests : IDisposable
             )
         );
 
-        host.Reports.Select(report => report.Text.Split("process ")[1]).ShouldBe(["1 (a) task_memcg=/a/b", "2 (b)", "3 (c) task_memcg=/j"]);
+        host.Reports.Select(report => report.Text.Split("process ")[1])
+            .ShouldBe(["1 (a) task_memcg=/a/b", "2 (b)", "3 (c) task_memcg=/j"]);
     }
 
     [Fact]

@@ -47,7 +47,10 @@ public sealed class HistoryTests
     [Fact]
     public void LostJobs_CountOnlyForFailures_AndAreSavedInAnOlderFile()
     {
-        var mark = new Attachment(AttachmentTypes.Action, AttachmentSources.Policy, 0, "") { Casualties = new(5, 3, []) };
+        var mark = new Attachment(AttachmentTypes.Action, AttachmentSources.Policy, 0, "")
+        {
+            Casualties = new(5, 3, []),
+        };
         log.Add(new EntryPayload.Attached(At(10).Open(Node, EventKind.Panic), mark, default));
         At(20).Boot(Node, "old");
         log.Add(new EntryPayload.Attached(At(30).Open(Node, EventKind.KernelReboot), mark, default));

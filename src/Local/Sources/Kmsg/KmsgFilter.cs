@@ -53,7 +53,8 @@ internal sealed class KmsgFilter(IReadOnlySet<EventKind> kinds, ILogger log)
         }
 
         buckets[rule.Name] = (Math.Max(fullAt, record.Microseconds) + refill, 0);
-        var text = rule.Pid == chosen.Pid && chosen.Cgroup.Length > 0 ? WithCgroup(record.Text, chosen.Cgroup) : record.Text;
+        var text =
+            rule.Pid == chosen.Pid && chosen.Cgroup.Length > 0 ? WithCgroup(record.Text, chosen.Cgroup) : record.Text;
         return (rule.Kind, suppressed == 0 ? text : $"{text} ({suppressed} similar events suppressed)");
     }
 
@@ -61,7 +62,9 @@ internal sealed class KmsgFilter(IReadOnlySet<EventKind> kinds, ILogger log)
     private static string WithCgroup(string kill, string cgroup)
     {
         var text = kill + RunningTask.CgroupLabel + cgroup;
-        return text.Length <= TextLengthMax ? text : text[..Math.Max(kill.Length, text.LastIndexOf('/', TextLengthMax))];
+        return text.Length <= TextLengthMax
+            ? text
+            : text[..Math.Max(kill.Length, text.LastIndexOf('/', TextLengthMax))];
     }
 
     // With memory.oom.group the kernel can log its first victim again as a member of the group.
