@@ -22,7 +22,7 @@ admit_agents
 join_agent
 kube delete node n1 host.example >>kubectl.log
 for node in n2 n3 other1; do start_kubelet "$node"; done
-start_controllers
+start_controllers pod-garbage-collector
 
 for node in n3 other1; do
     start_pod "db-$node" "$node"

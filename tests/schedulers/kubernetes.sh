@@ -86,9 +86,11 @@ start_pod() {
     kube uncordon n2 >>kubectl.log
 }
 
+# start_controllers [NAME]: and one more. Without the pod garbage collector, only ClusterRas can end the pods of a dead node.
+# shellcheck disable=SC2120 # optional
 start_controllers() {
     spawn controllers kube-controller-manager --kubeconfig=admin.kubeconfig --leader-elect=false --secure-port=0 \
-        --controllers={node-lifecycle,taint-eviction,pod-garbage-collector,statefulset,job,serviceaccount}-controller
+        --controllers={node-lifecycle,taint-eviction,statefulset,job,serviceaccount}-controller ${1:+"--controllers=$1-controller"}
     spawn kube-scheduler kube-scheduler --kubeconfig=admin.kubeconfig --leader-elect=false --secure-port=0
 }
 
