@@ -341,7 +341,7 @@ beside() {
     [ -n "$counted" ] || fault "$work: ended before it had counted"
 }
 
-# The part of the tests that runs (quick, rest, all, long or upgrade), and the projects that have tests in it.
+# The part of the tests that runs (quick, rest, all, long, upgrade or last-upgrade), and the projects that have tests in it.
 scope=all selected=()
 quick_daemon_tests=('*.PanicTests')
 
@@ -361,6 +361,7 @@ filter_of() {
         quick:*.Master.Tests) printf '%s\n' --filter-not-namespace '*.Crash' ;;
         rest:*.Master.Tests) printf '%s\n' --filter-namespace '*.Crash' ;;
         upgrade:*) printf '%s\n' --explicit only --parallel none ;;
+        last-upgrade:*) printf '%s\n' --explicit only --parallel none --filter-method '*.AgentUpgradeTests.*' '*.MixedWithTheLastRelease_*' ;;
         long:*.Daemon.Tests) printf '%s\n' --filter-class '*.KilledMasterTests' '*.MixedWiresTests' '*.BacklogTests' ;;
         long:*.Simulation.Tests) printf '%s\n' --filter-class '*.SeedTests' ;;
         long:*.Browser.Tests) printf '%s\n' --explicit only ;;
@@ -515,7 +516,11 @@ case $verb in
             exit
         fi
         if [ "$1" = upgrade ]; then
-            scope=upgrade
+            case ${*:2} in
+                '') scope=upgrade ;;
+                --quick) scope=last-upgrade ;;
+                *) refuse "usage: ./x e2e upgrade [--quick]" ;;
+            esac
             build_and_test Daemon
             finish
             exit

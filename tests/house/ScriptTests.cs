@@ -105,7 +105,7 @@ public sealed class ScriptTests : IDisposable
             """.TrimEnd()
         );
         end.ShouldContain("\nFAILED chaos: exit code 127\n");
-        end.ShouldEndWith("No such file or directory\n4 passed, 27 failed, 0 skipped\n");
+        end.ShouldEndWith("No such file or directory\n4 passed, 29 failed, 0 skipped\n");
     }
 
     [Fact]
