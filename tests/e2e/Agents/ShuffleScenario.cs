@@ -46,7 +46,15 @@ internal static class ShuffleScenario
         var expected = agents.Select((agent, at) => (agent.Name, ids[agent.Name], $"{after[at]}:7400"));
         Site.None("not back as itself", expected.Except(await NodesAsync(site)));
         Site.None("fenced", await FencedAsync(cluster, agents));
-        await site.ExpectAsync(panicked.Select(agent => agent.Name), "Panic", "Rebooted");
+        await Check.EventuallyAsync(async () =>
+        {
+            // A node that was reset is unresponsive if another takes its address before it is back itself.
+            var incidents = await cluster.IncidentsAsync(master);
+            Site.None("not closed by the boot", incidents.Where(one => one.CloseReason != "Rebooted"));
+            Site.None("doubled", incidents.GroupBy(one => one.Victim).SelectMany(some => some.Skip(1)));
+            var panics = incidents.Where(one => one.Kind == "Panic").Select(one => one.Victim).Order();
+            Check.Equal(string.Join(' ', panicked.Select(agent => agent.Name)), string.Join(' ', panics), "panics");
+        });
         Check.Contains("no join is refused", await site.Rasctl.RunAsync("nodes", "refused"), "rasctl nodes refused");
         return $"{count} agents are back as themselves at other addresses, {panicked.Count} after a panic; none is fenced";
     }
