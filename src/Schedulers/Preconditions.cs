@@ -53,7 +53,17 @@ internal static class Preconditions
         CancellationToken stop
     )
     {
-        var doubt = await DoubtOfReportAsync(step, cluster, settings.MaxAge, stop).ConfigureAwait(false);
+        string? doubt;
+        try
+        {
+            doubt = await DoubtOfReportAsync(step, cluster, settings.MaxAge, stop).ConfigureAwait(false);
+        }
+        catch (SchedulerException error)
+        {
+            // This server may not have the incident, and the BMC can still confirm the death.
+            doubt = error.Message;
+        }
+
         if (doubt is null)
         {
             return null;
