@@ -107,7 +107,12 @@ internal sealed class AgentReporter(
         try
         {
             reply = await servers
-                .CallAsync((client, call) => client.ReportAsync(RequestOf(spooled), call), stop, isUrgent)
+                .CallAsync(
+                    (client, call) => client.ReportAsync(RequestOf(spooled), call),
+                    stop,
+                    isUrgent,
+                    isHurried: true
+                )
                 .ConfigureAwait(false);
         }
         catch (RpcException refusal)

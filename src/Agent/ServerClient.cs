@@ -19,6 +19,9 @@ internal sealed class ServerClient(
     /// <summary>A report that waits longer for its handlers goes on waiting at the next server.</summary>
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(10);
 
+    /// <summary>Longer than an election. The kernel of a frozen server still accepts connections.</summary>
+    private static readonly TimeSpan HurriedTimeout = TimeSpan.FromSeconds(4);
+
     private volatile IPEndPoint? lastAnswered;
 
     // Shared by all calls, so that a caller that gives up and calls again does not restart the back-off.
@@ -36,13 +39,19 @@ internal sealed class ServerClient(
                 or StatusCode.InvalidArgument
                 or StatusCode.NotFound;
 
+    /// <summary>How long a call waits for one server. The last one always gets the full time, because all may only be slow.</summary>
+    public static TimeSpan TimeoutOf(bool isHurried, int serversLeft) =>
+        isHurried && serversLeft > 0 ? HurriedTimeout : AttemptTimeout;
+
     /// <summary>Calls with the agent's credential until a server answers, waiting for a join if need be.</summary>
     /// <param name="isUrgent">Something waits for it, so it is retried at short intervals.</param>
+    /// <param name="isHurried">Its first round leaves a server that does not answer early.</param>
     /// <exception cref="RpcException">The request was refused.</exception>
     public async Task<T> CallAsync<T>(
         Func<V1.Agents.AgentsClient, CallOptions, AsyncUnaryCall<T>> call,
         CancellationToken stop,
-        bool isUrgent = false
+        bool isUrgent = false,
+        bool isHurried = false
     )
     {
         for (var attempt = 0; ; attempt++)
@@ -55,7 +64,13 @@ internal sealed class ServerClient(
             var joined = await session.WaitAsync(stop).ConfigureAwait(false);
             try
             {
-                var reply = await TryEachAsync(joined.Reply.Credential, call, stop).ConfigureAwait(false);
+                var reply = await TryEachAsync(
+                        joined.Reply.Credential,
+                        call,
+                        stop,
+                        isHurried: isHurried && attempt == 0
+                    )
+                    .ConfigureAwait(false);
                 Volatile.Write(ref failures, 0);
                 return reply;
             }
@@ -79,16 +94,19 @@ internal sealed class ServerClient(
         string bearer,
         Func<V1.Agents.AgentsClient, CallOptions, AsyncUnaryCall<T>> call,
         CancellationToken stop,
-        NodeId? only = null
+        NodeId? only = null,
+        bool isHurried = false
     )
     {
         var reasons = new SortedSet<string>(StringComparer.Ordinal);
         var isAllRefused = only is null;
-        foreach (var (server, source) in Candidates(only))
+        var candidates = Candidates(only);
+        foreach (var (at, (server, source)) in candidates.Index())
         {
+            var timeout = TimeoutOf(isHurried, candidates.Count - at - 1);
             try
             {
-                var reply = await SendAsync(server, source, bearer, call, stop).ConfigureAwait(false);
+                var reply = await SendAsync(server, source, bearer, call, timeout, stop).ConfigureAwait(false);
                 lastAnswered = server;
                 Calls.NoteSuccess();
                 return reply;
@@ -136,7 +154,7 @@ internal sealed class ServerClient(
         {
             try
             {
-                await SendAsync(server, source, bearer, call, stop).ConfigureAwait(false);
+                await SendAsync(server, source, bearer, call, AttemptTimeout, stop).ConfigureAwait(false);
                 return true;
             }
             catch (RpcException)
@@ -160,12 +178,13 @@ internal sealed class ServerClient(
         IPAddress source,
         string bearer,
         Func<V1.Agents.AgentsClient, CallOptions, AsyncUnaryCall<T>> call,
+        TimeSpan timeout,
         CancellationToken stop
     )
     {
         using var running = call(
             new V1.Agents.AgentsClient(connections.To(server, source)),
-            new(new() { { "authorization", $"Bearer {bearer}" } }, DateTime.UtcNow + AttemptTimeout, stop)
+            new(new() { { "authorization", $"Bearer {bearer}" } }, DateTime.UtcNow + timeout, stop)
         );
         return await running.ResponseAsync.ConfigureAwait(false);
     }

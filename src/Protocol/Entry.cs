@@ -302,7 +302,7 @@ public abstract record EntryPayload
         : EntryPayload;
 
     /// <summary>These agents are expected, and have not joined yet. From <see cref="FeatureLevels.Inventory"/>.</summary>
-    /// <param name="First">The id of the first; the others follow. Zero in a request, since the master assigns the ids.</param>
+    /// <param name="First">The id of the first; the others follow. Zero in a request for new nodes, since the master assigns the ids. Those of expected agents correct their addresses.</param>
     public sealed record NodesDeclared(NodeId First, EquatableArray<DeclaredNode> Nodes, Warrant Warrant) : EntryPayload
     {
         /// <summary>Most nodes of one entry.</summary>

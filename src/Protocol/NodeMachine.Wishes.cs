@@ -100,7 +100,9 @@ public sealed partial class NodeMachine
                 EntryPayload.StopPlanned stop => backend.OnDrainRequest(stop),
                 EntryPayload.MapChanged changed => mapDesk.OnWish(changed),
                 EntryPayload.AgentJoinRequested { IsApproved: true } approval => admission.Approve(approval),
-                EntryPayload.AgentJoinRequested join => admission.Refusal(join) ?? master.OnWish(join),
+                EntryPayload.AgentJoinRequested join => admission.Refusal(join)
+                    ?? admission.RemoveFormerName(join)
+                    ?? master.OnWish(join),
                 EntryPayload.JoinRefused refused => admission.OnRefused(refused),
                 _ => master.OnWish(wish),
             };

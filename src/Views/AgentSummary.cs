@@ -114,12 +114,17 @@ public sealed record AgentSummary(
         state switch
         {
             NodeState.Degraded => HealthProblem.Warning("agents_degraded", null, "", "check their links"),
-            NodeState.AgentDown => HealthProblem.Warning("agents_down", null, "", "start rasd-agent on them"),
+            NodeState.AgentDown => HealthProblem.Warning(
+                "agents_down",
+                null,
+                "",
+                "run rasctl health on them; start rasd-agent if it is stopped, and after a CA rotation copy the new ca.crt and join-token"
+            ),
             NodeState.NeverJoined => HealthProblem.Warning(
                 "agents_never_joined",
                 null,
                 "",
-                "start rasd-agent on them, put them in maintenance, or run rasctl nodes remove"
+                "start rasd-agent on them (if it runs, rasctl health there says why it cannot join), put them in maintenance, or run rasctl nodes remove"
             ),
             NodeState.Off or NodeState.ShuttingDown => HealthProblem.Warning(
                 "agents_off",
@@ -141,7 +146,7 @@ public sealed record AgentSummary(
         {
             NodeState.Degraded => "not reachable on every rail",
             NodeState.Unknown => "not heard yet",
-            NodeState.AgentDown => "without a running rasd",
+            NodeState.AgentDown => "stopped or unable to connect",
             _ => EnumNames.Text(state),
         };
 

@@ -58,7 +58,7 @@ public sealed class AgentPictureTests(ITestOutputHelper output)
             .ShouldBe([
                 "agents_failed: 2 agents panicked: cn[1-2]",
                 "agents_unreachable: 1 agent unreachable: cn4",
-                "agents_down: 1 agent without a running rasd: cn3",
+                "agents_down: 1 agent stopped or unable to connect: cn3",
                 "agents_degraded: 1 agent not reachable on every rail: cn5",
                 "agents_panic_reporting: panic reporting on 1 agent (cn6): the kernel module is not loaded",
             ]);

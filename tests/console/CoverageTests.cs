@@ -96,7 +96,7 @@ public sealed class CoverageTests
 
         site.Missed[1] = AgentState.Refused;
 
-        Problems(Sleeping(site.Status())).ShouldBe(["agents_down: 1 agent without a running rasd: cn1"]);
+        Problems(Sleeping(site.Status())).ShouldBe(["agents_down: 1 agent stopped or unable to connect: cn1"]);
     }
 
     [Fact]

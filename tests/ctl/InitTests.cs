@@ -214,6 +214,25 @@ public sealed class InitTests : IDisposable
         Contents().ShouldBe(before);
     }
 
+    [Theory]
+    [InlineData("--out @/new s1=10.0.0.1 a=10.0.1.1 b=10.0.1.1 --servers s1", "b and a")]
+    [InlineData("--out @/new s1=10.0.0.1 a=10.0.0.1:7500 --servers s1", "a and the server s1")]
+    [InlineData("--add --out @ a=10.0.1.1", "a and cn1")]
+    [InlineData("--add --out @ a=10.0.0.1", "a and the server s1")]
+    [InlineData("--add --out @ a=10.0.1.2 b=10.0.1.2", "b and a")]
+    [InlineData("--add --out @ --role server s2=10.0.1.1", "cn1 and the server s2")]
+    public async Task AddressOfAnotherNode_IsRefused_AndChangesNothing(string arguments, string names)
+    {
+        await DoAsync("init --cluster lab --out @ s1=10.0.0.1 cn1=10.0.1.1 --servers s1");
+        var before = Contents();
+
+        var run = await RunAsync($"init {arguments}");
+
+        run.Error.ShouldContain($"{names} would both have the address");
+        run.ExitCode.ShouldBe(2);
+        Contents().ShouldBe(before);
+    }
+
     [Fact]
     public async Task WithoutTheCaOption_TheOnlyCaHereIsUsed()
     {

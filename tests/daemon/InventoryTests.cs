@@ -24,6 +24,7 @@ public sealed class InventoryTests : IDisposable
         (await RunAsync("nodes add cn[2-3] --label rack=r1")).ShouldBe(
             "added 1 node: cn3\nchanged the labels of 1 node: cn2\n"
         );
+        (await RunAsync("nodes add cn3=127.9.0.3")).ShouldBe("changed the addresses of 1 node: cn3\n");
         await RunAsync("nodes remove cn1");
 
         await server.StopAsync();

@@ -37,7 +37,7 @@ public sealed class NodesTests : IDisposable
             "all agents are down",
             async () => (await cluster[1].StatusAsync())?.Agents.States is [{ State: NodeState.AgentDown, Count: 3 }]
         );
-        await SaysAsync("health", 1, "WARNING: 3 agents without a running rasd: cn[8-10]");
+        await SaysAsync("health", 1, "WARNING: 3 agents stopped or unable to connect: cn[8-10]");
         await SaysAsync("nodes remove cn[9-10]", 0, "removed 2 nodes: cn[9-10]");
         await SaysAsync("nodes", 0, "cn8   agent   agent_down", "2 nodes: 1 up, 1 agent_down");
         await SaysAsync("audit", 0, "cn[9-10]", "cn[8-10] until", "cn[8-9],n1 rack=r1");

@@ -84,6 +84,53 @@ public class AgentIdentityTests
         Refused.Count.ShouldBe(0);
     }
 
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void Rename_WaitsForApproval_KeepsAQuarantine_AndLeavesNoDeadName(bool isDynamic, bool isReleased)
+    {
+        var old = site.Join("vm3", "10.9.0.3");
+        Quarantine(old);
+        var renamed = site.Request("vm4", "10.9.0.3") with { Terms = new(isDynamic, 0) };
+        site.Ask(renamed).ShouldContain("has run as vm3 in this boot; vm3 is quarantined");
+        See(old, AgentState.Accepted);
+        site.Ask(renamed with { IsApproved = true }).ShouldContain("vm3 is quarantined");
+
+        if (isReleased)
+        {
+            Quarantine(old, isCleared: true);
+        }
+        else
+        {
+            site.Ask(new EntryPayload.NodesDeclared(default, [new("vm4", [], [])], Anna)).ShouldBe("");
+            Quarantine(site.Book.Agents.IdOf("vm4")!.Value);
+        }
+
+        site.Ask(renamed).ShouldContain("rasctl nodes approve vm4 removes vm3");
+        site.Ask(renamed with { IsApproved = true }).ShouldBe("");
+        site.Ask(renamed).ShouldBe("");
+        See(old, AgentState.Unreachable);
+
+        site.Book.Agents.Former.Keys.ShouldBe([old]);
+        site.Book.OutagesOf(old).ShouldBeEmpty();
+        site.Book.Conditions.IsQuarantined(site.Book.Agents.Find("vm4")!.Node).ShouldBe(!isReleased);
+        Refused.Count.ShouldBe(0);
+    }
+
+    [Fact]
+    public void MemorySnapshot_WithItsOwnNameAndAddress_IsNoRename()
+    {
+        var original = site.Join("vm1", "10.9.0.1");
+        Quarantine(original);
+        var copy = site.Join("vm2", "10.9.0.2");
+
+        site.Ask(site.Request("vm2", "10.9.0.1") with { Holder = copy }).ShouldBe("");
+
+        site.Book.Agents.Former.ShouldBeEmpty();
+        site.Book.Conditions.IsQuarantined(original).ShouldBeTrue();
+    }
+
     [Fact]
     public void ClonedCredential_DoesNotTakeTheNameOfAStoppedAgent()
     {
@@ -215,10 +262,10 @@ public class AgentIdentityTests
         site.Run(4);
     }
 
-    private void Quarantine(NodeId node)
+    private void Quarantine(NodeId node, bool isCleared = false)
     {
         var after = site.Cluster.Status(0).CommitIndex;
-        site.Ask(new EntryPayload.ConditionRequested(node, Condition.OfQuarantine("test"), false, after, "anna"))
+        site.Ask(new EntryPayload.ConditionRequested(node, Condition.OfQuarantine("test"), isCleared, after, "anna"))
             .ShouldBe("");
     }
 }

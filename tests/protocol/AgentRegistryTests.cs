@@ -42,7 +42,7 @@ public class AgentRegistryTests
                 }
             )
             .ShouldContain("belongs to another node");
-        site.Ask(site.Request("cn3", "10.9.0.1")).ShouldContain("belongs to another node");
+        site.Ask(site.Request("cn3", "10.9.0.1", boot: 3)).ShouldContain("belongs to another node");
         site.Ask(site.Request(site.Cluster.Topology.Nodes[0].Name, "10.9.0.9")).ShouldContain("is a server");
 
         site.Book.Agents.ShouldBeSameAs(before.Agents);

@@ -63,6 +63,25 @@ public class InventoryTests
     }
 
     [Fact]
+    public void Correction_RebindsANodeThatHasNeverJoined_AlsoAfterASnapshot()
+    {
+        var site = Site();
+        site.Ask(Declare("cn1=10.9.0.1\ncn2=10.9.0.2 labels=rack=r1")).ShouldBe("");
+        var node = site.Book.Agents.IdOf("cn2")!.Value;
+
+        site.Ask(Declare("cn2=10.9.0.7") with { First = node }).ShouldBe("");
+
+        var retained = site.Book.Retain(10).Retained;
+        var kept = site.Cluster.Disks[site.Cluster.Master].Entries.Where(entry => retained.Contains(entry.Index));
+        var agents = KeeperBed.Fold([.. kept]).Agents;
+        agents.Expected[node].Addresses.ShouldBe([AgentSite.Address("10.9.0.7")]);
+        agents.LabelsOf(node).Count.ShouldBe(1);
+        site.Ask(site.Request("cn2", "10.9.0.2")).ShouldStartWith("the inventory has cn2 at 10.9.0.7:");
+        site.Join("cn2", "10.9.0.7").ShouldBe(node);
+        site.Ask(Declare("cn2=10.9.0.8") with { First = node }).ShouldContain("has just joined");
+    }
+
+    [Fact]
     public void FullInventory_TakesOnlyItsOwnAgents()
     {
         var site = Site();

@@ -33,7 +33,7 @@ internal sealed class NodesAddCommand(AskingOptions asking, Surroundings surroun
     {
         var command = new Command(
             "add",
-            "Declare agents that are expected to join. Nodes that the cluster has already only get the labels."
+            "Declare agents that are expected to join. Known nodes get the labels and, until they join, the addresses."
         )
         {
             nodes,
@@ -65,13 +65,15 @@ internal sealed class NodesAddCommand(AskingOptions asking, Surroundings surroun
         }
     }
 
-    private static string Json(V1.ChangedNodes added, V1.ChangedNodes labelled) =>
+    private static string Json(V1.ChangedNodes added, V1.ChangedNodes labelled, V1.ChangedNodes readdressed) =>
         JsonLine.Of(json =>
         {
             json.WriteString("hosts", added.Hosts);
             json.WriteNumber("count", added.Count);
             json.WriteString("labelled_hosts", labelled.Hosts);
             json.WriteNumber("labelled_count", labelled.Count);
+            json.WriteString("readdressed_hosts", readdressed.Hosts);
+            json.WriteNumber("readdressed_count", readdressed.Count);
         });
 
     private async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
@@ -95,19 +97,31 @@ internal sealed class NodesAddCommand(AskingOptions asking, Surroundings surroun
                 stop
             )
             .ConfigureAwait(false);
-        Write(reply.Added ?? new(), reply.Labelled ?? new(), asking.IsJson(parsed));
+        Write(reply.Added ?? new(), reply.Labelled ?? new(), reply.Readdressed ?? new(), asking.IsJson(parsed));
+        if (reply.KeptAddresses is { Count: > 0 } kept)
+        {
+            surroundings.Note(
+                $"ignored the addresses of {Printable.Of(kept.Hosts)}: a node keeps those that it has joined with."
+            );
+        }
+
         return ExitCode.Done;
     }
 
-    private void Write(V1.ChangedNodes added, V1.ChangedNodes labelled, bool isJson)
+    private void Write(V1.ChangedNodes added, V1.ChangedNodes labelled, V1.ChangedNodes readdressed, bool isJson)
     {
         if (isJson)
         {
-            surroundings.Out.WriteLine(Json(added, labelled));
+            surroundings.Out.WriteLine(Json(added, labelled, readdressed));
             return;
         }
 
-        var lines = new[] { (Done: "added", Nodes: added), (Done: "changed the labels of", Nodes: labelled) }
+        var lines = new[]
+        {
+            (Done: "added", Nodes: added),
+            (Done: "changed the addresses of", Nodes: readdressed),
+            (Done: "changed the labels of", Nodes: labelled),
+        }
             .Where(static change => change.Nodes.Count > 0)
             .Select(static change =>
                 $"{change.Done} {NodesText.Counted(change.Nodes.Count, "node")}: {Printable.Of(change.Nodes.Hosts)}"

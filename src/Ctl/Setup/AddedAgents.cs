@@ -20,6 +20,7 @@ internal sealed class AddedAgents(CaDirectory ca, string directory)
             throw RefusedException.Usage($"{hosts[0].Name} is a server of this cluster; there is no agent to add.");
         }
 
+        extras.RequireOwnAddresses(ca.Topology, hosts);
         List<DeclaredNode> inventory = [.. extras.ReadInventory().ExceptBy(hosts.Select(NameOf), NameOf), .. hosts];
         if (inventory.Count(node => ca.Topology.FindNode(node.Name) is null) > Limits.AgentCountMax)
         {

@@ -108,6 +108,11 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
 
         var store = etcd.ReadFlags(parsed);
         var (topology, inventory) = ReadTopology(parsed, existing: null);
+        if (AddressConflicts.Find(topology, [], inventory) is { } conflict)
+        {
+            throw RefusedException.Usage($"{conflict}; correct one of them.");
+        }
+
         var others = inventory.Select(host => host.Name).Where(name => topology.FindNode(name) is null).ToList();
         var agents = others.Count > 0 ? new AgentSetup(others) : null;
         if (inventory.Count > 0)
@@ -234,6 +239,12 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
                 before.FindNode(name) is null || (ca.SavedTopology.FindNode(name) is null && !certified.Contains(name))
             )
             .ToList();
+        if (added.Count > 0)
+        {
+            var extras = new ServerExtras(ca.Path);
+            extras.RequireOwnAddresses(topology, extras.ReadInventory());
+        }
+
         ca.UseTopology(topology);
         added.ForEach(name => bundles.WriteNode(name, shared.DaysOf(parsed)));
         var admin = Path.Combine(directory, Bundles.AdminName);

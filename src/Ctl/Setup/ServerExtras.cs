@@ -28,6 +28,17 @@ internal sealed class ServerExtras(string caPath)
         }
     }
 
+    /// <exception cref="RefusedException">One of the agents has the address of a server, or of another agent.</exception>
+    public void RequireOwnAddresses(Fabric.Topology servers, List<DeclaredNode> agents)
+    {
+        if (AddressConflicts.Find(servers, ReadInventory(), agents) is { } conflict)
+        {
+            throw RefusedException.Usage(
+                $"{conflict}; correct the address, or delete the node that is gone from {InventoryPath}."
+            );
+        }
+    }
+
     public void SaveInventory(IEnumerable<DeclaredNode> nodes) =>
         SetupFiles.Write(caPath, InventoryName, InventoryFile.Write(nodes));
 

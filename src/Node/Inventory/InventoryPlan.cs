@@ -9,6 +9,9 @@ internal static class InventoryPlan
     // Well below the smallest request limit that docs/etcd.md allows.
     private const int EntryBytesMax = 128 * 1024;
 
+    // Fits that size with the longest names and addresses.
+    private const int CorrectionsPerEntry = 200;
+
     /// <summary>Declares the nodes that the cluster does not have.</summary>
     public static List<EntryPayload.NodesDeclared> Declarations(
         SiteDirectory site,
@@ -31,6 +34,61 @@ internal static class InventoryPlan
 
         return batches.ConvertAll(batch => new EntryPayload.NodesDeclared(default, [.. batch], warrant));
     }
+
+    /// <summary>Gives the listed addresses to the nodes that have never joined.</summary>
+    public static List<EntryPayload.NodesDeclared> Corrections(
+        SiteDirectory site,
+        IEnumerable<DeclaredNode> nodes,
+        Warrant warrant
+    )
+    {
+        var changes =
+            from node in nodes
+            let known = ExpectedOf(site, node)
+            where known is not null && node.Addresses.Count > 0 && node.Addresses != known.Addresses
+            orderby known.Node.Value
+            select (Id: known.Node, Node: node with { Labels = [] });
+
+        // The ids of one entry are consecutive.
+        return
+        [
+            .. changes
+                .Index()
+                .GroupBy(static one => one.Item.Id.Value - one.Index, static one => one.Item)
+                .SelectMany(static run => run.Chunk(CorrectionsPerEntry))
+                .Select(run => new EntryPayload.NodesDeclared(
+                    run[0].Id,
+                    [.. run.Select(static one => one.Node)],
+                    warrant
+                )),
+        ];
+    }
+
+    /// <summary>Why the addresses of the new and corrected nodes cannot be declared; null: they can.</summary>
+    public static string? Conflict(SiteDirectory site, IEnumerable<DeclaredNode> nodes)
+    {
+        var agents = site.Agents;
+        var known = agents
+            .Expected.Values.Select(static agent => new DeclaredNode(agent.Name, agent.Addresses, []))
+            .Concat(agents.Active.Values.Select(agent => new DeclaredNode(agent.Name, [.. Held(agent)], [])));
+        return AddressConflicts.Find(site.Members, known, nodes.Where(IsChange));
+
+        IEnumerable<Fabric.HostPort> Held(AgentRecord agent) =>
+            agent.Addresses.Where(address => agents.Has(agent.Node, address.Host));
+
+        bool IsChange(DeclaredNode node) =>
+            node.Addresses.Count > 0
+            && agents.Find(node.Name) is null
+            && ExpectedOf(site, node)?.Addresses != node.Addresses;
+    }
+
+    /// <summary>The agents that have joined without one of the IP addresses that are listed for them.</summary>
+    public static IEnumerable<string> JoinedElsewhere(SiteDirectory site, IEnumerable<DeclaredNode> nodes) =>
+        from node in nodes
+        let agent = site.Agents.Find(node.Name)
+        where agent is not null
+        where node.Addresses.Any(given => !given.IsName && agent.Addresses.All(own => own.Host != given.Host))
+        select node.Name;
 
     /// <summary>Sets the given labels of the nodes that the cluster has, and keeps their other labels.</summary>
     /// <exception cref="FormatException">A node would have too many labels.</exception>
@@ -80,4 +138,7 @@ internal static class InventoryPlan
             ),
         ];
     }
+
+    private static AgentRecord? ExpectedOf(SiteDirectory site, DeclaredNode node) =>
+        site.IdOf(node.Name) is { } id ? site.Agents.Expected.GetValueOrDefault(id) : null;
 }

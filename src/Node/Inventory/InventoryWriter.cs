@@ -18,7 +18,7 @@ internal sealed class InventoryWriter(StatusFeed feed, ClusterClient cluster)
         return WriteAsync(nodes, isImport: false, ClusterService.Signed(request.By, request.Why), stop);
     }
 
-    /// <param name="isImport">No operator asks for it, so it must not undo a removal or a change of labels.</param>
+    /// <param name="isImport">No operator asks for it, so it must not undo a removal, or a change of labels or addresses.</param>
     public async Task<V1.AddNodesReply> WriteAsync(
         List<DeclaredNode> listed,
         bool isImport,
@@ -38,6 +38,18 @@ internal sealed class InventoryWriter(StatusFeed feed, ClusterClient cluster)
             throw new RpcException(new(StatusCode.FailedPrecondition, $"{refusal}. Nothing was added"));
         }
 
+        if (!isImport && InventoryPlan.Conflict(status.Nodes, nodes) is { } conflict)
+        {
+            const string Advice = "correct the address, or remove the node that is gone. Nothing was changed";
+            throw new RpcException(new(StatusCode.FailedPrecondition, $"{conflict}: {Advice}"));
+        }
+
+        var corrections = isImport ? [] : InventoryPlan.Corrections(status.Nodes, nodes, warrant);
+        foreach (var batch in corrections.Chunk(EntriesAtOnce))
+        {
+            await Task.WhenAll(batch.Select(entry => cluster.CommitOrThrowAsync(entry, stop))).ConfigureAwait(false);
+        }
+
         foreach (var entry in declarations)
         {
             await cluster.CommitOrThrowAsync(entry with { KeepsRemovals = isImport }, stop).ConfigureAwait(false);
@@ -52,7 +64,13 @@ internal sealed class InventoryWriter(StatusFeed feed, ClusterClient cluster)
         }
 
         var labelled = labels.SelectMany(static entry => entry.Nodes).Select(site.NameOf).Except(added);
-        return new() { Added = Changed(added), Labelled = Changed([.. labelled]) };
+        return new()
+        {
+            Added = Changed(added),
+            Labelled = Changed([.. labelled]),
+            Readdressed = Changed([.. corrections.SelectMany(static entry => entry.Ids()).Select(site.NameOf)]),
+            KeptAddresses = Changed([.. InventoryPlan.JoinedElsewhere(site, nodes)]),
+        };
 
         List<DeclaredNode> Select(SiteDirectory now) => isImport ? InventoryPlan.Untouched(now, listed) : listed;
     }

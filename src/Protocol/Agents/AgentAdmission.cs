@@ -50,6 +50,19 @@ internal sealed class AgentAdmission(
         return refusal?.Reason;
     }
 
+    /// <summary>For an admitted join: removes the name that the machine had, which would otherwise be called unresponsive.</summary>
+    /// <returns>Why the join must wait; null: it need not.</returns>
+    public string? RemoveFormerName(EntryPayload.AgentJoinRequested request)
+    {
+        if (RenameRules.FormerSelf(state.Appended, request) is not { } former)
+        {
+            return null;
+        }
+
+        var warrant = new Warrant("rasd", $"renamed to {request.Name}", clock.UnixMs(outlet.Now) ?? 0);
+        return log.Propose(new EntryPayload.AgentsRemoved([former.Node], warrant)) ? null : AgentRules.Retry;
+    }
+
     /// <summary>Marks a refused join, so that its next attempt is admitted. Until it has its keys, the machine could not be heard.</summary>
     /// <returns>Why the master does not; empty: it is marked.</returns>
     public string Approve(EntryPayload.AgentJoinRequested request)

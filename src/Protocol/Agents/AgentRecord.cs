@@ -21,4 +21,7 @@ public sealed record AgentRecord(
 
     /// <summary>The entry that declared it before it joined; null: none did, or no snapshot has needed it.</summary>
     public LogIndex? DeclaredAt { get; init; }
+
+    /// <summary>The later declarations, which corrected its addresses.</summary>
+    internal EquatableArray<LogIndex> CorrectedAt { get; init; }
 }

@@ -101,6 +101,7 @@ public sealed record AgentRegistry
         var kept = oldest.Count == 0 ? [] : rest.Retained.Concat(retained).ToHashSet();
         var dropped = oldest
             .Where(agent => agent.DeclaredAt is not { } declaration || !kept.Contains(declaration))
+            .Where(agent => !agent.CorrectedAt.Any(kept.Contains))
             .Select(static agent => agent.Node)
             .ToList();
 
@@ -120,7 +121,14 @@ public sealed record AgentRegistry
         var (expected, names, labels) = (Expected.ToBuilder(), ByName.ToBuilder(), Labels.ToBuilder());
         foreach (var (id, node) in entry.Ids().Zip(entry.Nodes))
         {
-            expected[id] = new(id, node.Name, node.Addresses, "", index) { DeclaredAt = index };
+            expected[id] = Expected.GetValueOrDefault(id) is { } known
+                ? known with
+                {
+                    Addresses = node.Addresses,
+                    Index = index,
+                    CorrectedAt = [.. known.CorrectedAt, index],
+                }
+                : new(id, node.Name, node.Addresses, "", index) { DeclaredAt = index };
             names[node.Name] = id;
             if (node.Labels.Count > 0)
             {
@@ -153,6 +161,7 @@ public sealed record AgentRegistry
                 {
                     Terms = entry.Terms,
                     DeclaredAt = Listed(node)?.DeclaredAt,
+                    CorrectedAt = Listed(node)?.CorrectedAt ?? [],
                 }
             ),
             Expected = Expected.Remove(node),

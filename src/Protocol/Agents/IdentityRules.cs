@@ -41,7 +41,8 @@ internal static class IdentityRules
         }
 
         request = book.RefusedJoins.IsApproved(request) ? request with { IsApproved = true } : request;
-        return (known is null ? InventoryRules.Refusal(book, request) : NameRefusal(book, known, request, presenceOf))
+        return RenameRules.Refusal(book, request, presenceOf)
+            ?? (known is null ? InventoryRules.Refusal(book, request) : NameRefusal(book, known, request, presenceOf))
             ?? request
                 .Addresses.Select(address => AddressRefusal(book, known, request, address.Host, presenceOf))
                 .FirstOrDefault(static refusal => refusal is not null);
@@ -141,6 +142,7 @@ internal static class IdentityRules
         }
 
         var owner = book.Agents.Active[owners[^1]].Name;
+        owner += book.Conditions.IsQuarantined(owners[^1]) ? ", whose quarantine stays with that name" : "";
         return new(
             JoinRefusalCause.AddressTaken,
             $"{host} belongs to another node, {owner}: once that is down, run rasctl nodes approve {request.Name}"

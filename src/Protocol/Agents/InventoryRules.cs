@@ -44,7 +44,13 @@ public static class InventoryRules
     }
 
     internal static bool Holds(IncidentBook book, Topology members, EntryPayload.NodesDeclared request) =>
-        !Missing(book, members, request).Any();
+        IsCorrection(request)
+            ? AreExpected(book, request)
+                && request
+                    .Ids()
+                    .Zip(request.Nodes)
+                    .All(one => book.Agents.Expected[one.First].Addresses == one.Second.Addresses)
+            : !Missing(book, members, request).Any();
 
     /// <summary>Gives ids to the nodes that the cluster does not have. One may have joined since the request was made.</summary>
     /// <returns>Why the master refuses the request; empty: it is appended.</returns>
@@ -56,6 +62,16 @@ public static class InventoryRules
     )
     {
         var book = state.Appended;
+        if (IsCorrection(request))
+        {
+            if (!AreExpected(book, request))
+            {
+                return "one of the nodes has just joined or been removed; repeat the command";
+            }
+
+            return Holds(book, members, request) || log.Propose(request) ? "" : AgentRules.Retry;
+        }
+
         EquatableArray<DeclaredNode> added = [.. Missing(book, members, request).DistinctBy(static node => node.Name)];
         if (added.Count == 0)
         {
@@ -69,6 +85,14 @@ public static class InventoryRules
 
         return log.Propose(request with { First = book.Agents.NextId, Nodes = added }) ? "" : AgentRules.Retry;
     }
+
+    private static bool IsCorrection(EntryPayload.NodesDeclared request) => request.First.IsAgent;
+
+    private static bool AreExpected(IncidentBook book, EntryPayload.NodesDeclared request) =>
+        request
+            .Ids()
+            .Zip(request.Nodes)
+            .All(one => book.Agents.Expected.GetValueOrDefault(one.First)?.Name == one.Second.Name);
 
     private static IEnumerable<DeclaredNode> Missing(
         IncidentBook book,

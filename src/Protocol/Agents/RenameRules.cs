@@ -1,0 +1,57 @@
+namespace ClusterRas.Protocol;
+
+/// <summary>A running machine that asks to join under another name (docs/agents.md). Pure.</summary>
+internal static class RenameRules
+{
+    /// <summary>The node that has this join's boot and one of its addresses; null: none.</summary>
+    /// <remarks>The boot id alone is not enough, because all copies of a virtual machine's memory share it.</remarks>
+    public static AgentRecord? FormerSelf(IncidentBook book, EntryPayload.AgentJoinRequested request)
+    {
+        if (book.Agents.Find(request.Name) is { } known && HasBoot(known))
+        {
+            return null;
+        }
+
+        return request
+            .Addresses.SelectMany(address => book.Agents.At(address.Host).TakeLast(1))
+            .Select(node => book.Agents.Active[node])
+            .FirstOrDefault(HasBoot);
+
+        bool HasBoot(AgentRecord agent) => book.Lives.GetValueOrDefault(agent.Node)?.Current.Boot == request.Boot;
+    }
+
+    /// <returns>Null: it is no rename, or it may go ahead.</returns>
+    public static JoinRefusal? Refusal(
+        IncidentBook book,
+        EntryPayload.AgentJoinRequested request,
+        Func<Fabric.NodeId, AgentPresence> presenceOf
+    )
+    {
+        if (FormerSelf(book, request) is not { Name: var old, Node: var node })
+        {
+            return null;
+        }
+
+        var name = request.Name;
+        var staysQuarantined = book.Agents.IdOf(name) is { } renamed && book.Conditions.IsQuarantined(renamed);
+        if (book.Conditions.IsQuarantined(node) && !staysQuarantined)
+        {
+            return Refused($"{old} is quarantined: release it, or add and quarantine {name}, before you approve");
+        }
+
+        if (!request.IsApproved)
+        {
+            return Refused($"rasctl nodes approve {name} removes {old} with its labels and maintenance");
+        }
+
+        return presenceOf(node) switch
+        {
+            AgentPresence.Heard => Refused($"{old} still sends heartbeats: stop it first"),
+            AgentPresence.Undecided => IdentityRules.Undecided,
+            _ => null,
+        };
+
+        JoinRefusal Refused(string advice) =>
+            new(JoinRefusalCause.AddressTaken, $"this machine has run as {old} in this boot; {advice}");
+    }
+}
