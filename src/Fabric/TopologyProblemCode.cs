@@ -203,4 +203,7 @@ public enum TopologyProblemCode
 
     /// <summary>A node file with which rasd starts only if a flag is added.</summary>
     NeedsFlag,
+
+    /// <summary>A kernel log rule that loads, but probably does not do what was meant.</summary>
+    IneffectiveRule,
 }

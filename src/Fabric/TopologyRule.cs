@@ -163,6 +163,7 @@ public sealed record TopologyRule(TopologyProblemCode Code, TopologySeverity Sev
             new(Unresolved, Error, "scripts are never run, and a guessed value could give a wrong topology"),
             new(NeedsFlag, Warning, "rasd does not start with this file alone"),
             new(CheckOnNode, Note, "whether rasd starts depends on the node's own files and resolver"),
+            new(IneffectiveRule, Warning, "the kernel log rule loads, but may never match or set its condition"),
         ];
 
     private static string NameOf(TopologyProblemCode code)

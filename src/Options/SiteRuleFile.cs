@@ -62,8 +62,11 @@ public static class SiteRuleFile
         && root is JsonTree.Object file
         && file.Members.Exists(member => member.Name == Rules.Name);
 
-    /// <summary>Reads the file at a path, and adds a line to <paramref name="errors"/> for each problem.</summary>
-    public static ImmutableArray<SiteRule> Load(string path, List<string> errors)
+    /// <summary>Reads the file at a path, and adds a line to <paramref name="errors"/> for each error.</summary>
+    public static ImmutableArray<SiteRule> Load(string path, List<string> errors) =>
+        Load(path, errors, static _ => { });
+
+    internal static ImmutableArray<SiteRule> Load(string path, List<string> errors, Action<string> warn)
     {
         if (InputFile.Refusal(path, out var bytes) is { } refusal)
         {
@@ -74,11 +77,16 @@ public static class SiteRuleFile
         }
 
         var (rules, problems) = Read(bytes, path);
-        errors.AddRange(problems.Select(problem => problem.ToString()));
+        foreach (var problem in problems)
+        {
+            var report = problem.Code == IneffectiveRule ? warn : errors.Add;
+            report(problem.ToString());
+        }
+
         return rules;
     }
 
-    /// <summary>Reads a file's bytes. The rules are only usable if there is no problem.</summary>
+    /// <summary>Reads a file's bytes. The rules are only usable if there is no error.</summary>
     public static (ImmutableArray<SiteRule> Rules, ImmutableArray<TopologyProblem> Problems) Read(
         ReadOnlySpan<byte> utf8,
         string path
@@ -135,13 +143,18 @@ public static class SiteRuleFile
 
         var names = new HashSet<string>();
         var conditions = new ConditionRuleReader(isBuiltIn ? null : ConditionRule.BuiltIn, problems);
-        var rules = items
+        var trees = items
             .Take(MaxRules)
             .Select(item => file.As<JsonTree.Object>(item, "a member of rules", Rules))
             .OfType<JsonTree.Object>()
-            .Select(rule => ReadRule(rule, names, conditions, isBuiltIn, problems))
-            .ToImmutableArray();
+            .ToList();
+        var rules = trees.Select(rule => ReadRule(rule, names, conditions, isBuiltIn, problems)).ToImmutableArray();
         conditions.CheckReferences(rules);
+        if (!isBuiltIn)
+        {
+            SiteRuleTraps.Check([.. trees.Zip(rules)], problems);
+        }
+
         return (rules, problems.InOrderOfText());
     }
 
@@ -290,7 +303,9 @@ public static class SiteRuleFile
             Option,
             $"pattern is not usable: {fault}",
             Pattern.Expected,
-            @"write \\ before a literal ( [ + * or |"
+            pattern.Value.Contains("(?P<", StringComparison.Ordinal)
+                ? "drop the P: write (?<subject> for (?P<subject>"
+                : @"write \\ before a literal ( [ + * or |"
         );
         return null;
     }

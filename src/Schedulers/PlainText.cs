@@ -8,7 +8,7 @@ internal static class PlainText
     /// <summary>Printable ASCII without quotes, and without " : ", which Slurm puts before its own additions to a reason.</summary>
     public static string Of(string text)
     {
-        var plain = string.Concat(text.Take(LengthMax).Select(Replace));
+        var plain = string.Concat(text.Replace(@"\x0a", " ", StringComparison.Ordinal).Take(LengthMax).Select(Replace));
         return $" {plain} ".Contains(" : ", StringComparison.Ordinal) ? WithoutLoneColons(plain) : plain;
     }
 

@@ -181,6 +181,69 @@ public sealed class ClassifyConditionsTests : IDisposable
         (await ActiveAsync(log)).ShouldBe("critical fs-failed sdk");
     }
 
+    [Theory]
+    [InlineData("kernel: ")]
+    [InlineData("> n3 kernel: [  707.360985] ")]
+    [InlineData("192.0.2.1: kern:   alert: [2026-04-22T21:30:51.803749334Z]: ")]
+    [InlineData("kern:     err: [2026-04-22T21:30:51.803749334Z]: ")]
+    [InlineData("/var/log/messages:Oct 14 15:00:04 n3 kernel: ")]
+    [InlineData("kern.log:12:2026-10-14T15:00:04.123456+00:00 n3 kernel: ")]
+    [InlineData("n3: [  707.360985] ")]
+    [InlineData("n3: [Mon Oct 14 15:00:04 2024] ")]
+    [InlineData("n3: /var/log/messages:Oct 14 15:00:04 n3 kernel: ")]
+    [InlineData("871222.759484] ")]
+    [InlineData("  707.360985] ")]
+    [InlineData("Mon Oct 14 15:00:04 2024] ")]
+    public async Task APastedLine_Matches(string prefix) =>
+        (await ActiveAsync($"{prefix}XFS (dm-4): I/O Error Detected. Shutting down filesystem\n")).ShouldBe(
+            "critical fs-failed dm-4"
+        );
+
+    [Fact]
+    public async Task TheHostsOfPdsh_AreSeparate()
+    {
+        var log =
+            $"n1: {Line(1, "EXT4-fs (sdk): Remounting filesystem read-only")}n2: {Line(2, "EXT4-fs (sdk): unmounting filesystem.")}";
+
+        (await ActiveAsync(log)).ShouldBe("critical fs-failed sdk");
+    }
+
+    [Theory]
+    [InlineData("n3 | ")]
+    [InlineData("192.0.2.1: user: warning: [2026-04-22T21:30:51.803749334Z]: ")]
+    [InlineData("messages:Oct 14 15:00:04 n3 logger[7]: ")]
+    public async Task ALogWithoutAKernelLine_GetsAHint(string prefix)
+    {
+        var log = Save("log", $"{prefix}VFS: file-max limit 9 reached\n");
+
+        var run = await Run.OfAsync("classify", "--conditions", log);
+
+        run.Out.ShouldBe("Conditions active after 1 line: 0.\n");
+        run.Error.ShouldContain("no line looks like a kernel log");
+    }
+
+    [Theory]
+    [InlineData("nvme nvme1: 4/0/0 default/read/poll queues", "warning disk-failed nvme0")]
+    [InlineData("nvme nvme0: 4/0/0 default/read/poll queues", "")]
+    [InlineData("Linux version 6.1.0 (a@b) #1", "")]
+    public async Task ARemovedNvmeDisk_StaysFailed_UntilItIsBack(string daysLater, string expected)
+    {
+        var log = Line(1, "nvme nvme0: Removing after probe failure status: -19") + Line(900_000, daysLater);
+
+        (await ActiveAsync(log)).ShouldBe(expected);
+    }
+
+    [Fact]
+    public async Task AMessageOfSeveralLines_IsOneLineInTheReason()
+    {
+        var log = Line(
+            1,
+            @"md/raid1:md8: Disk failure on sdc1, disabling device.\x0amd/raid1:md8: Operation continuing"
+        );
+
+        (await Run.OfAsync("classify", "--conditions", Save("log", log))).Out.ShouldContain("device. md/raid1");
+    }
+
     [Fact]
     public async Task TheRules_AreListed_AsTextAndAsAFile()
     {

@@ -45,8 +45,8 @@ start_server() {
 }
 
 stop_server() { stop slurmctld TERM; }
-# Slurm knows n1 as N1.
-state() { sinfo -h -p all -n "${1/#n1/N1}" -o '%T|%E' | sed -E 's/^unknown/idle/; s/^([a-z]+)\*/\1/'; }
+# Slurm knows n1 as N1. The checksum is left out of our reasons.
+state() { sinfo -h -p all -n "${1/#n1/N1}" -o '%T|%E' | sed -E 's/^unknown/idle/; s/^([a-z]+)\*/\1/; s/: \[[0-9a-f]{6}\] /: /'; }
 snapshot() { sinfo -h -p all -n "$1" -o '%H %u %E'; }
 is_free() { equal "$(state "$1")" 'idle|none'; }
 # sinfo calls a node that is both down and drained "drained".

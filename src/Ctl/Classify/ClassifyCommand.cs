@@ -72,7 +72,9 @@ internal static class ClassifyCommand
                     parsed.GetValue(file)
                     ?? throw RefusedException.Usage("FILE is missing; name a log file, or - for standard input");
                 List<string> errors = [];
-                var siteRules = parsed.GetValue(rules) is { } path ? SiteRuleFile.Load(path, errors) : [];
+                var siteRules = parsed.GetValue(rules) is { } path
+                    ? SiteRuleFile.Load(path, errors, surroundings.Note)
+                    : [];
                 var classifier = new KernelLogClassifier(siteRules);
                 if (errors.Count > 0)
                 {

@@ -24,6 +24,7 @@ internal sealed class ConditionOutput(
     /// <summary>The last message, which further lines may continue.</summary>
     private KmsgRecord? pending;
     private bool isPendingPrefixed;
+    private bool hasKernelLine;
     private long lines;
     private long skipped;
     private int activeCount;
@@ -50,6 +51,7 @@ internal sealed class ConditionOutput(
             return;
         }
 
+        hasKernelLine |= line.Prefix.Length > 0 || line.Kind == "boot";
         if (line.Kind is "boot" or ClassifiedLine.JournalBoot)
         {
             current!.Reboot(lines);
@@ -92,6 +94,12 @@ internal sealed class ConditionOutput(
         {
             surroundings.Note("the log is empty");
         }
+        else if (!hasKernelLine)
+        {
+            surroundings.Note(
+                "no line looks like a kernel log, so a fault may have been missed; remove what stands before the kernel's timestamp or message, or use the output of dmesg"
+            );
+        }
 
         if (skipped > 0)
         {
@@ -120,6 +128,7 @@ internal sealed class ConditionOutput(
 
     private void Write(string host, ConditionEvent change)
     {
+        hasKernelLine = true;
         activeCount += change.Event == "active" ? 1 : 0;
         if (isJson)
         {

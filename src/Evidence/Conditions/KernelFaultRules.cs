@@ -126,7 +126,8 @@ internal sealed partial class KernelFaultRules
                 break;
             }
 
-            var reason = rule.IsBuiltIn || rule.Note.Length == 0 ? record.Text : $"{record.Text} ({rule.Note})";
+            var text = record.Text.Replace(@"\x0a", " ", StringComparison.Ordinal);
+            var reason = rule.IsBuiltIn || rule.Note.Length == 0 ? text : $"{text} ({rule.Note})";
             faults.Add(
                 new(type, hit.Subject, reason)
                 {

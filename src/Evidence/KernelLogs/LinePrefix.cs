@@ -6,10 +6,10 @@ public record struct LinePrefix
     private const int MaxHeaderLength = 256;
 
     /// <summary>Where the message starts.</summary>
-    public int Length { get; private set; }
+    public int Length { get; internal set; }
 
     /// <summary>Time since boot.</summary>
-    public long? Microseconds { get; private set; }
+    public long? Microseconds { get; internal set; }
 
     /// <summary>The syslog facility times 8, plus the level.</summary>
     public int? Priority { get; private set; }
@@ -27,24 +27,24 @@ public record struct LinePrefix
     public Range Fragment { get; private set; }
 
     /// <summary>The host that syslog or journalctl names; empty: not given.</summary>
-    public Range Host { get; private set; }
+    public Range Host { get; internal set; }
 
-    internal StampKind Stamp { get; private set; }
+    internal StampKind Stamp { get; set; }
 
     /// <summary>The value of the <see cref="Stamp"/>. Only differences have a meaning.</summary>
     internal long WallMicroseconds { get; set; }
 
     /// <summary>The line has syslog's tag for the kernel.</summary>
-    internal bool IsSyslog { get; private set; }
+    internal bool IsSyslog { get; set; }
 
     /// <summary>Only a program that shows a saved log prints this prefix.</summary>
-    internal bool IsFromViewer { get; private set; }
+    internal bool IsFromViewer { get; set; }
 
     /// <summary>The facility is not the kernel's, or the line could be a process's in a syslog file.</summary>
     internal readonly bool MayBeFromUser =>
         Priority >= 8 || (Stamp == StampKind.Bare && !IsSyslog && Microseconds is null);
 
-    private readonly bool HasTime => Microseconds is not null || Stamp != StampKind.None;
+    internal readonly bool HasTime => Microseconds is not null || Stamp != StampKind.None;
 
     /// <summary>Never fails: what is not a known prefix is part of the message.</summary>
     public static LinePrefix Parse(ReadOnlySpan<char> line) =>
@@ -87,20 +87,12 @@ public record struct LinePrefix
     private static LinePrefix ParseAny(ReadOnlySpan<char> line)
     {
         var prefix = Parse(line, 0);
-        if (prefix.Length > 0 || line is not [' ' or '\t' or '>' or (>= '0' and <= '9'), ..])
-        {
-            return prefix;
-        }
-
-        // A log that was pasted into a mail or a ticket, perhaps with an editor's or grep's line numbers.
-        var at = Math.Max(line.IndexOfAnyExcept(' ', '\t', '>'), 0);
-        var quoted = at > 0 ? Parse(line, at) : default;
-        if (!quoted.HasTime && line[at..].IndexOfAnyExceptInRange('0', '9') is > 0 and var digits)
-        {
-            quoted = line[at + digits] is ' ' or '\t' or ':' or '-' ? Parse(line, at + digits + 1) : default;
-        }
-
-        return quoted.HasTime ? quoted with { IsFromViewer = true } : prefix;
+        return prefix.Length == 0 && PastedPrefix.Read(line) is { } pasted
+            ? pasted with
+            {
+                IsFromViewer = true,
+            }
+            : prefix;
     }
 
     /// <summary>The prefix of a line that has only an indent.</summary>
@@ -122,7 +114,7 @@ public record struct LinePrefix
         return digits.Length is > 0 and < 20 && number <= long.MaxValue ? (long)number : null;
     }
 
-    private static LinePrefix Parse(ReadOnlySpan<char> line, int start)
+    internal static LinePrefix Parse(ReadOnlySpan<char> line, int start)
     {
         var prefix = new LinePrefix { Length = start };
         var hasTime = prefix.ReadTime(line, start);
@@ -164,7 +156,7 @@ public record struct LinePrefix
         return prefix;
     }
 
-    private static long? Seconds(ReadOnlySpan<char> text) =>
+    internal static long? Seconds(ReadOnlySpan<char> text) =>
         text is [.., '.', _, _, _, _, _, _] and { Length: < 20 }
             ? Number(text[..^7].TrimStart(' ')) * 1_000_000 + Number(text[^6..])
             : null;
@@ -282,6 +274,8 @@ public record struct LinePrefix
             return false;
         }
 
+        // Talos puts a colon after the bracket.
+        length += Priority is not null && !inner.IsEmpty && rest[length..] is [':', ' ', ..] ? 1 : 0;
         Length += length + (rest[length..].StartsWith(' ') ? 1 : 0);
         return true;
     }

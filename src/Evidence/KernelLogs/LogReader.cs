@@ -53,7 +53,14 @@ public sealed partial class LogReader(KernelLogClassifier classifier, bool isLiv
         // The further lines of a user's message are indented, or in a syslog file have no prefix at all.
         if (
             userIndent is { } indent
-            && (IndentOf(text) > indent || (isAfterSyslogUser && prefix.Length == 0 && !IsJournalBoot(text)))
+            && (
+                IndentOf(text) > indent
+                || (
+                    isAfterSyslogUser
+                    && prefix is { Length: 0 } or { IsSyslog: true, HasTime: false }
+                    && !IsJournalBoot(text)
+                )
+            )
         )
         {
             return ClassifiedLine.Plain(default, ClassifiedLine.UserInjected);

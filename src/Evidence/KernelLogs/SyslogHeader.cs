@@ -69,19 +69,25 @@ internal static class SyslogHeader
     public static bool HasAnyTag(ReadOnlySpan<char> text) =>
         text.Contains(": ", StringComparison.Ordinal) || text.Contains(" - ", StringComparison.Ordinal);
 
-    /// <summary>Reads <c>kern  :warn  : </c>.</summary>
+    /// <summary>Reads <c>kern  :warn  : </c>, or the <c>kern: warning: </c> that Talos puts before a date.</summary>
     /// <returns>Its length; 0: the text does not start with it.</returns>
     public static int ReadDecodedPriority(ReadOnlySpan<char> text, out int priority)
     {
         priority = 0;
         var colon = text[..Math.Min(text.Length, 9)].IndexOf(':');
-        if (colon < 3 || text[(colon + 1)..] is not [not ' ', ..] rest)
+        if (colon < 3 || text[(colon + 1)..] is not [_, ..] rest)
         {
             return 0;
         }
 
-        var end = rest[..Math.Min(rest.Length, 7)].IndexOf(':');
-        if (end < 0 || LevelOf(rest[..end].TrimEnd(' ')) is not { } level)
+        var isTalos = rest[0] == ' ';
+        var end = rest[..Math.Min(rest.Length, isTalos ? 9 : 7)].IndexOf(':');
+        if (end < 0 || LevelOf(rest[..end].Trim(' ')) is not { } level)
+        {
+            return 0;
+        }
+
+        if (isTalos && rest[end..] is not [':', ' ', '[', _, _, _, _, '-', ..])
         {
             return 0;
         }

@@ -70,7 +70,7 @@ internal sealed class RasdSettings
     /// <summary>Those of the topology file itself; only warnings if there is a <see cref="Topology"/>.</summary>
     public ImmutableArray<TopologyProblem> TopologyProblems { get; private set; } = [];
 
-    /// <summary>Problems between the options and the topology that do not keep rasd from starting.</summary>
+    /// <summary>Problems of the options and their files that do not keep rasd from starting.</summary>
     public ImmutableArray<TopologyProblem> Warnings { get; private set; } = [];
 
     public TopologyNode? Node { get; }
@@ -161,7 +161,8 @@ internal sealed class RasdSettings
         }
 
         var (content, problems) = parse(bytes, path);
-        Values.Problems.AddRange(problems);
+        Warnings = Warnings.AddRange(problems.Where(problem => problem.Code == TopologyProblemCode.IneffectiveRule));
+        Values.Problems.AddRange(problems.Where(problem => problem.Code != TopologyProblemCode.IneffectiveRule));
         return content;
     }
 
@@ -174,7 +175,7 @@ internal sealed class RasdSettings
             Handlers = Values.IsFlag(CoreOptions.Handlers) ? [] : Values.Get(CoreOptions.Handlers),
         };
         var found = NodeFileRule.Check(effective, topology, TopologyPath!);
-        Warnings = found.RemoveAll(problem => problem.Severity >= TopologySeverity.Error);
+        Warnings = Warnings.AddRange(found.Where(problem => problem.Severity < TopologySeverity.Error));
         Values.Problems.AddRange(found.Except(Warnings));
 
         var isForEveryNode = effective.Node is null && HostName is null;

@@ -63,8 +63,18 @@ internal sealed class NodeRules
 
     private Step? Settle()
     {
+        if (target.ResumesAfterReboot && faults.Exists(static fault => !fault.ClearsOnReboot))
+        {
+            Obstacle ??= "its reboot will resume it while it is unhealthy, and a job may start; use nextstate=DOWN";
+        }
+
         if (target.HeldFor is { } reason)
         {
+            if (target.WasMarked)
+            {
+                return Wait($"it stays out of service until an administrator resumes it: {PlainText.Of(reason)}");
+            }
+
             return faults.Count > 0 || Failure is not null
                 ? Wait($"it is already out of service for another reason: {PlainText.Of(reason)}")
                 : null;

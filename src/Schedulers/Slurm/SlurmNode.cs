@@ -33,6 +33,9 @@ internal sealed partial record SlurmNode(string Name, string Reason, bool IsDown
         return Of(name, state, string.Join('\n', [reason, .. moreLines])) with
         {
             UpSinceUnixMs = hasBooted ? booted * 1000 : null,
+
+            // scontrol shows it only while a reboot is pending. Any next state removes a drain, even a later one.
+            ResumesAfterReboot = Value("NextState")?.StartsWith("DOWN", StringComparison.Ordinal) == false,
         };
 
         string? Value(string key)
@@ -47,7 +50,7 @@ internal sealed partial record SlurmNode(string Name, string Reason, bool IsDown
         var flags = state.Split('+').Select(static flag => flag.TrimEnd('*')).ToHashSet();
         var node = new SlurmNode(name, reason, flags.Contains("DOWN"))
         {
-            Mark = MarkOf(reason),
+            Mark = SlurmReason.Read(reason),
             Order = OrderOf(flags),
             IsOutOfService = flags.Overlaps(["DOWN", "DRAIN", "FAIL", "FUTURE"]),
             HasJobs = flags.Overlaps(["ALLOCATED", "MIXED"]),
@@ -64,23 +67,9 @@ internal sealed partial record SlurmNode(string Name, string Reason, bool IsDown
             ? node with
             {
                 HeldFor = reason.Length > 0 ? reason : state,
+                WasMarked = reason.Contains("ClusterRas ", StringComparison.Ordinal),
             }
             : node;
-    }
-
-    private static Mark? MarkOf(string reason)
-    {
-        // Slurm adds these when it leaves a node down after a reboot: for nextstate=DOWN, and when it has given up on the order.
-        var isLeftDown =
-            reason.Contains(" : reboot complete", StringComparison.Ordinal)
-            || reason.Contains(" : reboot timed out", StringComparison.Ordinal);
-        return !isLeftDown && OurReason().Match(reason) is { Success: true, Groups: var parts }
-            ? new(
-                parts[1].Value == "incident",
-                ulong.Parse(parts[2].Value, CultureInfo.InvariantCulture),
-                parts[3].Value
-            )
-            : null;
     }
 
     private static string? OrderOf(HashSet<string> flags)
@@ -97,9 +86,6 @@ internal sealed partial record SlurmNode(string Name, string Reason, bool IsDown
 
         return flags.Contains("INVALID_REG") ? "Slurm has rejected its registration" : null;
     }
-
-    [GeneratedRegex(@"\AClusterRas (incident|condition) ([0-9]{1,19}): (.*)\z")]
-    private static partial Regex OurReason();
 
     [GeneratedRegex(@" \[[^\[\]]*@[^\[\]]*\]\s*\z")]
     private static partial Regex Signature();

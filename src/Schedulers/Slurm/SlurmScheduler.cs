@@ -41,10 +41,10 @@ internal sealed class SlurmScheduler(Client scontrol) : IScheduler
                 await UpdateAsync(node, ["State=DOWN", $"Reason=\"{node.Reason}\""], stop).ConfigureAwait(false);
                 return $"set {node.Name} down for incident {step.Incident}, and kept its reason";
             case StepKind.Mark:
-                await UpdateAsync(node, ["State=DOWN", Reason("incident", step, node)], stop).ConfigureAwait(false);
+                await UpdateAsync(node, ["State=DOWN", Reason(step, node)], stop).ConfigureAwait(false);
                 return $"set {node.Name} down for incident {step.Incident}";
             case StepKind.Drain:
-                await UpdateAsync(node, ["State=DRAIN", Reason("condition", step, node)], stop).ConfigureAwait(false);
+                await UpdateAsync(node, ["State=DRAIN", Reason(step, node)], stop).ConfigureAwait(false);
                 return $"drained {node.Name} for {step.Text}";
             case StepKind.Release:
                 // Unlike RESUME, UNDRAIN does not cancel a reboot that was ordered a moment ago.
@@ -59,10 +59,10 @@ internal sealed class SlurmScheduler(Client scontrol) : IScheduler
         }
     }
 
-    private static string Reason(string type, Step step, SlurmNode node)
+    private static string Reason(Step step, SlurmNode node)
     {
         var ofReboot = node is { Mark: null, HasDefaultReason: false } ? $" (was: {PlainText.Of(node.Reason)})" : "";
-        return $"Reason=ClusterRas {type} {step.Incident}: {step.Text}{ofReboot}";
+        return $"Reason={SlurmReason.Of(new(step.Kind == StepKind.Mark, step.Incident, step.Text + ofReboot))}";
     }
 
     private async Task UpdateAsync(SlurmNode node, string[] changes, CancellationToken stop)

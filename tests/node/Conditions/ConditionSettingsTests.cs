@@ -62,12 +62,42 @@ public sealed class ConditionSettingsTests : IDisposable
     [InlineData(""" "name": "a", "kind": "oops", "note": "n", "condition": { "type": "oops", "count": 2 } """, "both")]
     [InlineData(""" "name": "oops", "condition": { "within_seconds": 5 } """, "a count above 1")]
     [InlineData(""" "name": "oops", "condition": { "ends_with_boot": true } """, "no effect")]
+    [InlineData(""" "name": "a", "pattern": "(?P<subject>x)", "note": "n" """, "drop the P")]
+    [InlineData(""" "name": "a", "pattern": "x", "note": "n", "severity": "critical" """, "warning: severity outside")]
+    [InlineData(""" "name": "a", "pattern": "x", "note": "n", "severity": "fatal", "condition": {} """, "warning: sev")]
+    [InlineData(""" "name": "a", "pattern": "(?<Subject>x)", "note": "n" """, "warning: pattern has the group")]
+    [InlineData(""" "name": "a", "pattern": "(?<subjet>x)", "note": "n" """, "write (?<subject>")]
+    [InlineData(""" "name": "a", "pattern": "\bx", "note": "n" """, "warning: pattern has a backspace")]
+    [InlineData(""" "name": "a", "pattern": "\bx", "recovers": ["overheating"] """, "error: pattern has a backspace")]
+    [InlineData(""" "name": "a", "pattern": "x[[:digit:]]", "note": "n" """, "warning: pattern has the POSIX")]
+    [InlineData(""" "name": "a", "pattern": "kernel: x", "note": "n" """, "warning: pattern has syslog's")]
+    [InlineData(""" "name": "a", "pattern": "x", "recovers": ["raid-failed"] """, "error: the recovery can never")]
+    [InlineData(
+        """ "name": "a", "pattern": "x", "note": "n", "condition": {} }, { "name": "b", "pattern": "(?<subject>y)", "recovers": ["a"] """,
+        "only the recovery has a subject"
+    )]
     public void AMistakeInARule_IsOneProblem(string rule, string expected) =>
         SiteRuleFile
             .Read(Encoding.UTF8.GetBytes($$"""{ "version": 1, "rules": [{ {{rule}} }] }"""), "rules")
             .Problems.ShouldHaveSingleItem()
             .ToString()
             .ShouldContain(expected);
+
+    [Fact]
+    public void ARuleWithAWarning_DoesNotKeepRasdFromStarting()
+    {
+        var rules = scratch.Path("rules.json");
+        File.WriteAllText(
+            rules,
+            """{ "version": 1, "rules": [{ "name": "a", "pattern": "kernel: x", "note": "n" }] }"""
+        );
+        File.WriteAllText(scratch.Path("config"), $$"""{ "version": 1, "kernel_log_rules": "{{rules}}" }""");
+
+        var settings = RasdSettings.Read(new(IsAgent: false, scratch.Path("config")));
+
+        settings.Warnings.ShouldHaveSingleItem().Path.ShouldBe(rules);
+        settings.Values.Problems.ShouldNotContain(problem => problem.Path == rules);
+    }
 
     private ConditionSettings Read(string members, bool isAgent, params string[] checkFlags)
     {

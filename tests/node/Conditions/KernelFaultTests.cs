@@ -37,7 +37,7 @@ public sealed class KernelFaultTests
     [InlineData("fs-failed dm-0", "XFS (dm-0): Filesystem has been shut down due to log error (0x2).")]
     [InlineData("fs-failed sdb", "BTRFS info (device sdb: state EA): forced readonly")]
     [InlineData("disk-error sda", "critical medium error, dev sda, sector 6 op 0x0:(READ) flags 0x0")]
-    [InlineData("disk-error nvme1", "nvme nvme1: Disabling device after reset failure: -19")]
+    [InlineData("disk-failed nvme1", "nvme nvme1: Disabling device after reset failure: -19")]
     [InlineData("machine-check", "mce: [Hardware Error]: CPU 1: Machine Check Exception: 5 Bank 4: be00000000800400")]
     [InlineData("machine-check DIMM_A1", "EDAC MC0: 1 UE memory read error on DIMM A1 (channel:0)")]
     [InlineData("hardware-error", "mce: [Hardware Error]: CPU 1: Machine Check: 0 Bank 4: be00000000800400")]

@@ -78,7 +78,7 @@ internal sealed class ModelSlurm(IEnumerable<string> names) : ModelScheduler
             switch (random.Next(7))
             {
                 case 0 when !HasRebootOrder:
-                    Apply("DRAIN", "bad DIMM");
+                    Apply("DRAIN", reason is not null && random.Next(2) == 0 ? $"{reason} -- KEEP OUT" : "bad DIMM");
                     IsHeld = true;
                     return "drain";
                 case 1:

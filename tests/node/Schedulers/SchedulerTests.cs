@@ -81,6 +81,52 @@ public sealed class SchedulerTests : IDisposable
         Actions(node, Slurm(state, reason)).ShouldBe(action);
     }
 
+    [Theory]
+    [InlineData("$", "", true)]
+    [InlineData("$", " : reboot issued", true)]
+    [InlineData("$", " : Not responding : reboot issued", true)]
+    [InlineData("$", " -- KEEP OUT, RMA 4711", false)]
+    [InlineData("$", " : KEEP OUT", false)]
+    [InlineData("$", " : reboot issued, KEEP OUT", false)]
+    [InlineData("$", " KEEP OUT : reboot issued", false)]
+    [InlineData("$", " : reboot issued : reboot complete", false)]
+    [InlineData("^", "KEEP OUT ", false)]
+    [InlineData("oops: x", "RMA 4711", false)]
+    [InlineData(" oops: x", "", false)]
+    [InlineData("5: ", "5: KEEP OUT ", false)]
+    [InlineData("5: ", "5: keep out ", false)]
+    public void AReason_IsOurs_UntilAnAdministratorEditsIt(string where, string edit, bool isOurs)
+    {
+        var reason = System.Text.RegularExpressions.Regex.Replace(
+            SlurmReason.Of(new(false, 5, Oops.Text)),
+            where,
+            edit
+        );
+        var target = Slurm("IDLE+DRAIN", reason);
+
+        Actions(Healthy, target).ShouldBe(isOurs ? "release" : "");
+        (Actions(Healthy with { Conditions = [Oops] }, target).Length > 0).ShouldBe(isOurs);
+        Blocked(Healthy, target).Contains("until an administrator resumes it").ShouldBe(!isOurs);
+    }
+
+    [Theory]
+    [InlineData("Reboot ASAP", "RESUME", false, true)]
+    [InlineData("try a reboot", "RESUME", false, true)]
+    [InlineData("ClusterRas condition 5: oops: x", "RESUME", false, true)]
+    [InlineData("ClusterRas condition 5: oops: x", "RESUME", true, false)]
+    [InlineData("ClusterRas condition 5: oops: x", "DOWN", false, false)]
+    public void ARebootThatWillResumeAnUnhealthyNode_IsShown(string reason, string next, bool clears, bool isShown)
+    {
+        var node = Healthy with { Conditions = [Oops with { ClearsOnReboot = clears }] };
+        var target = Slurm($"MIXED+DRAIN+REBOOT_REQUESTED Weight=1\n   NextState={next}\n  ", reason);
+
+        Actions(node, target).ShouldBe("");
+        Blocked(node, target).Contains("use nextstate=DOWN").ShouldBe(isShown);
+    }
+
+    [Fact]
+    public void TheLinesOfAKernelMessage_AreJoinedWithASpace() => PlainText.Of(@"one\x0atwo").ShouldBe("one two");
+
     [Fact]
     public void ADrainTaintThatRelease030LeftBehind_IsRemoved()
     {
@@ -212,6 +258,9 @@ public sealed class SchedulerTests : IDisposable
             .Parse($"NodeName=n1 Arch=x86_64\n   State={state} Weight=1\n   BootTime={bootTime} X=1\n{why}")
             .Single();
     }
+
+    private static string Blocked(ClusterNode node, SchedulerNode target) =>
+        Planner.Make(new(100, 1_000_000, [node]), [target], Settings).Obstacles.SingleOrDefault()?.Reason ?? "";
 
     private static string Actions(ClusterNode node, SchedulerNode target) =>
         string.Join(

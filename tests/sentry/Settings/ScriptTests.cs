@@ -70,6 +70,7 @@ public class ScriptTests
             TopologyProblemCode.CheckOnNode,
             TopologyProblemCode.Unresolved,
             TopologyProblemCode.NeedsFlag,
+            TopologyProblemCode.IneffectiveRule,
         ];
         Enum.GetValues<TopologyProblemCode>()
             .Except(Mutator.All.Select(mutator => mutator.Code))
