@@ -184,7 +184,7 @@ public sealed class PowerTests : IDisposable
         (await RunAsync("power is-off n3")).ShouldEndWith("so it belongs to another machine\nexit 1");
         await one.RunAsync("chassis power on");
         (await RunAsync("sysrq n3 h")).ShouldContain("nothing was sent");
-        (await RunAsync("power vouch n3 bmc")).ShouldContain("correct sol_consoles, or add --force");
+        (await RunAsync("power vouch n3 bmc")).ShouldContain("another machine; correct sol_consoles");
 
         UseBmcs(("n1", one), ("n3", three));
         await cluster.SaidAsync(cluster[2], "The BMC of n3 is verified");

@@ -56,6 +56,22 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
         }
     }
 
+    /// <param name="added">Null: new records cannot be told from old ones.</param>
+    internal static string SummaryOf(List<SelRecord>? added, SelPosition position)
+    {
+        var subject =
+            position.Gap == ""
+                ? "The BMC's event log"
+                : $"The BMC's event log is incomplete ({position.Gap}); the part that was read";
+        return added switch
+        {
+            null when position.Gap != "" => $"{subject} may be older than the failure",
+            null => "The end of the BMC's event log; these records may be older than the failure",
+            [] => $"{subject} has no new records{(position.IsFull ? ", but it is full" : "")}",
+            _ => $"{subject} has {added.Count} new record{(added.Count == 1 ? "" : "s")}",
+        };
+    }
+
     private void Consider(ClusterView view, IncidentId id, CancellationToken stop)
     {
         if (
@@ -167,12 +183,7 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
             return;
         }
 
-        var summary = added switch
-        {
-            null => "The end of the BMC's event log; these records may be older than the failure",
-            [] => $"The BMC's event log has no new records{(position.IsFull ? ", but it is full" : "")}",
-            _ => $"The BMC's event log has {added.Count} new record{(added.Count == 1 ? "" : "s")}",
-        };
+        var summary = SummaryOf(added, position);
         var log = Create(AttachmentTypes.BmcLog, added is null ? Undated : New, summary, bmc) with { Cause = cause };
         var text = SelRecord.Format(added ?? records.TakeLast(UndatedMax));
         await sink.AttachAsync(incident.Id, Marked(log, isVerified), text, stop).ConfigureAwait(false);

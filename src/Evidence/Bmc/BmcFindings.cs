@@ -23,12 +23,18 @@ internal sealed record BmcFindings(List<NodeFinding> Wrong, List<NodeFinding> Un
             if (ProofRules.Doubt(view.Book, node.Id, bmc) is { } doubt)
             {
                 var isWrong = ProofRules.Find(view.Book, node.Id, bmc)?.Proof.State == ProofState.Wrong;
-                (isWrong ? findings.Wrong : findings.Unverified).Add(new(node.Name, $"{bmc}: {doubt}"));
+                (isWrong ? findings.Wrong : findings.Unverified).Add(
+                    new(node.Name, $"{bmc}: {doubt}")
+                    {
+                        IsRedfish = bmc.IsRedfish,
+                        IsFaulty = doubt == ProofRules.FalseOff,
+                    }
+                );
             }
 
             if (reading is { Position.IsFull: true } && reading.Bmc.IsSame(bmc))
             {
-                findings.FullLogs.Add(new(node.Name, $"{bmc} may drop new records"));
+                findings.FullLogs.Add(new(node.Name, $"{bmc} may drop new records") { IsRedfish = bmc.IsRedfish });
             }
         }
 

@@ -11,7 +11,7 @@ public sealed class BmcInventory
     private const int HttpsPort = 443;
 
     private readonly Dictionary<string, (string File, ConmanConsole Console)> consoles = [];
-    private readonly ILookup<(HostPort?, string), string> namesByAddress;
+    private readonly ILookup<string?, string> namesByHost;
     private readonly ConmanPasswords? passwords;
     private readonly string passwordFile;
     private readonly string? passwordError;
@@ -46,7 +46,7 @@ public sealed class BmcInventory
             }
         }
 
-        namesByAddress = consoles.ToLookup(pair => AddressOf(pair.Value.Console), pair => pair.Key);
+        namesByHost = consoles.ToLookup(pair => AddressOf(pair.Value.Console).Address?.Host, pair => pair.Key);
         try
         {
             passwords = consoles.Values.All(one => one.Console.Login.Password.Length > 0)
@@ -81,7 +81,11 @@ public sealed class BmcInventory
             throw new IOException($"{file}:{console.Line}: expected the BMC as HOST or HOST:PORT");
         }
 
-        return namesByAddress[(address, path)].Except(names).FirstOrDefault() is { } other
+        return
+            namesByHost[address.Host]
+                .Except(names)
+                .FirstOrDefault(one => MayBeOneMachine(console, consoles[one].Console))
+                is { } other
             ? throw new IOException(
                 $"{file}:{console.Line}: {name} and {Spelling.Shown(other)} have the same BMC; correct one of them"
             )
@@ -95,6 +99,28 @@ public sealed class BmcInventory
     /// <summary>Like <see cref="Find"/>, but a missing entry is an error too.</summary>
     public BmcTarget Get(TopologyNode node) =>
         Find(node) ?? throw new IOException($"sol_consoles names no BMC for {node.Name}");
+
+    /// <summary>Of two entries with one host, only different systems, or different ports of one protocol, are different machines.</summary>
+    private static bool MayBeOneMachine(ConmanConsole one, ConmanConsole other)
+    {
+        var (first, second) = (PlaceOf(one), PlaceOf(other));
+        return (one.RedfishBmc is null) != (other.RedfishBmc is null)
+            || (
+                first.Port == second.Port
+                && (first.System == "" || second.System == "" || first.System == second.System)
+            );
+
+        // fence_redfish switches an ipmi: entry without a port through that of HTTPS.
+        static (int? Port, string System) PlaceOf(ConmanConsole console)
+        {
+            var (address, path) = AddressOf(console);
+            var plain = Uri.TryCreate($"https://bmc{path}", UriKind.Absolute, out var uri) ? uri.AbsolutePath : path;
+            return (
+                address?.Port == BmcTarget.IpmiPort ? HttpsPort : address?.Port,
+                string.Join('/', plain.ToUpperInvariant().Split('/', StringSplitOptions.RemoveEmptyEntries))
+            );
+        }
+    }
 
     private static (HostPort? Address, string SystemPath) AddressOf(ConmanConsole console)
     {

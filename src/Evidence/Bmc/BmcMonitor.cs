@@ -144,11 +144,15 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
         var reader = agent.Open(bmc);
         await using (reader.ConfigureAwait(false))
         {
-            return
-                await reader.ReadGuidAsync(stop).ConfigureAwait(false)
-                == ProofRules.Find(book, node, bmc)?.Proof.BmcGuid
-                ? null
-                : $"{bmc} is not verified: its system GUID has changed since the last test";
+            var guid = await reader.ReadGuidAsync(stop).ConfigureAwait(false);
+            var inventory = await files.ReadAsync(stop).ConfigureAwait(false);
+            var view = await sink.ViewAsync(stop).ConfigureAwait(false);
+            var objection =
+                guid == ProofRules.Find(book, node, bmc)?.Proof.BmcGuid
+                    ? BmcOwners.Objection(view, inventory, node, bmc, guid)
+                : guid == "" ? "it does not report its system GUID now"
+                : "its system GUID has changed since the last test";
+            return objection is null ? null : $"{bmc} is not verified: {objection}";
         }
     }
 
@@ -240,10 +244,15 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
         {
             var bmc = inventory.Get(one.Node);
             var previous = one.Confirmed is { } last && last.Boot == boot && last.Bmc.IsSame(bmc) ? last : null;
-            one.Pending = await ReadAsync(bmc, boot, previous, stop).ConfigureAwait(false);
+            var reading = one.Pending = await ReadAsync(bmc, boot, previous, stop).ConfigureAwait(false);
             if (testsAgent)
             {
                 await agent.StatusAsync(bmc, stop).ConfigureAwait(false);
+            }
+
+            if (reading.LogError is { } logError)
+            {
+                throw new IOException(logError);
             }
 
             (one.Failures, one.Error, one.Wait) = (0, null, TimeSpan.FromSeconds(interval));
@@ -263,24 +272,13 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
         {
             var isOn = await reader.IsOnAsync(stop).ConfigureAwait(false);
             var guid = await reader.ReadGuidAsync(stop).ConfigureAwait(false);
-            var position = readsLogs && isOn ? await reader.ReadPositionAsync(stop).ConfigureAwait(false) : null;
-            var now = (await sink.ViewAsync(stop).ConfigureAwait(false)).At;
-            var reading = new BmcReading(bmc, boot, now, isOn, guid, position);
-            if (previous?.Position is not { } before || position?.Last is null || position.Last == before.Last)
-            {
-                return reading;
-            }
-
-            var records = await reader.ListAsync(stop).ConfigureAwait(false);
-            var added = before.NewOf(records, position.Clock, now - previous.At, now - previous.At);
-
-            // The list is newer than the position, and the node must outlive both.
-            return reading with
-            {
-                Faults = SelCauses.ConditionsOf(added ?? [], boot),
-                ReadUntil = (await sink.ViewAsync(stop).ConfigureAwait(false)).At,
-            };
+            var reading = new BmcReading(bmc, boot, await NowAsync().ConfigureAwait(false), isOn, guid, null);
+            return readsLogs && isOn
+                ? await reading.WithLogAsync(reader, previous, NowAsync, stop).ConfigureAwait(false)
+                : reading;
         }
+
+        async Task<Instant> NowAsync() => (await sink.ViewAsync(stop).ConfigureAwait(false)).At;
     }
 
     private async Task JudgeAsync(
@@ -327,7 +325,7 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
             return false;
         }
 
-        Recorded?.Invoke(node, proof);
+        Recorded?.Invoke(node, ProofRules.Explained(current?.Proof, proof));
         return true;
     }
 

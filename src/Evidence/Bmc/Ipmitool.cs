@@ -32,7 +32,7 @@ internal sealed class Ipmitool(BmcTarget bmc) : IBmcReader
         var result = await RunAsync(bmc, "raw 0x06 0x37", "", Timeout, stop).ConfigureAwait(false);
         var isUnsupported = Refusals.Any(code => result.Error.Contains(code, StringComparison.Ordinal));
         return result.ExitCode == 0 || isUnsupported
-            ? Verification.SystemUuids.Normalize(string.Concat(result.Output.Where(char.IsAsciiHexDigit)))
+            ? Verification.SystemUuids.GuidOf(string.Concat(result.Output.Where(char.IsAsciiHexDigit)))
             : throw bmc.Failure(Program, result);
     }
 

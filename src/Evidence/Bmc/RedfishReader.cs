@@ -35,12 +35,12 @@ internal sealed class RedfishReader(RedfishSession session, string systemPath) :
         };
 
     public async Task<string> ReadGuidAsync(CancellationToken stop) =>
-        SystemUuids.Normalize(Text(await ReadSystemAsync(stop).ConfigureAwait(false), "UUID"));
+        SystemUuids.GuidOf(Text(await ReadSystemAsync(stop).ConfigureAwait(false), "UUID"));
 
     public async Task<SelPosition> ReadPositionAsync(CancellationToken stop)
     {
         var log = await FindLogAsync(stop).ConfigureAwait(false);
-        var (entries, count) = await ReadEntriesAsync(Link(Child(log, "Entries")), stop).ConfigureAwait(false);
+        var (entries, count, gap) = await ReadEntriesAsync(Link(Child(log, "Entries")), stop).ConfigureAwait(false);
 
         // Without a clock of the BMC's, it seems to stand still, and no record is judged by its time.
         var clock = TimeOf(log, "DateTime") ?? session.Date?.ToUnixTimeSeconds() ?? 0;
@@ -51,7 +51,7 @@ internal sealed class RedfishReader(RedfishSession session, string systemPath) :
             && max > 0
             && count >= max;
         records = [.. InOrder([.. entries.Select(RecordOf)]).TakeLast(SelRecord.PerLogMax)];
-        return new(clock, records is [.., var last] ? (last.Id, last.Time ?? 0) : null, isFull);
+        return new(clock, records is [.., var last] ? (last.Id, last.Time ?? 0) : null, isFull) { Gap = gap };
     }
 
     public async Task<List<SelRecord>> ListAsync(CancellationToken stop)
@@ -159,26 +159,65 @@ internal sealed class RedfishReader(RedfishSession session, string systemPath) :
         throw session.Failure("it has no event log; set bmc_evidence to power");
     }
 
-    private async Task<(List<JsonElement> Entries, int Count)> ReadEntriesAsync(string path, CancellationToken stop)
+    /// <summary>Only a failure of the first page is an error. After any other, the gap says why records are missing.</summary>
+    private async Task<(List<JsonElement> Entries, int Count, string Gap)> ReadEntriesAsync(
+        string first,
+        CancellationToken stop
+    )
     {
         var clock = Stopwatch.StartNew();
         HashSet<string> pages = [];
+        HashSet<(string, string)> seen = [];
         List<JsonElement> members = [];
-        while (path != "" && pages.Add(path))
+        var (path, total, gap) = (first, -1, "");
+        while (pages.Add(path))
         {
-            var page = await GetAsync(path).ConfigureAwait(false);
-            var items = Items(page, "Members");
-            members.AddRange(items);
-            if (pages.Count > PagesMax || members.Count > 4 * SelRecord.PerLogMax)
+            var page =
+                pages.Count == 1
+                    ? await session.GetAsync(path, stop).ConfigureAwait(false)
+                    : await TryGetAsync(path).ConfigureAwait(false);
+            var known = members.Count;
+            members.AddRange(Items(page, "Members").Where(member => seen.Add((Link(member), Text(member, "Id")))));
+            if (
+                Child(page, "Members@odata.count") is { ValueKind: JsonValueKind.Number } number
+                && number.TryGetInt32(out var count)
+            )
             {
-                throw session.Failure("the event log is too long to read; clear it");
+                total = count;
             }
 
-            path = items is [] ? "" : Text(page, "Members@odata.nextLink");
+            if (pages.Count > PagesMax || members.Count > 4 * SelRecord.PerLogMax)
+            {
+                (total, gap) = (-1, "it is too long to read; clear it");
+                break;
+            }
+
+            // Without a link that leads on, ask for the rest, and then for everything at once.
+            var next = Text(page, "Members@odata.nextLink") is { Length: > 0 } named
+                ? named
+                : Text(page, "@odata.nextLink");
+            var query = first + (first.Contains('?', StringComparison.Ordinal) ? '&' : '?');
+            if (next != "" && members.Count > known && !pages.Contains(next))
+            {
+                path = next;
+            }
+            else if (members.Count < total)
+            {
+                path = members.Count > known ? $"{query}$skip={members.Count}" : $"{query}$top={total}";
+            }
+            else if (next != "" && members.Count == known && Items(page, "Members") is not [])
+            {
+                gap = "its pages repeat";
+            }
         }
 
+        // The count decides, because some services link to a page after the last.
+        gap =
+            total < 0 ? gap
+            : members.Count < total ? $"the BMC gave {members.Count} of {total} records"
+            : "";
+
         // Older services list only links.
-        members = [.. members.DistinctBy(static member => (Link(member), Text(member, "Id")))];
         var entries = members.FindAll(static member => Text(member, "Id") != "");
         var links = members.Where(static member => Text(member, "Id") == "").Select(Link);
         foreach (
@@ -188,14 +227,31 @@ internal sealed class RedfishReader(RedfishSession session, string systemPath) :
                 .TakeLast(LinkedEntriesMax)
         )
         {
-            entries.Add(await GetAsync(link).ConfigureAwait(false));
+            if (await TryGetAsync(link).ConfigureAwait(false) is { ValueKind: JsonValueKind.Object } entry)
+            {
+                entries.Add(entry);
+            }
         }
 
-        return (entries, members.Count);
+        return (entries, Math.Max(total, members.Count), gap);
 
-        Task<JsonElement> GetAsync(string link) =>
-            clock.Elapsed < LogTimeout
-                ? session.GetAsync(link, stop)
-                : throw session.Failure("reading the event log takes too long; clear it");
+        async Task<JsonElement> TryGetAsync(string link)
+        {
+            if (clock.Elapsed >= LogTimeout)
+            {
+                gap = "reading it takes too long; clear it";
+                return default;
+            }
+
+            try
+            {
+                return await session.GetAsync(link, stop).ConfigureAwait(false);
+            }
+            catch (IOException error)
+            {
+                gap = error.Message.Split(": Redfish: ", 2)[^1];
+                return default;
+            }
+        }
     }
 }

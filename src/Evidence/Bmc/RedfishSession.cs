@@ -51,6 +51,25 @@ internal sealed class RedfishSession(BmcTarget bmc, bool verifiesCertificate) : 
     /// <summary>The path that a reference names; empty: none.</summary>
     public static string Link(JsonElement reference) => Text(reference, "@odata.id");
 
+    /// <summary>What to do about a failed TLS handshake, by the names of the errors in its message; empty: unknown.</summary>
+    public static string AdviceFor(string reason)
+    {
+        (string Error, string Fix)[] known =
+        [
+            ("NameMismatch", "use the certificate's name in sol_consoles"),
+            ("NotTimeValid", "renew the certificate"),
+            ("ChainErrors", "trust its CA"),
+            ("UntrustedRoot", "trust its CA"),
+            ("PartialChain", "trust its CA"),
+        ];
+        var fixes = known
+            .Where(one => reason.Contains(one.Error, StringComparison.Ordinal))
+            .Select(static one => one.Fix);
+        return string.Join(" and ", fixes.Distinct()) is { Length: > 0 } fix
+            ? $"; {fix}, or add ssl_insecure=1 to power_agent_options"
+            : "";
+    }
+
     public IOException Failure(string reason) => new($"{bmc}: Redfish: {Spelling.Plain(reason, 300)}");
 
     /// <exception cref="IOException">It cannot be read.</exception>
@@ -205,11 +224,10 @@ internal sealed class RedfishSession(BmcTarget bmc, bool verifiesCertificate) : 
         }
         catch (HttpRequestException error)
         {
-            var advice =
-                error.HttpRequestError == HttpRequestError.SecureConnectionError
-                    ? "; trust its CA, or add ssl_insecure=1 to power_agent_options"
-                    : "";
-            throw Failure(error.GetBaseException().Message + advice);
+            var reason = error.GetBaseException().Message;
+            throw Failure(
+                reason + (error.HttpRequestError == HttpRequestError.SecureConnectionError ? AdviceFor(reason) : "")
+            );
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

@@ -20,6 +20,9 @@ internal sealed record SelPosition(long Clock, (int Id, long Time)? Last, bool I
     // Covers the time to detect a failure, and errors that take a while to stop a machine.
     private const int LeadSeconds = 300;
 
+    /// <summary>Why records are missing, so that <see cref="Last"/> may not be the last; empty: none is.</summary>
+    public string Gap { get; init; } = "";
+
     /// <summary>Takes the replies to <see cref="Requests"/> in hex; null: one is missing.</summary>
     public static SelPosition? Parse(string output)
     {
@@ -49,9 +52,9 @@ internal sealed record SelPosition(long Clock, (int Id, long Time)? Last, bool I
         var isSteady = Math.Abs(clock - Clock - elapsed.TotalSeconds) <= DriftSecondsMax;
         var from = Math.Max(Clock, clock - failedAgo.TotalSeconds - LeadSeconds);
         var known = IndexIn(records);
-        if (known < 0 && Last is not null)
+        if (Gap != "" || (known < 0 && Last is not null))
         {
-            // The log was cleared, renumbered or flooded.
+            // The log was cleared, renumbered or flooded, or its end was not seen.
             return isSteady
                 ?
                 [

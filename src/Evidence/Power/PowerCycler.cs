@@ -92,6 +92,11 @@ public sealed class PowerCycler(
             var bmc = await FindVerifiedAsync(node, stop).ConfigureAwait(false);
             if (await agent.StatusAsync(bmc, stop).ConfigureAwait(false))
             {
+                if (failure is not null && OffMayFollow(incident, Now))
+                {
+                    return (false, $"{failure}; watching whether the power still goes off");
+                }
+
                 var state = failure is null ? AttachmentStates.Complete : AttachmentStates.Failed;
                 return await EndAsync(incident, Cycled, failure ?? "power cycled the node", state, stop)
                     .ConfigureAwait(false);
@@ -139,7 +144,9 @@ public sealed class PowerCycler(
                 ?? await CheckAsync(incident, Cycle, stop).ConfigureAwait(false);
             while (objection is null && inspected.Elapsed > InspectionLife)
             {
-                objection = await InspectAsync(node, bmc, stop).ConfigureAwait(false);
+                objection =
+                    await monitor.ConfirmAsync(node.Id, bmc, stop).ConfigureAwait(false)
+                    ?? await InspectAsync(node, bmc, stop).ConfigureAwait(false);
                 inspected.Restart();
                 objection ??= await CheckAsync(incident, Cycle, stop).ConfigureAwait(false);
             }
@@ -162,6 +169,7 @@ public sealed class PowerCycler(
         catch (IOException error)
         {
             failure = $"the power cycle failed: {error.Message}";
+            await sink.ClaimAsync(incident.Id, Step(Unconfirmed, failure), stop).ConfigureAwait(false);
         }
 
         return await EnsureOnAsync(node, incident, failure, stop).ConfigureAwait(false);
@@ -188,7 +196,11 @@ public sealed class PowerCycler(
         var (position, records) = await agent.ReadLogAsync(bmc, before, stop).ConfigureAwait(false);
         if (RestartWatch.Find(records, before, position.Clock, settings.Delay) is not { } restart)
         {
-            return null;
+            return position.Gap == ""
+                ? null
+                : throw new IOException(
+                    $"the event log of {bmc} is incomplete ({position.Gap}) and may hide a restart; clear it, or set bmc_evidence to power"
+                );
         }
 
         var summary = $"the delay starts again, because the BMC has logged a restart: {restart.Line.Trim()}";

@@ -175,8 +175,11 @@ public sealed class PowerRecovery(
             return null;
         }
 
-        (one.ResumeAt, one.Resumes) = (null, one.Resumes + 1);
-        const string failure = "the power cycle was interrupted, and the power is on";
+        // Only failures lengthen the pause, so that a late "off" is noticed soon.
+        (one.ResumeAt, one.Resumes) = (null, one.Resumes + (HangRules.Step(one.Incident, LeftOff) is null ? 0 : 1));
+        var failure = HangRules.Step(one.Incident, Unconfirmed) is null
+            ? "the power cycle was interrupted, and the power is on"
+            : "the power cycle failed, and the power is on";
         return FollowAsync(one, cycler.EnsureOnAsync(one.Node, one.Incident, failure, stop));
     }
 

@@ -20,12 +20,23 @@ internal static class RecoveryRules
     /// <summary>An attempt to switch the node on again has failed.</summary>
     public const string LeftOff = "power-left-off";
 
+    /// <summary>The fence agent has failed, perhaps after it sent "off".</summary>
+    public const string Unconfirmed = "power-unconfirmed";
+
+    private const long LateOffMsMax = 5 * TimeSpan.MillisecondsPerMinute;
+
     // Longer than a cycle and a retry can take.
     private const long CycleMsMax = 12 * TimeSpan.MillisecondsPerMinute;
 
     /// <summary>A cycle has begun, and the power has not been seen on since.</summary>
     public static bool IsCycling(Incident incident) =>
         Step(incident, Cycle) is not null && Step(incident, Cycled) is null;
+
+    /// <summary>After a failed or interrupted cycle, a slow BMC may still carry out the "off".</summary>
+    /// <param name="incident">It may be from before the cycle, which has then only just failed.</param>
+    public static bool OffMayFollow(Incident incident, long nowUnixMs) =>
+        (Step(incident, Unconfirmed) ?? Step(incident, Cycle)) is not { } last
+        || nowUnixMs - last.Attachment.UnixMs < LateOffMsMax;
 
     public static bool MayBeLeftOff(Incident incident, long nowUnixMs) =>
         IsCycling(incident)

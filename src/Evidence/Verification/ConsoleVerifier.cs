@@ -216,7 +216,7 @@ internal sealed class ConsoleVerifier(
             return false;
         }
 
-        log(node, proof);
+        log(node, ProofRules.Explained(current?.Proof, proof));
         return proof.Echoes;
     }
 

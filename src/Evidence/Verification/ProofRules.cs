@@ -10,6 +10,26 @@ internal static class ProofRules
 {
     public const string Untested = "it has not been tested while the node was healthy";
 
+    public const string FalseOff = "it has the node's UUID, but reported power off while the node was running";
+
+    public static string OwnedBy(string owner) =>
+        $"its system GUID is that of {owner}, so it belongs to another machine";
+
+    /// <summary>The proof for the log, which also says why it ends a vouch.</summary>
+    public static AccessProof Explained(AccessProof? replaced, AccessProof proof)
+    {
+        if (replaced?.State != ProofState.Vouched)
+        {
+            return proof;
+        }
+
+        var why =
+            proof.State != ProofState.Unverified ? "this test replaces it"
+            : proof.BmcGuid != "" && proof.BmcGuid != replaced.BmcGuid ? "the BMC's system GUID has changed"
+            : "the node's SMBIOS UUID has changed";
+        return proof with { Reason = $"{proof.Reason}; the vouch has ended, because {why}" };
+    }
+
     public static ProofRecord? Find(IncidentBook book, NodeId node, BmcTarget bmc) =>
         book.Proofs.Find(node, AccessKind.Bmc, TargetOf(bmc));
 
@@ -75,7 +95,9 @@ internal static class ProofRules
         {
             return seen with
             {
-                Reason = "it reported power off while the node was running, so it belongs to another machine",
+                Reason = match.Doubt is null
+                    ? FalseOff
+                    : "it reported power off while the node was running, so it is faulty or belongs to another machine",
             };
         }
 
@@ -89,7 +111,9 @@ internal static class ProofRules
             };
         }
 
-        var stands = current?.BmcGuid == reading.Guid && Doubt(current, reading.Boot, uuid) is null;
+        // No answer disproves nothing. An action still needs the recorded GUID.
+        var stands =
+            (current?.BmcGuid == reading.Guid || reading.Guid == "") && Doubt(current, reading.Boot, uuid) is null;
         var restsOnMarker = current is { State: ProofState.Verified } && current.Boot != default;
         if (stands && restsOnMarker && (current!.Boot == reading.Boot || match.Uuid != ""))
         {
@@ -98,10 +122,12 @@ internal static class ProofRules
 
         if (match.Owner is { } owner)
         {
-            return seen with { Reason = $"its system GUID is that of {owner}, so it belongs to another machine" };
+            return seen with { Reason = OwnedBy(owner) };
         }
 
-        var isKept = current?.State == ProofState.Wrong || (stands && current?.State == ProofState.Vouched);
+        var isKept =
+            current?.State == ProofState.Wrong
+            || (stands && (current?.State == ProofState.Vouched || (reading.Guid == "" && match.Uuid != "")));
         return isKept ? current! : seen with { State = ProofState.Unverified, Reason = match.Doubt };
     }
 

@@ -46,12 +46,19 @@ internal sealed class SystemUuids
     /// <summary>32 hex digits in lower case; empty: the text is no UUID.</summary>
     public static string Normalize(string text) => Guid.TryParse(text, out var uuid) ? uuid.ToString("N") : "";
 
+    /// <summary>Like <see cref="Normalize"/>, for a BMC's answer. One that is starting gives only zeros or ones, which is none.</summary>
+    public static string GuidOf(string text) =>
+        Normalize(text) is var guid && guid.Trim('0') != "" && guid.Trim('f') != "" ? guid : "";
+
+    /// <summary>The nodes whose UUID the GUID is.</summary>
+    public List<(NodeId Id, string Name)> HoldersOf(string guid) =>
+        IsPlaceholder(guid) ? [] : [.. ByteOrders(guid).SelectMany(order => byUuid[order]).Distinct()];
+
     /// <param name="guid">As <see cref="Normalize"/> gives it.</param>
     public UuidMatch Match(NodeId node, string guid)
     {
         var uuid = byNode.GetValueOrDefault(node, "");
-        var orders = IsPlaceholder(guid) ? [] : ByteOrders(guid);
-        var holders = orders.SelectMany(order => byUuid[order]).Distinct().ToList();
+        var holders = HoldersOf(guid);
         var owner = holders is [var only] && only.Id != node ? only.Name : null;
         if (IsPlaceholder(uuid))
         {
@@ -71,17 +78,16 @@ internal sealed class SystemUuids
             return new(uuid, null, null);
         }
 
-        var doubt =
-            orders.Length == 0
-                ? "the BMC reports no system GUID of its own"
-                : $"its system GUID {guid} is not the node's SMBIOS UUID {uuid}";
+        var doubt = IsPlaceholder(guid)
+            ? "the BMC reports no system GUID of its own"
+            : $"its system GUID {guid} is not the node's SMBIOS UUID {uuid}";
         return new(uuid, owner, doubt);
     }
 
-    private static bool IsPlaceholder(string uuid) => uuid == "" || ByteOrders(uuid).Any(Placeholders.Contains);
+    public static bool IsPlaceholder(string uuid) => uuid == "" || ByteOrders(uuid).Any(Placeholders.Contains);
 
     /// <summary>IPMI reverses all bytes and SMBIOS the first three fields. BMCs do either, both or neither.</summary>
-    private static string[] ByteOrders(string uuid)
+    public static string[] ByteOrders(string uuid)
     {
         var bytes = Convert.FromHexString(uuid);
         byte[] reversed = [.. Enumerable.Reverse(bytes)];

@@ -6,7 +6,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Evidence.Verification;
 
 /// <summary>An operator's statement that a BMC or console is the node's own, or its withdrawal.</summary>
-/// <param name="IsForced">It replaces the finding that the BMC is wrong.</param>
+/// <param name="IsForced">It replaces the finding that the BMC is wrong, unless it has another node's GUID.</param>
 internal sealed record VouchOrder(AccessKind Kind, Warrant Warrant, bool IsWithdrawal, bool IsForced);
 
 /// <summary>Audits and records a <see cref="VouchOrder"/> for the BMC or console that this node has.</summary>
@@ -32,7 +32,8 @@ internal sealed class Vouching(IEvidenceSink sink, IAccessLedger ledger, Console
 
         if (current?.Proof is { State: ProofState.Wrong } wrong && !order.IsForced)
         {
-            throw new IOException($"{target}: {wrong.Reason}; correct sol_consoles, or add --force");
+            var fix = wrong.Reason == ProofRules.FalseOff ? "reset the BMC" : "correct sol_consoles";
+            throw new IOException($"{target}: {wrong.Reason}; {fix}, or add --force");
         }
 
         var (state, verb) = order.IsWithdrawal
@@ -66,12 +67,15 @@ internal sealed class Vouching(IEvidenceSink sink, IAccessLedger ledger, Console
             return (ProofRules.TargetOf(view, port), "");
         }
 
-        var bmc = (await ports.Bmcs.ReadAsync(stop).ConfigureAwait(false)).Get(node);
+        var inventory = await ports.Bmcs.ReadAsync(stop).ConfigureAwait(false);
+        var bmc = inventory.Get(node);
         var reader = agent.Open(bmc);
         await using (reader.ConfigureAwait(false))
         {
             var guid = order.IsWithdrawal ? "" : await reader.ReadGuidAsync(stop).ConfigureAwait(false);
-            return (ProofRules.TargetOf(bmc), guid);
+            return BmcOwners.Objection(view, inventory, node.Id, bmc, guid) is { } objection
+                ? throw new IOException($"{bmc}: {objection}; correct sol_consoles")
+                : (ProofRules.TargetOf(bmc), guid);
         }
     }
 }

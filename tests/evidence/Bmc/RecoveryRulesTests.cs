@@ -71,6 +71,20 @@ public sealed class RecoveryRulesTests
     }
 
     [Fact]
+    public void AfterAFailedOrInterruptedCycle_ThePowerIsWatchedForFiveMinutes()
+    {
+        var began = new Attachment(AttachmentTypes.Action, AttachmentSources.Policy, 0, "") { Name = Cycle };
+        var failed = With(began, began with { Name = Unconfirmed, UnixMs = 200_000 });
+
+        OffMayFollow(Hung, long.MaxValue).ShouldBeTrue();
+        OffMayFollow(With(began), 299_000).ShouldBeTrue();
+        OffMayFollow(With(began), 300_000).ShouldBeFalse();
+        OffMayFollow(failed, 499_000).ShouldBeTrue();
+        OffMayFollow(failed, 500_000).ShouldBeFalse();
+        IsCycling(failed).ShouldBeTrue();
+    }
+
+    [Fact]
     public void Budget_AllowsOneNodeAtATime_AndSomePerHour()
     {
         var (first, second) = (Silent(10, Queued, Cycle, Cycled), Silent(20, Queued));

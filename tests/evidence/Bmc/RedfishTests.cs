@@ -100,10 +100,68 @@ public sealed class RedfishTests : IDisposable
     {
         await using var reader = new PowerAgent("fence_ipmilan", [], "").Open(Target(""));
 
-        (await Should.ThrowAsync<IOException>(() => reader.IsOnAsync(Stop))).Message.ShouldContain("trust its CA");
+        (await Should.ThrowAsync<IOException>(() => reader.IsOnAsync(Stop))).Message.ShouldContain(
+            "name in sol_consoles and trust its CA"
+        );
 
         service.Sessions.ShouldBeEmpty();
     }
+
+    [Theory]
+    [InlineData("'@odata.nextLink': '/more'", "/more", 3, "")]
+    [InlineData("'Members@odata.count': 3", "/entries?$skip=2", 3, "")]
+    [InlineData("'Members@odata.count': 3", "/entries?$top=3", 3, "")]
+    [InlineData("'Members@odata.count': 3, 'Members@odata.nextLink': '/entries?$skip=2'", "/unused", 2, "2 of 3")]
+    [InlineData("'Members@odata.nextLink': '/entries?$skip=2'", "/unused", 2, "pages repeat")]
+    [InlineData("'Members@odata.count': 2, 'Members@odata.nextLink': '/gone'", "/unused", 2, "")]
+    [InlineData("'Members@odata.nextLink': '/gone'", "/unused", 2, "HTTP 404")]
+    public async Task ALog_IsReadToItsEnd_OrCalledIncomplete(string paging, string rest, int count, string gap)
+    {
+        // $skip is ignored unless the rest is served there.
+        var first = $"{{'Members': [{{'Id': '1'}}, {{'Id': '2'}}], {paging}}}";
+        Serve("/entries", first);
+        Serve("/entries?$skip=2", first);
+        Serve(rest, "{'Members': [{'Id': '3'}]}");
+        await using var reader = Open();
+
+        var position = await reader.ReadPositionAsync(Stop);
+
+        (await reader.ListAsync(Stop)).Count.ShouldBe(count);
+        position.Gap.ShouldContain(gap);
+        BmcCollector.SummaryOf([], position).Contains("incomplete", StringComparison.Ordinal).ShouldBe(gap != "");
+    }
+
+    [Fact]
+    public async Task AnUnreadableLog_CostsNeitherTheReadingNorThePreviousPosition()
+    {
+        var reading = new BmcReading(Target(""), default, default, true, "guid", null);
+        var previous = reading with { Position = new(5, (1, 2)) };
+        await using var reader = Open();
+
+        var read = await reading.WithLogAsync(reader, previous, () => Task.FromResult(reading.At), Stop);
+
+        (read.IsOn, read.Guid, read.Position).ShouldBe((true, "guid", previous.Position));
+        read.LogError.ShouldNotBeNull().ShouldContain("HTTP 404 for /entries");
+    }
+
+    [Fact]
+    public void OldRecordsThatAnIncompleteReadMissed_AreNotNew() =>
+        new SelPosition(1000, (1, 10)) { Gap = "cut" }
+            .NewOf(
+                [new(1, 10, "", ""), new(2, 20, "", ""), new(3, 1005, "", "")],
+                1010,
+                TimeSpan.FromSeconds(10),
+                TimeSpan.Zero
+            )
+            .ShouldNotBeNull()
+            .Select(record => record.Id)
+            .ShouldBe([3]);
+
+    [Fact]
+    public void AMismatchedName_IsNotBlamedOnTheCa() =>
+        RedfishSession
+            .AdviceFor("invalid: RemoteCertificateNameMismatch")
+            .ShouldStartWith("; use the certificate's name in sol_consoles, or");
 
     [Fact]
     public void TheInventory_ChoosesTheFenceAgentOfEachNode()

@@ -78,8 +78,69 @@ public sealed class VerificationTests
         var vouched = Judge(null, Unknown) with { State = ProofState.Vouched, SystemUuid = Own };
 
         Judge(vouched, Unknown, boot: 2).ShouldBe(vouched);
-        Judge(vouched, "").State.ShouldBe(ProofState.Unverified);
+        Judge(vouched, SystemUuids.GuidOf($"{Guid.Empty}")).ShouldBe(vouched);
+        Ended(Judge(vouched, Placeholder))
+            .ShouldEndWith("the vouch has ended, because the BMC's system GUID has changed");
+        Ended(Judge(vouched, "", own: Placeholder)).ShouldEndWith("because the node's SMBIOS UUID has changed");
         Judge(vouched, Unknown, isOn: false).State.ShouldBe(ProofState.Wrong);
+
+        string Ended(AccessProof proof) => ProofRules.Explained(vouched, proof).Reason;
+    }
+
+    [Fact]
+    public void TheNodesOwnBmc_ThatSaysOff_IsUnusedButNotAnotherMachines()
+    {
+        var proof = Judge(null, Own, isOn: false);
+
+        (proof.State, proof.Reason).ShouldBe((ProofState.Wrong, ProofRules.FalseOff));
+    }
+
+    [Theory]
+    [InlineData("", Other, Other, ProofState.Vouched, "n2")]
+    [InlineData(Own, Other, Other, ProofState.Verified, "n2")]
+    [InlineData(Own, Other, "908f7e6d5c4b3a291807a6b5c4d3e2f1", ProofState.Vouched, "n2")]
+    [InlineData(Own, Other, Unknown, ProofState.Vouched, "n3")]
+    [InlineData(Own, Other, Unknown, ProofState.Verified, null)]
+    [InlineData(Own, Other, Own, ProofState.Vouched, null)]
+    [InlineData(Own, Own, Own, ProofState.Vouched, null)]
+    [InlineData(Own, Placeholder, Placeholder, ProofState.Vouched, null)]
+    [InlineData(Own, "", "", ProofState.Vouched, null)]
+    public void ABmcWithAnotherNodesGuid_IsRefused(
+        string own,
+        string other,
+        string text,
+        ProofState state,
+        string? owner
+    )
+    {
+        var uuids = new SystemUuids([(new NodeId(1), "n1", own), (new NodeId(2), "n2", other)]);
+        var proof = new AccessProof(AccessKind.Bmc, "", state, "") { BmcGuid = text };
+        var byMarker = proof with { State = ProofState.Verified, BmcGuid = Unknown };
+
+        BmcOwners
+            .Objection(uuids, [("n2", null), ("n3", byMarker)], new(1), proof, text)
+            .ShouldBe(owner is null ? null : ProofRules.OwnedBy(owner));
+    }
+
+    [Theory]
+    [InlineData("redfish:bmc", "redfish:BMC:443/redfish/v1/Systems/1", true)]
+    [InlineData("redfish:bmc/redfish/v1/Systems/1", "redfish:bmc/redfish//v1/./systems/%31/", true)]
+    [InlineData("ipmi:bmc", "redfish:bmc:8443/redfish/v1/Systems/1", true)]
+    [InlineData("redfish:bmc/redfish/v1/Systems/1", "redfish:bmc/redfish/v1/Systems/2", false)]
+    [InlineData("ipmi:bmc:6231", "ipmi:bmc:6232", false)]
+    [InlineData("ipmi:bmc", "redfish:other", false)]
+    public void ASharedBmc_IsFoundInAnySpelling(string first, string second, bool isShared)
+    {
+        var inventory = new BmcInventory(["sol.conf"], "", _ => Line("n1", first) + Line("n2", second));
+
+        foreach (var name in new[] { "n1", "n2" })
+        {
+            var error = Record.Exception(() => inventory.Get(new(new(1), name, null, [])));
+            (error?.Message.Contains("have the same BMC", StringComparison.Ordinal)).ShouldBe(isShared ? true : null);
+        }
+
+        static string Line(string name, string device) =>
+            $"CONSOLE name=\"{name}\" dev=\"{device}\" ipmiopts=\"U:ops,P:x\"\n";
     }
 
     [Fact]
@@ -93,9 +154,10 @@ public sealed class VerificationTests
             var (text, own, other) = (Pick(), Pick(), Pick());
             var (isOn, boot) = (random.Next(4) > 0, random.Next(1, 3));
             var wasWrong = proof?.State == ProofState.Wrong;
+            var isKept = text == "" && proof?.State == ProofState.Verified && proof.SystemUuid == own;
             proof = Judge(proof, text, isOn, boot, own, other);
 
-            var isProved = isOn && text == own && own != other && own is not (Placeholder or "");
+            var isProved = isOn && (text == own || isKept) && own != other && own is not (Placeholder or "");
             (ProofRules.Doubt(proof, new((UInt128)boot), own) is null).ShouldBe(isProved);
             (wasWrong && !isProved && proof.State != ProofState.Wrong).ShouldBeFalse();
         }

@@ -16,32 +16,47 @@ internal static class PowerProblems
     {
         if (Summarize(findings.Wrong) is var (_, wrong))
         {
+            var faulty = findings.Wrong.Count(static one => one.IsFaulty);
+            var (correct, reset) = (
+                $"correct the addresses in sol_consoles on {self}",
+                $"reset each BMC that reports a false power state, and touch sol_consoles on {self} to test again"
+            );
+            var fix =
+                faulty == 0 ? correct
+                : faulty == findings.Wrong.Count ? reset
+                : $"{correct}; {reset}";
             yield return HealthProblem.Warning(
                 "bmc_wrong",
                 self,
-                $"{self} has the wrong BMC for {wrong}",
-                $"correct the addresses in sol_consoles on {self}; until then these BMCs are neither read nor switched"
+                $"{self} has {(faulty == findings.Wrong.Count ? "a faulty" : "the wrong")} BMC for {wrong}",
+                $"{fix}; until then these BMCs are neither read nor switched"
             );
         }
 
         if (Summarize(findings.Unverified) is var (node, unverified))
         {
+            var marker = findings.Unverified.Exists(one => one.Node == node && one.IsRedfish)
+                ? ""
+                : "boot the node with console= set to the BMC's serial port, or ";
             yield return HealthProblem.Warning(
                 "bmc_unverified",
                 self,
                 $"{self} has not verified the BMC of {unverified}",
-                $"check the address in sol_consoles on {self}; if it is right, boot the node with console= set to the BMC's serial port, "
-                    + $"or run rasctl power vouch {node} bmc; until then no such node is power cycled or confirmed as off"
+                $"check the address in sol_consoles on {self}; if it is right, {marker}"
+                    + $"run rasctl power vouch {node} bmc; until then no such node is power cycled or confirmed as off"
             );
         }
 
         if (Summarize(findings.FullLogs) is var (_, full))
         {
+            var how = findings.FullLogs.Exists(static one => one.IsRedfish)
+                ? "in the BMC's web interface"
+                : "with ipmitool sel clear";
             yield return HealthProblem.Warning(
                 "bmc_log_full",
                 self,
                 $"{self} found the BMC's event log full on {full}",
-                $"save and clear the log, as with ipmitool sel clear; touch sol_consoles on {self} to test again"
+                $"save and clear the log, as {how}; touch sol_consoles on {self} to test again"
             );
         }
     }

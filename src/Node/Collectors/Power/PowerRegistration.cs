@@ -81,7 +81,7 @@ internal static class PowerRegistration
                                 "bmc_unavailable",
                                 self,
                                 $"{self} cannot use all its BMCs: {problem}",
-                                $"on {self}, check the addresses and logins in sol_consoles, and that ipmitool and any fence agent are installed; touch the file to test again"
+                                $"on {self}, check the addresses and logins in sol_consoles, and that the programs for the BMC's protocol are installed; touch the file to test again"
                             ),
                         ]
                         : []
