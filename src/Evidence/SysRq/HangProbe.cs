@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using System.Text.RegularExpressions;
 using ClusterRas.Evidence.Consoles;
+using ClusterRas.Protocol;
 
 namespace ClusterRas.Evidence.SysRq;
 
@@ -14,6 +15,7 @@ internal sealed partial class HangProbe
     private const int OverlapLength = 64;
 
     private static readonly TimeSpan EchoTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RetypeAfter = TimeSpan.FromSeconds(1.5);
 
     // Erased again and without Enter, so that a half-typed command stays as it is.
     private static readonly byte[] Typing = [.. ",,,\u007f\u007f\u007f"u8];
@@ -35,29 +37,17 @@ internal sealed partial class HangProbe
         var session = await port.OpenAsync(stop).ConfigureAwait(false);
         await using (session.ConfigureAwait(false))
         {
+            var reader = new ConsoleReader(session);
             await session.WriteAsync(Typing, afterBreak: false, stop).ConfigureAwait(false);
-            var (reader, clock, text) = (new ConsoleReader(session), Stopwatch.StartNew(), "");
-            while (EchoTimeout - clock.Elapsed is { Ticks: > 0 } left)
+            if (port.Source != AttachmentSources.Ipmi)
             {
-                var bytes = await reader.ReadAsync(left, stop).ConfigureAwait(false);
-                text = text[^Math.Min(text.Length, OverlapLength)..] + Encoding.Latin1.GetString(bytes.Span);
-                if (Echo().IsMatch(text))
-                {
-                    return "the console answers typing, so the kernel is not hung";
-                }
-
-                if (DumpProgress().IsMatch(text))
-                {
-                    return "the console shows a dump in progress";
-                }
-
-                if (text.Contains(Disconnected, StringComparison.Ordinal))
-                {
-                    throw new IOException("conmand is not connected to the console");
-                }
+                return await ListenAsync(reader, EchoTimeout, stop).ConfigureAwait(false);
             }
 
-            return null;
+            // OpenIPMI takes a session's first packet for a resend if the session before had only one. So there are always two.
+            var life = await ListenAsync(reader, RetypeAfter, stop).ConfigureAwait(false);
+            await session.WriteAsync(Typing, afterBreak: false, stop).ConfigureAwait(false);
+            return life ?? await ListenAsync(reader, EchoTimeout, stop).ConfigureAwait(false);
         }
     }
 
@@ -69,6 +59,32 @@ internal sealed partial class HangProbe
             hasAgent |= state is 'R' or 'S' or 'D';
             isAgentStopped |= state is 'T' or 't';
         }
+    }
+
+    private static async Task<string?> ListenAsync(ConsoleReader reader, TimeSpan timeout, CancellationToken stop)
+    {
+        var (clock, text) = (Stopwatch.StartNew(), "");
+        while (timeout - clock.Elapsed is { Ticks: > 0 } left)
+        {
+            var bytes = await reader.ReadAsync(left, stop).ConfigureAwait(false);
+            text = text[^Math.Min(text.Length, OverlapLength)..] + Encoding.Latin1.GetString(bytes.Span);
+            if (Echo().IsMatch(text))
+            {
+                return "the console answers typing, so the kernel is not hung";
+            }
+
+            if (DumpProgress().IsMatch(text))
+            {
+                return "the console shows a dump in progress";
+            }
+
+            if (text.Contains(Disconnected, StringComparison.Ordinal))
+            {
+                throw new IOException("conmand is not connected to the console");
+            }
+        }
+
+        return null;
     }
 
     // Line editors and full-screen programs answer with control characters, which the kernel does not print.

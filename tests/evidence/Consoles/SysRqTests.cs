@@ -1,4 +1,5 @@
 using System.Text;
+using System.Threading.Channels;
 using ClusterRas.Evidence.Consoles;
 using ClusterRas.Evidence.SysRq;
 using ClusterRas.Protocol;
@@ -88,6 +89,19 @@ public sealed class SysRqTests
     public async Task Probe_DoesNotTakeALostConsoleForAHang(string output, string error) =>
         (await Should.ThrowAsync<IOException>(new ScriptedConsole([output]).ProbeAsync)).Message.ShouldContain(error);
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Probe_OverIpmi_SurvivesALostFirstPacket_AndNeverSendsOnlyOne(bool losesFirst)
+    {
+        var console = new EchoingConsole(losesFirst);
+        var port = new ConsolePort(AttachmentSources.Ipmi, "", _ => Task.FromResult<IConsoleSession>(console));
+
+        (await HangProbe.FindLifeAsync(port, TestContext.Current.CancellationToken)).ShouldNotBeNull();
+
+        console.Packets.ShouldBe(2);
+    }
+
     internal static Incident Silent(int index = 1, params string[] steps) =>
         new()
         {
@@ -103,6 +117,25 @@ public sealed class SysRqTests
                 .. steps.Select((step, at) => new AttachmentRecord(new(index + at + 1), HangRun.Step(step, ""))),
             ],
         };
+
+    private sealed class EchoingConsole(bool losesFirst) : IConsoleSession
+    {
+        private readonly Channel<byte[]> echoes = Channel.CreateUnbounded<byte[]>();
+
+        public int Packets { get; private set; }
+
+        public async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken stop)
+        {
+            var echo = await echoes.Reader.ReadAsync(stop);
+            echo.CopyTo(buffer);
+            return echo.Length;
+        }
+
+        public ValueTask WriteAsync(ReadOnlyMemory<byte> input, bool afterBreak, CancellationToken stop) =>
+            ++Packets == 1 && losesFirst ? default : echoes.Writer.WriteAsync(input.ToArray(), stop);
+
+        public ValueTask DisposeAsync() => default;
+    }
 
     /// <summary>Gives one answer per key, and then closes the session.</summary>
     private sealed class ScriptedConsole(string[] answers) : IConsoleSession
