@@ -16,6 +16,7 @@ usage: ./x build            build everything, Release, warnings are errors
        ./x e2e SUITE [...]  end-to-end tests with QEMU guests (tests/e2e/README.md; --help)
        ./x chaos [options]  cut links while nodes panic, on 16 real daemons (tests/chaos/README.md; --help)
        ./x containers       container tests on a private Docker engine (tests/integration/README.md; --help)
+       ./x suites [...]     list the on-demand suites with their last results, or run them (--help)
        ./x sim [seed|...]   simulate clusters with random faults, or replay one seed (tests/simulator/README.md)
        ./x replay FILE...   replay a recording from 'rasd --record' and compare the decisions
        ./x bench [name ...] run the benchmark in bench/NAME with its options; no name: list them
@@ -488,6 +489,10 @@ case $verb in
         esac
         build_and_test "$@"
         finish ;;
+    suites)
+        # shellcheck source=tests/suites.sh
+        . tests/suites.sh
+        suites "$@" ;;
     native) build && exec native/test ;;
     package | install)
         if [ -z "${CLUSTERRAS_RASD:-}" ] || [ -z "${CLUSTERRAS_RASCTL:-}" ]; then
