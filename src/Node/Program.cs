@@ -55,7 +55,14 @@ static async Task<int> RestoreAsync(NodeOptions options, string copy)
 {
     try
     {
-        var state = LedgerRestore.Run(copy, new LedgerOptions { Folder = options.DataFolder }, LedgerWire.Codec);
+        var (state, contents) = BackupRestore.Run(copy, options.DataFolder);
+        await Console
+            .Out.WriteLineAsync(
+                contents is null
+                    ? "The backup has only the ledger, without the history and attachment text."
+                    : $"Restored the history and {contents.TextCount} attachment texts."
+            )
+            .ConfigureAwait(false);
         await Console
             .Out.WriteLineAsync(
                 $"Restored the ledger of cluster {state.HardState.Cluster} on {options.Node.Name}, with disk id {state.Disk}: start rasd"

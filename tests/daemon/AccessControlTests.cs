@@ -30,6 +30,8 @@ public sealed partial class AccessControlTests : IDisposable
     [
         "CheckNode",
         "GetText",
+        "ExportTexts",
+        "GetHistory",
         "StoreText",
         "StoreTexts",
         "FindConsole",

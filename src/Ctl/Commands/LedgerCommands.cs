@@ -52,7 +52,13 @@ internal static class LedgerCommands
     {
         var file = new Argument<string>("FILE") { Description = "The backup to write on this machine" };
         var force = new Option<bool>("--force") { Description = "Replace an existing backup" };
-        var command = new Command("backup", "Save a verified copy of a running node's ledger.") { file, force };
+        var ledgerOnly = new Option<bool>("--ledger-only") { Description = "Leave out the history and attachment text" };
+        var command = new Command("backup", "Save a running node's ledger, its history and all attachment text.")
+        {
+            file,
+            force,
+            ledgerOnly,
+        };
         command.SetAction(
             async (parsed, stop) =>
             {
@@ -77,16 +83,24 @@ internal static class LedgerCommands
                     surroundings.Note($"{node.Name} has no master; its ledger may lack recent entries.");
                 }
 
+                var download = new BackupDownload(node, asking.Within(parsed) + ExtraTime, stop);
+                var isWhole = !parsed.GetValue(ledgerOnly);
+                if (isWhole && !await download.TryHistoryAsync().ConfigureAwait(false))
+                {
+                    isWhole = false;
+                    surroundings.Note($"{node.Name} runs an older release, so the backup has only the ledger.");
+                }
+
                 try
                 {
                     var saved = await LedgerBackup
-                        .SaveAsync(
-                            path,
-                            overwrite,
-                            output => DownloadAsync(node, output, asking.Within(parsed) + ExtraTime, stop),
-                            Codec
-                        )
+                        .SaveAsync(path, overwrite, download.LedgerAsync, isWhole ? download.ExtrasAsync : null, Codec)
                         .ConfigureAwait(false);
+                    if (saved.Contents is { MissingTextCount: > 0 and var missing })
+                    {
+                        surroundings.Note($"no reachable server has {missing} of the texts; check rasctl status.");
+                    }
+
                     surroundings.Out.WriteLine(
                         asking.IsJson(parsed)
                             ? ToJson(saved, node.Name, path)
@@ -157,26 +171,6 @@ internal static class LedgerCommands
             : null;
     }
 
-    private static async Task DownloadAsync(ReachedNode node, Stream output, TimeSpan timeout, CancellationToken stop)
-    {
-        try
-        {
-            using var call = node.Client.BackupLedger(
-                new BackupLedgerRequest(),
-                deadline: DateTime.UtcNow + timeout,
-                cancellationToken: stop
-            );
-            while (await call.ResponseStream.MoveNext(stop).ConfigureAwait(false))
-            {
-                await output.WriteAsync(call.ResponseStream.Current.Data.Memory, stop).ConfigureAwait(false);
-            }
-        }
-        catch (RpcException error) when (!stop.IsCancellationRequested)
-        {
-            throw node.Refusal(error, timeout, "no backup was written; choose another node with --node");
-        }
-    }
-
     private static LedgerVerification VerifyPath(string? path)
     {
         try
@@ -229,7 +223,16 @@ internal static class LedgerCommands
     private static string Summary(LedgerVerification ledger) =>
         ledger.Cluster.Length == 0
             ? "no cluster yet"
-            : $"cluster {ledger.Cluster}, term {ledger.Term}, committed up to entry {ledger.CommitIndex}";
+            : $"cluster {ledger.Cluster}, term {ledger.Term}, committed up to entry {ledger.CommitIndex}{Summary(ledger.Contents)}";
+
+    private static string Summary(BackupContents? contents) =>
+        contents switch
+        {
+            null => "",
+            { MissingTextCount: 0 } => $"; with the history and {contents.TextCount} attachment texts",
+            _ =>
+                $"; with the history and {contents.TextCount} of {contents.TextCount + contents.MissingTextCount} attachment texts",
+        };
 
     private static string ToJson(LedgerVerification ledger, string? node, string? path) =>
         JsonLine.Of(json =>
@@ -243,5 +246,8 @@ internal static class LedgerCommands
             json.Number("term", isIntact ? (ulong)ledger.Term : null);
             json.Number("commit_index", isIntact ? (ulong)ledger.CommitIndex : null);
             json.Number("last_index", isIntact ? (ulong)ledger.LastIndex : null);
+            json.WriteBoolean("history", ledger.Contents?.HasHistory ?? false);
+            json.Number("text_count", (ulong?)ledger.Contents?.TextCount);
+            json.Number("missing_text_count", (ulong?)ledger.Contents?.MissingTextCount);
         });
 }

@@ -159,7 +159,7 @@ public sealed class HistoryFile(string folder)
         return lost;
     }
 
-    private static T Shared<T>(HashSet<T> known, T value) =>
+    internal static T Shared<T>(HashSet<T> known, T value) =>
         !known.Add(value) && known.TryGetValue(value, out var first) ? first : value;
 
     private static void Commit(SqliteConnection database, HistoryRows rows)

@@ -25,6 +25,7 @@ public static class LedgerBackup
             try
             {
                 Copy(files, scratch);
+                BackupExtras.RemoveFrom(scratch);
                 copy = new FileStream(scratch, FileMode.Open, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
             }
             finally
@@ -46,10 +47,19 @@ public static class LedgerBackup
     /// <summary>Saves a backup with mode 0600. It appears at <paramref name="path"/> only when complete, synced and verified.</summary>
     /// <param name="write">Writes what <see cref="Create"/> returned.</param>
     /// <exception cref="LedgerException">It is damaged or cannot be written.</exception>
-    public static async Task<LedgerVerification> SaveAsync(
+    public static Task<LedgerVerification> SaveAsync(
         string path,
         bool overwrite,
         Func<Stream, Task> write,
+        LedgerCodec codec
+    ) => SaveAsync(path, overwrite, write, addExtras: null, codec);
+
+    /// <param name="addExtras">Adds the history and the texts; null: only the ledger is saved.</param>
+    internal static async Task<LedgerVerification> SaveAsync(
+        string path,
+        bool overwrite,
+        Func<Stream, Task> write,
+        Func<BackupExtras, Task>? addExtras,
         LedgerCodec codec
     )
     {
@@ -71,20 +81,25 @@ public static class LedgerBackup
             using (var file = new FileStream(draft, options))
             {
                 await write(file).ConfigureAwait(false);
-                DiskSync.Flush(file.SafeFileHandle, draft);
             }
 
-            var result = LedgerVerifier.Run(draft, codec);
-            if (result.Damage is { } damage)
+            var result = Verify(draft, codec);
+            if (addExtras is not null)
             {
-                throw new LedgerException($"The received backup is damaged and was discarded: {damage}.");
+                await BackupExtras.AddAsync(draft, addExtras).ConfigureAwait(false);
+                result = Verify(draft, codec);
+            }
+
+            using (var file = File.OpenHandle(draft, FileMode.Open, FileAccess.Write))
+            {
+                DiskSync.Flush(file, draft);
             }
 
             File.Move(draft, path, overwrite);
             DiskSync.FlushFolder(directory);
             return result;
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is SqliteException or IOException or UnauthorizedAccessException)
         {
             throw new LedgerException(
                 $"Cannot write {path}: {error.Message.Replace(draft, path, StringComparison.Ordinal)}",
@@ -98,6 +113,14 @@ public static class LedgerBackup
                 File.Delete(draft);
             }
         }
+    }
+
+    private static LedgerVerification Verify(string draft, LedgerCodec codec)
+    {
+        var result = LedgerVerifier.Run(draft, codec);
+        return result.Damage is { } damage
+            ? throw new LedgerException($"The received backup is damaged and was discarded: {damage}.")
+            : result;
     }
 
     private static void Copy(LedgerFiles files, string target)

@@ -13,7 +13,16 @@ public static class LedgerRestore
     /// <param name="copy">A database that SQLite wrote as a whole: of a stopped node, or by <c>VACUUM INTO</c>.</param>
     /// <returns>What it holds.</returns>
     /// <exception cref="LedgerException">There is a ledger already, or the copy fails a check; nothing was made.</exception>
-    public static StoredState Run(string copy, LedgerOptions options, LedgerCodec codec)
+    public static StoredState Run(string copy, LedgerOptions options, LedgerCodec codec) =>
+        Run(copy, options, codec, static (_, _) => { });
+
+    /// <param name="restoreExtras">Called if the copy has any, after it has passed the checks and before the ledger appears.</param>
+    internal static StoredState Run(
+        string copy,
+        LedgerOptions options,
+        LedgerCodec codec,
+        Action<BackupExtras, StoredState> restoreExtras
+    )
     {
         var files = new LedgerFiles(options.Folder);
         try
@@ -35,12 +44,14 @@ public static class LedgerRestore
             DeleteDatabase(half);
             try
             {
-                using (var source = SqliteConnection.OpenForReading(copy, LedgerWriter.BusyTimeout))
-                {
-                    source.Statement("VACUUM INTO ?1").Bind(1, half).Run();
-                }
-
+                using var source = SqliteConnection.OpenForReading(copy, LedgerWriter.BusyTimeout);
+                source.Statement("VACUUM INTO ?1").Bind(1, half).Run();
+                BackupExtras.RemoveFrom(half);
                 var found = Adopt(half, options, codec);
+                if (BackupExtras.Of(source) is { } extras)
+                {
+                    restoreExtras(extras, found.State);
+                }
 
                 // The database comes last: with it there is a ledger, and without it nothing.
                 marks.Create(found.Mark);

@@ -12,7 +12,11 @@ public sealed record LedgerVerification(
     long Term = 0,
     long CommitIndex = 0,
     long LastIndex = 0
-);
+)
+{
+    /// <summary>Null: there is only a ledger.</summary>
+    internal BackupContents? Contents { get; init; }
+}
 
 /// <summary>Checks a ledger without changing it, even while a daemon writes it.</summary>
 public static class LedgerVerifier
@@ -69,7 +73,7 @@ public static class LedgerVerifier
 
         var finding = new LedgerMigrator(connection, codec, LedgerSchema.Migrations).Run(mark, readOnly: true);
         return finding is LedgerFinding.Sound sound
-            ? Intact(sound.State, sound.Mark.LastIndex)
+            ? Intact(sound.State, sound.Mark.LastIndex) with { Contents = BackupExtras.Of(connection)?.Count() }
             : new(((LedgerFinding.Untrusted)finding).Reason);
     }
 

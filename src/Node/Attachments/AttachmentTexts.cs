@@ -19,12 +19,15 @@ internal sealed class AttachmentTexts(
     ILoggerFactory logs
 )
 {
+    /// <summary>In the data directory.</summary>
+    public const string Directory = "attachments";
+
     private const int MaxFetchesPerRepair = 2048;
     private const int MaxFailuresPerRepair = 64;
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(3);
 
-    private readonly TextStore store = new(Path.Combine(options.DataFolder, "attachments"));
+    private readonly TextStore store = new(Path.Combine(options.DataFolder, Directory));
     private readonly ILogger log = logs.CreateLogger("evidence");
 
     // One disk operation at a time: a slow disk must not occupy the threads that carry acks.

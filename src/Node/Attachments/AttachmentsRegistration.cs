@@ -21,6 +21,7 @@ internal static class AttachmentsRegistration
         return services
             .AddSingleton<EvidenceCounters>()
             .AddSingleton<AttachmentTexts>()
+            .AddSingleton<TextExport>()
             .AddSingleton<IEvidenceSink, EvidenceSink>()
             .AddSingleton<ILocalEvidenceSink, MemberEvidenceSink>()
             .AddSingleton<AttachmentsService>()

@@ -9,7 +9,7 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Attachments;
 
-internal sealed class AttachmentsService(AttachmentTexts texts, IEvidenceSink sink, IServiceProvider services)
+internal sealed class AttachmentsService(AttachmentTexts texts, TextExport export, IEvidenceSink sink, IServiceProvider services)
     : V1.Attachments.AttachmentsBase
 {
     public const string NotFound = "the text has expired, or no reachable node has a copy";
@@ -27,6 +27,12 @@ internal sealed class AttachmentsService(AttachmentTexts texts, IEvidenceSink si
         var text = await read.ConfigureAwait(false) ?? throw Refused(StatusCode.NotFound, NotFound);
         return new() { Text = UnsafeByteOperations.UnsafeWrap(text) };
     }
+
+    public override Task ExportTexts(
+        V1.ExportTextsRequest request,
+        IServerStreamWriter<V1.ExportedText> responseStream,
+        ServerCallContext context
+    ) => export.WriteAsync(request, responseStream, context.CancellationToken);
 
     public override async Task<V1.StoreTextReply> StoreText(V1.AttachmentText request, ServerCallContext context)
     {

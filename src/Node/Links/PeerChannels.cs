@@ -61,13 +61,7 @@ internal sealed class PeerChannels(CurrentMap map, ILinkSecurity? security = nul
                 return await call(channel, new(deadline: DateTime.UtcNow + timeout, cancellationToken: stop))
                     .ConfigureAwait(false);
             }
-            catch (RpcException error)
-                when (error.StatusCode
-                        is StatusCode.Unavailable
-                            or StatusCode.DeadlineExceeded
-                            or StatusCode.Cancelled
-                            or StatusCode.Internal
-                )
+            catch (RpcException error) when (IsOfTheRail(error))
             {
                 stop.ThrowIfCancellationRequested();
                 failure = error;
@@ -76,4 +70,51 @@ internal sealed class PeerChannels(CurrentMap map, ILinkSecurity? security = nul
 
         throw failure;
     }
+
+    /// <summary>Reads a stream from the first of the node's rails that answers, waiting <paramref name="timeout"/> for each message.</summary>
+    /// <exception cref="RpcException">The node refused, no rail reached it, or the stream broke off.</exception>
+    public async Task StreamAsync<T>(
+        NodeId node,
+        Func<GrpcChannel, CallOptions, AsyncServerStreamingCall<T>> start,
+        Func<T, Task> take,
+        TimeSpan timeout,
+        CancellationToken stop
+    )
+    {
+        var failure = new RpcException(new Status(StatusCode.Unavailable, $"{map.Name(node)} is not in the topology"));
+        foreach (var die in map.Topology.Nodes.FirstOrDefault(known => known.Id == node)?.Dies ?? [])
+        {
+            using var channel = Open(node, die);
+            using var stalled = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            var hasBegun = false;
+            try
+            {
+                using var call = start(channel, new(cancellationToken: stalled.Token));
+                stalled.CancelAfter(timeout);
+                while (await call.ResponseStream.MoveNext(stalled.Token).ConfigureAwait(false))
+                {
+                    hasBegun = true;
+                    stalled.CancelAfter(Timeout.InfiniteTimeSpan);
+                    await take(call.ResponseStream.Current).ConfigureAwait(false);
+                    stalled.CancelAfter(timeout);
+                }
+
+                return;
+            }
+            catch (RpcException error) when (!hasBegun && IsOfTheRail(error))
+            {
+                stop.ThrowIfCancellationRequested();
+                failure = error;
+            }
+        }
+
+        throw failure;
+    }
+
+    private static bool IsOfTheRail(RpcException error) =>
+        error.StatusCode
+            is StatusCode.Unavailable
+                or StatusCode.DeadlineExceeded
+                or StatusCode.Cancelled
+                or StatusCode.Internal;
 }

@@ -35,6 +35,7 @@ internal static class AccessRules
             ["clusterras.v1.Agents", "Join"] when Caller.Of(context).Agent is null => AccessRole.Join,
             ["clusterras.v1.Agents", _] => AccessRole.Agent,
             ["clusterras.v1.Attachments", "GetText"] => AccessRole.Viewer,
+            ["clusterras.v1.Attachments", "ExportTexts"] => AccessRole.Admin,
             ["clusterras.v1.Attachments", "AttachLog"] => AccessRole.Operator,
             ["clusterras.v1.Attachments", "StoreText" or "StoreTexts"] => AccessRole.Node,
             ["clusterras.v1.DumpAnalysis", "AnalyzeDump"] => AccessRole.Operator,
@@ -44,6 +45,7 @@ internal static class AccessRules
             ["clusterras.v1.Readiness", "CheckNode" or "CheckCluster"] => AccessRole.Viewer,
             ["clusterras.v1.Scheduler", "GetScheduler"] => AccessRole.Viewer,
             ["clusterras.v1.Statistics", "GetStats"] => AccessRole.Viewer,
+            ["clusterras.v1.Statistics", "GetHistory"] => AccessRole.Admin,
             ["clusterras.v1.SentryDrivers", "GetSettings" or "GetMonitorStatus"] => AccessRole.Viewer,
             ["clusterras.v1.SentryDrivers", "SetSettings"] => AccessRole.Admin,
             ["clusterras.v1.SerialConsoles", "ReadConsole" or "ReadPower"] => AccessRole.Viewer,
@@ -68,12 +70,13 @@ internal static class AccessRules
     private static bool IsLapsedJoin(HttpContext context, AccessRole needed) =>
         needed == AccessRole.Join && Caller.Of(context).LapsedToken is not null;
 
-    /// <summary>The viewer RPCs that one node may also call on another.</summary>
+    /// <summary>The RPCs of other roles that one node may also call on another.</summary>
     private static bool AdmitsNodes(HttpContext context) =>
         RouteOf(context) switch
         {
             ["clusterras.v1.Readiness", "CheckNode"] => true,
-            ["clusterras.v1.Attachments", "GetText"] => true,
+            ["clusterras.v1.Attachments", "GetText" or "ExportTexts"] => true,
+            ["clusterras.v1.Statistics", "GetHistory"] => true,
             ["clusterras.v1.Scheduler", "GetScheduler"] => true,
             _ => false,
         };

@@ -22,15 +22,28 @@ internal sealed partial class HistoryKeeper(string folder, ILogger log) : IDispo
     private static readonly TimeSpan LastSaveWithin = TimeSpan.FromSeconds(2);
 
     private readonly Channel<Action<HistoryRecorder>> queue = Channel.CreateBounded<Action<HistoryRecorder>>(1 << 20);
+    private readonly Channel<bool> snapshots = Channel.CreateBounded<bool>(1);
     private readonly SemaphoreSlim gate = new(0);
     private readonly HistoryFile file = new(folder);
     private SiteHistory history = new();
     private HistoryRecorder? recorder;
     private volatile bool maySave = true;
+    private volatile bool isPaused;
+    private volatile bool isFromSnapshot;
     private volatile string? problem;
 
     /// <summary>Why the history is incomplete or not saved; null: it is in order.</summary>
     public string? Problem => problem;
+
+    /// <summary>Has an item after the history has met a snapshot, so that it may lack rows.</summary>
+    public ChannelReader<bool> Snapshots => snapshots.Reader;
+
+    /// <summary>In this process, the history began with a snapshot or skipped to the master's, and has not been replaced since.</summary>
+    public bool IsFromSnapshot => isFromSnapshot;
+
+    /// <inheritdoc cref="HistoryRecorder.IsAheadOfLog"/>
+    /// <remarks>Read it within <see cref="UseAsync"/>.</remarks>
+    public bool IsAheadOfLog => recorder?.IsAheadOfLog ?? true;
 
     /// <summary>Takes what a starting core has committed already.</summary>
     public void Follow(StoredState stored, ProtocolOptions options) =>
@@ -39,7 +52,7 @@ internal sealed partial class HistoryKeeper(string folder, ILogger log) : IDispo
             to.ClosedMax = options.ClosedIncidentsMax;
             if (stored.Snapshot is { } snapshot)
             {
-                to.Restore(snapshot);
+                Restore(to, snapshot, skipsEntries: history.Extent.Index == 0);
             }
 
             to.Apply(stored.Entries.Where(entry => entry.Index.Value <= stored.CommitIndex.Value));
@@ -47,7 +60,7 @@ internal sealed partial class HistoryKeeper(string folder, ILogger log) : IDispo
 
     public void Follow(Effect.Committed committed) => Post(to => to.Apply(committed.Entries));
 
-    public void Follow(Effect.Restored restored) => Post(to => to.Restore(restored.Snapshot));
+    public void Follow(Effect.Restored restored) => Post(to => Restore(to, restored.Snapshot, skipsEntries: true));
 
     /// <summary>Runs a function on the up-to-date history. One runs at a time, so queries never take more than one core.</summary>
     public async Task<T> UseAsync<T>(Func<SiteHistory, T> use, CancellationToken stop)
@@ -69,6 +82,40 @@ internal sealed partial class HistoryKeeper(string folder, ILogger log) : IDispo
         }
     }
 
+    /// <summary>Replaces the history with another that covers it. New entries wait meanwhile, so that none is lost in between.</summary>
+    /// <param name="fetch">Gets a history that includes the given entry.</param>
+    public async Task<bool> TryReplaceAsync(Func<long, Task<SiteHistory>> fetch, CancellationToken stop)
+    {
+        try
+        {
+            var index = await UseAsync(Pause, stop).ConfigureAwait(false);
+            var other = await fetch(index).ConfigureAwait(false);
+            return await UseAsync(all => TryReplace(all, other), stop).ConfigureAwait(false);
+        }
+        finally
+        {
+            isPaused = false;
+        }
+
+        long Pause(SiteHistory all)
+        {
+            isPaused = true;
+            return all.Extent.Index;
+        }
+
+        bool TryReplace(SiteHistory all, SiteHistory other)
+        {
+            if (!HistoryChoice.Covers(other, all))
+            {
+                return false;
+            }
+
+            all.ReplaceWith(other);
+            isFromSnapshot = false;
+            return true;
+        }
+    }
+
     public async Task RunAsync(CancellationToken stop)
     {
         await BlockingCall.StartAsync(Load).WaitAsync(stop).ConfigureAwait(false);
@@ -85,6 +132,13 @@ internal sealed partial class HistoryKeeper(string folder, ILogger log) : IDispo
 
     private static bool IsFileError(Exception error) =>
         error is SqliteException or IOException or UnauthorizedAccessException;
+
+    private void Restore(HistoryRecorder to, Snapshot snapshot, bool skipsEntries)
+    {
+        to.Restore(snapshot);
+        isFromSnapshot |= skipsEntries;
+        snapshots.Writer.TryWrite(true);
+    }
 
     private void Post(Action<HistoryRecorder> work)
     {
@@ -107,7 +161,7 @@ internal sealed partial class HistoryKeeper(string folder, ILogger log) : IDispo
     {
         try
         {
-            for (var left = queue.Reader.Count; left > 0 && queue.Reader.TryRead(out var work); left--)
+            for (var left = isPaused ? 0 : queue.Reader.Count; left > 0 && queue.Reader.TryRead(out var work); left--)
             {
                 work(recorder!);
             }

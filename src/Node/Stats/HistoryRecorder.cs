@@ -21,6 +21,9 @@ internal sealed class HistoryRecorder(SiteHistory history)
     /// <summary>The cluster's <see cref="ProtocolOptions.ClosedIncidentsMax"/>.</summary>
     public int ClosedMax { get; set; } = new ProtocolOptions().ClosedIncidentsMax;
 
+    /// <summary>The history has entries that this server's log does not, and that a recovery may have discarded.</summary>
+    public bool IsAheadOfLog => history.Extent.Index > replayed;
+
     public void Apply(IEnumerable<Entry> entries)
     {
         foreach (var entry in entries.Where(entry => entry.Index.Value > replayed))

@@ -45,6 +45,32 @@ internal sealed class SiteHistory
 
     public NodeHistory Of(NodeId node) => CollectionsMarshal.GetValueRefOrAddDefault(nodes, node, out _) ??= new();
 
+    /// <summary>The boots and outages of the entries up to this one.</summary>
+    public int CountUpTo(long index) =>
+        nodes.Values.Sum(node =>
+            node.Boots.Count(row => row.Id > 0 && row.Id <= index) + node.Outages.Count(row => row.Id <= index)
+        );
+
+    /// <summary>A copy of all rows.</summary>
+    public HistoryRows ToRows() =>
+        new(
+            Extent,
+            [.. nodes.Values.SelectMany(static node => node.Boots)],
+            [.. nodes.Values.SelectMany(static node => node.Outages)]
+        );
+
+    /// <summary>Takes over the rows of another history, which must not be used afterwards.</summary>
+    public void ReplaceWith(SiteHistory other)
+    {
+        nodes.Clear();
+        foreach (var (id, node) in other.nodes)
+        {
+            nodes[id] = node;
+        }
+
+        (Extent, NeedsRewrite) = (other.Extent, true);
+    }
+
     public void Put(BootRow row)
     {
         Of(row.Node).Put(row);
@@ -128,11 +154,7 @@ internal sealed class SiteHistory
             return null;
         }
 
-        var rows = new HistoryRows(
-            Extent,
-            [.. isAll ? nodes.Values.SelectMany(static node => node.Boots) : changedBoots.Values],
-            [.. isAll ? nodes.Values.SelectMany(static node => node.Outages) : changedOutages.Values]
-        );
+        var rows = isAll ? ToRows() : new(Extent, [.. changedBoots.Values], [.. changedOutages.Values]);
         changedBoots.Clear();
         changedOutages.Clear();
         NeedsRewrite = false;

@@ -15,6 +15,16 @@ internal static class StatsRegistration
                 "history recorder",
                 (provider, stop) => provider.GetRequiredService<HistoryKeeper>().RunAsync(stop)
             )
+            .AddWorker(
+                "history copier",
+                (provider, stop) =>
+                    new HistoryCopier(
+                        provider.GetRequiredService<HistoryKeeper>(),
+                        provider.GetRequiredService<StatusFeed>(),
+                        provider.GetRequiredService<PeerChannels>(),
+                        provider.Logger("rasd")
+                    ).RunAsync(stop)
+            )
             .AddSingleton(provider => new ConsoleRoutes(routes =>
             {
                 var endpoints = provider.GetRequiredService<StatsEndpoints>();

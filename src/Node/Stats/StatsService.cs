@@ -13,6 +13,31 @@ internal sealed class StatsService(StatusFeed feed, HistoryKeeper keeper) : V1.S
     public override Task<V1.StatsReport> GetStats(V1.GetStatsRequest request, ServerCallContext context) =>
         GetAsync(request, context.CancellationToken);
 
+    public override async Task GetHistory(
+        V1.GetHistoryRequest request,
+        IServerStreamWriter<V1.HistoryPart> responseStream,
+        ServerCallContext context
+    )
+    {
+        var stop = context.CancellationToken;
+        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        var (summary, rows) = await keeper.UseAsync(Read, stop).ConfigureAwait(false);
+        await responseStream.WriteAsync(new() { Summary = summary }, stop).ConfigureAwait(false);
+        foreach (var part in rows is null ? [] : HistoryWire.Parts(rows))
+        {
+            await responseStream.WriteAsync(part, stop).ConfigureAwait(false);
+        }
+
+        (V1.HistorySummary, Master.History.HistoryRows?) Read(SiteHistory all)
+        {
+            var followsMaster = status.Master is not null && (ulong)status.Term.Value == request.Term;
+            var isCurrent = followsMaster && all.Extent.Index >= request.LogIndex && !keeper.IsAheadOfLog;
+            return request.Term == 0 || isCurrent
+                ? (HistoryWire.Summary(all, request.LogIndex), request.SummaryOnly ? null : all.ToRows())
+                : throw new RpcException(new(StatusCode.FailedPrecondition, "this server's history is not current"));
+        }
+    }
+
     /// <exception cref="RpcException">The request is invalid, or names an unknown node.</exception>
     public async Task<V1.StatsReport> GetAsync(V1.GetStatsRequest request, CancellationToken stop)
     {

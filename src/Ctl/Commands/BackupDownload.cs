@@ -1,0 +1,85 @@
+using ClusterRas.Ctl.Asking;
+using ClusterRas.Master;
+using ClusterRas.Wire.V1;
+using Google.Protobuf;
+using Grpc.Core;
+
+namespace ClusterRas.Ctl.Commands;
+
+/// <summary>Fetches the parts of a backup from one server.</summary>
+/// <param name="timeout">For each message, so that a large backup may take as long as it needs.</param>
+internal sealed class BackupDownload(ReachedNode node, TimeSpan timeout, CancellationToken stop)
+{
+    private readonly List<byte[]> history = [];
+
+    /// <summary>Call it first: after a restore, the history catches up from the ledger. False: the server's release cannot send it.</summary>
+    public async Task<bool> TryHistoryAsync()
+    {
+        try
+        {
+            await ReadAsync(
+                    options => new Statistics.StatisticsClient(node.Channel).GetHistory(new(), options),
+                    part => history.Add(part.ToByteArray()),
+                    isOptional: true
+                )
+                .ConfigureAwait(false);
+            return true;
+        }
+        catch (RpcException)
+        {
+            return false;
+        }
+    }
+
+    public Task LedgerAsync(Stream output) =>
+        ReadAsync(options => node.Client.BackupLedger(new(), options), chunk => output.Write(chunk.Data.Span));
+
+    /// <summary>Adds the history and the texts, which are read after the ledger so that they include all that it names.</summary>
+    public Task ExtrasAsync(BackupExtras extras)
+    {
+        history.ForEach(part => extras.AddHistory(part));
+        return ReadAsync(
+            options => new Attachments.AttachmentsClient(node.Channel).ExportTexts(new(), options),
+            found =>
+            {
+                if (found.HasText)
+                {
+                    extras.AddText(found.Text.Span);
+                }
+                else
+                {
+                    extras.AddMissingText(found.Sha256);
+                }
+            }
+        );
+    }
+
+    /// <param name="isOptional">Lets the <see cref="RpcException"/> of a server without this RPC through.</param>
+    private async Task ReadAsync<T>(
+        Func<CallOptions, AsyncServerStreamingCall<T>> start,
+        Action<T> take,
+        bool isOptional = false
+    )
+    {
+        using var stalled = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        try
+        {
+            using var call = start(new(cancellationToken: stalled.Token));
+            stalled.CancelAfter(timeout);
+            while (await call.ResponseStream.MoveNext(stalled.Token).ConfigureAwait(false))
+            {
+                take(call.ResponseStream.Current);
+                stalled.CancelAfter(timeout);
+            }
+        }
+        catch (RpcException error)
+            when (!stop.IsCancellationRequested && !(isOptional && error.StatusCode == StatusCode.Unimplemented))
+        {
+            throw node.Refusal(
+                stalled.IsCancellationRequested ? new(new(StatusCode.DeadlineExceeded, "")) : error,
+                timeout,
+                "no backup was written; choose another node with --node"
+            );
+        }
+    }
+}
