@@ -8,6 +8,7 @@ using ClusterRas.Node.Collectors.Machines;
 using ClusterRas.Node.Collectors.Power;
 using ClusterRas.Node.Collectors.Serial;
 using ClusterRas.Node.Conditions;
+using ClusterRas.Node.HttpApi;
 using ClusterRas.Node.Inventory;
 using ClusterRas.Node.Schedulers;
 using ClusterRas.Node.Security;
@@ -67,6 +68,7 @@ internal static class Daemon
             .AddGrpcApi()
             .AddAttachments()
             .AddWebConsole()
+            .AddHttpApi()
             .AddHealth(options)
             .AddClusterConditions()
             .AddDoctor()

@@ -1,4 +1,6 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
+using Grpc.Net.Client;
 
 namespace ClusterRas.Daemon.Tests;
 
@@ -43,6 +45,57 @@ public sealed class LedgerBackupTests : IDisposable
             "the restored panic",
             all => all is [{ AckedCount: > 0 } one] && one.Id == known[0].Id
         );
+    }
+
+    [Fact]
+    public async Task Backup_HoldsTheTextsInAPeersPack_AndCountsThoseThatAreLost()
+    {
+        await cluster.StartAsync();
+        var (node, backup) = (cluster[3], Path.Combine(cluster.Folder, "ras.db"));
+        var id = await SampleCrash.PanicAsync(cluster, cluster[2]);
+        await RunAsync("events", "attach", id, SampleCrash.Save(cluster, pid: 11), "--node", "n3");
+        var log = await RunAsync("events", "cat", id, "kernel-log", "--node", "n3");
+        var attachments = (await node.IncidentAsync(ulong.Parse(id, CultureInfo.InvariantCulture)))!.Attachments;
+        var texts = new StoreTextsRequest();
+        using var peer = GrpcChannel.ForAddress(
+            $"http://{cluster[1].Node.Dies[0].Grpc}",
+            new() { HttpHandler = Wire.DirectChannel.CreateHandler() }
+        );
+        var store = new Attachments.AttachmentsClient(peer);
+        foreach (var attachment in attachments)
+        {
+            texts.Texts.Add((await store.GetTextAsync(new() { Sha256 = attachment.Sha256 })).Text);
+        }
+
+        foreach (var folder in cluster.Nodes.Select(Texts).Where(Directory.Exists))
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+
+        await ExpectAsync(0, "no reachable server has 2 of the texts", "backup", backup, "--node", "n3");
+        await ExpectAsync(0, "\"text_count\":0,\"missing_text_count\":2", "verify", backup, "--json");
+        await ExpectAsync(0, "\"history\":false", "backup", backup, "--force", "--ledger-only", "--json");
+
+        await store.StoreTextsAsync(texts);
+        Directory.GetFiles(Texts(cluster[1]), "pack-*").ShouldHaveSingleItem();
+        await ExpectAsync(0, "with the history and 2 attachment texts", "backup", backup, "--force", "--node", "n3");
+
+        cluster.Nodes.ToList().ForEach(one => one.Kill());
+        Directory.Delete(node.Data, recursive: true);
+        (await Rasd.RunAsync([.. node.Arguments(), "--restore", backup])).Status.ShouldBe(0);
+        await ExpectAsync(0, "\"history\":false", "verify", node.Data, "--json");
+        node.Start();
+        await cluster.SameOnAllAsync("the restored panic", all => all.Any(one => one.Attachments.Count == 2));
+        (await RunAsync("events", "cat", id, "kernel-log", "--node", "n3")).ShouldBe(log);
+
+        static string Texts(RealNode of) => Path.Combine(of.Data, "attachments");
+
+        async Task<string> RunAsync(params string[] arguments)
+        {
+            var run = await Rasctl.RunAsync(cluster.TopologyPath, [.. arguments, "--timeout", "30000"]);
+            run.Status.ShouldBe(0, run.Error);
+            return run.Out;
+        }
     }
 
     [Fact]

@@ -55,6 +55,35 @@ public sealed class StatsTests
         ShouldMatch(rebuilt, site.Boots, from, SyntheticSite.Minutes);
     }
 
+    [Fact]
+    public async Task HistoryThatTheLogHasDropped_ReachesANewServer_AndSurvivesItsBackup()
+    {
+        using var cluster = new RealCluster(
+            2,
+            control: 1,
+            tuning: new Tuning([new(ClusterOption.LogEntriesMax, 256), new(ClusterOption.ClosedIncidentsMax, 100)])
+        );
+        var (site, added, backup) = (new SyntheticSite(), cluster[2], Path.Combine(cluster.Folder, "ras.db"));
+        await site.Log.StoreAsync(cluster[1].Data);
+        await cluster.StartAsync(cluster[1]);
+        string[] query = ["--since", $"{site.TimeOf(From):s}", "--until", $"{site.TimeOf(Until):s}", "--node=n2", "--json"];
+
+        await cluster.StartAsync(added);
+
+        await cluster.SaidAsync(added, "Copied the history from n1");
+        ShouldMatchPlan(JsonNode.Parse(await StatsAsync(cluster, query))!, site);
+
+        var saved = await Rasctl.RunAsync(cluster.TopologyPath, "ledger", "backup", backup, "--node=n2", "--timeout=60000");
+        saved.Status.ShouldBe(0, saved.Error);
+        cluster[1].Kill();
+        added.Kill();
+        Directory.Delete(added.Data, recursive: true);
+        (await Rasd.RunAsync([.. added.Arguments(), "--restore", backup])).Status.ShouldBe(0);
+        added.Start();
+        await cluster.UntilAsync("n2 answers", added.StatusAsync);
+        ShouldMatchPlan(JsonNode.Parse(await StatsAsync(cluster, query))!, site);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

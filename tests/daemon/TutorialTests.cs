@@ -47,9 +47,9 @@ public sealed partial class TutorialTests : IDisposable
 
     public void Dispose() => temporary.Delete(recursive: true);
 
-    private static string Page(string name) => File.ReadAllText(Path.Combine(Root, "docs", name));
+    internal static string Page(string name) => File.ReadAllText(Path.Combine(Root, "docs", name));
 
-    private static IEnumerable<string> Blocks(string page, string language) =>
+    internal static IEnumerable<string> Blocks(string page, string language) =>
         CodeBlock()
             .Matches(page)
             .Where(block => block.Groups[1].Value == language)

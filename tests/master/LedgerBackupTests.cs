@@ -103,6 +103,44 @@ public sealed class LedgerBackupTests : IDisposable
     }
 
     [Fact]
+    public async Task Extras_AreUnderTheChecksum_AndRestoredBeforeTheLedgerAppears()
+    {
+        var (text, target) = (new byte[100_000], new LedgerOptions { Folder = Path.Combine(directory, "restored") });
+        var saved = await SaveAsync(extras =>
+        {
+            extras.AddHistory([1]);
+            extras.AddText(text);
+            extras.AddMissingText("gone");
+            return Task.CompletedTask;
+        });
+        saved.Contents.ShouldBe(new(HasHistory: true, TextCount: 1, MissingTextCount: 1));
+
+        Should.Throw<LedgerException>(() =>
+            LedgerRestore.Run(Backup, target, WireCodec.Instance, (_, _) => throw new IOException("disk full"))
+        );
+        List<byte[]> restored = [];
+        LedgerRestore.Run(Backup, target, WireCodec.Instance, (extras, _) => restored = [.. extras.History(), .. extras.Texts()]);
+        restored.Select(bytes => bytes.Length).ShouldBe([1, text.Length]);
+        LedgerVerifier.Run(target.Folder, WireCodec.Instance).ShouldBe(saved with { Contents = null });
+
+        var bytes = File.ReadAllBytes(Backup);
+        bytes[^100] ^= 1;
+        File.WriteAllBytes(Backup, bytes);
+        Damage(Backup).ShouldBe("the backup's SHA-256 checksum does not match");
+    }
+
+    [Fact]
+    public async Task Save_ThatBreaksOffInTheTexts_KeepsThePreviousBackup()
+    {
+        var previous = await SaveAsync();
+
+        await Should.ThrowAsync<LedgerException>(() => SaveAsync(_ => throw new IOException("disk full")));
+
+        LedgerVerifier.Run(Backup, WireCodec.Instance).ShouldBe(previous);
+        Directory.GetFiles(directory).ShouldBe([Backup]);
+    }
+
+    [Fact]
     public void Verify_OfAStoppedNode_FindsADatabaseOlderThanItsMark()
     {
         File.Copy(source.Database, Backup);
@@ -116,9 +154,9 @@ public sealed class LedgerBackupTests : IDisposable
 
     private static string? Damage(string path) => LedgerVerifier.Run(path, WireCodec.Instance).Damage;
 
-    private async Task<LedgerVerification> SaveAsync()
+    private async Task<LedgerVerification> SaveAsync(Func<BackupExtras, Task>? addExtras = null)
     {
         using var backup = LedgerBackup.Create(source.Options.Folder);
-        return await LedgerBackup.SaveAsync(Backup, overwrite: true, backup.CopyToAsync, WireCodec.Instance);
+        return await LedgerBackup.SaveAsync(Backup, overwrite: true, backup.CopyToAsync, addExtras, WireCodec.Instance);
     }
 }

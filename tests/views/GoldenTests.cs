@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using ClusterRas.Console.View;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Master.Handlers;
 using ClusterRas.Master.Notifications;
 using ClusterRas.Protocol;

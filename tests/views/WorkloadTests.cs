@@ -1,4 +1,3 @@
-using ClusterRas.Ctl.Json;
 using ClusterRas.Master.Notifications;
 using ClusterRas.Protocol;
 

@@ -13,7 +13,7 @@ internal static class SpanArgument
             CustomParser = result =>
             {
                 var text = result.Tokens.Count == 1 ? result.Tokens[0].Value : "";
-                if (TryParse(text, out var span) && span > TimeSpan.Zero && span <= max)
+                if (Views.SpanText.TryParse(text, out var span) && span > TimeSpan.Zero && span <= max)
                 {
                     return span;
                 }
@@ -27,39 +27,5 @@ internal static class SpanArgument
                 );
                 return TimeSpan.Zero;
             },
-        };
-
-    private const long CenturySeconds = 100L * 366 * 86_400;
-
-    private static bool TryParse(string text, out TimeSpan span)
-    {
-        var unit = text.Length == 0 ? 0 : UnitSeconds(text[^1]);
-        if (
-            unit > 0
-            && int.TryParse(
-                text.AsSpan(0, text.Length - 1),
-                NumberStyles.None,
-                CultureInfo.InvariantCulture,
-                out var number
-            )
-        )
-        {
-            // More than a century is refused by its own limit all the same, and a span would not hold it.
-            span = TimeSpan.FromSeconds(Math.Min((long)number * unit, CenturySeconds));
-            return true;
-        }
-
-        span = TimeSpan.Zero;
-        return false;
-    }
-
-    private static int UnitSeconds(char unit) =>
-        unit switch
-        {
-            's' => 1,
-            'm' => 60,
-            'h' => 3600,
-            'd' => 86_400,
-            _ => 0,
         };
 }

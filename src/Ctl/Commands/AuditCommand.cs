@@ -34,7 +34,7 @@ internal static class AuditCommand
                     .ConfigureAwait(false);
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings.Out.WriteLineAsync(Json(asked, reply)).ConfigureAwait(false);
+                    await surroundings.Out.WriteLineAsync(AuditJson.Of(asked.Name, reply)).ConfigureAwait(false);
                 }
                 else
                 {
@@ -46,36 +46,6 @@ internal static class AuditCommand
         );
         return command;
     }
-
-    private static string Json(ReachedNode asked, ListActsReply reply) =>
-        JsonLine.Of(json =>
-        {
-            json.Word("node", asked.Name);
-            json.Number("age_ms", reply.HasAgeMs ? reply.AgeMs : null);
-            json.List(
-                "acts",
-                reply.Acts,
-                static (to, act) =>
-                {
-                    to.WriteNumber("log_index", act.LogIndex);
-                    to.WriteNumber("term", act.Term);
-                    to.Word("act", NameOf(act));
-                    to.Word("node", act.NodeName);
-                    to.Number("incident", act.HasIncident ? act.Incident : null);
-                    to.Word("by", act.By);
-                    to.Word("why", act.Why);
-                    to.WordList("lost", act.LostNodeNames);
-                    to.Number("map_version", act.MapVersion > 0 ? act.MapVersion : null);
-                    to.Number("until_unix_ms", act.UntilUnixMs > 0 ? act.UntilUnixMs : null);
-                    to.Number("mute", act.Mute > 0 ? act.Mute : null);
-                    to.Number("said_unix_ms", act.HasSaidUnixMs ? act.SaidUnixMs : null);
-                    if (act.Kind is ActKind.NodeAction or ActKind.Release or ActKind.Label)
-                    {
-                        to.Word("detail", act.Detail);
-                    }
-                }
-            );
-        });
 
     private static string NameOf(Act act) =>
         act.Action.Length > 0 ? Printable.Of(act.Action) : EnumNames.Word(act.Kind);

@@ -57,16 +57,7 @@ internal static class DrainCommand
     {
         if (isJson)
         {
-            surroundings.Out.WriteLine(
-                JsonLine.Of(json =>
-                {
-                    json.Word("node", node);
-                    json.WriteBoolean("draining", !isOff);
-                    json.WordList("voters", reply.VoterNodeNames);
-                    json.Word("master", reply.MasterNodeName);
-                    json.WriteNumber("term", reply.Term);
-                })
-            );
+            surroundings.Out.WriteLine(ActionJson.Of(node, isOff, reply));
             return;
         }
 

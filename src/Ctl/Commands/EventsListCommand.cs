@@ -177,15 +177,7 @@ internal static class EventsListCommand
 
         if (isJson)
         {
-            surroundings.Out.WriteLine(
-                JsonLine.Of(json =>
-                {
-                    json.WriteString("node", asked.Name);
-                    json.Number("age_ms", reply.HasAgeMs ? reply.AgeMs : null);
-                    json.WriteBoolean("more", reply.More);
-                    json.List("incidents", reply.Incidents, (to, one) => IncidentJson.Write(to, one, names));
-                })
-            );
+            surroundings.Out.WriteLine(IncidentJson.Of(asked.Name, reply, names));
             return;
         }
 

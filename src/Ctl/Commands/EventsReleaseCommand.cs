@@ -74,17 +74,6 @@ internal static class EventsReleaseCommand
             return;
         }
 
-        surroundings.Out.WriteLine(
-            JsonLine.Of(json =>
-            {
-                json.WriteStartArray("released");
-                foreach (var id in reply.Incidents)
-                {
-                    json.WriteNumberValue(id);
-                }
-
-                json.WriteEndArray();
-            })
-        );
+        surroundings.Out.WriteLine(ActionJson.Of(reply));
     }
 }

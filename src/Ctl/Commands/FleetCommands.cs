@@ -109,7 +109,7 @@ internal sealed class FleetCommands(AskingOptions asking, Surroundings surroundi
 
                 await PrintAsync(
                         parsed,
-                        () => Json.JsonLine.Of(json => json.WriteString("forgotten", name)),
+                        () => JsonLine.Of(json => json.WriteString("forgotten", name)),
                         page => page.Line($"removed {name} from the fleet")
                     )
                     .ConfigureAwait(false);

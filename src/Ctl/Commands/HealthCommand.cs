@@ -51,7 +51,7 @@ internal static class HealthCommand
                 var level = problems.Count == 0 ? HealthLevel.Ok : problems[0].Level;
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings.Out.WriteLineAsync(Json(status, level, problems)).ConfigureAwait(false);
+                    await surroundings.Out.WriteLineAsync(HealthJson.Of(status, problems)).ConfigureAwait(false);
                 }
                 else
                 {
@@ -63,21 +63,6 @@ internal static class HealthCommand
         );
         return command;
     }
-
-    /// <summary>The field <c>problems</c>.</summary>
-    public static void WriteProblems(System.Text.Json.Utf8JsonWriter json, List<HealthProblem> problems) =>
-        json.List(
-            "problems",
-            problems,
-            static (to, problem) =>
-            {
-                to.Word("severity", problem.Level.ToString().ToLowerInvariant());
-                to.Word("code", problem.Code);
-                to.Word("node", problem.Node);
-                to.Word("message", problem.Message);
-                to.Word("fix", problem.Fix);
-            }
-        );
 
     private static int WriteAgent(bool isJson, Surroundings surroundings, string name, AgentSelfStatus status)
     {
@@ -92,7 +77,7 @@ internal static class HealthCommand
                     json.Word("node", name);
                     json.Word("role", "agent");
                     json.Word("master", status.Master);
-                    WriteProblems(json, problems);
+                    HealthJson.WriteProblems(json, problems);
                 })
             );
         }
@@ -143,15 +128,4 @@ internal static class HealthCommand
             }
         }
     }
-
-    private static string Json(Status status, HealthLevel level, List<HealthProblem> problems) =>
-        JsonLine.Of(json =>
-        {
-            json.Word("health", level.ToString().ToLowerInvariant());
-            json.Word("node", status.NodeName);
-            StatusJson.WriteMaster(json, status.Master, new NodeNames(status));
-            NodesJson.Write(json, status.Agents);
-            NodesJson.Write(json, status.Coverage);
-            WriteProblems(json, problems);
-        });
 }

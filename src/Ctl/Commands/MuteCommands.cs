@@ -143,7 +143,7 @@ internal static class MuteCommands
                 if (asking.IsJson(parsed))
                 {
                     await surroundings
-                        .Out.WriteLineAsync(JsonLine.Of(json => json.WriteNumber("ended", request.Id)))
+                        .Out.WriteLineAsync(ActionJson.MuteEnded(request.Id))
                         .ConfigureAwait(false);
                 }
                 else

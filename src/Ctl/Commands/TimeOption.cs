@@ -1,12 +1,10 @@
 using System.CommandLine;
-using System.Globalization;
-using System.Text.RegularExpressions;
 using ClusterRas.Ctl.Text;
 
 namespace ClusterRas.Ctl.Commands;
 
 /// <summary>An option that takes a timestamp or an age. UTC is the default zone, as in rasctl's output.</summary>
-internal static partial class TimeOption
+internal static class TimeOption
 {
     public static Option<DateTimeOffset?> Create(string name, string description, TimeProvider clock) =>
         new(name)
@@ -16,7 +14,7 @@ internal static partial class TimeOption
             CustomParser = result =>
             {
                 var text = result.Tokens.Count == 1 ? result.Tokens[0].Value : "";
-                var time = Parse(text.Trim(), clock.GetUtcNow());
+                var time = Views.TimeText.Parse(text.Trim(), clock.GetUtcNow());
                 if (time is null)
                 {
                     result.AddError(
@@ -27,53 +25,4 @@ internal static partial class TimeOption
                 return time;
             },
         };
-
-    private static DateTimeOffset? Parse(string text, DateTimeOffset now)
-    {
-        if (Age().Match(text) is { Success: true } age)
-        {
-            var seconds = age.Groups["count"]
-                .Captures.Zip(
-                    age.Groups["unit"].Captures,
-                    (count, unit) => long.Parse(count.Value, CultureInfo.InvariantCulture) * SecondsOf(unit.Value[0])
-                )
-                .Sum();
-            return now.AddSeconds(-Math.Min(seconds, now.ToUnixTimeSeconds()));
-        }
-
-        var today = new DateTimeOffset(now.UtcDateTime.Date);
-        return text switch
-        {
-            "now" => now,
-            "today" => today,
-            "yesterday" => today.AddDays(-1),
-            // Only year-first dates: 01/02/2026 means different days in different countries.
-            _ when IsoDate().IsMatch(text)
-                    && DateTimeOffset.TryParse(
-                        text.Replace(" UTC", "Z", StringComparison.Ordinal),
-                        CultureInfo.InvariantCulture,
-                        DateTimeStyles.AssumeUniversal,
-                        out var time
-                    ) => time,
-            _ => null,
-        };
-    }
-
-    private static int SecondsOf(char unit) =>
-        unit switch
-        {
-            's' => 1,
-            'm' => 60,
-            'h' => 3600,
-            'd' => 86_400,
-            _ => 7 * 86_400,
-        };
-
-    [GeneratedRegex(
-        "^-?(?:(?<count>[0-9]{1,9}) ?(?<unit>[smhdw]|(?:sec|second|min|minute|hour|day|week)s?) ?){1,5}(?:ago)?$"
-    )]
-    private static partial Regex Age();
-
-    [GeneratedRegex("^[0-9]{4}-[0-9]{2}-[0-9]{2}")]
-    private static partial Regex IsoDate();
 }

@@ -63,6 +63,6 @@ internal static class AgentStatusOutput
             json.WriteNumber("spooled_reports", status.SpooledReports);
             json.Number("token_expires_unix_ms", status.HasTokenExpiresUnixMs ? status.TokenExpiresUnixMs : null);
             json.WordList("conditions", status.Conditions.Select(static one => ConditionEntries.Read(one).Summary));
-            Commands.HealthCommand.WriteProblems(json, AgentHealth.Of(name, status));
+            HealthJson.WriteProblems(json, AgentHealth.Of(name, status));
         });
 }

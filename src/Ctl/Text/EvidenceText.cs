@@ -21,8 +21,6 @@ internal static class EvidenceText
                 .Select(line => string.Join('\t', line.TrimEnd('\r').Split('\t').Select(Printable.Of))),
         ];
 
-    public static string TaintFlags(BootDetails boot) => new Protocol.BootDetails("", boot.Taint, "", "").TaintFlags;
-
     /// <summary>The stack trace that gave the cause, else any; null: there is none.</summary>
     public static Attachment? BestTrace(Incident incident) =>
         incident

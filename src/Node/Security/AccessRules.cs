@@ -60,6 +60,8 @@ internal static class AccessRules
             ["clusterras.v1.Cluster", "ConfirmDeath"] => AccessRole.Viewer,
             ["clusterras.v1.Cluster", var method] => RoleForCluster(method),
             ["grpc.health.v1.Health", _] or [_, "ServerReflectionInfo"] => AccessRole.Viewer,
+            // These only describe the HTTP API, or refuse a path or method.
+            ["api", "v1", ..] => AccessRole.Viewer,
             ["api", "actions", _] => AccessRole.Operator,
             ["api", ..] or ["metrics"] or ["{file?}"] when HttpMethods.IsGet(context.Request.Method) =>
                 AccessRole.Viewer,
@@ -81,8 +83,11 @@ internal static class AccessRules
             _ => false,
         };
 
+    /// <summary>An operation of the HTTP API counts as the RPC that it calls.</summary>
     private static string[]? RouteOf(HttpContext context) =>
-        (context.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText?.Trim('/').Split('/');
+        context.GetEndpoint()?.Metadata.GetMetadata<HttpApi.ApiRoute>() is { } route
+            ? $"clusterras.v1.{route.Rpc}".Split('/')
+            : (context.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText?.Trim('/').Split('/');
 
     private static AccessRole? RoleForCluster(string method) =>
         method switch

@@ -131,6 +131,6 @@ internal sealed class ConsoleLogin(
         return context.Response.WriteAsync(session.ToJsonString());
     }
 
-    private static bool IsCrossSite(HttpContext context) =>
+    internal static bool IsCrossSite(HttpContext context) =>
         context.Request.Headers["Sec-Fetch-Site"].ToString() is "cross-site" or "same-site";
 }

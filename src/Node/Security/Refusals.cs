@@ -80,6 +80,12 @@ internal sealed class Refusals(ILoggerFactory logs) : IAuthorizationMiddlewareRe
             return Task.CompletedTask;
         }
 
+        response.Headers.WWWAuthenticate = "Bearer";
+        if (context.Request.Path.StartsWithSegments(HttpApi.ApiRoute.Prefix))
+        {
+            return HttpApi.ApiError.WriteAsync(response, code, reason);
+        }
+
         response.StatusCode = code switch
         {
             StatusCode.Unauthenticated => StatusCodes.Status401Unauthorized,
@@ -87,7 +93,6 @@ internal sealed class Refusals(ILoggerFactory logs) : IAuthorizationMiddlewareRe
             StatusCode.Unavailable => StatusCodes.Status503ServiceUnavailable,
             _ => StatusCodes.Status429TooManyRequests,
         };
-        response.Headers.WWWAuthenticate = "Bearer";
         response.ContentType = "text/plain; charset=utf-8";
         return response.WriteAsync(reason + "\n");
     }

@@ -61,6 +61,7 @@ internal sealed class ClusterService(
                 && (isVictim is null || isVictim(incident.Victim))
                 && (kinds.Count == 0 || kinds.Contains(incident.Kind))
                 && (request.Job.Length == 0 || WorkloadView.Names(incident, request.Job))
+                && (request.Signature.Length == 0 || HasSignature(incident, request.Signature))
             );
         var wanted = matching
             .Where(incident =>
@@ -257,7 +258,14 @@ internal sealed class ClusterService(
             reply.AgeMs = (ulong)Math.Max(0, age.TotalMilliseconds);
         }
 
-        reply.Acts.AddRange(status.Book.Audit.Acts.Reverse().Take(count).Select(act => ActView.Of(act, view)));
+        var acts = status
+            .Book.Audit.Acts.Reverse()
+            .Select(act => ActView.Of(act, view))
+            .Where(act => request.Before == 0 || act.LogIndex < request.Before)
+            .Take(count + 1)
+            .ToList();
+        reply.Acts.AddRange(acts.Take(count));
+        reply.More = acts.Count > count;
         return reply;
     }
 
@@ -332,6 +340,9 @@ internal sealed class ClusterService(
     /// <summary>As the log will have it, for by that a wish is known as granted.</summary>
     internal static Warrant Signed(string by, string why) =>
         new(By(by), FreeText.Clip(why), DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+
+    private static bool HasSignature(Incident incident, string start) =>
+        Diagnosis.Of(incident).Signature.StartsWith(start, StringComparison.OrdinalIgnoreCase);
 
     private static string By(string given) =>
         Security.Caller.AuditName ?? (given.Length is > 0 and <= ByCharsMax ? given : "operator");

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace ClusterRas.Ctl.Json;
+namespace ClusterRas.Views.Json;
 
 /// <summary>Fields that may be absent: they are there as null, so that a program need not ask for their keys.</summary>
 internal static class JsonFields

@@ -1,12 +1,20 @@
 using System.Text.Json;
-using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
-namespace ClusterRas.Ctl.Json;
+namespace ClusterRas.Views.Json;
 
 /// <summary>An incident with all its evidence.</summary>
 internal static class IncidentJson
 {
+    public static string Of(string node, ListIncidentsReply reply, NodeNames names) =>
+        JsonLine.Of(json =>
+        {
+            json.WriteString("node", node);
+            json.Number("age_ms", reply.HasAgeMs ? reply.AgeMs : null);
+            json.WriteBoolean("more", reply.More);
+            json.List("incidents", reply.Incidents, (to, one) => Write(to, one, names));
+        });
+
     /// <summary>All fields, in the order of the proto file.</summary>
     public static void Write(Utf8JsonWriter json, Incident incident, NodeNames names)
     {

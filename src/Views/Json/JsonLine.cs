@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 
-namespace ClusterRas.Ctl.Json;
+namespace ClusterRas.Views.Json;
 
 /// <summary>One JSON value on one line.</summary>
 internal static class JsonLine

@@ -1,7 +1,7 @@
 using System.Globalization;
 using ClusterRas.Wire.V1;
 
-namespace ClusterRas.Ctl;
+namespace ClusterRas.Views.Json;
 
 /// <summary>The names behind the numbers of nodes, as the answering node has them.</summary>
 internal sealed class NodeNames

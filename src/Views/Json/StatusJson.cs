@@ -1,8 +1,7 @@
 using System.Text.Json;
-using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
-namespace ClusterRas.Ctl.Json;
+namespace ClusterRas.Views.Json;
 
 /// <summary>The status and what it is made of.</summary>
 internal static class StatusJson
@@ -40,7 +39,7 @@ internal static class StatusJson
         json.WordList("feature_level_held_back_by", status.FeatureLevel?.HeldBackByNodeNames ?? []);
         NodesJson.Write(json, status.Agents);
         NodesJson.Write(json, status.Coverage);
-        json.List("conditions", status.Conditions, Conditions.ConditionOutput.Write);
+        json.List("conditions", status.Conditions, ConditionJson.Write);
         if (withLists)
         {
             json.List("members", status.Members, WriteMember);

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using ClusterRas.Wire.V1;
 
-namespace ClusterRas.Ctl.Json;
+namespace ClusterRas.Views.Json;
 
 /// <summary>The members running, repeat_suspect and lost of an incident. Each is left out if it is unknown.</summary>
 internal static class WorkloadJson

@@ -1,8 +1,7 @@
 using System.Text.Json;
-using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
-namespace ClusterRas.Ctl.Json;
+namespace ClusterRas.Views.Json;
 
 /// <summary>The members of an incident that come from its attachments.</summary>
 internal static class EvidenceJson
@@ -22,7 +21,7 @@ internal static class EvidenceJson
         {
             json.WriteString("next_step", incident.NextStep);
             json.Word("next_command", incident.NextCommand);
-            json.List("preceding_conditions", incident.PrecedingConditions, Conditions.ConditionOutput.Write);
+            json.List("preceding_conditions", incident.PrecedingConditions, ConditionJson.Write);
         }
 
         WorkloadJson.Write(json, incident.Workloads);
@@ -38,7 +37,7 @@ internal static class EvidenceJson
             json.WriteStartObject("boot_details");
             json.Word("kernel", boot.Kernel);
             json.WriteNumber("taint", boot.Taint);
-            json.Word("taint_flags", Text.EvidenceText.TaintFlags(boot));
+            json.Word("taint_flags", TaintFlags(boot));
             json.Word("model", boot.Model);
             json.Word("firmware", boot.Firmware);
             if (boot.HasUptimeMs)
@@ -49,6 +48,8 @@ internal static class EvidenceJson
             json.WriteEndObject();
         }
     }
+
+    public static string TaintFlags(BootDetails boot) => new Protocol.BootDetails("", boot.Taint, "", "").TaintFlags;
 
     public static void Write(Utf8JsonWriter json, CrashGroup group)
     {

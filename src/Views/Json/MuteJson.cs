@@ -1,8 +1,7 @@
 using System.Text.Json;
-using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
-namespace ClusterRas.Ctl.Json;
+namespace ClusterRas.Views.Json;
 
 /// <summary>Mutes for programs.</summary>
 internal static class MuteJson

@@ -1,8 +1,7 @@
 using System.Text.Json;
-using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 
-namespace ClusterRas.Ctl.Json;
+namespace ClusterRas.Views.Json;
 
 /// <summary>The node list, and the agents' part of the status.</summary>
 internal static class NodesJson
@@ -106,7 +105,7 @@ internal static class NodesJson
         json.WriteEndObject();
         json.Number("open_incident", node.HasOpenIncident ? node.OpenIncident : null);
         json.WriteBoolean("quarantined", node.Quarantined);
-        json.List("conditions", node.Conditions, Conditions.ConditionOutput.Write);
+        json.List("conditions", node.Conditions, ConditionJson.Write);
         StatusJson.WriteLife(json, node.Life);
     }
 }

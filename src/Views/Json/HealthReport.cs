@@ -1,7 +1,7 @@
 using ClusterRas.Fabric;
 using ClusterRas.Wire.V1;
 
-namespace ClusterRas.Ctl;
+namespace ClusterRas.Views.Json;
 
 /// <summary>Reads the health judgement from one node's status.</summary>
 internal static class HealthReport

@@ -1,0 +1,98 @@
+using ClusterRas.Fabric;
+using ClusterRas.Node.Security;
+using Grpc.Core;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+
+namespace ClusterRas.Node.HttpApi;
+
+/// <summary>Serves the routes of the HTTP API. <see cref="AccessRules"/> has checked the role before a handler here runs.</summary>
+internal static class ApiEndpoints
+{
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(30);
+
+    public static void Map(IEndpointRouteBuilder routes, ApiRoute[] all)
+    {
+        foreach (var route in all)
+        {
+            routes
+                .MapMethods(ApiRoute.Prefix + route.Path, [route.Method], http => ServeAsync(http, route))
+                .WithMetadata(route);
+        }
+
+        // Routing prefers the endpoints above, which name their method.
+        foreach (var same in all.GroupBy(static route => route.Path, static route => route.Method))
+        {
+            routes.Map(ApiRoute.Prefix + same.Key, http => RefuseMethodAsync(http, string.Join(", ", same)));
+        }
+
+        routes.MapGet("/api/v1/openapi.json", DescribeAsync);
+        routes.Map("/api/v1/{**path}", RefusePathAsync);
+    }
+
+    private static async Task ServeAsync(HttpContext http, ApiRoute route)
+    {
+        var (response, isAction) = (http.Response, HttpMethods.IsPost(route.Method));
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
+        deadline.CancelAfter(AnswerWithin);
+        string json;
+        try
+        {
+            if (isAction && WhyReadOnly(http) is { } reason)
+            {
+                throw new RpcException(new(StatusCode.PermissionDenied, reason));
+            }
+
+            var given = await ApiParameters
+                .ReadAsync(http.Request, route.ParameterNames, deadline.Token)
+                .ConfigureAwait(false);
+            json = await route.Answer(new(http, given, deadline.Token)).WaitAsync(deadline.Token).ConfigureAwait(false);
+        }
+        catch (RpcException error)
+        {
+            await ApiError.WriteAsync(response, error.StatusCode, error.Status.Detail).ConfigureAwait(false);
+            return;
+        }
+        catch (Exception error) when (error is OperationCanceledException or CoreRestartedException)
+        {
+            var message = isAction
+                ? "the cluster has not confirmed the action, but may still carry it out; check /api/v1/health and /api/v1/audit"
+                : "this server cannot answer now; ask another";
+            await ApiError.WriteAsync(response, StatusCode.Unavailable, message).ConfigureAwait(false);
+            return;
+        }
+
+        response.ContentType = ApiError.JsonContent;
+        await response.WriteAsync(json + "\n").ConfigureAwait(false);
+    }
+
+    // Sites publish the console of a cluster without TLS because it is read-only.
+    private static string? WhyReadOnly(HttpContext http) =>
+        http.Features.Get<Caller>() switch
+        {
+            null or { Credential: null } => "actions over HTTP need TLS and a credential; use rasctl",
+            _ when ConsoleLogin.IsCrossSite(http) => "the request comes from another site's page",
+            _ => null,
+        };
+
+    private static async Task DescribeAsync(HttpContext http)
+    {
+        using var file = typeof(ApiEndpoints).Assembly.GetManifestResourceStream("openapi.json")!;
+        http.Response.ContentType = ApiError.JsonContent;
+        await file.CopyToAsync(http.Response.Body, http.RequestAborted).ConfigureAwait(false);
+    }
+
+    private static Task RefuseMethodAsync(HttpContext http, string methods)
+    {
+        http.Response.Headers.Allow = methods;
+        return ApiError.WriteAsync(http.Response, StatusCode.Unimplemented, $"this path takes only {methods}");
+    }
+
+    private static Task RefusePathAsync(HttpContext http) =>
+        ApiError.WriteAsync(
+            http.Response,
+            StatusCode.NotFound,
+            $"no path {Spelling.Shown(http.Request.Path)}; /api/v1/openapi.json lists them"
+        );
+}

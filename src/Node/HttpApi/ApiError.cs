@@ -1,0 +1,35 @@
+using ClusterRas.Views.Json;
+using Grpc.Core;
+using Microsoft.AspNetCore.Http;
+
+namespace ClusterRas.Node.HttpApi;
+
+/// <summary>The reply to every request of the HTTP API that fails.</summary>
+internal static class ApiError
+{
+    public const string JsonContent = "application/json; charset=utf-8";
+
+    public static RpcException Invalid(string why) => new(new Status(StatusCode.InvalidArgument, why));
+
+    public static Task WriteAsync(HttpResponse response, StatusCode code, string message)
+    {
+        var (status, word) = code switch
+        {
+            StatusCode.InvalidArgument => (StatusCodes.Status400BadRequest, "invalid_argument"),
+            StatusCode.Unauthenticated => (StatusCodes.Status401Unauthorized, "unauthenticated"),
+            StatusCode.PermissionDenied => (StatusCodes.Status403Forbidden, "permission_denied"),
+            StatusCode.NotFound => (StatusCodes.Status404NotFound, "not_found"),
+            StatusCode.Unimplemented => (StatusCodes.Status405MethodNotAllowed, "method_not_allowed"),
+            StatusCode.ResourceExhausted => (StatusCodes.Status429TooManyRequests, "too_many_requests"),
+            StatusCode.Unavailable => (StatusCodes.Status503ServiceUnavailable, "unavailable"),
+            _ => (StatusCodes.Status409Conflict, "refused"),
+        };
+        (response.StatusCode, response.ContentType) = (status, JsonContent);
+        var body = JsonLine.Of(json =>
+        {
+            json.WriteString("error", word);
+            json.WriteString("message", message);
+        });
+        return response.WriteAsync(body + "\n");
+    }
+}

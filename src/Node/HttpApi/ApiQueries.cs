@@ -1,0 +1,184 @@
+using ClusterRas.Fabric;
+using ClusterRas.Node.Services;
+using ClusterRas.Node.Stats;
+using ClusterRas.Views;
+using ClusterRas.Views.Json;
+using ClusterRas.Wire;
+using ClusterRas.Wire.V1;
+using static ClusterRas.Node.HttpApi.ApiError;
+
+namespace ClusterRas.Node.HttpApi;
+
+/// <summary>The routes that read. Each calls the RPC that rasctl calls, and writes the reply with rasctl's code.</summary>
+internal sealed class ApiQueries(ClusterService cluster, NodesService nodes, StatsService stats, CurrentMap map)
+{
+    private const int PageMax = 1000;
+
+    // With all its evidence an incident has about 10 KB.
+    private const int IncidentsMax = 100;
+
+    public ApiRoute[] Routes =>
+        [
+            Get("/health", "Cluster/GetStatus", "", HealthAsync),
+            Get("/status", "Cluster/GetStatus", "links", StatusAsync),
+            Get(
+                "/nodes",
+                "Nodes/ListNodes",
+                "hosts state role label panic_reporting problem severity type after count",
+                request => NodesAsync(request, default)
+            ),
+            Get(
+                "/conditions",
+                "Nodes/ListNodes",
+                "hosts label severity type after count",
+                request => NodesAsync(request, ConditionSeverity.Info)
+            ),
+            Get(
+                "/incidents",
+                "Cluster/ListIncidents",
+                "hosts state kind signature job since until before count",
+                IncidentsAsync
+            ),
+            Get("/incidents/{id}", "Cluster/GetIncident", "", IncidentAsync),
+            Get("/mutes", "Cluster/ListMutes", "", MutesAsync),
+            Get("/audit", "Cluster/ListActs", "before count", AuditAsync),
+            Get("/stats", "Statistics/GetStats", "hosts since until count", StatsAsync),
+        ];
+
+    public async Task<string> JsonAsync(Incident incident, ApiRequest request)
+    {
+        var names = new NodeNames(await StatusOfAsync(request).ConfigureAwait(false));
+        return JsonLine.Of(json => IncidentJson.Write(json, incident, names));
+    }
+
+    private static ApiRoute Get(string path, string rpc, string parameters, Func<ApiRequest, Task<string>> answer) =>
+        new("GET", path, rpc, parameters, answer);
+
+    private static NodeLabel LabelFilter(string text) =>
+        text.Split('=', 2) is var parts && DnsLabel.IsValid(parts[0]) && parts.Skip(1).All(SiteLabel.IsValid)
+            ? new() { Key = parts[0], Value = parts.ElementAtOrDefault(1) ?? "" }
+            : throw Invalid($"label takes KEY or KEY=VALUE, not {Spelling.Shown(text)}");
+
+    private Task<Status> StatusOfAsync(ApiRequest request) => cluster.GetStatus(new(), request.Call);
+
+    /// <summary>A misspelt name must not look like a node without problems.</summary>
+    private string Hosts(ApiRequest request)
+    {
+        var hosts = request.Text("hosts");
+        _ = hosts.Length > 0 ? map.Nodes.Matcher(hosts) : null;
+        return hosts;
+    }
+
+    private async Task<string> HealthAsync(ApiRequest request)
+    {
+        var status = await StatusOfAsync(request).ConfigureAwait(false);
+        return HealthJson.Of(status, HealthReport.Of(status));
+    }
+
+    private async Task<string> StatusAsync(ApiRequest request)
+    {
+        var withLinks = request.Flag("links");
+        var status = await StatusOfAsync(request).ConfigureAwait(false);
+        return JsonLine.Of(json => StatusJson.Write(json, status, new(status), withLists: true, withLinks));
+    }
+
+    private async Task<string> NodesAsync(ApiRequest request, ConditionSeverity leastSeverity)
+    {
+        var filter = new ListNodesRequest
+        {
+            Hosts = Hosts(request),
+            States = { request.Choices<NodeState>("state") },
+            Role = request.Choice<NodeRole>("role") ?? default,
+            Labels = { request.Texts("label").Select(LabelFilter) },
+            PanicReporting = { request.Choices<PanicReportingState>("panic_reporting") },
+            Problem = request.OneOf("problem", [.. AgentFaultPicture.All.Select(static known => known.Code)]),
+            Severity = request.Choice<ConditionSeverity>("severity") ?? leastSeverity,
+            ConditionType = request.Text("type"),
+            After = request.Text("after"),
+            Count = (uint)(request.Number("count", PageMax) ?? 100),
+        };
+        var reply = await nodes.ListNodes(filter, request.Call).ConfigureAwait(false);
+        return NodesJson.Of((await StatusOfAsync(request).ConfigureAwait(false)).NodeName, reply);
+    }
+
+    private async Task<string> IncidentsAsync(ApiRequest request)
+    {
+        var filter = new ListIncidentsRequest
+        {
+            VictimNodeName = Hosts(request),
+            Kinds = { request.Choices<EventKind>("kind") },
+            Signature = request.Text("signature"),
+            Job = request.Text("job"),
+            Before = request.Number("before") ?? 0,
+            Count = (uint)(request.Number("count", IncidentsMax) ?? 20),
+        };
+        if (!filter.Signature.All(char.IsAsciiHexDigit))
+        {
+            throw Invalid($"signature takes hex digits, not {Spelling.Shown(filter.Signature)}");
+        }
+
+        if (request.Choice<IncidentState>("state") is { } state)
+        {
+            filter.State = state;
+        }
+
+        if (request.Time("since") is { } since)
+        {
+            filter.SinceUnixMs = (ulong)since;
+        }
+
+        if (request.Time("until") is { } until)
+        {
+            filter.UntilUnixMs =
+                (ulong)until >= filter.SinceUnixMs ? (ulong)until : throw Invalid("since is later than until");
+        }
+
+        var reply = await cluster.ListIncidents(filter, request.Call).ConfigureAwait(false);
+        var status = await StatusOfAsync(request).ConfigureAwait(false);
+        return IncidentJson.Of(status.NodeName, reply, new(status));
+    }
+
+    private async Task<string> IncidentAsync(ApiRequest request)
+    {
+        var incident = await cluster.GetIncident(new() { Id = request.Id }, request.Call).ConfigureAwait(false);
+        return await JsonAsync(incident, request).ConfigureAwait(false);
+    }
+
+    private async Task<string> MutesAsync(ApiRequest request)
+    {
+        var reply = await cluster.ListMutes(new(), request.Call).ConfigureAwait(false);
+        return MuteJson.Of((await StatusOfAsync(request).ConfigureAwait(false)).NodeName, reply);
+    }
+
+    private async Task<string> AuditAsync(ApiRequest request)
+    {
+        var page = new ListActsRequest
+        {
+            Before = request.Number("before") ?? 0,
+            Count = (uint)(request.Number("count", Protocol.AuditRecord.ActsMax) ?? 0),
+        };
+        var reply = await cluster.ListActs(page, request.Call).ConfigureAwait(false);
+        return AuditJson.Of((await StatusOfAsync(request).ConfigureAwait(false)).NodeName, reply);
+    }
+
+    private async Task<string> StatsAsync(ApiRequest request)
+    {
+        var period = new GetStatsRequest
+        {
+            Hosts = Hosts(request),
+            Top = (int)(request.Number("count", StatsTables.TopMax) ?? StatsTables.TopMax),
+        };
+        if (request.Time("since") is { } since)
+        {
+            period.SinceUnixMs = since;
+        }
+
+        if (request.Time("until") is { } until)
+        {
+            period.UntilUnixMs = until;
+        }
+
+        var report = await stats.GetStats(period, request.Call).ConfigureAwait(false);
+        return JsonLine.Of(json => StatsTables.WriteMembers(json, report));
+    }
+}

@@ -1,0 +1,21 @@
+using ClusterRas.Console;
+
+namespace ClusterRas.Node.HttpApi;
+
+internal static class HttpApiRegistration
+{
+    /// <summary>The JSON API under <c>/api/v1</c>, on the console's server.</summary>
+    public static IServiceCollection AddHttpApi(this IServiceCollection services) =>
+        services
+            .AddSingleton<ApiQueries>()
+            .AddSingleton<ApiActions>()
+            .AddSingleton(provider => new ConsoleRoutes(routes =>
+                ApiEndpoints.Map(
+                    routes,
+                    [
+                        .. provider.GetRequiredService<ApiQueries>().Routes,
+                        .. provider.GetRequiredService<ApiActions>().Routes,
+                    ]
+                )
+            ));
+}

@@ -1,0 +1,282 @@
+using System.Net;
+using System.Text;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using ClusterRas.Tests;
+
+namespace ClusterRas.Daemon.Tests;
+
+/// <summary>Every reply that these tests get is checked against schemas/openapi.json.</summary>
+public sealed partial class HttpApiTests
+{
+    private readonly HashSet<string> answered = [];
+
+    [Fact]
+    public async Task EveryOperation_AnswersLikeRasctl_NeedsItsRole_AndRefusesSlips()
+    {
+        using var cluster = new RealCluster(3);
+        var tls = await TlsFiles.StartAsync(cluster);
+        using var nobody = Client(cluster[1], tls, token: null);
+        using var viewer = Client(cluster[1], tls, await tls.TokenAsync("vera", "viewer"));
+        using var ops = Client(cluster[1], tls, await tls.TokenAsync("otto", "operator"));
+        await cluster.UntilAsync(
+            "the feature level is raised",
+            async () => await cluster[1].StatusAsync() is { FeatureLevel: { Level: > 0 } level } && level.Level == level.Supported
+        );
+
+        foreach (var (name, operation) in OpenApiFile.Operations)
+        {
+            var (path, isAction) = (Placeholder().Replace(name.Split(' ')[1], "1"), name[0] == 'P');
+            var (slip, body) = isAction ? (path, """{"nonsense": 1}""") : ($"{path}?nonsense=1", null);
+            await RefusedAsync(nobody, slip, body, 401, "required");
+            var needsOperator = (string?)operation["x-role"] == "operator";
+            await RefusedAsync(viewer, slip, body, needsOperator ? 403 : 400, needsOperator ? "operator" : "nonsense");
+            await RefusedAsync(ops, slip, body, 400, "unknown parameter \"nonsense\"");
+        }
+
+        await RefuseSlipsAsync(ops);
+        (await CallAsync(viewer, "/audit"))["acts"]!.AsArray().ShouldBeEmpty();
+
+        await ActAsync(ops);
+        var id = await CrashAsync(cluster, tls);
+        await FilterAndPageAsync(cluster, viewer, id);
+        await CallAsync(ops, $"/incidents/{id}/close", "{}");
+        var until = $"{DateTime.UtcNow.AddSeconds(-1):s}Z";
+        (string Path, string Command)[] reads =
+        [
+            ("/health", "health"),
+            ("/status?links=true", "status --links"),
+            ("/nodes?label=rack%3Dr1", "nodes --label rack=r1"),
+            ("/conditions", "nodes conditions"),
+            ("/incidents", "events list"),
+            ($"/incidents/{id}", $"events show {id}"),
+            ("/mutes", "mute list"),
+            ("/audit", "audit"),
+            ($"/stats?until={until}", $"stats --until {until}"),
+        ];
+        foreach (var (path, command) in reads)
+        {
+            // The cluster goes on recording between the two calls.
+            await cluster.UntilAsync(
+                $"{path} equals rasctl {command}",
+                async () =>
+                {
+                    var run = await Rasctl.RunAsync(
+                        cluster.TopologyPath,
+                        [.. command.Split(' '), "--json", "--node", "n1", "--credentials", tls.Admin, "--timeout=60000"]
+                    );
+                    return Steady(await CallAsync(viewer, path)) == Steady(JsonNode.Parse(run.Out)!);
+                }
+            );
+        }
+
+        answered.ShouldBe(OpenApiFile.Operations.Keys, ignoreOrder: true);
+        (await viewer.GetStringAsync("/api/v1/openapi.json")).ShouldBe(OpenApiFile.Text);
+    }
+
+    [Fact]
+    public async Task WithoutTls_ReadsWork_AndActionsAreRefused()
+    {
+        using var cluster = new RealCluster(1);
+        await cluster.StartAsync();
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        http.BaseAddress = new($"http://{cluster[1].Node.Dies[0].Grpc}");
+
+        await RefusedAsync(http, "/maintenance", """{"hosts": "n1", "for": "1h"}""", 403, "need TLS");
+
+        (await CallAsync(http, "/mutes"))["mutes"]!.AsArray().ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task ManualPage_Runs()
+    {
+        Assert.SkipUnless(File.Exists("/usr/bin/curl") && File.Exists("/usr/bin/jq"), "needs Debian's curl and jq");
+        using var cluster = new RealCluster(3);
+        var tls = await TlsFiles.InitAsync(cluster, "cluster");
+        cluster.Nodes.ToList().ForEach(tls.Enable);
+        await cluster.StartAsync();
+        await CrashAsync(cluster, tls);
+        var page = TutorialTests.Page("http-api.md");
+        var script = string.Concat(TutorialTests.Blocks(page, "sh"))
+            .Replace("n1:7400", $"{cluster[1].Node.Dies[0].Grpc}", StringComparison.Ordinal);
+        const string Prelude = """exec 2>&1; cd "$1"; export no_proxy='*'; rasctl() { "$0" "$@"; }""";
+
+        var run = await Command.RunAsync([
+            "bash",
+            "-euo",
+            "pipefail",
+            "-c",
+            $"{Prelude}\n{script}",
+            Path.GetFullPath(Programs.Rasctl),
+            cluster.Folder,
+        ]);
+
+        TestContext.Current.TestOutputHelper!.WriteLine(run.Output);
+        run.ExitCode.ShouldBe(0);
+        string[] unprinted = ["[\"n1\",\"n2\"]", "n3: kernel NULL pointer", "example_poll+0x114", "{\"ended\":"];
+        foreach (var expected in TutorialTests.Blocks(page, "text").Concat(unprinted))
+        {
+            run.Output.ShouldContain(expected, Case.Sensitive);
+        }
+
+        run.Output.Split("{\"error\":").Length.ShouldBe(3, "only the two examples of errors fail");
+    }
+
+    private static HttpClient Client(RealNode node, TlsFiles tls, string? token)
+    {
+        var http = new HttpClient(tls.Handler(null)) { BaseAddress = new($"https://{node.Node.Dies[0].Grpc}") };
+        http.DefaultRequestHeaders.Authorization = token is null ? null : new("Bearer", token);
+        return http;
+    }
+
+    private static async Task<string> CrashAsync(RealCluster cluster, TlsFiles tls)
+    {
+        var id = await SampleCrash.PanicAsync(cluster, cluster[3]);
+        await tls.RunAsync("events", "attach", id, SampleCrash.Save(cluster, 1), "--credentials", tls.Admin, "--node", "n1");
+        return id;
+    }
+
+    private static string Steady(JsonNode reply) => Changing().Replace(reply.ToJsonString(), "");
+
+    private static string Column(JsonNode reply, string list, string field) =>
+        string.Join(' ', reply[list]!.AsArray().Select(item => item![field]));
+
+    private static async Task<(int Status, string Json)> SendAsync(HttpClient http, string path, string? body)
+    {
+        using var content = new StringContent(body ?? "", Encoding.UTF8, "application/json");
+        using var reply = await (body is null ? http.GetAsync($"/api/v1{path}") : http.PostAsync($"/api/v1{path}", content));
+        reply.Content.Headers.ContentType?.MediaType.ShouldBe("application/json", path);
+        return ((int)reply.StatusCode, await reply.Content.ReadAsStringAsync());
+    }
+
+    private static async Task RefusedAsync(HttpClient http, string path, string? body, int status, string reason)
+    {
+        var reply = await SendAsync(http, path, body);
+        reply.Status.ShouldBe(status, $"{path} {body}: {reply.Json}");
+        reply.Json.ShouldFit(OpenApiFile.Named("Error"));
+        ((string)JsonNode.Parse(reply.Json)!["message"]!).ShouldContain(reason);
+    }
+
+    private static async Task RefuseSlipsAsync(HttpClient ops)
+    {
+        (string Path, string? Body, int Status, string Reason)[] slips =
+        [
+            ("/node", null, 404, "no path"),
+            ("/node", "{}", 404, "no path"),
+            ("/maintenance", null, 405, "only POST"),
+            ("/health", "{}", 405, "only GET"),
+            ("/nodes?hosts=", null, 400, "hosts is empty"),
+            ("/nodes?hosts=n9", null, 404, "n9"),
+            ("/nodes?hosts=n[1", null, 400, "invalid host list"),
+            ("/nodes?hosts=n1&hosts=n2", null, 400, "one value"),
+            ("/nodes?state=paniced", null, 400, "did you mean panicked?"),
+            ("/nodes?count=1001", null, 400, "1 to 1000"),
+            ("/conditions?critical", null, 400, "unknown parameter"),
+            ("/incidents?since=soon", null, 400, "since takes"),
+            ("/incidents?since=1h&until=2h", null, 400, "later than"),
+            ("/incidents/x", null, 400, "id takes"),
+            ("/incidents/999999", null, 404, "no incident"),
+            ("/mutes", """{"for": "1h"}""", 400, "either hosts"),
+            ("/mutes", """{"for": "1h", "all": true, "hosts": "n1"}""", 400, "either hosts"),
+            ("/mutes", """{"for": "1h", "all": true, "kinds": []}""", 400, "kinds is empty"),
+            ("/maintenance", """{"for": "1h", "hosts": null}""", 400, "hosts is empty"),
+            ("/maintenance", """{"for": "1h", "hosts": ","}""", 400, "invalid host list"),
+            ("/maintenance", """{"for": 60, "hosts": "n1"}""", 400, "for takes"),
+            ("/maintenance", """{"for": "999999999d", "hosts": "n1"}""", 400, "366 days"),
+            ("/maintenance", """{"for": "1h", "hosts": "n1", "hosts": "n2"}""", 400, "not valid JSON"),
+            ("/maintenance", """{"for": "1h", "hosts": "\ud800"}""", 400, "not valid JSON"),
+            ("/maintenance", "[]", 400, "JSON object"),
+            ("/maintenance?hosts=n1", """{"for": "1h"}""", 400, "not in the query"),
+            ("/nodes/quarantine", "{}", 400, "hosts is required"),
+            ("/nodes/quarantine", """{"hosts": "n1,n9"}""", 404, "n9"),
+            ("/conditions/clear", """{"hosts": "n1", "type": " "}""", 400, "type is empty"),
+            ("/incidents/release", "{}", 400, "either incidents or all"),
+        ];
+        foreach (var (path, body, status, reason) in slips)
+        {
+            await RefusedAsync(ops, path, body, status, reason);
+        }
+
+        // What a form or a script of another site can make a browser send.
+        using var plain = new StringContent("""{"hosts": "n1"}""");
+        using var form = await ops.PostAsync("/api/v1/nodes/quarantine", plain);
+        form.StatusCode.ShouldBe(HttpStatusCode.BadRequest);
+        ops.DefaultRequestHeaders.Add("Sec-Fetch-Site", "cross-site");
+        await RefusedAsync(ops, "/nodes/quarantine", """{"hosts": "n1"}""", 403, "another site");
+        ops.DefaultRequestHeaders.Remove("Sec-Fetch-Site");
+    }
+
+    [GeneratedRegex(@"\{\w+\}")]
+    private static partial Regex Placeholder();
+
+    [GeneratedRegex("""(?<="(age_ms|heard_ago_ms|rtt_us|jitter_us|loss_permille)":)\d+""")]
+    private static partial Regex Changing();
+
+    private async Task ActAsync(HttpClient ops)
+    {
+        var drained = await CallAsync(ops, "/servers/n2/drain", """{"off": true}""");
+        ((bool)drained["draining"]!).ShouldBeFalse();
+        var all = await CallAsync(ops, "/mutes", """{"all": true, "kinds": ["oom"], "for": "1h"}""");
+        (all["node"], all["kinds"]!.ToJsonString()).ShouldBe((null, """["oom"]"""));
+        await CallAsync(ops, $"/mutes/{all["id"]}/end", "{}");
+        await CallAsync(ops, "/maintenance", """{"hosts": "n[1-2]", "for": "2h", "why": "fans"}""");
+        var mute = (await CallAsync(ops, "/mutes"))["mutes"]!.AsArray().ShouldHaveSingleItem()!;
+        $"{mute["node"]} {mute["maintenance"]} {mute["by"]} {mute["why"]}".ShouldBe("n[1-2] true otto fans");
+
+        await ChangesAsync("/nodes/label", """{"hosts": "n[1-2]", "set": ["rack=r1"], "remove": ["spare"]}""", "n[1-2]");
+        await ChangesAsync("/nodes/quarantine", """{"hosts": "n[1-2]"}""", "n[1-2]");
+        await ChangesAsync("/nodes/release", """{"hosts": "n1"}""", "n1");
+        await ChangesAsync("/conditions/clear", """{"hosts": "n2"}""", "");
+        (await CallAsync(ops, "/incidents/release", """{"all": true}"""))["released"]!.AsArray().ShouldBeEmpty();
+
+        async Task ChangesAsync(string path, string body, string hosts) =>
+            ((string?)(await CallAsync(ops, path, body))["hosts"]).ShouldBe(hosts, path);
+    }
+
+    private async Task FilterAndPageAsync(RealCluster cluster, HttpClient viewer, string id)
+    {
+        var signature = await cluster.UntilAsync(
+            "the crash has a signature",
+            async () => (string?)(await CallAsync(viewer, $"/incidents/{id}"))["signature"]
+        );
+        Column(await CallAsync(viewer, $"/incidents?signature={signature[..6]}"), "incidents", "id").ShouldBe(id);
+        Column(await CallAsync(viewer, "/incidents?kind=panic&kind=oom&since=1h"), "incidents", "id").ShouldBe(id);
+        Column(await CallAsync(viewer, "/incidents?kind=panic&until=1h"), "incidents", "id").ShouldBe("");
+        Column(await CallAsync(viewer, "/incidents?hosts=n2"), "incidents", "kind").ShouldBe("condition");
+        Column(await CallAsync(viewer, "/conditions?type=quarantine"), "nodes", "name").ShouldBe("n2");
+
+        (string List, string Items, string Cursor, string Key)[] lists =
+        [
+            ("nodes", "nodes", "after", "name"),
+            ("incidents", "incidents", "before", "id"),
+            ("audit", "acts", "before", "log_index"),
+        ];
+        foreach (var (list, items, cursor, key) in lists)
+        {
+            List<JsonNode> pages = [await CallAsync(viewer, $"/{list}?count=2")];
+            while ((bool)pages[^1]["more"]!)
+            {
+                pages.Add(await CallAsync(viewer, $"/{list}?count=2&{cursor}={pages[^1][items]![1]![key]}"));
+            }
+
+            pages.Count.ShouldBeGreaterThan(1, list);
+            string.Join(' ', pages.Select(page => Column(page, items, key)))
+                .ShouldBe(Column(await CallAsync(viewer, $"/{list}"), items, key));
+        }
+    }
+
+    /// <summary>A POST if there is a body. It must succeed.</summary>
+    private async Task<JsonNode> CallAsync(HttpClient http, string path, string? body = null)
+    {
+        var asked = $"{(body is null ? "GET" : "POST")} {path.Split('?')[0]}";
+        var (name, operation) = OpenApiFile.Operations.Single(one =>
+            Regex.IsMatch(asked, $"^{Placeholder().Replace(one.Key, "[^/]+")}$")
+        );
+        body?.ShouldFit(OpenApiFile.SchemaOf(operation["requestBody"]!));
+        var (status, json) = await SendAsync(http, path, body);
+        status.ShouldBe(200, $"{asked}: {json}");
+        json.ShouldFit(OpenApiFile.SchemaOf(operation["responses"]!["200"]!));
+        answered.Add(name);
+        return JsonNode.Parse(json)!;
+    }
+}
