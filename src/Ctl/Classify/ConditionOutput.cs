@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Evidence.Conditions;
 using ClusterRas.Evidence.KernelLogs;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Evidence.KernelLogs;
 

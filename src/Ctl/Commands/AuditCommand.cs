@@ -1,6 +1,5 @@
 using System.CommandLine;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Views;
 using ClusterRas.Wire.V1;

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Wire.V1;
 

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Views;
 using ClusterRas.Wire.V1;

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Maps;
 using ClusterRas.Ctl.Setup;
 using ClusterRas.Ctl.Text;

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Setup;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Evidence.ConmanFiles;

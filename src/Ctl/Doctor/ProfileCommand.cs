@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Evidence.Doctor;
 

@@ -1,4 +1,3 @@
-using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Evidence.Kdump;
 

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Commands;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Serial;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Wire.V1;

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Diagnostics;
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Evidence.SysRq;
 using ClusterRas.Wire.V1;

@@ -1,5 +1,4 @@
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Ctl.Json;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Text;

@@ -9,7 +9,7 @@ namespace ClusterRas.Node.Stats;
 internal sealed partial class HistoryCopier(HistoryKeeper keeper, StatusFeed feed, PeerChannels peers, ILogger log)
 {
     private static readonly TimeSpan RetryFirst = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan RetryMax = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan RetryMax = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan PartTimeout = TimeSpan.FromSeconds(10);
 
     // For the peer to commit what this server has.
