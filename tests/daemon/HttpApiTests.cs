@@ -21,7 +21,9 @@ public sealed partial class HttpApiTests
         using var ops = Client(cluster[1], tls, await tls.TokenAsync("otto", "operator"));
         await cluster.UntilAsync(
             "the feature level is raised",
-            async () => await cluster[1].StatusAsync() is { FeatureLevel: { Level: > 0 } level } && level.Level == level.Supported
+            async () =>
+                await cluster[1].StatusAsync() is { FeatureLevel: { Level: > 0 } level }
+                && level.Level == level.Supported
         );
 
         foreach (var (name, operation) in OpenApiFile.Operations)
@@ -113,7 +115,7 @@ public sealed partial class HttpApiTests
 
         TestContext.Current.TestOutputHelper!.WriteLine(run.Output);
         run.ExitCode.ShouldBe(0);
-        string[] unprinted = ["[\"n1\",\"n2\"]", "n3: kernel NULL pointer", "example_poll+0x114", "{\"ended\":"];
+        string[] unprinted = ["[\"n1\",\"n2\"]", "n3: BUG: kernel NULL pointer", "example_poll+0x114", "{\"ended\":"];
         foreach (var expected in TutorialTests.Blocks(page, "text").Concat(unprinted))
         {
             run.Output.ShouldContain(expected, Case.Sensitive);
@@ -132,7 +134,16 @@ public sealed partial class HttpApiTests
     private static async Task<string> CrashAsync(RealCluster cluster, TlsFiles tls)
     {
         var id = await SampleCrash.PanicAsync(cluster, cluster[3]);
-        await tls.RunAsync("events", "attach", id, SampleCrash.Save(cluster, 1), "--credentials", tls.Admin, "--node", "n1");
+        await tls.RunAsync(
+            "events",
+            "attach",
+            id,
+            SampleCrash.Save(cluster, 1),
+            "--credentials",
+            tls.Admin,
+            "--node",
+            "n1"
+        );
         return id;
     }
 
@@ -144,7 +155,9 @@ public sealed partial class HttpApiTests
     private static async Task<(int Status, string Json)> SendAsync(HttpClient http, string path, string? body)
     {
         using var content = new StringContent(body ?? "", Encoding.UTF8, "application/json");
-        using var reply = await (body is null ? http.GetAsync($"/api/v1{path}") : http.PostAsync($"/api/v1{path}", content));
+        using var reply = await (
+            body is null ? http.GetAsync($"/api/v1{path}") : http.PostAsync($"/api/v1{path}", content)
+        );
         reply.Content.Headers.ContentType?.MediaType.ShouldBe("application/json", path);
         return ((int)reply.StatusCode, await reply.Content.ReadAsStringAsync());
     }
@@ -223,7 +236,11 @@ public sealed partial class HttpApiTests
         var mute = (await CallAsync(ops, "/mutes"))["mutes"]!.AsArray().ShouldHaveSingleItem()!;
         $"{mute["node"]} {mute["maintenance"]} {mute["by"]} {mute["why"]}".ShouldBe("n[1-2] true otto fans");
 
-        await ChangesAsync("/nodes/label", """{"hosts": "n[1-2]", "set": ["rack=r1"], "remove": ["spare"]}""", "n[1-2]");
+        await ChangesAsync(
+            "/nodes/label",
+            """{"hosts": "n[1-2]", "set": ["rack=r1"], "remove": ["spare"]}""",
+            "n[1-2]"
+        );
         await ChangesAsync("/nodes/quarantine", """{"hosts": "n[1-2]"}""", "n[1-2]");
         await ChangesAsync("/nodes/release", """{"hosts": "n1"}""", "n1");
         await ChangesAsync("/conditions/clear", """{"hosts": "n2"}""", "");

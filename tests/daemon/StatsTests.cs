@@ -66,14 +66,29 @@ public sealed class StatsTests
         var (site, added, backup) = (new SyntheticSite(), cluster[2], Path.Combine(cluster.Folder, "ras.db"));
         await site.Log.StoreAsync(cluster[1].Data);
         await cluster.StartAsync(cluster[1]);
-        string[] query = ["--since", $"{site.TimeOf(From):s}", "--until", $"{site.TimeOf(Until):s}", "--node=n2", "--json"];
+        string[] query =
+        [
+            "--since",
+            $"{site.TimeOf(From):s}",
+            "--until",
+            $"{site.TimeOf(Until):s}",
+            "--node=n2",
+            "--json",
+        ];
 
         await cluster.StartAsync(added);
 
         await cluster.SaidAsync(added, "Copied the history from n1");
         ShouldMatchPlan(JsonNode.Parse(await StatsAsync(cluster, query))!, site);
 
-        var saved = await Rasctl.RunAsync(cluster.TopologyPath, "ledger", "backup", backup, "--node=n2", "--timeout=60000");
+        var saved = await Rasctl.RunAsync(
+            cluster.TopologyPath,
+            "ledger",
+            "backup",
+            backup,
+            "--node=n2",
+            "--timeout=60000"
+        );
         saved.Status.ShouldBe(0, saved.Error);
         cluster[1].Kill();
         added.Kill();

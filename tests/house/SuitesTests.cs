@@ -29,7 +29,9 @@ public sealed partial class SuitesTests : IDisposable
 
         suites.ShouldContain("panic");
         suites.Select(suite => $"./x e2e {suite}").Except(commands).ShouldBeEmpty();
-        commands.ShouldAllBe(command => File.Exists(Path.Combine(House.Root, command.Substring(0, command.IndexOf(' ')))));
+        commands.ShouldAllBe(command =>
+            File.Exists(Path.Combine(House.Root, command.Substring(0, command.IndexOf(' '))))
+        );
     }
 
     [Fact]
@@ -91,7 +93,7 @@ public sealed partial class SuitesTests : IDisposable
         Run(1, "one").ShouldBe(("one", "not-set-up not-run not-run"));
     }
 
-    [GeneratedRegex(@"\./x e2e (\w+) ")]
+    [GeneratedRegex(@"(?m)^(?:usage:)? +\./x e2e (\w+) ")]
     private static partial Regex EndToEnd();
 
     [GeneratedRegex(@"(?m)^x: (\w+): \./suite")]

@@ -119,7 +119,12 @@ public sealed class LedgerBackupTests : IDisposable
             LedgerRestore.Run(Backup, target, WireCodec.Instance, (_, _) => throw new IOException("disk full"))
         );
         List<byte[]> restored = [];
-        LedgerRestore.Run(Backup, target, WireCodec.Instance, (extras, _) => restored = [.. extras.History(), .. extras.Texts()]);
+        LedgerRestore.Run(
+            Backup,
+            target,
+            WireCodec.Instance,
+            (extras, _) => restored = [.. extras.History(), .. extras.Texts()]
+        );
         restored.Select(bytes => bytes.Length).ShouldBe([1, text.Length]);
         LedgerVerifier.Run(target.Folder, WireCodec.Instance).ShouldBe(saved with { Contents = null });
 

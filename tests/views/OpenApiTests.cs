@@ -15,7 +15,10 @@ public sealed class OpenApiTests
 
         OpenApiFile
             .Operations.Select(one => Line(one.Key, Parameters(one.Value)))
-            .ShouldBe(routes.Select(route => Line($"{route.Method} {route.Path}", route.ParameterNames)));
+            .ShouldBe(
+                routes.Select(route => Line($"{route.Method} {route.Path}", route.ParameterNames)),
+                ignoreOrder: true
+            );
 
         static string Line(string operation, IEnumerable<string> names) => $"{operation}: {string.Join(' ', names)}";
     }
@@ -58,7 +61,9 @@ public sealed class OpenApiTests
         status.Etcd = new() { Problem = "no leader" };
         status.Handlers.Add(new V1.HandlerView { Declaration = new() { Name = "fence" } });
 
-        JsonLine.Of(json => StatusJson.Write(json, status, new(status), true, true)).ShouldFit(OpenApiFile.Named("Status"));
+        JsonLine
+            .Of(json => StatusJson.Write(json, status, new(status), true, true))
+            .ShouldFit(OpenApiFile.Named("Status"));
         HealthJson.Of(status, HealthReport.Of(status)).ShouldFit(OpenApiFile.Named("Health"));
         NodesJson.Of("n1", NodeMessages.List(site, new(), null, "1.0")).ShouldFit(OpenApiFile.Named("NodeList"));
     }

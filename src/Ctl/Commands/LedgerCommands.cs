@@ -51,7 +51,10 @@ internal static class LedgerCommands
     {
         var file = new Argument<string>("FILE") { Description = "The backup to write on this machine" };
         var force = new Option<bool>("--force") { Description = "Replace an existing backup" };
-        var ledgerOnly = new Option<bool>("--ledger-only") { Description = "Leave out the history and attachment text" };
+        var ledgerOnly = new Option<bool>("--ledger-only")
+        {
+            Description = "Leave out the history and attachment text",
+        };
         var command = new Command("backup", "Save a running node's ledger, its history and all attachment text.")
         {
             file,

@@ -141,9 +141,7 @@ internal static class MuteCommands
                     .ConfigureAwait(false);
                 if (asking.IsJson(parsed))
                 {
-                    await surroundings
-                        .Out.WriteLineAsync(ActionJson.MuteEnded(request.Id))
-                        .ConfigureAwait(false);
+                    await surroundings.Out.WriteLineAsync(ActionJson.MuteEnded(request.Id)).ConfigureAwait(false);
                 }
                 else
                 {

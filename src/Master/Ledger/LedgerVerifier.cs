@@ -73,7 +73,10 @@ public static class LedgerVerifier
 
         var finding = new LedgerMigrator(connection, codec, LedgerSchema.Migrations).Run(mark, readOnly: true);
         return finding is LedgerFinding.Sound sound
-            ? Intact(sound.State, sound.Mark.LastIndex) with { Contents = BackupExtras.Of(connection)?.Count() }
+            ? Intact(sound.State, sound.Mark.LastIndex) with
+            {
+                Contents = BackupExtras.Of(connection)?.Count(),
+            }
             : new(((LedgerFinding.Untrusted)finding).Reason);
     }
 

@@ -9,8 +9,12 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Attachments;
 
-internal sealed class AttachmentsService(AttachmentTexts texts, TextExport export, IEvidenceSink sink, IServiceProvider services)
-    : V1.Attachments.AttachmentsBase
+internal sealed class AttachmentsService(
+    AttachmentTexts texts,
+    TextExport export,
+    IEvidenceSink sink,
+    IServiceProvider services
+) : V1.Attachments.AttachmentsBase
 {
     public const string NotFound = "the text has expired, or no reachable node has a copy";
 

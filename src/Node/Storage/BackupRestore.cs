@@ -52,7 +52,9 @@ internal static class BackupRestore
         // Below this level a downgrade is still allowed, and older releases cannot read packs.
         var hasPacks = (state.Snapshot?.Entries ?? [])
             .Concat(state.Entries.Where(entry => entry.Index.Value <= state.CommitIndex.Value))
-            .Any(static entry => entry.Payload is EntryPayload.FeatureLevelRaised { Level: >= FeatureLevels.Inventory });
+            .Any(static entry =>
+                entry.Payload is EntryPayload.FeatureLevelRaised { Level: >= FeatureLevels.Inventory }
+            );
         foreach (var texts in extras.Texts().Chunk(hasPacks ? PackTextsMax : 1))
         {
             store.WriteAll(texts);

@@ -10,7 +10,10 @@ internal static class HealthJson
     public static string Of(Status status, List<HealthProblem> problems) =>
         JsonLine.Of(json =>
         {
-            json.Word("health", (problems.Count == 0 ? HealthLevel.Ok : problems[0].Level).ToString().ToLowerInvariant());
+            json.Word(
+                "health",
+                (problems.Count == 0 ? HealthLevel.Ok : problems[0].Level).ToString().ToLowerInvariant()
+            );
             json.Word("node", status.NodeName);
             StatusJson.WriteMaster(json, status.Master, new NodeNames(status));
             NodesJson.Write(json, status.Agents);
