@@ -29,9 +29,9 @@ public sealed partial class SuitesTests : IDisposable
 
         suites.ShouldContain("panic");
         suites.Select(suite => $"./x e2e {suite}").Except(commands).ShouldBeEmpty();
-        commands.ShouldAllBe(command =>
-            File.Exists(Path.Combine(House.Root, command.Substring(0, command.IndexOf(' '))))
-        );
+        commands
+            .Select(command => Path.Combine(House.Root, command.Split(' ')[0]))
+            .ShouldAllBe(program => File.Exists(program));
     }
 
     [Fact]
