@@ -20,8 +20,16 @@ internal sealed class HelpPage : SynchronousCommandLineAction
 
     public override int Invoke(ParseResult parseResult)
     {
-        inner.Invoke(parseResult);
         var output = parseResult.InvocationConfiguration.Output;
+        if (parseResult.CommandResult.Command is RootCommand root)
+        {
+            Reference.CommandGroups.Write(output, root);
+        }
+        else
+        {
+            inner.Invoke(parseResult);
+        }
+
         var (examples, notes) = Of(parseResult.CommandResult.Command);
         output.WriteLine("Examples:");
         foreach (var (line, says) in examples)
@@ -113,6 +121,7 @@ internal sealed class HelpPage : SynchronousCommandLineAction
             "rasctl mute" or "rasctl mute add" or "rasctl mute list" or "rasctl mute end" => (
                 [
                     ("rasctl mute add --kind link --for 2h", "mute link changes on all nodes"),
+                    ("rasctl mute add --all --for 30m", "notify nobody of anything"),
                     ("rasctl mute list", "find a mute's ID"),
                     ("rasctl mute end 130", "end it early"),
                 ],
@@ -126,6 +135,7 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                 [
                     ("rasctl maintenance n03 --for 30m", "no notifications about n03 for 30 minutes"),
                     ("rasctl maintenance 'cn[001-400]' --for 4h", "one window for a range of nodes"),
+                    ("rasctl maintenance cn017 --end", "end it for one node; the others stay in maintenance"),
                 ],
                 ""
             ),
@@ -135,8 +145,9 @@ internal sealed class HelpPage : SynchronousCommandLineAction
             ),
             "rasctl completion" => ([("source <(rasctl completion bash)", "enable completion in this shell")], ""),
             "rasctl man" => ([("rasctl man | man -l -", "read the man page")], ""),
-            "rasctl events list" => (
+            "rasctl events" or "rasctl events list" => (
                 [
+                    ("rasctl events --since 1d", "the incidents of the last day"),
                     ("rasctl events list --open", "unresolved incidents"),
                     ("rasctl events list --victim n05 --count 3", "the last three incidents of n05"),
                     ("rasctl events list --kind panic --since 7d", "panics of the last week"),
@@ -160,7 +171,7 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                 "Fails over to another node, unless --node or --address is given."
             ),
             "rasctl events close" => (
-                [("rasctl events close 17 --by alice", "close incident 17 as alice")],
+                [("rasctl events close 17 --by alice --why scrapped", "close incident 17 as alice")],
                 "Incidents close automatically when the node rejoins. Use this for a node that will not."
             ),
             "rasctl transfer" => (
@@ -234,9 +245,9 @@ internal sealed class HelpPage : SynchronousCommandLineAction
             _ when command.StartsWith("rasctl topology", StringComparison.Ordinal) => OfTopology(command),
             _ when command.StartsWith("rasctl drill", StringComparison.Ordinal) => (
                 [
-                    ("rasctl drill panic n05 --window-ms 35000", "simulate a panic of n05"),
+                    ("rasctl drill panic n05 --window 35s", "simulate a panic of n05"),
                     ("rasctl drill reboot n05 --node n02 --text test", "inject at n02, with a message"),
-                    ("rasctl drill poweroff n05 --window-ms 10000", "see whether a handler vetoes it"),
+                    ("rasctl drill poweroff n05 --window 10s", "see whether a handler vetoes it"),
                 ],
                 "HANDLERS ARE STARTED as for a real event, with CLUSTERRAS_DRILL=1. The node keeps its state and vote."
             ),
@@ -244,10 +255,10 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                 [
                     ("rasctl status", "master and node health"),
                     ("rasctl events list --open", "unresolved incidents"),
-                    ("rasctl events watch", "follow changes"),
-                    ("rasctl --node n03 status", "n03's own view"),
-                    ("rasctl topology check topo.json", "validate a topology file"),
-                    ("rasctl drill panic n05 --window-ms 35000", "inject a test event"),
+                    ("rasctl events show 17", "the cause of incident 17, and the next step"),
+                    ("rasctl nodes show n03", "everything about one node"),
+                    ("rasctl maintenance n03 --for 2h --why \"new DIMM\"", "no notifications about n03"),
+                    ("rasctl drill panic n05 --window 35s", "inject a test event"),
                 ],
                 """
                 Exit codes:

@@ -66,21 +66,7 @@ internal static class Rasctl
         root.Add(new FleetCommands(asking, surroundings).Create());
         root.Add(new Stats.StatsCommand(asking, surroundings).Create());
         root.Add(TopCommand.Create(asking, surroundings));
-        root.Add(
-            new Command("events", "List, watch and close incidents.")
-            {
-                EventsListCommand.Create(asking, surroundings),
-                EventsShowCommand.Create(asking, surroundings),
-                EventsCatCommand.Create(asking, surroundings),
-                EventsCrashesCommand.Create(asking, surroundings),
-                EventsExportCommand.Create(asking, surroundings),
-                EventsAttachCommand.Create(asking, surroundings),
-                DumpAnalysis.EventsAnalyzeCommand.Create(asking, surroundings),
-                EventsWatchCommand.Create(asking, surroundings),
-                EventsCloseCommand.Create(asking, surroundings),
-                EventsReleaseCommand.Create(asking, surroundings),
-            }
-        );
+        root.Add(Events(asking, surroundings));
         root.Add(DrillCommand.Create(asking, surroundings));
         root.Add(ReportCommand.Create(asking, surroundings));
         root.Add(TransferCommand.Create(asking, surroundings));
@@ -102,7 +88,7 @@ internal static class Rasctl
         root.Add(Serial.SysRqCommand.Create(asking, surroundings));
         root.Add(NotifyCommand.Create(asking, surroundings));
         root.Add(MuteCommands.Create(asking, surroundings));
-        root.Add(MuteCommands.Maintenance(asking, surroundings));
+        root.Add(new MaintenanceCommand(asking, surroundings).Create());
         root.Add(
             new Command("handlers", "Manage incident handlers; rasctl status lists them.")
             {
@@ -145,6 +131,7 @@ internal static class Rasctl
         root.Add(CompletionCommand.Create(surroundings));
         root.Add(CompletionCommand.CreateCallback(asking, surroundings));
         root.Add(ManCommand.Create(surroundings));
+        root.Add(VersionLine.Create(asking, surroundings));
         foreach (var option in root.Options)
         {
             option.Action = option switch
@@ -158,14 +145,40 @@ internal static class Rasctl
         return root;
     }
 
+    private static Command Events(AskingOptions asking, Surroundings surroundings)
+    {
+        var events = EventsListCommand.Create("events", "List, show, watch and close incidents.", asking, surroundings);
+        events.Aliases.Add("incidents");
+        events.Add(
+            EventsListCommand.Create(
+                "list",
+                "The same as rasctl events: list incidents, newest first.",
+                asking,
+                surroundings
+            )
+        );
+        events.Add(EventsShowCommand.Create(asking, surroundings));
+        events.Add(EventsCatCommand.Create(asking, surroundings));
+        events.Add(EventsCrashesCommand.Create(asking, surroundings));
+        events.Add(EventsExportCommand.Create(asking, surroundings));
+        events.Add(EventsAttachCommand.Create(asking, surroundings));
+        events.Add(DumpAnalysis.EventsAnalyzeCommand.Create(asking, surroundings));
+        events.Add(EventsWatchCommand.Create(asking, surroundings));
+        events.Add(EventsCloseCommand.Create(asking, surroundings));
+        events.Add(EventsReleaseCommand.Create(asking, surroundings));
+        return events;
+    }
+
     private static async Task<int> ParseAndRunAsync(string[] args, Surroundings surroundings, CancellationToken stop)
     {
         var parsed = CreateRoot(surroundings).Parse(args);
-        if (parsed.Errors.Count > 0 && parsed.Action is not (HelpPage or VersionLine))
+        if (
+            parsed.Action is not (HelpPage or VersionLine)
+            && CommandLineCheck.Problems(parsed, args) is [_, ..] problems
+        )
         {
             throw RefusedException.Usage(
-                string.Join("\n  ", parsed.Errors.Select(error => error.Message))
-                    + $"\n  try: {HelpPage.FullName(parsed.CommandResult.Command)} --help"
+                string.Join("\n  ", problems) + $"\n  try: {HelpPage.FullName(parsed.CommandResult.Command)} --help"
             );
         }
 

@@ -115,10 +115,7 @@ public sealed partial class HostList
     {
         foreach (var range in ranges)
         {
-            if (
-                name.StartsWith(range.Prefix, StringComparison.Ordinal)
-                && Matches(range.Groups, name.AsSpan(range.Prefix.Length))
-            )
+            if (Matches(range, name))
             {
                 return true;
             }
@@ -133,6 +130,22 @@ public sealed partial class HostList
 
     /// <summary>The list as written, in lower case.</summary>
     public override string ToString() => text;
+
+    /// <summary>The first name or range of the list that has none of these names; null: each has one.</summary>
+    internal string? FirstWithout(IReadOnlySet<string> known) =>
+        Array
+            .Find(
+                patterns,
+                pattern =>
+                    pattern.Groups.Length == 0
+                        ? !known.Contains(pattern.Prefix)
+                        : !known.Any(name => Matches(pattern, name))
+            )
+            ?.Text;
+
+    private static bool Matches(Pattern range, string name) =>
+        name.StartsWith(range.Prefix, StringComparison.Ordinal)
+        && Matches(range.Groups, name.AsSpan(range.Prefix.Length));
 
     private static List<string> Expand(Pattern[] patterns, int countMax) =>
         patterns.Sum(static pattern => pattern.Count) > countMax
@@ -211,7 +224,7 @@ public sealed partial class HostList
         }
     }
 
-    private sealed record Pattern(string Prefix, Group[] Groups)
+    private sealed record Pattern(string Text, string Prefix, Group[] Groups)
     {
         /// <summary>A double, because the product may not fit an integer.</summary>
         public double Count =>
@@ -223,6 +236,7 @@ public sealed partial class HostList
             var parts = Brackets().Split(text);
             var groups = parts.Skip(1).Chunk(2);
             return new(
+                text,
                 parts[0],
                 [.. groups.Select(static pair => new Group([.. pair[0].Split(',').Select(NumberSpan.Parse)], pair[1]))]
             );

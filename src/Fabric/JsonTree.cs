@@ -76,6 +76,18 @@ internal abstract record JsonTree(int Offset)
             return false;
         }
 
+        if (YamlText.IsYaml(text.Bytes))
+        {
+            problem = text.Problem(
+                0,
+                TopologyProblemCode.Syntax,
+                "this file looks like YAML",
+                "JSON (comments and trailing commas are allowed)",
+                "convert it to JSON; the names of the members stay the same"
+            );
+            return false;
+        }
+
         var options = new JsonReaderOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
         var reader = new Utf8JsonReader(text.Bytes, options);
         try

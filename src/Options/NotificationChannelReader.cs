@@ -23,7 +23,8 @@ internal sealed class NotificationChannelReader(ProblemList problems)
         var webhook = ReadWebhook(one);
         var command = ReadCommand(one);
         CheckTarget(tree, owner);
-        var format = ReadFormat(one);
+        var format = ReadChoice(one, Format, NotificationFile.Formats);
+        var minSeverity = ReadChoice(one, MinSeverity, ConditionRule.Severities);
         var token = one.Get<JsonTree.Text>(TokenFile) is { Value.Length: > 0 } text
             ? new Said<string>(text.Value, problems.At(text.Offset))
             : null;
@@ -53,6 +54,7 @@ internal sealed class NotificationChannelReader(ProblemList problems)
             )
             {
                 Http = http,
+                MinSeverity = minSeverity,
                 ResendMs = resend,
                 MinFiringMs = minFiring,
                 Groups = groups,
@@ -232,23 +234,24 @@ internal sealed class NotificationChannelReader(ProblemList problems)
         return words.ToImmutable();
     }
 
-    private string ReadFormat(JsonMembers one)
+    /// <param name="choices">The first is the default.</param>
+    private string ReadChoice(JsonMembers one, JsonMemberForm form, ImmutableArray<string> choices)
     {
-        if (one.Get<JsonTree.Text>(Format) is not { } text)
+        if (one.Get<JsonTree.Text>(form) is not { } text)
         {
-            return NotificationFile.Formats[0];
+            return choices[0];
         }
 
-        if (!NotificationFile.Formats.Contains(text.Value))
+        if (!choices.Contains(text.Value))
         {
-            var guess = Spelling.Closest(text.Value, NotificationFile.Formats);
+            var guess = Spelling.Closest(text.Value, choices);
             Refuse(
                 text.Offset,
-                $"{one.Owner}: format is {text.Shown}",
-                Format.Expected,
+                $"{one.Owner}: {form.Name} is {text.Shown}",
+                form.Expected,
                 guess is null ? "write one of these" : $"did you mean \"{guess}\"?"
             );
-            return NotificationFile.Formats[0];
+            return choices[0];
         }
 
         return text.Value;

@@ -66,6 +66,9 @@ public sealed record ChannelSetting(
     /// <summary>The shortest time an alert fires in Alertmanager; null for the default.</summary>
     public int? MinFiringMs { get; init; }
 
+    /// <summary>Incidents that are less severe are not sent: one of <see cref="ConditionRule.Severities"/>.</summary>
+    public string MinSeverity { get; init; } = ConditionRule.Severities[0];
+
     /// <summary>Sends one message for incidents of one kind that come together.</summary>
     public bool Groups { get; init; }
 

@@ -20,6 +20,13 @@ internal static class NotificationForms
         Required: false
     );
 
+    public static readonly JsonMemberForm MinSeverity = new(
+        "min_severity",
+        $"one of {string.Join(", ", ConditionRule.Severities)}",
+        "\"critical\"",
+        Required: false
+    );
+
     public static readonly JsonMemberForm Webhook = new(
         "webhook",
         "an absolute http or https address",
@@ -110,6 +117,7 @@ internal static class NotificationForms
         GroupWaitMs,
         Updates,
         KernelLog,
+        MinSeverity,
     ];
 
     public static int ReadMilliseconds(

@@ -147,6 +147,9 @@ public static class Schemas
             NotificationFile.GroupWaitMsMax
         );
         members["updates"] = Flag("send one update when the diagnosis arrives later. Default: only for slack");
+        var severity = WordOf([.. ConditionRule.Severities]);
+        severity["description"] = "send only incidents that are at least this severe. Default: info";
+        members["min_severity"] = severity;
         members["kernel_log"] = Flag(
             "include the cause and frames from kernel logs. Default: true, except in clear text from a TLS cluster"
         );

@@ -107,7 +107,11 @@ public abstract record EntryPayload
 
     /// <summary>An incident ends.</summary>
     /// <param name="By">Who said so, for the audit; empty: the protocol.</param>
-    public sealed record Closed(IncidentId Incident, CloseReason Reason, string By) : EntryPayload;
+    public sealed record Closed(IncidentId Incident, CloseReason Reason, string By) : EntryPayload
+    {
+        /// <summary>The operator's reason, for the audit log. Needs <see cref="FeatureLevels.Inventory"/>.</summary>
+        public string Why { get; init; } = "";
+    }
 
     /// <summary>The control group from here on: one seat more or fewer than before (G1). Counts from when it is appended.</summary>
     /// <param name="Voters">All seats in seat order, so that a snapshot needs the newest change only.</param>

@@ -83,7 +83,7 @@ internal static class ActView
             case EntryPayload.Closed closed:
                 shown.Kind = V1.ActKind.Close;
                 shown.Incident = (ulong)closed.Incident.Index.Value;
-                Sign(shown, new Warrant(closed.By, "", act.UnixMs ?? 0));
+                Sign(shown, new Warrant(closed.By, closed.Why, act.UnixMs ?? 0));
                 break;
             default:
                 throw new UnreachableException(act.Payload.GetType().Name);

@@ -25,6 +25,16 @@ internal static class EvidenceView
         );
     }
 
+    /// <summary><c>all on kernel 6.1.0-18 and model R650</c>; empty: the crashes share neither.</summary>
+    public static string Shared(string kernel, string model) =>
+        (kernel, model) switch
+        {
+            ("", "") => "",
+            (_, "") => $"all on kernel {kernel}",
+            ("", _) => $"all on model {model}",
+            _ => $"all on kernel {kernel} and model {model}",
+        };
+
     /// <summary>The latest of each condition, since one that flaps may have been set thousands of times in a boot.</summary>
     public static IEnumerable<ConditionRecord> Preceding(IncidentBook book, Incident incident) =>
         book
@@ -71,6 +81,8 @@ internal static class EvidenceView
                 Count = (uint)group.Count,
                 NodeNames = { group.Nodes.Select(names.Name) },
                 Incidents = { group.Newest.Select(id => (ulong)id.Index.Value) },
+                Kernel = group.Kernel,
+                Model = group.Model,
             };
         }
     }

@@ -129,6 +129,7 @@ internal static class IncidentTimeline
             { CloseReason: CloseReason.Contradicted } =>
                 $"{account.Victim} was still running long after the window ended",
             { CloseReason: CloseReason.Operator } => $"by an operator ({account.Incident.ClosedBy})",
+            { ConditionActive: true } => "only this record is closed; the condition is still active",
             { CloseReason: CloseReason.Noted } => "informational event, closed automatically",
             { CloseReason: CloseReason.HeardAgain } => $"{account.Victim} responded again without a reboot",
             _ => account.Ending,

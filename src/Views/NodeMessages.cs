@@ -20,9 +20,9 @@ internal static class NodeMessages
     )
     {
         var page = Query(request, hosts).Run(status);
-        var bytes = 0;
+        var (bytes, mutes) = (0, new MuteMessages(status));
         var nodes = page
-            .Nodes.Select(node => Of(status, node, ownVersion))
+            .Nodes.Select(node => Of(status, node, ownVersion, mutes))
             .TakeWhile(node => (bytes += node.CalculateSize()) <= PageBytesMax)
             .ToList();
         var reply = new V1.ListNodesReply
@@ -42,7 +42,7 @@ internal static class NodeMessages
         return reply;
     }
 
-    public static V1.NodeView Of(NodeStatus status, TopologyNode node, string ownVersion)
+    public static V1.NodeView Of(NodeStatus status, TopologyNode node, string ownVersion, MuteMessages? mutes = null)
     {
         var view = new V1.NodeView
         {
@@ -62,6 +62,7 @@ internal static class NodeMessages
                     .Select(static label => new V1.NodeLabel { Key = label.Key, Value = label.Value }),
             },
             Conditions = { status.Book.Conditions.ActiveOf(node.Id).Select(ConditionMessages.Of) },
+            Mutes = { (mutes ?? new(status)).Covering(node.Id) },
             Quarantined = status.Book.Conditions.IsQuarantined(node.Id),
             Life = status.Book.Lives.TryGetValue(node.Id, out var lives) ? StatusView.Of(lives.Current) : null,
         };

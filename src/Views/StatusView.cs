@@ -39,6 +39,7 @@ internal sealed class StatusView(Func<NodeId, string> nameOf, string version, Fu
             Agents = NodeMessages.Agents(status),
             Coverage = Coverage.Of(status),
             Conditions = { ConditionMessages.Groups(status) },
+            Mutes = { new MuteMessages(status).All },
             FeatureLevel = new V1.FeatureLevelView
             {
                 Level = (uint)status.Book.FeatureLevel,
@@ -108,6 +109,11 @@ internal sealed class StatusView(Func<NodeId, string> nameOf, string version, Fu
             ReleaseCount = (uint)incident.Releases.Count,
             AckedCount = (uint)incident.Releases.Count(release => release.Outcome == ReleaseOutcome.Acked),
         };
+        if (incident.Condition is { } condition)
+        {
+            view.ConditionActive = condition.IsActive;
+        }
+
         if (incident.OpenedUnixMs is { } opened)
         {
             view.OpenedUnixMs = (ulong)opened;

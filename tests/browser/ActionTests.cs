@@ -38,7 +38,7 @@ public sealed class ActionTests(Browser browser) : PageBed(browser)
         await ActAsync("Quarantine", "still hot");
         await ActAsync("Start maintenance", SampleCrash.Markup);
         await tab.ShowsAsync($"(ada: {SampleCrash.Markup})");
-        await ActAsync("Close incident");
+        await ActAsync("Close incident", "scrapped");
         await tab.ShowsAsync("Closed: resolved by an operator.");
         await tab.ShowsAsync("rasctl nodes release n3");
 
@@ -52,7 +52,7 @@ public sealed class ActionTests(Browser browser) : PageBed(browser)
         await tab.ShowsAsync("ended mute");
         (await tab.Page.Locator("tbody tr:has(td:text-is('ada')) td:last-child").AllInnerTextsAsync()).ShouldBe([
             "done",
-            "–",
+            "scrapped",
             SampleCrash.Markup,
             "still hot",
             "new fan",
@@ -69,6 +69,44 @@ public sealed class ActionTests(Browser browser) : PageBed(browser)
 
             await dialog.GetByRole(AriaRole.Button, new() { Name = button }).ClickAsync();
         }
+    }
+
+    [Fact]
+    public async Task Operator_ClearsACondition_OnAPhone()
+    {
+        var nodes = Create(1);
+        var log = Path.Combine(Path.GetDirectoryName(nodes.TopologyPath)!, "gpu.kmsg");
+        await File.WriteAllTextAsync(
+            log,
+            "2,1,1000000,-;NVRM: Xid (PCI:0000:3b:00): 79, pid=900, name=job, GPU has fallen off the bus.\n"
+        );
+        nodes[1].Options.AddRange(["--kmsg-file", log]);
+        var files = await TlsFiles.StartAsync(nodes);
+        await nodes[1].StopAsync();
+        nodes[1].Options[nodes[1].Options.IndexOf("--sources") + 1] = "kmsg";
+        nodes[1].Start();
+        await nodes.MasterAsync();
+        await using var tab = await OpenAsync($"https://{nodes[1].Node.Dies[0].Grpc}/", width: 390);
+        await tab.SignInAsync(await files.TokenAsync("ada", "operator"));
+        await tab.Page.GetByRole(AriaRole.Link, new() { Name = "gpu-failed" }).ClickAsync();
+        await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Clear…" }).WaitForAsync();
+        (
+            await tab
+                .Page.GetByRole(AriaRole.Region, new() { Name = "Conditions", Exact = true })
+                .EvaluateAsync<bool>("table => table.scrollWidth <= table.clientWidth")
+        ).ShouldBeTrue();
+        await tab.ShootAsync("clear");
+
+        await tab.Page.GetByRole(AriaRole.Button, new() { Name = "Clear…" }).ClickAsync();
+        var dialog = tab.Page.GetByRole(AriaRole.Dialog);
+        await dialog.GetByLabel("Reason").FillAsync("reseated");
+        await dialog.GetByRole(AriaRole.Button, new() { Name = "Clear" }).ClickAsync();
+
+        await tab.ShowsAsync("Recently cleared conditions");
+        (await files.RunAsync("audit", "--credentials", files.Admin)).ShouldMatch(
+            "clear +n1 gpu-failed .*ada.*reseated"
+        );
+        tab.Errors.ShouldBeEmpty();
     }
 
     [Fact]

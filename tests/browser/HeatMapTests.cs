@@ -83,8 +83,10 @@ public sealed class HeatMapTests(Browser browser, ITestOutputHelper output) : IC
         await page.GetByLabel("Group by").SelectOptionAsync("hall");
         await page.GetByRole(AriaRole.Img, new() { Name = "a: 1 down, 199 healthy" }).WaitForAsync();
         await tab.ShouldBeAccessibleAsync("halls");
+        page.Url.ShouldEndWith("#/?search=cn%5B1-400%5D&by=hall");
+        await tab.ShowsAsync("Muted: cn45 (maintenance) until");
 
-        await page.GetByText("cn100 panicked").ClickAsync();
+        await page.GetByText("cn100 panicked, 1 witness").ClickAsync();
         await tab.ShowsAsync("Conditions before the failure");
         await tab.ShootAsync("preceding");
         await page.GetByRole(AriaRole.Link, new() { Name = "disk sda" }).ClickAsync();
@@ -95,6 +97,14 @@ public sealed class HeatMapTests(Browser browser, ITestOutputHelper output) : IC
         await page.GetByLabel("Condition, at least").SelectOptionAsync("critical");
         await page.GetByText("2 up", new() { Exact = true }).WaitForAsync();
         (await page.Locator("tbody").InnerTextAsync()).ShouldMatch("(?s)cn42.*oops.*cn43.*quarantined");
+        await page.ReloadAsync();
+        await page.GetByText("2 up", new() { Exact = true }).WaitForAsync();
+        await tab.ShouldBeAccessibleAsync("critical nodes");
+        await tab.ShootAsync("critical-nodes");
+
+        await page.GotoAsync($"{server.Urls.Single()}/#/incidents?search=cn42&state=open");
+        await tab.ShowsAsync("1 of 6");
+        (await page.Locator("tbody .badge.bad").InnerTextAsync()).ShouldEndWith("active");
         tab.Errors.ShouldBeEmpty();
     }
 

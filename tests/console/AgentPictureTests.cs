@@ -62,7 +62,14 @@ public sealed class AgentPictureTests(ITestOutputHelper output)
                 "agents_degraded: 1 agent not reachable on every rail: cn5",
                 "agents_panic_reporting: panic reporting on 1 agent (cn6): the kernel module is not loaded",
             ]);
-        ClusterPicture.Overview(status, "1").Headline.ShouldBe(new(Level.Bad, "5 of 20 agents need attention."));
+        ClusterPicture
+            .Overview(status, "1")
+            .Headline.ShouldBe(
+                new(
+                    Level.Bad,
+                    "2 nodes (cn[1-2]) panicked. n01 cannot reach cn4. rasd is not running on cn3. cn5 is not reachable on every rail."
+                )
+            );
         var metrics = MetricsText.Of(status, "1").Split('\n');
         metrics.ShouldContain("clusterras_agents{maintenance=\"false\",state=\"panicked\"} 1");
         metrics.ShouldContain("clusterras_agents{maintenance=\"true\",state=\"agent_down\"} 1");

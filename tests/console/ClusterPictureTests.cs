@@ -110,13 +110,13 @@ public sealed class ClusterPictureTests
         known.Health[6] = NodeHealth.AgentDown;
         known.Health[7] = NodeHealth.Unheard;
         var alone = ClusterPicture.Overview(known.Status(), "1").Headline;
-        alone.ShouldBe(new Headline(Level.Bad, "rasd is not running on n06. n01 cannot reach n07."));
+        alone.ShouldBe(new Headline(Level.Bad, "n01 cannot reach n07. rasd is not running on n06."));
 
         known.Join(2);
         known.Open(2, EventKind.Panic, Known.Word(3, 2, EventKind.Panic));
         ClusterPicture
             .Overview(known.Status(), "1")
-            .Headline.Text.ShouldStartWith("n02 panicked. rasd is not running on n06. n01 cannot reach n07.");
+            .Headline.Text.ShouldStartWith("n02 panicked. n01 cannot reach n07. rasd is not running on n06.");
     }
 
     [Fact]

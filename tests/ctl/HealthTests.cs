@@ -37,7 +37,7 @@ public sealed class HealthTests
         status.Members[1].PanicReporting = new() { State = PanicReportingState.ModuleMissing, Reason = "why\e" };
         status.Members[2].Health = Health.Unheard;
         status.Members[2].OpenIncident = 7;
-        return ExpectAsync(1, "panic_reporting open_incident", "on n02: why\\u001b\n");
+        return ExpectAsync(1, "open_incident panic_reporting", "on n02: why\\u001b\n");
     }
 
     [Fact]

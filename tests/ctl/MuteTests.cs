@@ -73,7 +73,9 @@ public sealed class MuteTests : IAsyncLifetime
         var run = await AskAsync("maintenance", "n03", $"--for={span}");
 
         run.ExitCode.ShouldBe(2);
-        run.Error.ShouldContain($"--for takes a whole number followed by s, m, h or d, at most 366d, not \"{span}\".");
+        run.Error.ShouldContain(
+            $"--for takes a duration with a unit (ms, s, m, h, d or w), from 1s to 366d, not \"{span}\"."
+        );
         node.Requests.ShouldBeEmpty();
     }
 

@@ -51,13 +51,13 @@ public sealed class NodesTests : IAsyncLifetime
 
         run.Out.ShouldBe(
             """
-            NODE  ROLE   STATE  ADDRESSES      KERNEL  VERSION  PANIC REPORTING  LABELS   INCIDENT  CONDITIONS
-            cn1   agent  up     10.0.0.1:7400  6.1\n   -        armed            rack=r1  -         -
+            NODE  ROLE   STATE  ADDRESSES      KERNEL  VERSION  PANIC REPORTING  LABELS   INCIDENT  CONDITIONS  MUTED
+            cn1   agent  up     10.0.0.1:7400  6.1\n   -        armed            rack=r1  -         -           -
             1500 nodes: 1500 up
 
             """
         );
-        run.Error.ShouldContain("showing the first 1; use --limit N for more.");
+        run.Error.ShouldContain("showing the first 1; use --count N for more.");
         node.Requests.ShouldBe([
             new ListNodesRequest
             {
@@ -70,6 +70,7 @@ public sealed class NodesTests : IAsyncLifetime
                     new NodeLabel { Key = "gpu" },
                 },
                 Count = 1,
+                Strict = true,
             },
         ]);
     }
@@ -78,7 +79,7 @@ public sealed class NodesTests : IAsyncLifetime
     public async Task List_AsJson_OrAsAHostListOfAllPages()
     {
         (await AskAsync("nodes list --limit 1 --json")).Out.ShouldBe(
-            """{"node":"n01","age_ms":5,"count":1500,"states":[{"state":"up","count":1500}],"more":true,"nodes":[{"name":"cn1","id":32,"role":"agent","state":"up","addresses":["10.0.0.1:7400"],"kernel":"6.1\n","version":null,"problems":[],"panic_reporting":"armed","labels":{"rack":"r1"},"open_incident":null,"quarantined":false,"conditions":[],"life":null}]}"""
+            """{"node":"n01","age_ms":5,"count":1500,"states":[{"state":"up","count":1500}],"more":true,"nodes":[{"name":"cn1","id":32,"role":"agent","state":"up","addresses":["10.0.0.1:7400"],"kernel":"6.1\n","version":null,"problems":[],"panic_reporting":"armed","labels":{"rack":"r1"},"open_incident":null,"quarantined":false,"conditions":[],"life":null,"mutes":[]}]}"""
                 + "\n"
         );
         (await AskAsync("nodes --hostlist")).ShouldBe(new Run(0, "cn[1-1500]\n", ""));

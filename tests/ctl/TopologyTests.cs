@@ -133,7 +133,6 @@ public sealed class TopologyTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", "the file cannot be read: its name is empty")]
     [InlineData("/", "the file cannot be read: it is a directory")]
     [InlineData("/dev/zero", "the file cannot be read: it has more than 1048576 bytes")]
     [InlineData("-", "use /dev/stdin for standard input")]

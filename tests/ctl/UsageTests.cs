@@ -4,16 +4,16 @@ public sealed class UsageTests
 {
     [Theory]
     [InlineData("", "Required command was not provided.\n  try: rasctl --help")]
-    [InlineData("events", "Required command was not provided.\n  try: rasctl events --help")]
+    [InlineData("mute", "Required command was not provided.\n  try: rasctl mute --help")]
     [InlineData("statu", "'statu'")]
     [InlineData("status --foo", "Unrecognized command or argument '--foo'.\n  try: rasctl status --help")]
-    [InlineData("status --timeout 0", "--timeout takes 1 to 3600000, not \"0\".")]
-    [InlineData("status --timeout 5s", "--timeout takes 1 to 3600000, not \"5s\".")]
+    [InlineData("status --timeout 0", "from 1ms to 1h, not \"0\".")]
+    [InlineData("drill panic n01 --window 35", "--window takes a duration with a unit")]
     [InlineData("events show x1", "ID takes a whole number from 1, not \"x1\".\n  try: rasctl events show --help")]
     [InlineData("events show", "Required argument 'ID' missing")]
     [InlineData("events list --open --closed", "--open and --closed exclude each other")]
     [InlineData("drill panic", "Required argument 'VICTIM' missing")]
-    [InlineData("drill panic n01 --window-ms 3600001", "--window-ms takes 1 to 3600000, not \"3600001\".")]
+    [InlineData("drill panic n01 --window-ms 3600001", "from 1ms to 1h, not \"3600001\".")]
     [InlineData("transfer --to", "Required argument missing for option: '--to'")]
     [InlineData("drain", "Required argument 'NODE' missing for command: 'drain'")]
     [InlineData("audit --count 201", "--count takes 1 to 200, not \"201\".")]
@@ -39,7 +39,7 @@ public sealed class UsageTests
         run.Error.ShouldBe(
             """
             rasctl: Unrecognized command or argument '--foo'.
-              --timeout takes 1 to 3600000, not "x".
+              --timeout takes a duration with a unit (ms, s, m, h, d or w), from 1ms to 1h, not "x".
               try: rasctl status --help
 
             """

@@ -25,9 +25,22 @@ public sealed class NodesTests : IDisposable
         await SaysAsync("nodes label cn[8-9],n1 rack=r1", 0, "changed the labels of 3 nodes: cn[8-9],n1");
         await SaysAsync("nodes --label rack=r1 --role agent --hostlist", 0, "cn[8-9]");
         await SaysAsync("maintenance cn[8-10] --for 1h", 0, "muted cn[8-10] (maintenance)");
+        await SaysAsync("nodes cm8", 1, "no server or agent \"cm8\"", "did you mean \"cn8\"?");
+        await SaysAsync("nodes --label rack=r9 --hostlist", 1, "no node has the label \"rack=r9\"");
+        await SaysAsync("nodes conditions --type gpu-faild", 1, "did you mean \"gpu-failed\"?");
+        await SaysAsync("maintenance cn10 --end", 0, "still muted: cn[8-9] (maintenance)");
+        await SaysAsync("maintenance cn10 --end", 1, "no maintenance covers cn10");
+        await SaysAsync("nodes show cn9", 0, "agent cn9", "cn[8-9] (maintenance) until", "rack=r1");
         await SaysAsync("drill panic cn[9-10]", 0, "panic of cn9 (drill)", "panic of cn10 (drill)");
         await SaysAsync("drain cn8", 1, "cn8 is an agent");
         var server = cluster[1].Operator;
+
+        // What an older rasctl sends for an empty host list.
+        var everything = new MuteRequest { Mute = new() { Maintenance = true } };
+        var refused = await Should.ThrowAsync<Grpc.Core.RpcException>(
+            server.MuteAsync(everything, RealNode.Soon).ResponseAsync
+        );
+        refused.Status.Detail.ShouldContain("the host list is empty");
         (await server.ListMutesAsync(new(), RealNode.Soon)).Mutes.ShouldHaveSingleItem();
         var incidents = await server.ListIncidentsAsync(new() { VictimNodeName = "cn[1-9]" }, RealNode.Soon);
         incidents.Incidents.ShouldHaveSingleItem().VictimNodeName.ShouldBe("cn9");
@@ -37,9 +50,14 @@ public sealed class NodesTests : IDisposable
             "all agents are down",
             async () => (await cluster[1].StatusAsync())?.Agents.States is [{ State: NodeState.AgentDown, Count: 3 }]
         );
-        await SaysAsync("health", 1, "WARNING: 3 agents stopped or unable to connect: cn[8-10]");
+        await SaysAsync(
+            "health",
+            1,
+            "WARNING: 3 agents stopped or unable to connect: cn[8-10]",
+            "muted: cn[8-9] (maintenance)"
+        );
         await SaysAsync("nodes remove cn[9-10]", 0, "removed 2 nodes: cn[9-10]");
-        await SaysAsync("nodes", 0, "cn8   agent   agent_down", "2 nodes: 1 up, 1 agent_down");
+        await SaysAsync("nodes", 0, "cn8   agent   agent_down", " maintenance\n", "2 nodes: 1 up, 1 agent_down");
         await SaysAsync("audit", 0, "cn[9-10]", "cn[8-10] until", "cn[8-9],n1 rack=r1");
         await cluster.SaidAsync(cluster[1], "Agent cn8 is registered");
         await cluster.SaidAsync(cluster[1], "removed the agents cn[9-10]");

@@ -63,6 +63,7 @@ public sealed class QuarantineTests : IDisposable
         var incident = (await cluster[1].IncidentsAsync())!.ShouldHaveSingleItem();
         await SaysAsync($"events cat {incident.Id} stack-trace", "Call Trace:");
         await SaysAsync("nodes conditions", "cn1 +critical +oops +nic_poll +2 .* reboot .* NULL pointer");
+        await SaysAsync("incidents", "cn1 +condition +active ");
         await SaysAsync("status", "critical oops on cn1: NULL pointer");
         await cluster.UntilAsync(
             "health names it",
@@ -93,6 +94,7 @@ public sealed class QuarantineTests : IDisposable
         refused.Status.Detail.ShouldContain("its own quarantine");
         await SaysAsync("nodes clear cn1,n1", "cleared conditions of 1 node: cn1");
         await NotifiedAsync("cn1 of real: resolved, critical condition oops cleared");
+        await SaysAsync("incidents", "cn1 +condition +cleared ");
         await SaysAsync("nodes release n1", "released 1 node: n1");
         await SaysAsync("nodes --type quarantine --hostlist", "^cn1$");
         await SaysAsync("audit", "quarantine +cn1,n1 start .*fans");

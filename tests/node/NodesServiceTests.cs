@@ -74,6 +74,8 @@ public sealed class NodesServiceTests
         KnownSite.Agents(1, 6).Where(nodes.Matcher("cn[2-3,70]")).ShouldBe(KnownSite.Agents(2, 3));
         KnownSite.Agents(1, 6).Where(nodes.Matcher("cn2")).ShouldBe(KnownSite.Agents(2, 2));
         Should.Throw<RpcException>(() => nodes.Matcher("cn70")).StatusCode.ShouldBe(StatusCode.NotFound);
+        Should.Throw<RpcException>(() => nodes.Matcher("cn1,cn[70-80]")).Status.Detail.ShouldContain("\"cn[70-80]\"");
+        Should.Throw<RpcException>(() => nodes.Matcher("cn1,cm3")).Status.Detail.ShouldEndWith("did you mean \"cn3\"?");
     }
 
     [Fact]

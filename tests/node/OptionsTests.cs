@@ -16,6 +16,22 @@ public sealed class OptionsTests : IDisposable
     public void Tuning_WithoutAWord_IsTheCoresOwn() => TunedProtocol.Of(Tuning.Default).ShouldBe(new ProtocolOptions());
 
     [Fact]
+    public void Help_HasEachFlagOnOneLine_InGroups()
+    {
+        var (root, output) = (new System.CommandLine.RootCommand(), new StringWriter());
+        _ = new NodeCommandLine(root);
+        root.Options.OfType<System.CommandLine.Help.HelpOption>().Single().Action = new GroupedHelp();
+
+        root.Parse(["--help"]).Invoke(new() { Output = output }).ShouldBe(0);
+
+        var page = output.ToString();
+        page.ShouldMatch(
+            "(?s)\nBasics:\n.*  --data .*\netcd:\n  --etcd .*\nTesting and troubleshooting:\n.*  --record "
+        );
+        Assert.All(NodeOption.All, option => page.ShouldMatch($"(?m)^  (-\\S+, )*{option.Flag}( <\\S+>)?  +\\S"));
+    }
+
+    [Fact]
     public void Tuning_OfEachOption_ReachesTheCore()
     {
         // The master reads these from the topology in force, without a restart; ActionBudgetTests, AgentRegistryTests and ConditionTests cover them.

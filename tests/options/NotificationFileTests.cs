@@ -51,6 +51,26 @@ public sealed class NotificationFileTests
         (file.Channels[0].Groups, file.Channels[0].SendsUpdates).ShouldBe((groups, updates));
     }
 
+    [Fact]
+    public void MinSeverity_IsOneOfThree()
+    {
+        Channel("").File.Channels[0].MinSeverity.ShouldBe("info");
+        Channel(", 'min_severity': 'critical'").File.Channels[0].MinSeverity.ShouldBe("critical");
+        Channel(", 'min_severity': 'critcal'")
+            .Problems.ShouldHaveSingleItem()
+            .ToString()
+            .ShouldContain("did you mean \"critical\"?");
+
+        static (NotificationFile File, IEnumerable<Fabric.TopologyProblem> Problems) Channel(string more) =>
+            Read($"{{ 'version': 1, 'channels': [{{ 'name': 'a', 'command': ['x']{more} }}] }}".Replace('\'', '"'));
+    }
+
+    [Theory]
+    [InlineData("version: 1\nchannels:\n  - name: a")]
+    [InlineData("# ours\n\n---\nversion: 1")]
+    public void Yaml_IsCalledYaml(string text) =>
+        Read(text).Problems.ShouldHaveSingleItem().ToString().ShouldContain("this file looks like YAML");
+
     [Theory]
     [InlineData("https://ras.example/lab/", true)]
     [InlineData("https://ras.example:7400/#/", true)]

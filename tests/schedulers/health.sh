@@ -113,7 +113,7 @@ is_marked n2 999999 panic
 passed "bad settings stop releases, but not marks"
 
 # Muted, so that only this run acts.
-admin mute add --for 10m >>report.log
+admin mute add --all --for 10m >>report.log
 settings '{check: ["/bin/sh", "\(env.PWD)/site check"]}'
 echo 'rasctl --credentials cluster/admin nodes quarantine "$CLUSTERRAS_NODE" --why meanwhile' >'site check'
 release

@@ -26,6 +26,7 @@ public static class ClusterPicture
         var members = map.Nodes.Select((node, at) => Member(status, node, at)).ToList();
         var quorum = Quorum(status);
         var problems = HealthPicture.Of(status);
+        var mutes = new MuteMessages(status).All.ToList();
         return new OverviewView(
             map.Cluster,
             status.Cluster.IsNone ? "" : status.Cluster.Value.ToString("x32", CultureInfo.InvariantCulture),
@@ -37,7 +38,7 @@ public static class ClusterPicture
             status.Term.Value,
             status.Role.ToString().ToLowerInvariant(),
             status.CommitIndex.Value,
-            HeadlinePicture.Of(status, members, quorum, problems),
+            HeadlinePicture.Of(status, members, quorum, problems, mutes.Exists(MuteMessages.CoversEverything)),
             quorum,
             members,
             [
@@ -59,6 +60,16 @@ public static class ClusterPicture
         )
         {
             Problems = [.. problems.Select(HealthPicture.View)],
+            Mutes =
+            [
+                .. mutes.Select(static mute => new MuteView(
+                    (long)mute.Id,
+                    MuteMessages.Subject(mute),
+                    (long)mute.UntilUnixMs,
+                    mute.By,
+                    mute.Why
+                )),
+            ],
             Agents = NodesPicture.Agents(status),
         };
     }

@@ -26,7 +26,11 @@ public sealed record AttachmentView(
 }
 
 /// <summary>The incidents with one crash signature; see <see cref="CrashGroup"/>.</summary>
-public sealed record SameCrashView(int Count, IReadOnlyList<string> Nodes, IReadOnlyList<long> Incidents);
+public sealed record SameCrashView(int Count, IReadOnlyList<string> Nodes, IReadOnlyList<long> Incidents)
+{
+    /// <summary>For display: the kernel or model that all of them have; empty: none.</summary>
+    public string Shared { get; init; } = "";
+}
 
 /// <summary>What the attachments add to an incident's page.</summary>
 public sealed record FindingsView(
@@ -67,6 +71,9 @@ internal static class EvidencePicture
                     [.. group.Nodes.Select(node => status.Of(node))],
                     [.. group.Newest.Select(id => id.Index.Value)]
                 )
+                {
+                    Shared = EvidenceView.Shared(group.Kernel, group.Model),
+                }
                 : null,
             [
                 .. incident

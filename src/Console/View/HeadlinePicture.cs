@@ -7,11 +7,33 @@ namespace ClusterRas.Console.View;
 /// <summary>The overview's banner and node labels.</summary>
 internal static class HeadlinePicture
 {
+    // A longer host list is left to the lists below the banner.
+    private const int HostsLengthMax = 40;
+
+    /// <summary>What the banner can say, worst first. The names of node states are those of <see cref="Label"/>.</summary>
+    private static readonly string[] Order =
+    [
+        "no quorum",
+        "panicked",
+        "unresponsive",
+        "powered off",
+        "critical",
+        "unreachable",
+        "rasd down",
+        "rebooting",
+        "no spare voter",
+        "muted",
+        "quarantined",
+        "degraded",
+        "warning",
+    ];
+
     public static Headline Of(
         NodeStatus status,
         List<MemberView> members,
         QuorumView quorum,
-        List<HealthProblem> problems
+        List<HealthProblem> problems,
+        bool isAllMuted
     )
     {
         if (problems is [{ Level: HealthLevel.Critical } blocker, ..])
@@ -19,38 +41,36 @@ internal static class HeadlinePicture
             return new(Level.Bad, Sentence(blocker)) { Fix = blocker.Fix };
         }
 
-        var absences = new PlannedAbsences(status);
-        var isBad = members.Exists(member => member.Level == Level.Bad);
-        var sentences = members
-            .Where(member => isBad ? member.Level == Level.Bad : member.Level != Level.Good)
-            .Where(member => !absences.Covers(new(member.Id), status.StateOf(new(member.Id))))
-            .OrderBy(member => member.OpenIncident is null)
-            .GroupBy(member => member.Label, member => member.Name)
-            .Select(group => Sentence(group.Key, [.. group], status.Of(status.Node)))
-            .ToList();
-        var agents = AgentSummary.Of(status) is { Count: > 0 } any ? any : null;
-        if (agents?.NeedingAttention is > 0 and var others)
-        {
-            isBad |= agents!.States.Any(group => group.State.Severity() == Level.Bad);
-            sentences.Add(
-                $"{others} of {AgentSummary.Agents(agents.Count)} {(others == 1 ? "needs" : "need")} attention."
-            );
-        }
-
-        sentences.AddRange(ConditionSentences(status));
+        List<Finding> findings = [.. NodeFindings(status, members), .. ConditionFindings(status)];
         if (quorum.CanLose <= 0 && status.Store is null)
         {
-            sentences.Add(
+            findings.Add(
                 quorum.CanLose == 0
-                    ? "Quorum is lost if another voter fails."
-                    : "Too few voters will remain for quorum."
+                    ? new("no spare voter", Level.Weak, "Quorum is lost if another voter fails.")
+                    : new("no quorum", Level.Bad, "Too few voters will remain for quorum.")
             );
         }
 
-        if (sentences.Count == 0 && problems.Count > 0)
+        if (findings.Count == 0 && problems.Count > 0)
         {
-            sentences.Add(
-                problems.Count == 1 ? "1 problem needs attention." : $"{problems.Count} problems need attention."
+            var text =
+                problems.Count == 1 ? "1 problem needs attention." : $"{problems.Count} problems need attention.";
+            findings.Add(new("problems", Level.Weak, text));
+        }
+
+        if (isAllMuted)
+        {
+            findings.Add(new("muted", Level.Weak, "All notifications are muted."));
+        }
+
+        if (findings.Count > 0)
+        {
+            var sentences = findings
+                .OrderBy(static one => Array.IndexOf(Order, one.Name) is >= 0 and var rank ? rank : Order.Length)
+                .Select(static one => one.Sentence);
+            return new(
+                findings.Exists(static one => one.Level == Level.Bad) ? Level.Bad : Level.Weak,
+                string.Join(' ', sentences)
             );
         }
 
@@ -59,9 +79,7 @@ internal static class HeadlinePicture
             coverage.Up == coverage.Expected
                 ? $"all {coverage.Up} nodes are up"
                 : $"{coverage.Up} of {coverage.Expected} nodes are up, and the others are away as planned";
-        return sentences.Count == 0
-            ? new(Level.Good, $"The cluster is healthy: {up}.")
-            : new(isBad ? Level.Bad : Level.Weak, string.Join(' ', sentences));
+        return new(Level.Good, $"The cluster is healthy: {up}.");
     }
 
     public static string Label(NodeStatus status, NodeId node, string state) =>
@@ -81,32 +99,67 @@ internal static class HeadlinePicture
             _ => "became unresponsive",
         };
 
-    private static IEnumerable<string> ConditionSentences(NodeStatus status) =>
+    /// <summary>One for each state, with its servers and agents counted together. Planned absences are left out.</summary>
+    private static IEnumerable<Finding> NodeFindings(NodeStatus status, List<MemberView> members)
+    {
+        var absences = new PlannedAbsences(status);
+        var servers =
+            from member in members
+            where member.Level != Level.Good && !absences.Covers(new(member.Id), status.StateOf(new(member.Id)))
+            select (member.Label, member.Level, Count: 1, Hosts: member.Name, IsAgent: false);
+        var agents =
+            from same in AgentSummary.Of(status)?.States ?? []
+            where same.Hosts.Length > 0
+            select (
+                Label: EnumNames.Text(same.State),
+                Level: same.State.Severity(),
+                Count: same.Count - same.Planned,
+                same.Hosts,
+                IsAgent: true
+            );
+        foreach (var same in servers.Concat(agents).GroupBy(static one => one.Label))
+        {
+            var (count, hosts) = (same.Sum(static one => one.Count), same.Select(static one => one.Hosts).ToList());
+            var who = same.Any(static one => one.IsAgent)
+                ? Nodes(count, string.Join(',', hosts))
+                : ClusterPicture.List(hosts);
+            var level = same.Any(static one => one.Level == Level.Bad) ? Level.Bad : Level.Weak;
+            yield return new(same.Key, level, Sentence(same.Key, who, count, status.Of(status.Node)));
+        }
+    }
+
+    /// <summary>A node counts once, for its worst fault, and once more if it is quarantined.</summary>
+    private static IEnumerable<Finding> ConditionFindings(NodeStatus status) =>
         status
             .Book.Conditions.Active.Where(static record => record.Condition.Severity > ConditionSeverity.Info)
+            .OrderByDescending(static record => record.Condition.Severity)
+            .DistinctBy(static record => (record.Node, record.Condition.Type == Condition.Quarantine))
             .GroupBy(static record =>
-                (IsQuarantine: record.Condition.Type == Condition.Quarantine, record.Condition.Severity)
+                record.Condition.Type == Condition.Quarantine ? "quarantined" : record.Condition.SeverityName
             )
-            .OrderByDescending(static same => same.Key)
             .Select(same =>
             {
-                var count = same.DistinctBy(static record => record.Node).Count();
+                var count = same.Count();
                 var (who, are, have) =
                     count == 1 ? (status.Of(same.First().Node), "is", "has") : ($"{count} nodes", "are", "have");
-                return same.Key.IsQuarantine
-                    ? $"{who} {are} quarantined."
-                    : $"{who} {have} a {same.First().Condition.SeverityName} condition.";
+                return new Finding(
+                    same.Key,
+                    same.Key == "critical" ? Level.Bad : Level.Weak,
+                    same.Key == "quarantined" ? $"{who} {are} quarantined." : $"{who} {have} a {same.Key} condition."
+                );
             });
+
+    private static string Nodes(int count, string hosts) =>
+        count == 1 ? hosts : $"{count} nodes{(hosts.Length <= HostsLengthMax ? $" ({hosts})" : "")}";
 
     private static string Sentence(HealthProblem blocker) =>
         blocker.Code is "no_master" or "no_quorum"
             ? $"N{blocker.Message[1..]}. Reports are queued but not acked."
             : blocker.Message;
 
-    private static string Sentence(string label, List<string> nodes, string observer)
+    private static string Sentence(string label, string names, int count, string observer)
     {
-        var names = ClusterPicture.List(nodes);
-        var are = nodes.Count == 1 ? "is" : "are";
+        var (are, have) = count == 1 ? ("is", "has") : ("are", "have");
         return label switch
         {
             "panicked" => $"{names} panicked.",
@@ -114,7 +167,10 @@ internal static class HeadlinePicture
             "unreachable" => $"{observer} cannot reach {names}.",
             "unknown" => $"{observer} has had no contact with {names}.",
             "degraded" => $"{names} {are} not reachable on every rail.",
+            "never joined" => $"{names} {have} never joined.",
             _ => $"{names} {are} {label}.",
         };
     }
+
+    private sealed record Finding(string Name, Level Level, string Sentence);
 }

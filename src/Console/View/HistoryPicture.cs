@@ -45,67 +45,58 @@ public static class HistoryPicture
 
     private static ActView Act(NodeStatus status, Entry entry)
     {
-        var (what, warrant, by) = entry.Payload switch
+        var (what, warrant) = entry.Payload switch
         {
             EntryPayload.HandoverAsked asked => (
                 asked.To is { } to ? $"requested a master transfer to {status.Of(to)}" : "requested a master transfer",
-                asked.Warrant,
-                ""
+                asked.Warrant
             ),
             EntryPayload.Founded { Warrant: { } founder } founded => (
                 "bootstrapped the cluster without " + string.Join(", ", founded.Missing().Select(status.Of)),
-                founder,
-                ""
+                founder
             ),
             EntryPayload.Recovered recovered => (
                 $"recovered the cluster from {status.Of(recovered.Survivor.Node)}",
-                recovered.Warrant,
-                ""
+                recovered.Warrant
             ),
             EntryPayload.MapChanged changed => (
                 string.Create(CultureInfo.InvariantCulture, $"applied topology version {changed.Version}"),
-                changed.Warrant,
-                ""
+                changed.Warrant
             ),
             EntryPayload.StopPlanned stop => (
                 stop.IsOff
                     ? $"cancelled the drain of {status.Of(stop.Node)}"
                     : $"requested a drain of {status.Of(stop.Node)}",
-                stop.Warrant,
-                ""
+                stop.Warrant
             ),
             EntryPayload.Muted muted => (
                 (muted.IsMaintenance ? "started maintenance of " : "muted ")
                     + (muted.Node is null ? "all nodes" : ActNodes.Of(muted, status.Of)),
-                muted.Warrant,
-                ""
+                muted.Warrant
             ),
-            EntryPayload.AgentsRemoved removed => ($"removed {ActNodes.Of(removed, status.Of)}", removed.Warrant, ""),
-            EntryPayload.NodesDeclared added => ($"added {ActNodes.Of(added, status.Of)}", added.Warrant, ""),
+            EntryPayload.AgentsRemoved removed => ($"removed {ActNodes.Of(removed, status.Of)}", removed.Warrant),
+            EntryPayload.NodesDeclared added => ($"added {ActNodes.Of(added, status.Of)}", added.Warrant),
             EntryPayload.NodesLabelled labelled => (
                 $"set the labels of {ActNodes.Of(labelled, status.Of)} to {ActNodes.Labels(labelled)}",
-                labelled.Warrant,
-                ""
+                labelled.Warrant
             ),
             EntryPayload.Audited audited => (
                 $"requested {audited.Action} {audited.Detail} on {ActNodes.Of(audited, status.Of)}",
-                audited.Warrant,
-                ""
+                audited.Warrant
             ),
             EntryPayload.HoldDecided release => (
                 $"released the actions of incident {string.Join(", ", release.Incidents)}",
-                release.Warrant,
-                ""
+                release.Warrant
             ),
-            EntryPayload.Unmuted unmuted => ($"ended mute {unmuted.Mute}", unmuted.Warrant, ""),
-            EntryPayload.Closed closed => ($"closed incident {closed.Incident}", null, closed.By),
-            _ => (entry.Payload.GetType().Name, (Warrant?)null, ""),
+            EntryPayload.Unmuted unmuted => ($"ended mute {unmuted.Mute}", unmuted.Warrant),
+            EntryPayload.Closed closed => ($"closed incident {closed.Incident}", new Warrant(closed.By, closed.Why, 0)),
+            _ => (entry.Payload.GetType().Name, (Warrant?)null),
         };
         return new ActView(
             entry.Index.Value,
             entry.Term.Value,
             what,
-            warrant?.By ?? by,
+            warrant?.By ?? "",
             warrant?.Why ?? "",
             warrant is { UnixMs: > 0 } said ? said.UnixMs : entry.UnixMs
         );

@@ -72,6 +72,7 @@ public static class IncidentPicture
                 + (incident.FellSilent ? 1 : 0)
                 + (incident.Silence is null ? 0 : 1)
                 + (incident.IsOpen ? 0 : 1)
+                + (incident.Condition is { IsActive: false } ? 1 : 0)
                 + (incident.Attachments is [.., var newest] ? (int)(newest.Index.Value - incident.Id.Index.Value) : 0)
         )
         {
@@ -82,6 +83,7 @@ public static class IncidentPicture
             DowntimeMs = (long?)IncidentAccount.DowntimeMs(message),
             DowntimeText = account.Downtime,
             EndingText = account.Ending,
+            Active = message.ConditionActive,
         };
     }
 
@@ -92,9 +94,12 @@ public static class IncidentPicture
             .Count();
 
     private static Level LevelOf(Incident incident) =>
-        !incident.IsOpen ? Level.Good
-        : incident.Kind.IsFatal() && !Shutdowns.StaysDown(incident) ? Level.Bad
-        : Level.Weak;
+        incident switch
+        {
+            { Condition: { IsActive: true } active } => ConditionRow.Of(active).Level,
+            { IsOpen: false } => Level.Good,
+            _ => incident.Kind.IsFatal() && !Shutdowns.StaysDown(incident) ? Level.Bad : Level.Weak,
+        };
 
     private static WindowView? Window(Incident incident)
     {

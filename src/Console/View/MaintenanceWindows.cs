@@ -18,6 +18,12 @@ internal sealed class MaintenanceWindows(NodeStatus status, long nowUnixMs)
             .OrderByDescending(static mute => mute.Value.UntilUnixMs),
     ];
 
+    private readonly Views.MuteMessages mutes = new(status, nowUnixMs);
+
+    /// <summary>What the node's other mutes suppress: "all", or some kinds; empty: it has none.</summary>
+    public string MutedOf(NodeId node) =>
+        Views.MuteMessages.Summary(mutes.Covering(node).Where(static mute => !mute.Maintenance));
+
     /// <summary>The one that ends last; null: none.</summary>
     public MaintenanceView? Of(NodeId node) =>
         running.Find(one => one.Value.Includes(node)) is (var index, { } mute)

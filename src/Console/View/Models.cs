@@ -47,6 +47,10 @@ public sealed record HandlerView(
     bool Idempotent
 );
 
+/// <summary>An active mute or maintenance window.</summary>
+/// <param name="Subject">For display: what is muted, such as "n03 (maintenance)".</param>
+public sealed record MuteView(long Id, string Subject, long UntilUnixMs, string By, string Why);
+
 /// <summary>The first page: is the cluster whole.</summary>
 /// <param name="Node">Who says all this.</param>
 /// <param name="Version">Of that node's program.</param>
@@ -81,6 +85,9 @@ public sealed record OverviewView(
 {
     /// <summary>The health judgement; critical problems first.</summary>
     public IReadOnlyList<ProblemView> Problems { get; init; } = [];
+
+    /// <summary>The active mutes and maintenance windows; those of the whole cluster first.</summary>
+    public IReadOnlyList<MuteView> Mutes { get; init; } = [];
 
     /// <summary>Absent if the cluster has no agents and takes none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -184,6 +191,9 @@ public sealed record IncidentSummary(
 
     /// <summary>For display. Programs should use <see cref="Ending"/>.</summary>
     public string EndingText { get; init; } = "";
+
+    /// <summary>It records a condition that has not been cleared. Such an incident is not <see cref="Open"/>.</summary>
+    public bool Active { get; init; }
 }
 
 /// <summary>One step of an incident's story.</summary>

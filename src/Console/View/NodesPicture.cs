@@ -42,6 +42,9 @@ public sealed record NodeRow(
 
     /// <summary>Null: it is not in maintenance.</summary>
     public MaintenanceView? Maintenance { get; init; }
+
+    /// <summary>What mutes other than maintenance suppress: "all", or kinds separated by commas; empty: nothing.</summary>
+    public string Muted { get; init; } = "";
 }
 
 /// <summary>One page of the node list.</summary>
@@ -100,6 +103,7 @@ public static class NodesPicture
             Quarantined = status.Book.Conditions.IsQuarantined(node.Id),
             Conditions = ConditionRow.ActiveOf(status.Book, node.Id),
             Maintenance = maintenance.Of(node.Id),
+            Muted = maintenance.MutedOf(node.Id),
         };
     }
 }

@@ -12,7 +12,7 @@ import { dateTime } from "./words.js";
 const session = () => /** @type {{ role: string } | null} */ (state.session);
 const mayAct = () => ["operator", "admin"].includes(session()?.role ?? "");
 
-const reason = () => h("label", null, "Reason, for the audit log", h("input", { name: "why", required: true, maxlength: 200, autocomplete: "off" }));
+const reason = (required = true) => h("label", null, "Reason, for the audit log", h("input", { name: "why", required, maxlength: 200, autocomplete: "off" }));
 
 const periods = { 60: "1 hour", 240: "4 hours", 720: "12 hours", 1440: "1 day", 10080: "7 days" };
 const period = () =>
@@ -160,4 +160,18 @@ export const CloseIncident = ({ id }) =>
     title: `Close incident ${id}`,
     effect: "No further handlers start for it, and it cannot be reopened. An incident closes by itself when its node rejoins.",
     values: { id },
+    fields: () => reason(false),
   });
+
+/** @param {{ node: string, type: string, subject: string }} props */
+export const ClearCondition = ({ node, type, subject }) =>
+  mayAct()
+    ? h(ActionButton, {
+        action: "clear",
+        button: "Clear",
+        title: `Clear ${subject ? `${type} ${subject}` : `every ${type}`} on ${node}`,
+        effect: "Connected schedulers may give the node work again. A fault that recurs sets the condition again.",
+        values: { node, type, subject },
+        fields: reason,
+      })
+    : null;

@@ -118,6 +118,7 @@ function recurrence(id, { sameCrash: same, diagnosis }) {
     `Same crash on ${where}: `,
     others.map((other, at) => [at > 0 && ", ", h("a", { href: `#/incidents/${other}` }, `incident\u00a0${other}`)]),
     same.count > others.length + 1 && ", …",
+    same.shared && h("div", null, h("strong", null, same.shared)),
     signature,
   ]);
 }

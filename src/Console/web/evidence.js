@@ -7,7 +7,7 @@ import { badge, table } from "./words.js";
  * @typedef {{ type: string, source: string, name: string, summary: string, state: string, size: number, sha256: string,
  *   location: string, unauthenticated: boolean, collector: string, unixMs?: number, cause?: string }} Attachment
  * @typedef {{ cause: string, causeSource: string, isUnauthenticated: boolean, signature: string, note: string, isDumping: boolean }} Diagnosis
- * @typedef {{ count: number, nodes: string[], incidents: number[] }} SameCrash
+ * @typedef {{ count: number, nodes: string[], incidents: number[], shared?: string }} SameCrash
  * @typedef {{ kernel: string, taint: string, model: string, firmware: string, uptimeMs: number | null }} Boot
  * @typedef {{ diagnosis: Diagnosis, sameCrash: SameCrash | null, boot?: Boot | null, attachments: Attachment[], missing: { type: string, hint: string }[],
  *   nextStep?: { text: string, command: string }, conditions?: import("./conditions.js").Condition[], workloads?: Record<string, string> }} Findings

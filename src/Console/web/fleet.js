@@ -1,6 +1,7 @@
 // All clusters that share this cluster's etcd. The page polls only while it is shown.
 import { h } from "./preact.js";
 import { label } from "./labels.js";
+import { filters, setFilters } from "./route.js";
 import { changed, get, state } from "./store.js";
 import { badge, dateTime, empty, table } from "./words.js";
 
@@ -9,7 +10,8 @@ import { badge, dateTime, empty, table } from "./words.js";
  *   nodes_up: number?, open_incidents: number?, seen_unix_ms: number?, problems: string[] }} Cluster
  * @typedef {{ signature: string, count: number, nodes: number, clusters: string[], last_unix_ms: number?, cause: string,
  *   known_issue: string }} Crash
- * @typedef {{ id: number, victim: string, kind: string, open: boolean, drill: boolean, opened_unix_ms: number?, cause: string }} Incident
+ * @typedef {{ id: number, victim: string, kind: string, open: boolean, drill: boolean, opened_unix_ms: number?, cause: string,
+ *   active?: boolean }} Incident
  * @typedef {{ clusters: Cluster[], crashes: Crash[], omitted_crashes: number }} Status
  * @typedef {{ events: { cluster: string, stale: boolean, incident: Incident }[], more: boolean, omitted_incidents: number }} Events
  */
@@ -23,7 +25,6 @@ const levels = { ok: "Good", warning: "Weak", stale: "Bad", invalid: "Bad" };
 let enabled = null;
 /** @type {{ status: Status, events: Events, signature: string, readAt: number }?} */
 let shown = null;
-let signature = "";
 let trouble = "";
 let isLoading = false;
 let nextLoad = 0;
@@ -44,7 +45,7 @@ async function load() {
       enabled = await read("enabled");
       nextLoad = 0;
     } else {
-      const asked = signature;
+      const asked = filters("signature").signature;
       const [status, events] = await Promise.all([read("status"), read(`events?signature=${encodeURIComponent(asked)}`)]);
       shown = { status, events, signature: asked, readAt: Date.now() };
     }
@@ -64,7 +65,7 @@ export function hasFleet() {
 
 /** @param {string} wanted */
 function filter(wanted) {
-  signature = wanted;
+  setFilters({ signature: wanted });
   nextLoad = 0;
   changed();
 }
@@ -110,7 +111,7 @@ const clusterTable = (clusters) =>
 function crashTable({ crashes, omitted_crashes: omitted }) {
   if (!crashes.length) return empty("No incident has a crash signature.");
   const rows = crashes.slice(0, crashesShown).map((crash) => {
-    const isChosen = crash.signature === signature;
+    const isChosen = crash.signature === filters("signature").signature;
     const rest = crash.clusters.length - namesShown;
     return row(
       h(
@@ -140,7 +141,7 @@ function incidentTable({ events, more, omitted_incidents: omitted }) {
       dateTime(incident.opened_unix_ms) || null,
       incident.victim,
       label(incident.kind) + (incident.drill ? " (drill)" : ""),
-      incident.open ? badge("Bad", stale ? "open (stale)" : "open") : "closed",
+      incident.open || incident.active ? badge("Bad", `${incident.open ? "open" : "active"}${stale ? " (stale)" : ""}`) : "closed",
       excerpt(incident.cause),
     ),
   );

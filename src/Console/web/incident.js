@@ -12,7 +12,7 @@ import { badge, empty, mark, nodeLink } from "./words.js";
 /**
  * @typedef {{ id: number, victim: string, kind: string, level: string, open: boolean, drill: boolean, verdict: string, term: number,
  *   openedUnixMs: number, ending: string, sentence: string, message?: string, cause?: string, causeUnauthenticated?: boolean,
- *   downtimeMs?: number | null, downtimeText?: string, endingText?: string }} Summary
+ *   downtimeMs?: number | null, downtimeText?: string, endingText?: string, active?: boolean }} Summary
  * @typedef {import("./delivery.js").Delivery & { summary: Summary, findings?: import("./evidence.js").Findings }} Whole
  */
 
@@ -54,7 +54,8 @@ function download(one) {
 /** @param {Whole} one */
 function headline(one) {
   const { summary } = one;
-  const standing = summary.open ? " Open." : summary.kind === "condition" ? "" : ` Closed: ${endingOf(summary)}.`;
+  const ending = summary.kind === "condition" ? ` The condition is ${endingOf(summary)}.` : ` Closed: ${endingOf(summary)}.`;
+  const standing = summary.open ? " Open." : ending;
   return h(
     "p",
     { class: `headline ${levelOf(summary).toLowerCase()}` },
@@ -79,7 +80,7 @@ export function Incident({ id }) {
     headline(one),
     trouble && h("p", { class: "stale", role: "status" }, trouble),
     findings ? firstScreen(summary, findings) : summary.message && h("pre", { class: "message" }, summary.message),
-    conditions.length > 0 && [h("h2", null, summary.kind === "condition" ? "Condition" : "Conditions before the failure"), h(ConditionTable, { conditions })],
+    conditions.length > 0 && [h("h2", null, summary.kind === "condition" ? "Condition" : "Conditions before the failure"), h(ConditionTable, { conditions, node: summary.victim })],
     steps.length > 0 && [h("h2", null, "Timeline"), timeline(steps)],
     findings && (findings.missing.length > 0 || findings.attachments.some((text) => text.sha256)) && [h("h2", null, "Evidence"), attachments(id, findings)],
     delivery(one),

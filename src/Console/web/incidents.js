@@ -1,17 +1,18 @@
 import { h } from "./preact.js";
 import { badge, dateTime, duration, empty, nodeLink, table } from "./words.js";
 import { label } from "./labels.js";
+import { filters, setFilters } from "./route.js";
 import { allIncidents, changed, fetchOlder, hostOf, incidentTime, state } from "./store.js";
 
 const rowsAtOnce = 200;
-const filter = { text: "", kind: "", open: "" };
+const currentFilter = () => filters("search", "kind", "state");
 let rowsShown = rowsAtOnce;
 const older = { asking: false, trouble: "" };
 
 /** @typedef {import("./incident.js").Summary} Summary */
 
-/** @param {Summary} one An open drill is no alarm, and a condition's incident is closed while the condition may last. */
-export const levelOf = (one) => ((one.drill && one.open) || one.kind === "condition" ? "Unknown" : one.level);
+/** @param {Summary} one An open drill is no alarm, and an older release does not say whether a condition is active. */
+export const levelOf = (one) => ((one.drill && one.open) || (one.kind === "condition" && one.active === undefined) ? "Unknown" : one.level);
 
 /** @param {Summary} one */
 export const endingOf = (one) => one.endingText ?? label(one.ending);
@@ -35,29 +36,27 @@ function askOlder() {
     .finally(() => {
       older.asking = false;
       changed();
-      searchOlder();
     });
 }
 
 // Who looks for something looks through all that the ledger holds, a page of it at a time.
 function searchOlder() {
-  const isSearch = filter.text.trim() || filter.kind || filter.open;
+  const isSearch = Object.values(currentFilter()).some((value) => value.trim());
   const isMore = state.overview.incidentsHeld > allIncidents().length;
   if (isSearch && isMore && !older.asking && !older.trouble) askOlder();
 }
 
 const set = (name) => (event) => {
-  filter[name] = event.target.value;
+  setFilters({ [name]: event.target.value });
   rowsShown = rowsAtOnce;
   older.trouble = "";
   changed();
-  searchOlder();
 };
 
-function fits(one) {
+function fits(filter, one) {
   if (filter.kind && one.kind !== filter.kind) return false;
-  if (filter.open && (filter.open === "open") !== one.open) return false;
-  const text = filter.text.trim().toLowerCase();
+  if (filter.state && (filter.state === "open") !== Boolean(one.open || one.active)) return false;
+  const text = filter.search.trim().toLowerCase();
   return !text || `${one.id} ${one.victim} ${label(one.kind)} ${one.sentence} ${endingOf(one)} ${one.message ?? ""} ${one.cause ?? ""} ${one.signature ?? ""}`.toLowerCase().includes(text);
 }
 
@@ -68,15 +67,17 @@ const choice = (title, name, options) =>
     title,
     h(
       "select",
-      { value: filter[name], onchange: set(name) },
+      { value: currentFilter()[name], onchange: set(name) },
       options.map(([value, text]) => h("option", { value }, text)),
     ),
   );
 
 export function Incidents() {
+  searchOlder();
   const all = allIncidents();
-  const kinds = [...new Set(all.map((one) => one.kind))].sort();
-  const found = all.filter(fits);
+  const filter = currentFilter();
+  const kinds = [...new Set([filter.kind, ...all.map((one) => one.kind)])].filter(Boolean).sort();
+  const found = all.filter((one) => fits(filter, one));
   const shown = found.slice(0, rowsShown);
   const held = state.overview.incidentsHeld;
   return [
@@ -84,9 +85,9 @@ export function Incidents() {
     h(
       "form",
       { class: "filter", role: "search", onsubmit: (event) => event.preventDefault() },
-      h("label", null, "Search", h("input", { type: "search", value: filter.text, oninput: set("text"), placeholder: "node, kind, ID, cause, signature" })),
+      h("label", null, "Search", h("input", { type: "search", value: filter.search, oninput: set("search"), placeholder: "node, kind, ID, cause, signature" })),
       choice("Kind", "kind", [["", "all"], ...kinds.map((kind) => [kind, label(kind)])]),
-      choice("State", "open", [["", "all"], ["open", "open"], ["closed", "closed"]]),
+      choice("State", "state", [["", "all"], ["open", "open or active"], ["closed", "closed"]]),
     ),
     h(
       "p",

@@ -8,6 +8,7 @@ import { Incidents } from "./incidents.js";
 import { NodeOrList } from "./node.js";
 import { Readiness } from "./readiness.js";
 import { Audit, Elections, Topology } from "./records.js";
+import { pathParts } from "./route.js";
 import { Serial } from "./serial.js";
 import { sessionControls } from "./session.js";
 import { Trends } from "./trends.js";
@@ -33,7 +34,7 @@ const staleAfter = 3000;
 const root = document.getElementById("page");
 
 function place() {
-  const [page = "", number] = location.hash.replace(/^#\/?/, "").split("/");
+  const [page = "", number] = pathParts();
   return { page, id: Number.parseInt(number, 10) };
 }
 

@@ -7,6 +7,7 @@ import { label } from "./labels.js";
 import { Nodes, stateLabel, states } from "./nodes.js";
 import { Polled } from "./polled.js";
 import { nodeFindings } from "./readiness.js";
+import { pathParts } from "./route.js";
 import { Output } from "./serial.js";
 import { badge, dateTime, empty, table } from "./words.js";
 
@@ -16,7 +17,7 @@ import { badge, dateTime, empty, table } from "./words.js";
 /** @typedef {{ unixMs: number, what: string, from: string, to: string }} Change */
 /**
  * @typedef {{ id: number, unixMs: number | null, kind: string | null, drill: boolean, open: boolean, outage: Outage | null, cause: string,
- *   downtimeMs: number | null }} Incident
+ *   downtimeMs: number | null, active?: boolean }} Incident
  */
 /**
  * NodePageView in src/Node/Stats.
@@ -43,12 +44,12 @@ const cells = (...values) => values.map((value) => h("td", { class: "number" }, 
 const incidentRow = (one) =>
   h(
     "tr",
-    { key: one.id },
+    { key: one.id, class: "stacking" },
     cells(
       one.kind ? h("a", { href: `#/incidents/${one.id}` }, one.id) : h("span", { title: "Its details are no longer retained" }, one.id),
       dateTime(one.unixMs),
       one.outage ? outageBadge(one.outage) : `${label(one.kind ?? "")}${one.drill ? " (drill)" : ""}`,
-      one.open && one.outage ? "open" : span(one.downtimeMs),
+      one.active ? badge("Weak", "active") : one.open && one.outage ? "open" : span(one.downtimeMs),
     ),
     h("td", { class: "wide" }, one.cause || "–"),
   );
@@ -158,7 +159,7 @@ class NodePage extends Polled {
     const key = `${view.node?.openIncident} ${view.boots[0]?.startUnixMs}`;
     return [
       summary(view),
-      active.length > 0 && [h("h2", null, "Conditions"), h(ConditionTable, { conditions: active })],
+      active.length > 0 && [h("h2", null, "Conditions"), h(ConditionTable, { conditions: active, node: name })],
       h(Figures, { key, name }),
       h(Listing, { title: "Incidents", heads: ["Id", "Time", "Kind", "Downtime", "Cause"], rows: view.incidents.map(incidentRow) }),
       h(Listing, { title: "Kernel and firmware changes", heads: ["Time", "What", "From", "To"], rows: view.changes.map(changeRow) }),
@@ -189,6 +190,6 @@ class NodePage extends Polled {
 
 /** #/nodes/STATE is the filtered list. */
 export function NodeOrList() {
-  const name = location.hash.split("/")[2];
+  const name = pathParts()[1];
   return name && !states.includes(name) ? h(NodePage, { key: name, name }) : Nodes();
 }

@@ -1,15 +1,16 @@
-// The node list (#/nodes or #/nodes/STATE), and the overview's summary of the agents. The server filters and pages.
+// The node list (#/nodes?FILTERS or #/nodes/STATE), and the overview's summary of the agents. The server filters and pages.
 import { h } from "./preact.js";
 import { nodeFlags } from "./conditions.js";
 import { label } from "./labels.js";
 import { Polled } from "./polled.js";
+import { filters, pathParts, setFilters } from "./route.js";
 import { badge, empty, nodeLink, table } from "./words.js";
 
 /** @typedef {{ state: string, level: string, count: number, hosts: string }} Group */
 /**
  * @typedef {{ name: string, role: string, level: string, state: string, addresses: string[], kernel: string,
  *   panicReporting: string, labels: string[], openIncident?: number, quarantined?: boolean, conditions?: import("./conditions.js").Condition[],
- *   maintenance?: { id: number, hosts: string, untilUnixMs: number, by: string, why: string } | null }} NodeRow
+ *   maintenance?: { id: number, hosts: string, untilUnixMs: number, by: string, why: string } | null, muted?: string }} NodeRow
  */
 /** @typedef {{ nodes: NodeRow[], states: Group[], more: boolean }} Page */
 
@@ -38,47 +39,59 @@ export function agentSummary(agents) {
   );
 }
 
+/** @param {import("preact").ComponentChildren} content A phone leaves an empty cell out. */
+const optionalCell = (content) => h("td", { class: content ? null : "none" }, content || "–");
+
 /** @param {NodeRow} node */
 const nodeRow = (node) =>
   h(
     "tr",
-    { key: node.name },
+    { key: node.name, class: "stacking" },
     h("td", { class: "short" }, nodeLink(node.name)),
     h("td", null, node.role),
     h("td", null, badge(node.level, stateLabel(node.state))),
-    h("td", null, node.conditions?.length || node.maintenance ? nodeFlags(node) : "–"),
+    optionalCell(nodeFlags(node).length > 0 && nodeFlags(node)),
     h("td", null, node.addresses.join(", ")),
-    h("td", null, node.kernel || "–"),
+    optionalCell(node.kernel),
     h("td", null, stateLabel(node.panicReporting)),
-    h("td", null, node.labels.join(", ") || "–"),
-    h("td", { class: "number" }, node.openIncident ? h("a", { href: `#/incidents/${node.openIncident}` }, node.openIncident) : "–"),
+    optionalCell(node.labels.join(", ")),
+    optionalCell(node.openIncident && h("a", { href: `#/incidents/${node.openIncident}` }, node.openIncident)),
   );
 
-/** @extends {Polled<{ initialState: string }, Page>} */
+/** @extends {Polled<{}, Page>} */
 class NodeList extends Polled {
-  /** @type {Record<string, string>} */
-  filter = { hosts: "", label: "", role: "", severity: "", state: this.props.initialState };
-  /** @type {string[]} The last name of each earlier page. */
-  cursors = [];
+  /** The last name of each earlier page, and the address whose pages these are. */
+  paging = { hash: "", cursors: /** @type {string[]} */ ([]) };
+
+  /** @returns {Record<string, string>} */
+  get filter() {
+    const filter = filters("hosts", "label", "role", "severity", "state");
+    return { ...filter, state: filter.state || (pathParts()[1] ?? "") };
+  }
+
+  get cursors() {
+    return this.paging.hash === location.hash ? this.paging.cursors : [];
+  }
 
   path() {
-    return `nodes?${new URLSearchParams({ ...this.filter, after: this.cursors.at(-1) ?? "" })}`;
+    const trimmed = Object.entries(this.filter).map(([name, value]) => [name, value.trim()]);
+    return `nodes?${new URLSearchParams([...trimmed, ["after", this.cursors.at(-1) ?? ""]])}`;
   }
 
   /** @param {string[]} cursors */
   turn(cursors) {
-    this.cursors = cursors;
+    this.paging = { hash: location.hash, cursors };
     this.load();
   }
 
   form() {
     /** @type {(name: string) => (event: Event) => void} */
     const set = (name) => (event) => {
-      this.filter[name] = /** @type {HTMLInputElement} */ (event.target).value.trim();
+      setFilters({ ...this.filter, [name]: /** @type {HTMLInputElement} */ (event.target).value }, "#/nodes");
       this.turn([]);
     };
     /** @type {(title: string, name: string, placeholder: string) => import("preact").ComponentChild} */
-    const input = (title, name, placeholder) => h("label", null, title, h("input", { type: "search", placeholder, oninput: set(name) }));
+    const input = (title, name, placeholder) => h("label", null, title, h("input", { type: "search", value: this.filter[name], placeholder, oninput: set(name) }));
     /** @type {(title: string, name: string, values: string[]) => import("preact").ComponentChild} */
     const choice = (title, name, values) =>
       h(
@@ -121,7 +134,4 @@ class NodeList extends Polled {
   }
 }
 
-export function Nodes() {
-  const initialState = states.find((name) => location.hash === `#/nodes/${name}`) ?? "";
-  return h(NodeList, { key: initialState, initialState });
-}
+export const Nodes = () => h(NodeList, null);

@@ -10,6 +10,7 @@ import { allIncidents, incidentTime, state } from "./store.js";
 
 const openShown = 6;
 const recentShown = 3;
+const mutesShown = 3;
 const recentMs = 86_400_000;
 const urgency = ["Bad", "Weak", "Unknown"];
 
@@ -55,6 +56,17 @@ function recentFailures() {
   );
 }
 
+/** @param {{ id: number, subject: string, untilUnixMs: number, by: string, why: string }[]} [all] Absent if the serving node runs an older release. */
+function mutes(all = []) {
+  const items = all
+    .slice(0, mutesShown)
+    .map((one) =>
+      h("li", { key: one.id }, mark("Unknown"), ` Muted: ${one.subject} until ${dateTime(one.untilUnixMs)} (${[one.by, one.why].filter(Boolean).join(": ")})`),
+    );
+  const more = all.length > mutesShown && h("li", { class: "note" }, `and ${all.length - mutesShown} more; see rasctl mute list`);
+  return all.length > 0 && h("ul", { class: "problems", "aria-label": "Mutes and maintenance" }, items, more);
+}
+
 export function Overview() {
   const o = state.overview;
   const quorum = o.quorum.canLose < 0 ? "Bad" : o.quorum.canLose === 0 ? "Weak" : "Good";
@@ -71,6 +83,7 @@ export function Overview() {
     ),
     o.agents?.coverage && h("p", { class: "lead coverage" }, h("strong", null, "Coverage: "), o.agents.coverage),
     problems(o.problems),
+    mutes(o.mutes),
     o.otherVersions && h("p", { class: "versions" }, badge("Weak", o.otherVersions)),
     o.clockDifferences && h("p", { class: "versions" }, badge("Weak", o.clockDifferences)),
     h(Site, { members: o.members, hasAgents: Boolean(o.agents), open: openIncidents(), recent: recentFailures() }),

@@ -4,7 +4,7 @@ import { get, state } from "./store.js";
 const refreshMs = 2000;
 
 /**
- * A component that reads `path()` of the API while it is shown, and at once after an operator action.
+ * A component that reads `path()` of the API while it is shown, and at once after an operator action or when the path changes.
  * @template Props, Data
  * @extends {Component<Props, { data: Data | null, problem: string }>}
  */
@@ -16,6 +16,7 @@ export class Polled extends Component {
   requests = 0;
   timer = 0;
   text = "";
+  pathLoaded = "";
   actionsSeen = state.actionsDone;
 
   /** @returns {string} */
@@ -33,7 +34,7 @@ export class Polled extends Component {
   }
 
   componentDidUpdate() {
-    if (this.actionsSeen !== state.actionsDone) this.load();
+    if (this.actionsSeen !== state.actionsDone || this.pathLoaded !== this.path()) this.load();
   }
 
   componentWillUnmount() {
@@ -44,6 +45,7 @@ export class Polled extends Component {
   async load() {
     clearTimeout(this.timer);
     this.actionsSeen = state.actionsDone;
+    this.pathLoaded = this.path();
     const request = ++this.requests;
     let delay = refreshMs;
     try {

@@ -5,6 +5,7 @@ import { HeatMap, groupTitle, heats, swatch } from "./heatmap.js";
 import { label } from "./labels.js";
 import { stateLabel } from "./nodes.js";
 import { Polled } from "./polled.js";
+import { filters, setFilters } from "./route.js";
 import { badge, mark, nodeLink } from "./words.js";
 
 /**
@@ -17,8 +18,7 @@ import { badge, mark, nodeLink } from "./words.js";
 /** @type {Record<string, string>} */
 const railMarks = { heard: "Good", itself: "Good", "not heard": "Bad", refused: "Bad" };
 
-// Outlives the component, so that the way back from a node finds the same view.
-const filter = { search: "", by: "" };
+const filter = () => filters("search", "by");
 
 /** @param {NodeRow} node */
 const impairedReporting = ({ state, panicReporting }) =>
@@ -83,12 +83,12 @@ const attention = ({ attention: nodes, attentionCount }) =>
 /** @extends {Polled<{ members: Member[], hasAgents: boolean, open: import("preact").ComponentChildren, recent: import("preact").ComponentChildren }, SiteView>} */
 export class Site extends Polled {
   path() {
-    return `site?${new URLSearchParams(filter)}`;
+    return `site?${new URLSearchParams(filter())}`;
   }
 
-  /** @param {Partial<typeof filter>} change */
+  /** @param {Record<string, string>} change */
   choose(change) {
-    Object.assign(filter, change);
+    setFilters(change);
     this.forceUpdate();
     this.load();
   }
@@ -100,9 +100,9 @@ export class Site extends Polled {
     return h(
       "form",
       { class: "filter", role: "search", onsubmit: (/** @type {Event} */ event) => event.preventDefault() },
-      h("label", null, "Find nodes", h("input", { type: "search", value: filter.search, oninput: set("search"), placeholder: "cn[1-64], rack=r12, oops, a kernel" })),
+      h("label", null, "Find nodes", h("input", { type: "search", value: filter().search, oninput: set("search"), placeholder: "cn[1-64], rack=r12, oops, a kernel" })),
       site && site.keys.length > 1 &&
-        h("label", null, "Group by", h("select", { value: filter.by || site.by, onchange: set("by") }, site.keys.map((value) => h("option", { value }, value)))),
+        h("label", null, "Group by", h("select", { value: filter().by || site.by, onchange: set("by") }, site.keys.map((value) => h("option", { value }, value)))),
     );
   }
 
@@ -116,18 +116,18 @@ export class Site extends Polled {
           h("button", { key: name, type: "button", onclick: () => this.narrow(name) }, swatch(name), ` ${counts[at].toLocaleString("en")} ${name}`),
       ),
       h("span", { role: "status" }, found < total && `${found} of ${total} nodes match.`),
-      filter.search && h("button", { type: "button", onclick: () => this.choose({ search: "" }) }, "Show all"),
+      filter().search && h("button", { type: "button", onclick: () => this.choose({ search: "" }) }, "Show all"),
     ];
   }
 
   /** @param {string} term */
-  narrow = (term) => this.choose({ search: [...new Set([...filter.search.split(" "), term])].join(" ").trim() });
+  narrow = (term) => this.choose({ search: [...new Set([...filter().search.split(" "), term])].join(" ").trim() });
 
   /** @param {SiteView | null} site Null: still loading, or the serving node runs an older release. */
   map(site) {
     const { members, hasAgents } = this.props;
     if (site && !site.nodes.length) return site.groups.length > 0 && h(HeatMap, { groups: site.groups, by: site.by, onPick: this.narrow });
-    const groups = site?.groups ?? (hasAgents || filter.search ? [] : [{ name: "", nodes: members.map((one) => one.name), cells: "" }]);
+    const groups = site?.groups ?? (hasAgents || filter().search ? [] : [{ name: "", nodes: members.map((one) => one.name), cells: "" }]);
     return groups.map((group) => [
       site?.by && h("h3", null, groupTitle(site.by, group)),
       h(

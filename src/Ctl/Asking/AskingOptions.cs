@@ -10,7 +10,8 @@ internal sealed class AskingOptions
 {
     private const string TopologyPathDefault = "/etc/clusterras/topology.json";
     private const string NoCredentials = "none";
-    private const int TimeoutMsDefault = 5000;
+
+    private static readonly TimeSpan TimeoutDefault = TimeSpan.FromSeconds(5);
 
     private readonly Option<string?> topology = new("--topology")
     {
@@ -41,12 +42,17 @@ internal sealed class AskingOptions
         Description = "JSON on one line; field names as in proto/clusterras/v1/cluster.proto",
         Recursive = true,
     };
-    private readonly Option<int?> timeoutMs = WholeNumber.Option("--timeout", "MS", 1, 3_600_000);
+    private readonly Option<TimeSpan> timeout = SpanArgument.Option(
+        "--timeout",
+        TimeSpan.FromMilliseconds(1),
+        TimeSpan.FromHours(1),
+        ("--timeout", "ms")
+    );
 
     public AskingOptions()
     {
-        timeoutMs.Description = $"Total time to wait for a response. Default: {TimeoutMsDefault}";
-        timeoutMs.Recursive = true;
+        timeout.Description = "Total time to wait for a response; a plain number is milliseconds. Default: 5s";
+        timeout.Recursive = true;
     }
 
     public void AddTo(RootCommand root)
@@ -56,7 +62,7 @@ internal sealed class AskingOptions
         root.Add(address);
         root.Add(credentials);
         root.Add(json);
-        root.Add(timeoutMs);
+        root.Add(timeout);
     }
 
     /// <summary>True: the answer is for a program.</summary>
@@ -106,7 +112,7 @@ internal sealed class AskingOptions
 
     /// <summary>How long to wait for an answer.</summary>
     public TimeSpan Within(ParseResult parsed) =>
-        TimeSpan.FromMilliseconds(parsed.GetValue(timeoutMs) ?? TimeoutMsDefault);
+        parsed.GetValue(timeout) is { Ticks: > 0 } given ? given : TimeoutDefault;
 
     /// <summary>This machine's agent, unless the command line, the environment or a client bundle leads to a cluster; otherwise null.</summary>
     public OnAgent.LocalAgent? LocalAgent(ParseResult parsed, Surroundings surroundings)
@@ -190,6 +196,7 @@ internal sealed class AskingOptions
         map.FindHost(name)
         ?? throw RefusedException.Usage(
             $"--node: {path} has no node \"{name}\"; it has {string.Join(", ", map.Nodes.Select(n => n.Name))}."
+                + (Spelling.Closest(name, map.Nodes.Select(n => n.Name)) is { } near ? $" Did you mean {near}?" : "")
                 + (
                     map.Tuning[ClusterOption.AgentPort] == 0
                         ? ""

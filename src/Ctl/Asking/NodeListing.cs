@@ -24,7 +24,7 @@ internal static class NodeListing
                 .CallAsync(
                     (_, options) => client.ListNodesAsync(request, options),
                     TimeSpan.Zero,
-                    "check the cluster: rasctl status",
+                    filter.Strict ? "rasctl nodes lists every node" : "check the cluster: rasctl status",
                     stop
                 )
                 .ConfigureAwait(false);
@@ -36,7 +36,7 @@ internal static class NodeListing
                 return page;
             }
 
-            request.After = nodes[^1].Name;
+            (request.After, request.Strict) = (nodes[^1].Name, false);
         }
     }
 }

@@ -11,6 +11,15 @@ internal static class WholeNumber
     public static Option<int?> Option(string name, string helpName, int min, int max) =>
         new(name) { HelpName = helpName, CustomParser = result => (int?)Parse(result, name, min, max) };
 
+    /// <summary><c>--count</c>, which limits the rows of every list.</summary>
+    /// <param name="alias">The name that this command had for it first.</param>
+    public static Option<int?> Count(int min, int max, string alias)
+    {
+        var option = Option("--count", "N", min, max);
+        option.Aliases.Add(alias);
+        return option;
+    }
+
     /// <summary>An argument that must be there.</summary>
     public static Argument<long> Argument(string name) =>
         new(name) { HelpName = name, CustomParser = result => Parse(result, name, 1, long.MaxValue) };
@@ -26,6 +35,7 @@ internal static class WholeNumber
             }
         }
 
+        name = (result.Parent as OptionResult)?.IdentifierToken?.Value ?? name;
         var range = max == long.MaxValue ? "a whole number from " + min : $"{min} to {max}";
         result.AddError(string.Create(CultureInfo.InvariantCulture, $"{name} takes {range}, not \"{text}\"."));
         return min;

@@ -98,7 +98,7 @@ internal static class AuditCommand
             sheet.Add(
                 $"{act.LogIndex}",
                 $"{act.Term}",
-                NameOf(act).Replace('_', ' '),
+                act.Action.Length > 0 ? NameOf(act).Replace('_', ' ') : EnumNames.Text(act.Kind),
                 About(act),
                 Printable.Of(act.By),
                 act.HasSaidUnixMs ? Spans.Time(act.SaidUnixMs) : "",

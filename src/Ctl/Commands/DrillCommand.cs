@@ -28,19 +28,24 @@ internal static class DrillCommand
             Description =
                 $"The node that the event is about, or a host list of up to {VictimsMax} that are drilled in turn",
         };
-        var windowMs = WholeNumber.Option("--window-ms", "N", 1, Limits.WindowMsMax);
-        windowMs.Description = "Time allowed for the ack, in milliseconds. Default: no window";
+        var window = SpanArgument.Option(
+            "--window",
+            TimeSpan.FromMilliseconds(1),
+            TimeSpan.FromMilliseconds(Limits.WindowMsMax),
+            ("--window-ms", "ms")
+        );
+        window.Description = "Time allowed for the ack, such as 35s. Default: no window";
         var text = new Option<string?>("--text") { Description = "Message to store with the event", HelpName = "TEXT" };
-        var command = new Command(EnumNames.Word(kind), says) { victim, windowMs, text };
+        var command = new Command(EnumNames.Word(kind), says) { victim, window, text };
         command.SetAction(
             async (parsed, stop) =>
             {
                 var hosts = parsed.GetValue(victim) ?? "";
                 var victims = hosts.AsSpan().ContainsAny('[', ',') ? HostArgument.Expand(hosts, VictimsMax) : [hosts];
                 var request = new DrillRequest { Kind = kind, Text = parsed.GetValue(text) ?? "" };
-                if (parsed.GetValue(windowMs) is { } window)
+                if (parsed.GetValue(window) is { Ticks: > 0 } span)
                 {
-                    request.WindowMs = (ulong)window;
+                    request.WindowMs = (ulong)span.TotalMilliseconds;
                 }
 
                 using var asked = await Reach

@@ -11,23 +11,33 @@ internal static class EventsCloseCommand
     {
         var id = WholeNumber.Argument("ID");
         id.Description = "Incident ID from rasctl events list";
-        var by = new Option<string?>("--by")
-        {
-            Description = "Operator name for the audit log. Default: current user",
-            HelpName = "NAME",
-        };
-        var command = new Command("close", "Close an open incident.") { id, by };
+        var signing = new Signing();
+        var command = new Command("close", "Close an open incident.") { id };
+        signing.AddTo(command);
         command.SetAction(
             async (parsed, stop) =>
             {
                 var request = new CloseIncidentRequest
                 {
                     Id = (ulong)parsed.GetValue(id),
-                    By = parsed.GetValue(by) ?? OperatorName.OfThisProcess(),
+                    By = signing.By(parsed),
+                    Why = signing.Why(parsed),
                 };
                 using var asked = await Reach
                     .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
+
+                // An older server would close the incident and drop the reason.
+                if (
+                    request.Why.Length > 0
+                    && (asked.Status.FeatureLevel?.Level ?? 0) < Protocol.FeatureLevels.Inventory
+                )
+                {
+                    throw RefusedException.No(
+                        $"--why: {Protocol.FeatureLevels.Refusal(Protocol.FeatureLevels.Inventory)}, or leave it out."
+                    );
+                }
+
                 var reply = await asked
                     .CallAsync(
                         (client, options) => client.CloseIncidentAsync(request, options),

@@ -18,7 +18,7 @@ internal static class EventsListCommand
     private const int PageCountMax = 100;
     private const ulong OldMs = 10_000;
 
-    public static Command Create(AskingOptions asking, Surroundings surroundings)
+    public static Command Create(string word, string description, AskingOptions asking, Surroundings surroundings)
     {
         var open = new Option<bool>("--open") { Description = "Only open incidents" };
         var closed = new Option<bool>("--closed") { Description = "Only closed incidents" };
@@ -49,7 +49,7 @@ internal static class EventsListCommand
             Description = "Only incidents in which this Slurm job, pod or systemd unit was running or lost",
             HelpName = "ID",
         };
-        var command = new Command("list", "List incidents, newest first.")
+        var command = new Command(word, description)
         {
             open,
             closed,
@@ -74,11 +74,6 @@ internal static class EventsListCommand
                 if (parsed.GetValue(since) > parsed.GetValue(until))
                 {
                     throw RefusedException.Usage("--since is later than --until; swap them.");
-                }
-
-                if (parsed.GetValue(job) is { } name && string.IsNullOrWhiteSpace(name))
-                {
-                    throw RefusedException.Usage("--job is empty; give a job ID, a pod or a unit.");
                 }
 
                 var filter = new IncidentFilter(
@@ -109,6 +104,11 @@ internal static class EventsListCommand
                 }
 
                 Write(asking.IsJson(parsed), surroundings, asked, reply, filter.Job);
+                if (parsed.GetValue(open) && !asking.IsJson(parsed))
+                {
+                    NoteConditions(surroundings, asked.Status);
+                }
+
                 return ExitCode.Done;
             }
         );
@@ -158,6 +158,18 @@ internal static class EventsListCommand
         }
 
         return all;
+    }
+
+    // A condition's incident is closed from the start, so "no incidents" must not pass for "nothing is wrong".
+    private static void NoteConditions(Surroundings surroundings, Status status)
+    {
+        if (status.Conditions.FirstOrDefault() is { Latest.Severity: > ConditionSeverity.Info } worst)
+        {
+            var example = $"{EnumNames.Word(worst.Latest.Severity)} {worst.Latest.Type} on {worst.Hosts}";
+            surroundings.Note(
+                Printable.Of($"the cluster has active conditions, such as {example}; see rasctl nodes conditions.")
+            );
+        }
     }
 
     private static void Write(

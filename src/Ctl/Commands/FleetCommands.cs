@@ -48,7 +48,7 @@ internal sealed class FleetCommands(AskingOptions asking, Surroundings surroundi
         var signature = new Option<string?>("--signature")
         {
             Description = "Only crash signatures that start with this",
-            HelpName = "TEXT",
+            HelpName = "HEX",
         };
         string[] kinds = [.. Enum.GetValues<Wire.V1.EventKind>().Select(EnumNames.Word).Where(name => name.Length > 0)];
         var kind = new Option<string[]>("--kind")

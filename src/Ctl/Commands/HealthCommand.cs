@@ -116,9 +116,12 @@ internal static class HealthCommand
             var count = status.Members.Count + (status.Agents?.Count ?? 0);
             var up = status.Coverage?.Up ?? count;
             var away = up < count ? $", {count - up} away as planned" : "";
+
+            // Monitoring systems often show only this line.
+            var muted = status.Mutes.Any(Views.MuteMessages.CoversEverything) ? "; all notifications are muted" : "";
             page.Line(
                 Printable.Of(
-                    $"OK: master is {new NodeNames(status).Of(status.Master)}, {up} of {count} nodes up{away}"
+                    $"OK: master is {new NodeNames(status).Of(status.Master)}, {up} of {count} nodes up{away}{muted}"
                 ),
                 Tone.Good
             );
@@ -126,6 +129,7 @@ internal static class HealthCommand
 
         Write(page, problems);
         NodesText.WriteCoverage(page, status, "coverage:");
+        MuteText.WriteActive(page, status.Mutes, "muted: ");
     }
 
     private static void Write(Page page, List<HealthProblem> problems)
@@ -153,5 +157,6 @@ internal static class HealthCommand
             NodesJson.Write(json, status.Agents);
             NodesJson.Write(json, status.Coverage);
             WriteProblems(json, problems);
+            json.List("mutes", status.Mutes, MuteJson.Write);
         });
 }

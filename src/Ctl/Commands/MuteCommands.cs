@@ -7,7 +7,7 @@ using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Commands;
 
-/// <summary><c>rasctl mute add|list|end</c> and <c>rasctl maintenance NODE</c>: what people want no notices of.</summary>
+/// <summary><c>rasctl mute add|list|end</c>: what people want no notices of.</summary>
 internal static class MuteCommands
 {
     private static readonly (string Word, EventKind Kind)[] Kinds =
@@ -23,36 +23,11 @@ internal static class MuteCommands
             End(asking, surroundings),
         };
 
-    public static Command Maintenance(AskingOptions asking, Surroundings surroundings)
-    {
-        var node = new Argument<string>("NODE")
-        {
-            Description = "The node under maintenance, or a host list such as cn[001-100]",
-        };
-        var span = SpanOption();
-        var signing = new Signing();
-        var command = new Command("maintenance", "Mute a node's notifications during planned work.") { node, span };
-        signing.AddTo(command);
-        command.SetAction(
-            (parsed, stop) =>
-                AskAsync(
-                    new Mute { NodeName = parsed.GetRequiredValue(node), Maintenance = true },
-                    parsed.GetRequiredValue(span),
-                    signing,
-                    parsed,
-                    asking,
-                    surroundings,
-                    stop
-                )
-        );
-        return command;
-    }
-
     private static Command Add(AskingOptions asking, Surroundings surroundings)
     {
         var node = new Option<string?>("--node")
         {
-            Description = "Mute only this node or host list. Default: all",
+            Description = "Mute only this node or host list",
             HelpName = "NODE",
         };
         var kinds = new Option<string[]>("--kind")
@@ -62,20 +37,55 @@ internal static class MuteCommands
             HelpName = "KIND",
         };
         kinds.AcceptOnlyFromAmong([.. Kinds.Select(kind => kind.Word)]);
+        var all = new Option<bool>("--all")
+        {
+            Description = "Mute every node. Needed if neither --node nor --kind is given",
+        };
         var span = SpanOption();
+        span.Required = true;
         var signing = new Signing();
-        var command = new Command("add", "Mute notifications for matching incidents.") { node, kinds, span };
+        var command = new Command("add", "Mute notifications for matching incidents.") { node, kinds, all, span };
         signing.AddTo(command);
         command.SetAction(
-            (parsed, stop) =>
+            async (parsed, stop) =>
             {
-                var mute = new Mute { NodeName = parsed.GetValue(node) ?? "" };
+                if (parsed.GetValue(all) && parsed.GetValue(node) is not null)
+                {
+                    throw RefusedException.Usage("give either --node or --all.");
+                }
+
+                var mute = new Mute
+                {
+                    NodeName = parsed.GetValue(node) is { } hosts ? HostArgument.Checked(hosts) : "",
+                };
                 mute.Kinds.AddRange(
                     (parsed.GetValue(kinds) ?? [])
                         .Distinct()
                         .Select(word => Array.Find(Kinds, kind => kind.Word == word).Kind)
                 );
-                return AskAsync(mute, parsed.GetRequiredValue(span), signing, parsed, asking, surroundings, stop);
+                using var asked = await Reach
+                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
+                    .ConfigureAwait(false);
+
+                // In a cluster of one node there is nothing to choose from.
+                var nodeCount = asked.Status.Members.Count + (asked.Status.Agents?.Count ?? 0);
+                if (MuteMessages.CoversEverything(mute) && !parsed.GetValue(all) && nodeCount != 1)
+                {
+                    throw RefusedException.Usage(
+                        $"this would mute every notification of all {nodeCount} nodes.\n  choose with --node or --kind, or confirm with --all"
+                    );
+                }
+
+                (mute.By, mute.Why) = (signing.By(parsed), signing.Why(parsed));
+                return await StartAsync(
+                        asked,
+                        mute,
+                        parsed.GetRequiredValue(span),
+                        asking.IsJson(parsed),
+                        surroundings,
+                        stop
+                    )
+                    .ConfigureAwait(false);
             }
         );
         return command;
@@ -90,14 +100,7 @@ internal static class MuteCommands
                 using var asked = await Reach
                     .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
-                var reply = await asked
-                    .CallAsync(
-                        (client, options) => client.ListMutesAsync(new ListMutesRequest(), options),
-                        TimeSpan.Zero,
-                        "check the cluster: rasctl status",
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                var reply = await asked.ListMutesAsync(stop).ConfigureAwait(false);
                 if (asking.IsJson(parsed))
                 {
                     await surroundings.Out.WriteLineAsync(MuteJson.Of(asked.Name, reply)).ConfigureAwait(false);
@@ -132,14 +135,7 @@ internal static class MuteCommands
                 using var asked = await Reach
                     .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
-                await asked
-                    .CallAsync(
-                        (client, options) => client.UnmuteAsync(request, options),
-                        TimeSpan.Zero,
-                        "check the active mutes: rasctl mute list",
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                await asked.UnmuteAsync(request, stop).ConfigureAwait(false);
                 if (asking.IsJson(parsed))
                 {
                     await surroundings
@@ -157,45 +153,32 @@ internal static class MuteCommands
         return command;
     }
 
-    private static Option<TimeSpan> SpanOption()
+    public static Option<TimeSpan> SpanOption()
     {
         var span = SpanArgument.Option("--for", TimeSpan.FromDays(366));
         span.Description = "Duration, such as 90s, 30m, 2h or 1d";
-        span.Required = true;
         return span;
     }
 
-    private static async Task<int> AskAsync(
+    /// <summary>Commits the mute, whose selection the caller has checked, and prints it.</summary>
+    public static async Task<int> StartAsync(
+        ReachedNode asked,
         Mute mute,
         TimeSpan span,
-        Signing signing,
-        ParseResult parsed,
-        AskingOptions asking,
+        bool isJson,
         Surroundings surroundings,
         CancellationToken stop
     )
     {
         mute.UntilUnixMs = (ulong)(surroundings.Clock.GetUtcNow() + span).ToUnixTimeMilliseconds();
-        mute.By = signing.By(parsed);
-        mute.Why = signing.Why(parsed);
-        using var asked = await Reach
-            .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-            .ConfigureAwait(false);
-        var reply = await asked
-            .CallAsync(
-                (client, options) => client.MuteAsync(new MuteRequest { Mute = mute }, options),
-                TimeSpan.Zero,
-                "check the active mutes: rasctl mute list",
-                stop
-            )
-            .ConfigureAwait(false);
-        if (asking.IsJson(parsed))
+        var started = await asked.MuteAsync(mute, stop).ConfigureAwait(false);
+        if (isJson)
         {
-            await surroundings.Out.WriteLineAsync(MuteJson.Of(reply.Mute)).ConfigureAwait(false);
+            await surroundings.Out.WriteLineAsync(MuteJson.Of(started)).ConfigureAwait(false);
         }
         else
         {
-            MuteText.Write(Page.On(surroundings), reply.Mute);
+            MuteText.Write(Page.On(surroundings), started);
         }
 
         return ExitCode.Done;

@@ -32,9 +32,10 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
     {
         var nodes = new NodesListCommand(asking, surroundings).Create(
             "nodes",
-            "List, add, label, quarantine and remove servers and agents."
+            "List, show, add, label, quarantine and remove servers and agents."
         );
         nodes.Add(new NodesListCommand(asking, surroundings).Create("list", "The same as rasctl nodes."));
+        nodes.Add(NodesShowCommand.Create(asking, surroundings));
         nodes.Add(new NodesAddCommand(asking, surroundings).Create());
         nodes.Add(Label());
         nodes.Add(
@@ -139,7 +140,7 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
     {
         var hosts = Hosts();
         var type = new Option<string?>("--type") { Description = "Only this type", HelpName = "TYPE" };
-        var subject = new Option<string?>("--subject") { Description = "Only this subject", HelpName = "TEXT" };
+        var subject = new Option<string?>("--subject") { Description = "Only this subject", HelpName = "SUBJECT" };
         var signing = new Signing();
         var command = new Command(
             "clear",
@@ -205,11 +206,6 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                     By = signing.By(parsed),
                     Why = signing.Why(parsed),
                 };
-                if (parsed.GetValue(address) is "")
-                {
-                    throw RefusedException.Usage("--address is empty; expected an IP address.");
-                }
-
                 var reply = await CallAsync(
                         parsed,
                         (client, options) => client.ApproveJoinsAsync(request, options),

@@ -63,7 +63,7 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
         Description = "Only agents that report this health problem, such as agents_calls_failing",
         HelpName = "CODE",
     };
-    private readonly Option<int?> limit = WholeNumber.Option("--limit", "N", 1, LimitMax);
+    private readonly Option<int?> limit = WholeNumber.Count(1, LimitMax, "--limit");
     private readonly Option<bool> hostList = new("--hostlist")
     {
         Description = "Print all matching names as one host list",
@@ -104,6 +104,26 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
             ? new() { Key = parts[0], Value = parts.ElementAtOrDefault(1) ?? "" }
             : throw RefusedException.Usage($"--label takes KEY or KEY=VALUE, not {Spelling.Shown(text)}.");
 
+    // The parser takes a misspelt subcommand for a host name.
+    private static async Task<ListNodesReply> ListAsync(
+        ReachedNode asked,
+        ListNodesRequest request,
+        int wanted,
+        Command command,
+        CancellationToken stop
+    )
+    {
+        try
+        {
+            return await asked.ListNodesAsync(request, wanted, stop).ConfigureAwait(false);
+        }
+        catch (RefusedException refusal)
+            when (Spelling.Closest(request.Hosts, command.Subcommands.Select(static child => child.Name)) is { } near)
+        {
+            throw RefusedException.No($"{refusal.Message}\n  did you mean rasctl nodes {near}?");
+        }
+    }
+
     private async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
     {
         var request = new ListNodesRequest
@@ -116,12 +136,13 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
             Severity = Severities.GetValueOrDefault(parsed.GetValue(severity) ?? (listsConditions ? "info" : "")),
             Problem = parsed.GetValue(problem) ?? "",
             ConditionType = parsed.GetValue(type) ?? "",
+            Strict = true,
         };
         var wanted = parsed.GetValue(limit) ?? (parsed.GetValue(hostList) ? LimitMax : LimitDefault);
         using var asked = await Reach
             .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
             .ConfigureAwait(false);
-        var reply = await asked.ListNodesAsync(request, wanted, stop).ConfigureAwait(false);
+        var reply = await ListAsync(asked, request, wanted, parsed.CommandResult.Command, stop).ConfigureAwait(false);
         if (request.Problem.Length > 0 && reply.Nodes.Any(node => !node.Problems.Contains(request.Problem)))
         {
             throw RefusedException.No($"{asked.Title} runs an older release, which does not know --problem.");
@@ -138,6 +159,10 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
             surroundings.Out.WriteLine(
                 asking.IsJson(parsed) ? NodesJson.Of(list, (uint)reply.Nodes.Count) : Printable.Of(list)
             );
+            if (reply.Nodes.Count == 0)
+            {
+                surroundings.Note("no node matches, so the host list is empty.");
+            }
         }
         else if (asking.IsJson(parsed))
         {
@@ -154,7 +179,7 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
 
         if (reply.More && !asking.IsJson(parsed))
         {
-            surroundings.Note($"showing the first {reply.Nodes.Count}; use --limit N for more.");
+            surroundings.Note($"showing the first {reply.Nodes.Count}; use --count N for more.");
         }
 
         return ExitCode.Done;

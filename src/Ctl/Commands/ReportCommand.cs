@@ -32,7 +32,11 @@ internal static class ReportCommand
             HelpName = "TEXT",
             Description = $"The cause; cut to {FreeText.LengthMax} characters",
         };
-        var window = SpanArgument.Option("--window", TimeSpan.FromMilliseconds(Limits.WindowMsMax));
+        var window = SpanArgument.Option(
+            "--window",
+            TimeSpan.FromMilliseconds(1),
+            TimeSpan.FromMilliseconds(Limits.WindowMsMax)
+        );
         window.Description =
             $"How long to wait for the ack, such as 10s or 2m. Default: {BlockingTimeouts.MsDefault / 1000}s";
         var command = new Command("report", "Report an event of this machine and wait for the cluster's ack.")

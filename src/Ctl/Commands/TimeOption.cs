@@ -30,6 +30,12 @@ internal static partial class TimeOption
 
     private static DateTimeOffset? Parse(string text, DateTimeOffset now)
     {
+        if (Asking.SpanArgument.Parse(text) is { } span)
+        {
+            return now - TimeSpan.FromMilliseconds(Math.Min(span.TotalMilliseconds, now.ToUnixTimeMilliseconds()));
+        }
+
+        // As journalctl and date take them: "-2h", "3 days ago".
         if (Age().Match(text) is { Success: true } age)
         {
             var seconds = age.Groups["count"]

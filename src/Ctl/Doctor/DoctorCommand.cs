@@ -23,7 +23,7 @@ internal sealed class DoctorCommand(AskingOptions asking, Surroundings surroundi
         ],
         """
         Exit codes: 0 ready; 1 warnings; 2 a check failed, or the command line is invalid; 3 nothing failed,
-        but a result is unknown or a node does not answer. On this machine, --timeout defaults to 15000.
+        but a result is unknown or a node does not answer. On this machine, --timeout defaults to 15s.
         With --fix: 0 shown or applied; 2 refused or failed. It never reboots.
         """
     );

@@ -30,6 +30,8 @@ internal static class EvidenceJson
         {
             json.WriteStartObject("same_crash");
             Write(json, group);
+            json.Word("kernel", group.Kernel);
+            json.Word("model", group.Model);
             json.WriteEndObject();
         }
 

@@ -39,6 +39,11 @@ internal static class IncidentJson
         json.WriteBoolean("found_at_boot", incident.FoundAtBoot);
         json.WriteBoolean("held", incident.Held);
         json.WordList("held_handlers", incident.HeldHandlers);
+        if (incident.HasConditionActive)
+        {
+            json.WriteBoolean("condition_active", incident.ConditionActive);
+        }
+
         if (incident.Silence is { } silence)
         {
             json.WriteStartObject("silence");

@@ -18,7 +18,7 @@ internal static class MuteJson
             json.WordList("channels", reply.Channels);
         });
 
-    private static void Write(Utf8JsonWriter json, Mute mute)
+    public static void Write(Utf8JsonWriter json, Mute mute)
     {
         json.WriteNumber("id", mute.Id);
         json.Word("node", mute.NodeName);

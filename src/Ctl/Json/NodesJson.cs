@@ -108,5 +108,6 @@ internal static class NodesJson
         json.WriteBoolean("quarantined", node.Quarantined);
         json.List("conditions", node.Conditions, Conditions.ConditionOutput.Write);
         StatusJson.WriteLife(json, node.Life);
+        json.List("mutes", node.Mutes, MuteJson.Write);
     }
 }

@@ -41,6 +41,7 @@ internal static class StatusJson
         NodesJson.Write(json, status.Agents);
         NodesJson.Write(json, status.Coverage);
         json.List("conditions", status.Conditions, Conditions.ConditionOutput.Write);
+        json.List("mutes", status.Mutes, MuteJson.Write);
         if (withLists)
         {
             json.List("members", status.Members, WriteMember);

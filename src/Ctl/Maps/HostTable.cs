@@ -8,18 +8,62 @@ internal static class HostTable
     /// <summary>The table's hosts; null if the text has no header.</summary>
     public static List<InventoryEntry>? Read(SourceText source, HostLines list, ProblemList problems)
     {
-        // A line with two known headings wins over a first line with only one, which may be a title.
-        var candidates = TableHeader.Candidates(source, ",;\t| ").ToList();
+        var candidates = Candidates(source);
         var header =
-            candidates.Find(one => IsHeader(one.Cells, isOnlyCandidate: false))
+            FindHeader(candidates)
             ?? candidates.Find(one => one.Above.Count == 0 && IsHeader(one.Cells, isOnlyCandidate: true));
         if (header is null)
         {
-            return null;
+            if (candidates.Find(IsHeaderWithoutName) is not { } nameless)
+            {
+                return null;
+            }
+
+            problems.Add(
+                nameless.At,
+                TopologyProblemCode.MissingMember,
+                $"this header has no column of node names: {string.Join(", ", nameless.Cells.Take(16).Select(cell => Spelling.Shown(cell.Value)))}",
+                "a column called name, node or host",
+                "rename or add that column; if this line lists hosts, put one on each line"
+            );
+            return [];
         }
 
         var rows = header.Rows(problems).Select(row => row.ConvertAll(cell => cell with { Value = cell.Value.Trim() }));
         return [.. ReadPreamble(header.Above, list, problems), .. ReadRows(header.Cells, rows, problems)];
+    }
+
+    /// <summary>A line names two known columns, whatever the lines above it look like.</summary>
+    public static bool HasHeader(SourceText source) => FindHeader(Candidates(source)) is { Separator: not ' ' };
+
+    private static List<TableHeader> Candidates(SourceText source) => [.. TableHeader.Candidates(source, ",;\t| ")];
+
+    // A line with two known headings wins over a first line with only one, which may be a title.
+    private static TableHeader? FindHeader(List<TableHeader> candidates) =>
+        candidates.Find(one => IsHeader(one.Cells, isOnlyCandidate: false));
+
+    /// <summary>Such as <c>ip,rack</c> or <c>asset,location</c>, whose words and rows would otherwise become hosts.</summary>
+    private static bool IsHeaderWithoutName(TableHeader line)
+    {
+        if (line.Cells.Count < 2 || line.Cells.Exists(cell => cell.Value.AsSpan().ContainsAny(".:=[")))
+        {
+            return false;
+        }
+
+        var known = line.Cells.Count(cell => Column.Of(cell, 0).Kind is not null);
+        if (known > 1 || line.Above.Count > 0)
+        {
+            return known > 1;
+        }
+
+        // Unknown headings show only in that they have no numbers, while every row has some.
+        var rows = line.Rows(new ProblemList()).Take(TableHeader.LineMax).ToList();
+        return !line.Cells.Exists(HasDigit)
+            && rows.Count > 0
+            && (known > 0 || rows.TrueForAll(row => row.Count == line.Cells.Count && row.Exists(HasDigit)))
+            && (known > 0 || line.Separator != ' ');
+
+        static bool HasDigit(Said<string> cell) => cell.Value.Any(char.IsAsciiDigit);
     }
 
     private static bool IsHeader(List<Said<string>> cells, bool isOnlyCandidate)

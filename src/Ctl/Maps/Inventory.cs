@@ -96,6 +96,16 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options, Server
                 "export a spreadsheet as CSV in UTF-8"
             );
         }
+        else if (YamlText.IsYaml(source.Bytes) && !HostTable.HasHeader(source))
+        {
+            problems.Add(
+                source.At(0),
+                TopologyProblemCode.Syntax,
+                "this file looks like YAML",
+                "a host list, a CSV file or the output of ansible-inventory --list",
+                "write one node per line, as NAME or NAME ADDRESS"
+            );
+        }
         else if (HostLines.Lines(source).FirstOrDefault(IsSlurmNode) is [var first, ..])
         {
             problems.Add(

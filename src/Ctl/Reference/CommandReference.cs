@@ -54,6 +54,8 @@ internal sealed class CommandReference(Command command)
     }
 
     private static string Syntax(Option option) =>
-        string.Join(", ", option.Aliases.Append(option.Name))
-        + (option.Arity.MinimumNumberOfValues > 0 ? $" {option.HelpName ?? "VALUE"}" : "");
+        string.Join(
+            ", ",
+            option.Aliases.Prepend(option.Name).OrderBy(name => name.StartsWith("--", StringComparison.Ordinal))
+        ) + (option.Arity.MinimumNumberOfValues > 0 ? $" {option.HelpName ?? "VALUE"}" : "");
 }

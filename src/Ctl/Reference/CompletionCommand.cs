@@ -124,7 +124,8 @@ internal static class CompletionCommand
             placeholder switch
             {
                 "NODE" or "NODES" or "VICTIM" or "HOSTLIST" => nodes(),
-                "ID" or "N" or "MS" or "NAME" or "SPAN" or "TEXT" or "TIME" or "LABEL" or "KEY[=VALUE]" => [],
+                "ID" or "N" or "HEX" or "SUBJECT" or "NAME" or "SPAN" or "TEXT" or "TIME" or "LABEL" or "KEY[=VALUE]" =>
+                    [],
                 _ => symbol.GetCompletions(CompletionContext.Empty).Select(item => item.Label).DefaultIfEmpty(Files),
             };
     }

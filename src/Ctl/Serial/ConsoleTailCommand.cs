@@ -14,7 +14,7 @@ internal sealed class ConsoleTailCommand(AskingOptions asking, Surroundings surr
 
     private readonly Argument<string> node = new("NODE") { Description = "The node whose console to read" };
     private readonly Option<bool> follow = new("--follow", "-f") { Description = "Keep printing new lines" };
-    private readonly Option<int?> lines = WholeNumber.Option("--lines", "N", 0, 100_000);
+    private readonly Option<int?> lines = WholeNumber.Count(0, 100_000, "--lines");
     private string problem = "";
 
     public Command Create()

@@ -12,7 +12,7 @@ internal sealed class SetupOptions
 
     public SetupOptions(bool isForToken = false)
     {
-        Days.Description = $"Days until it expires. Default: {CaDirectory.DaysDefault}";
+        Days.Description = $"Whole days until it expires, such as 90 or 12w. Default: {CaDirectory.DaysDefault}";
         string[] roles = ["viewer", "reporter", "handler", "operator", "admin"];
         Role.AcceptOnlyFromAmong(isForToken ? [.. roles, "join"] : roles);
         Role.Description += isForToken ? "; join for agents" : "";
@@ -35,7 +35,8 @@ internal sealed class SetupOptions
     public Option<string?> CaKey { get; } =
         new("--ca-key") { HelpName = "FILE", Description = "The private key of --ca-cert" };
 
-    public Option<int?> Days { get; } = WholeNumber.Option("--days", "N", 1, 3650);
+    public Option<TimeSpan> Days { get; } =
+        SpanArgument.Option("--days", TimeSpan.FromDays(1), TimeSpan.FromDays(3650), ("--days", "d"));
 
     public Option<string> Role { get; } =
         new("--role")
@@ -67,7 +68,13 @@ internal sealed class SetupOptions
         ca.UseTopology(topology);
     }
 
-    public int DaysOf(ParseResult parsed) => parsed.GetValue(Days) ?? CaDirectory.DaysDefault;
+    public int DaysOf(ParseResult parsed) =>
+        parsed.GetValue(Days) switch
+        {
+            { Ticks: 0 } => CaDirectory.DaysDefault,
+            var span when span == TimeSpan.FromDays(span.Days) => span.Days,
+            _ => throw RefusedException.Usage("--days takes whole days, such as 90, 90d or 12w."),
+        };
 
     public AccessRole RoleOf(ParseResult parsed) => AccessRoles.Parse(parsed.GetValue(Role))!.Value;
 

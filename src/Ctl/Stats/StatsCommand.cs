@@ -26,7 +26,7 @@ internal sealed class StatsCommand(AskingOptions asking, Surroundings surroundin
         "End of the period (default: now)",
         surroundings.Clock
     );
-    private readonly Option<int?> top = WholeNumber.Option("--top", "N", 1, StatsTables.TopMax);
+    private readonly Option<int?> top = WholeNumber.Count(1, StatsTables.TopMax, "--top");
     private readonly Option<string> csv = new("--csv")
     {
         Description = $"Print one table as CSV: {string.Join(", ", StatsTables.Names)}",

@@ -53,7 +53,9 @@ internal static class FleetText
                 Time(incident.OpenedUnixMs),
                 Printable.Of(incident.Victim),
                 Printable.Of(EnumNames.KindText(incident.Kind)) + (incident.Drill ? " (drill)" : ""),
-                incident.Open ? new Cell(isStale ? "open (stale)" : "open", Tone.Bad) : "closed",
+                incident.Open || incident.Active
+                    ? new Cell((incident.Open ? "open" : "active") + (isStale ? " (stale)" : ""), Tone.Bad)
+                    : "closed",
                 Printable.Of(incident.Signature),
                 Printable.Of(incident.Cause)
             );

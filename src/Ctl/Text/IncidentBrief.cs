@@ -21,7 +21,7 @@ internal sealed class IncidentBrief(Page page, NodeNames names, Incident inciden
         Rows("downtime", Dated(downtime));
         Rows("dump", OfType(AttachmentTypes.Dump).Select(Dump));
         Rows("dumping", incident.Dumping ? "yes; a reset now would lose the dump" : "");
-        Rows("signature", incident.Signature + Recurrence());
+        Rows("signature", incident.Signature + Recurrence(), Shared());
         Rows("next", incident.NextStep, incident.NextCommand);
         Rows("before", incident.PrecedingConditions.Select(Preceding));
     }
@@ -88,6 +88,8 @@ internal sealed class IncidentBrief(Page page, NodeNames names, Incident inciden
             CultureInfo.InvariantCulture,
             $"{dump.State}: {names.Of(dump.Collector, dump.Collector == incident.Victim ? incident.VictimNodeName : "")}:{dump.Location}, {dump.Size:N0} bytes"
         );
+
+    private string Shared() => incident.SameCrash is { } group ? EvidenceView.Shared(group.Kernel, group.Model) : "";
 
     private string Recurrence()
     {

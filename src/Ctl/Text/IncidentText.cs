@@ -46,10 +46,7 @@ internal sealed class IncidentText(Page page, NodeNames names)
                 $"{incident.Id}",
                 Printable.Of(account.Victim),
                 EnumNames.Text(incident.Kind),
-                new Cell(
-                    StateOf(account),
-                    incident is { State: IncidentState.Open, Drill: false } ? Tone.Bad : Tone.Plain
-                ),
+                new Cell(StateOf(account), ToneOf(incident)),
                 incident.HasOpenedUnixMs ? Spans.Second(incident.OpenedUnixMs) : "",
                 IncidentAccount.DowntimeMs(incident) is { } ms ? Spans.OfMs(ms) : "",
                 string.Join(", ", notes.Where(note => note.Length > 0))
@@ -94,6 +91,15 @@ internal sealed class IncidentText(Page page, NodeNames names)
             rows.ForEach(row => Step(row.What, row.Text));
         }
     }
+
+    public static Tone ToneOf(Incident incident) =>
+        incident switch
+        {
+            { ConditionActive: true, Condition.Severity: ConditionSeverity.Critical } => Tone.Bad,
+            { ConditionActive: true, Condition.Severity: ConditionSeverity.Warning } => Tone.Uneasy,
+            { State: IncidentState.Open, Drill: false } => Tone.Bad,
+            _ => Tone.Plain,
+        };
 
     private static string FateOf(Incident incident, string job) =>
         incident.Kind == EventKind.OutOfMemory ? "killed"

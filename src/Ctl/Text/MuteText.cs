@@ -6,6 +6,8 @@ namespace ClusterRas.Ctl.Text;
 /// <summary>Mutes for people.</summary>
 internal static class MuteText
 {
+    private const int ShownMax = 5;
+
     public static void Write(Page page, Mute mute) =>
         page.Line($"muted {About(mute)} until {Spans.Time(mute.UntilUnixMs)}; to end early: rasctl mute end {mute.Id}");
 
@@ -31,10 +33,23 @@ internal static class MuteText
         );
     }
 
-    private static string About(Mute mute)
+    /// <summary>A line for each of the first few, in the status, the health check and a node's details.</summary>
+    public static void WriteActive(Page page, IReadOnlyCollection<Mute> mutes, string heading)
     {
-        var kinds = mute.Kinds.Count == 0 ? "" : $"{string.Join(", ", mute.Kinds.Select(EnumNames.Keyword))} of ";
-        var whose = mute.NodeName.Length == 0 ? "any node" : Printable.Of(mute.NodeName);
-        return $"{kinds}{whose}{(mute.Maintenance ? " (maintenance)" : "")}";
+        foreach (var mute in mutes.Take(ShownMax))
+        {
+            var reason = Printable.Of(mute.Why.Length > 0 ? $"{mute.By}: {mute.Why}" : mute.By);
+            page.Line(
+                $"{heading}{About(mute)} until {Spans.Second(mute.UntilUnixMs)}, mute {mute.Id} by {reason}",
+                Tone.Uneasy
+            );
+        }
+
+        if (mutes.Count > ShownMax)
+        {
+            page.Line($"{heading}{mutes.Count - ShownMax} more; see rasctl mute list", Tone.Uneasy);
+        }
     }
+
+    private static string About(Mute mute) => Printable.Of(MuteMessages.Subject(mute));
 }

@@ -24,7 +24,8 @@ internal static class NodesText
             "PANIC REPORTING",
             "LABELS",
             "INCIDENT",
-            "CONDITIONS"
+            "CONDITIONS",
+            "MUTED"
         );
         foreach (var node in reply.Nodes)
         {
@@ -38,7 +39,8 @@ internal static class NodesText
                 new Cell(EnumNames.Word(node.PanicReporting), PanicReportingText.ToneOf(node.PanicReporting)),
                 Printable.Of(string.Join(',', node.Labels.Select(static label => $"{label.Key}={label.Value}"))),
                 node.HasOpenIncident ? new Cell($"{node.OpenIncident}", Tone.Bad) : "",
-                Conditions.ConditionOutput.Types(node)
+                Conditions.ConditionOutput.Types(node),
+                new Cell(MuteMessages.Summary(node.Mutes), Tone.Uneasy)
             );
         }
 
@@ -97,7 +99,7 @@ internal static class NodesText
 
     public static string Counted(uint count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
 
-    private static Tone ToneOf(NodeState state) =>
+    public static Tone ToneOf(NodeState state) =>
         state switch
         {
             NodeState.Up => Tone.Good,

@@ -40,6 +40,7 @@ internal static class StatusText
         }
 
         Conditions.ConditionOutput.WriteGroups(page, status.Conditions);
+        MuteText.WriteActive(page, status.Mutes, "muted    ");
         if (status.Etcd is not null)
         {
             page.Line("voters   none: the log is in etcd, and any node can be master");

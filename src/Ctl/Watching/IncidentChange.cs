@@ -63,9 +63,11 @@ internal sealed class IncidentChange(Incident? was, Incident now, NodeNames name
             yield return new WatchLine($"{about}: {account.Of(release)}", isAcked ? Tone.Good : Tone.Uneasy);
         }
 
-        if (known.State != IncidentState.Closed && now.State == IncidentState.Closed)
+        var hasClosed = known.State != IncidentState.Closed && now.State == IncidentState.Closed;
+        if (hasClosed || (known.ConditionActive && now is { HasConditionActive: true, ConditionActive: false }))
         {
-            yield return new WatchLine($"{about} {IncidentText.StateOf(account)}", Tone.Good);
+            var tone = now.ConditionActive ? IncidentText.ToneOf(now) : Tone.Good;
+            yield return new WatchLine($"{about} {IncidentText.StateOf(account)}", tone);
         }
     }
 
@@ -74,5 +76,6 @@ internal sealed class IncidentChange(Incident? was, Incident now, NodeNames name
         + incident.ReleaseCount
         + incident.HandlerResults.Count
         + (incident.Silent ? 1 : 0)
+        + (incident is { HasConditionActive: true, ConditionActive: false } ? 1 : 0)
         + (incident.State == IncidentState.Closed ? 1 : 0);
 }

@@ -17,7 +17,11 @@ public sealed record FleetIncident(
     long? OpenedUnixMs,
     string Cause,
     string Signature
-);
+)
+{
+    /// <summary>It records a condition that has not been cleared. An older master does not say.</summary>
+    public bool Active { get; init; }
+}
 
 /// <summary>All retained incidents of one cluster that share a crash signature.</summary>
 /// <param name="Nodes">How many different nodes crashed.</param>

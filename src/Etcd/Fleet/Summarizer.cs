@@ -98,7 +98,10 @@ public sealed class Summarizer(string release)
             TimeOf(incident),
             Cut(diagnosis.Cause),
             Cut(diagnosis.Signature)
-        );
+        )
+        {
+            Active = incident.Condition is { IsActive: true },
+        };
     }
 
     private static CrashSummary CrashOf(IGrouping<string, Incident> same)

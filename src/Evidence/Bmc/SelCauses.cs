@@ -8,6 +8,8 @@ namespace ClusterRas.Evidence.Bmc;
 /// <remarks>The patterns take ipmitool's "SENSOR: EVENT", and the sentences of Redfish entries.</remarks>
 internal static partial class SelCauses
 {
+    public const string ConditionType = "bmc-event";
+
     private const string Overheating = "Overheating";
     private const string PowerLoss = "Power loss";
 
@@ -45,7 +47,7 @@ internal static partial class SelCauses
                 .Where(static found => found.Record is not null)
                 .DistinctBy(static found => found.Cause)
                 .Select(found => new Condition(
-                    "bmc-event",
+                    ConditionType,
                     found.Cause.Split(' ')[0].ToLowerInvariant(),
                     ConditionSeverity.Warning,
                     AttachmentBounds.Head(found.Record!.Line.Trim(), Condition.MaxTextBytes - 8),

@@ -11,7 +11,7 @@ public static class HealthJudgement
 
     private static readonly TimeSpan StaleAfter = TimeSpan.FromSeconds(10);
 
-    /// <summary>Critical problems come first, and among them the root cause.</summary>
+    /// <summary>Critical problems come first, and among them the root cause. Warnings start with failed nodes.</summary>
     /// <param name="found">What the daemon's problem sources have found.</param>
     public static List<HealthProblem> Of(HealthFacts facts, IReadOnlyCollection<HealthProblem> found) =>
         [
@@ -23,8 +23,17 @@ public static class HealthJudgement
                 .OfType<HealthProblem>()
                 .Where(problem => problem.Code != "agent_down" || !found.Any(cause => KeepsOut(cause, problem.Node)))
                 .OrderByDescending(problem => problem.Level)
+                .ThenBy(Urgency)
                 .DistinctBy(problem => (problem.Code, problem.Node)),
         ];
+
+    private static int Urgency(HealthProblem problem) =>
+        problem.Code switch
+        {
+            "open_incident" or "agents_failed" => 0,
+            "condition_critical" => 1,
+            _ => 2,
+        };
 
     /// <summary>The node's rasd runs, though it looks as if it were down.</summary>
     private static bool KeepsOut(HealthProblem cause, string? node) =>

@@ -29,12 +29,20 @@ internal sealed class NodeCommandLine
     /// <summary>Runs the chosen command, and returns the exit code.</summary>
     public static async Task<int> RunAsync(RootCommand root, string[] args)
     {
+        root.Options.OfType<System.CommandLine.Help.HelpOption>().Single().Action = new GroupedHelp();
         var result = root.Parse(args);
         if (result.Errors.Count > 0)
         {
             foreach (var error in result.Errors)
             {
                 await System.Console.Error.WriteLineAsync($"rasd: {error.Message}").ConfigureAwait(false);
+            }
+
+            var known = result.CommandResult.Command.Options.Select(static option => option.Name).ToList();
+            var guesses = result.UnmatchedTokens.Select(word => Fabric.Spelling.Closest(word.Split('=')[0], known));
+            foreach (var guess in guesses.OfType<string>())
+            {
+                await System.Console.Error.WriteLineAsync($"rasd: did you mean {guess}?").ConfigureAwait(false);
             }
 
             return 2;

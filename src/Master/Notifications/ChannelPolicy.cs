@@ -1,3 +1,5 @@
+using ClusterRas.Protocol;
+
 namespace ClusterRas.Master.Notifications;
 
 /// <summary>When a channel sends, and how much. The defaults give one message per incident.</summary>
@@ -11,6 +13,9 @@ public sealed record ChannelPolicy
 
     /// <summary>How long a group waits for another incident; null: no grouping.</summary>
     public TimeSpan? GroupWait { get; init; }
+
+    /// <summary>Incidents that are less severe are not sent.</summary>
+    public ConditionSeverity MinSeverity { get; init; } = ConditionSeverity.Info;
 
     /// <summary>Sends one update when the diagnosis arrives later.</summary>
     public bool SendsUpdates { get; init; }

@@ -113,13 +113,11 @@ public sealed record Notification
 
     /// <summary>How grave: <c>critical</c> where a node is lost, <c>warning</c> where it may be, <c>info</c> else.</summary>
     public string Severity =>
-        Kind switch
+        (Moment == NoticeMoment.Overdue ? ConditionSeverity.Critical : SeverityOf(Kind, Condition)) switch
         {
-            EventKind.Panic or EventKind.Silent => "critical",
-            _ when Condition is { } condition => condition.SeverityName,
-            _ when Moment == NoticeMoment.Overdue => "critical",
-            EventKind.LinkChange => "info",
-            _ => "warning",
+            ConditionSeverity.Critical => "critical",
+            ConditionSeverity.Warning => "warning",
+            _ => "info",
         };
 
     /// <summary>One line for a person.</summary>
@@ -127,6 +125,15 @@ public sealed record Notification
         TestId is not null
             ? $"[test] {Node} of {Cluster}: test of channel {Channel}, no action needed"
             : $"{(IsDrill ? "[drill] " : "")}{Subject} of {Cluster}: {News} ({Reference})";
+
+    internal static ConditionSeverity SeverityOf(EventKind kind, Condition? condition) =>
+        kind switch
+        {
+            EventKind.Panic or EventKind.Silent => ConditionSeverity.Critical,
+            _ when condition is not null => condition.Severity,
+            EventKind.LinkChange => ConditionSeverity.Info,
+            _ => ConditionSeverity.Warning,
+        };
 
     /// <summary>Without the text that comes from a kernel log. The report's own message stays.</summary>
     public Notification WithoutKernelLog() =>

@@ -20,6 +20,10 @@ public sealed record NotificationChannel(
 
     /// <summary>Alertmanager learns of escalations and diagnoses from the <see cref="AlertTracker"/>.</summary>
     internal bool IsAlertmanager => Delivery is Webhook { Alerts: not null };
+
+    internal bool Wants(Incident incident) =>
+        Kinds.Contains(incident.Kind)
+        && Notification.SeverityOf(incident.Kind, incident.Condition?.Condition) >= Policy.MinSeverity;
 }
 
 /// <summary>Takes one notification to where people look.</summary>

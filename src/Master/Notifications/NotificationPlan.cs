@@ -72,7 +72,7 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
         var step = moment switch
         {
             // What began as a silence may turn out to be a panic.
-            NoticeMoment.Opened when !channel.Kinds.Contains(incident.Kind) => incident.IsOpen ? UntilChanged : Over,
+            NoticeMoment.Opened when !channel.Wants(incident) => incident.IsOpen ? UntilChanged : Over,
             NoticeMoment.Opened => Muted(incident) ?? OfBeginning(incident, channel, age),
             NoticeMoment.Closed => OfEnd(incident, channel),
             NoticeMoment.Escalated => OfEscalation(incident, channel),

@@ -1,5 +1,8 @@
+using ClusterRas.Evidence.Bmc;
+using ClusterRas.Evidence.Conditions;
 using ClusterRas.Fabric;
 using ClusterRas.Node.Services;
+using ClusterRas.Options;
 using ClusterRas.Protocol;
 using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;
@@ -7,7 +10,12 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Node.Conditions;
 
 /// <summary>What operators do to conditions. Each action is audited first, and throws an <see cref="RpcException"/> if it is refused.</summary>
-internal sealed class ConditionActions(CurrentMap map, ConditionWriter writer, ClusterClient cluster)
+internal sealed class ConditionActions(
+    CurrentMap map,
+    ConditionWriter writer,
+    ClusterClient cluster,
+    NodeOptions options
+)
 {
     private const int NodesAtOnce = 32;
 
@@ -36,6 +44,7 @@ internal sealed class ConditionActions(CurrentMap map, ConditionWriter writer, C
             throw new RpcException(new(StatusCode.InvalidArgument, "a quarantine ends with: rasctl nodes release"));
         }
 
+        RequireType(type);
         var warrant = ClusterService.Signed(request.By, request.Why);
         var detail = $"{(type.Length > 0 ? type : "conditions")} {subject}".TrimEnd();
         return RunAsync("clear", detail, warrant, Clearing(request.Hosts, Matches, warrant, stop), stop);
@@ -43,6 +52,23 @@ internal sealed class ConditionActions(CurrentMap map, ConditionWriter writer, C
         bool Matches(Condition one) =>
             (type.Length == 0 ? one.Type != Condition.Quarantine : one.Type == type)
             && (subject.Length == 0 || one.Subject == subject);
+    }
+
+    /// <summary>Fails for a type that no rule of this server sets, and that no retained incident has. An empty one stands for any.</summary>
+    public void RequireType(string type)
+    {
+        string[] others = [Condition.Quarantine, Fault.Check, Fault.ProcessCrash, SelCauses.ConditionType];
+        var known = ConditionRule
+            .BuiltIn.Keys.Concat(others)
+            .Concat(options.KernelLogs.Rules.Select(static rule => rule.Sets))
+            .Concat(map.Book.Incidents.Values.Select(static incident => incident.Condition?.Condition.Type))
+            .OfType<string>();
+        if (type.Length > 0 && !known.Contains(type))
+        {
+            var problem =
+                $"unknown condition type {Spelling.Shown(type)}; rasctl classify --list-rules lists the built-in ones";
+            throw new RpcException(new(StatusCode.NotFound, problem + NodeResolver.Guess(type, known.Distinct())));
+        }
     }
 
     private static RpcException Refused(string why) => new(new(StatusCode.FailedPrecondition, why));

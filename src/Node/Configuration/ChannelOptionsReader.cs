@@ -56,6 +56,7 @@ internal static class ChannelOptionsReader
         new()
         {
             GroupWait = channel.Groups ? Span(channel.GroupWaitMs) ?? ChannelPolicy.DefaultGroupWait : null,
+            MinSeverity = Enum.Parse<ConditionSeverity>(channel.MinSeverity, ignoreCase: true),
             SendsUpdates = channel.SendsUpdates,
             SendsKernelLog = channel.SendsKernelLog != false,
             RebootTimeout = Span(file.RebootTimeoutMs) ?? ChannelPolicy.DefaultRebootTimeout,

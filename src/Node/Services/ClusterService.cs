@@ -111,13 +111,17 @@ internal sealed class ClusterService(
     )
     {
         var incident = await FindAsync(request.Id).ConfigureAwait(false);
-        var by = By(request.By);
-        await cluster
-            .CommitOrThrowAsync(
-                new EntryPayload.Closed(incident.Id, CloseReason.Operator, by),
-                context.CancellationToken
-            )
-            .ConfigureAwait(false);
+        if (request.Why.Length > 0 && map.Book.FeatureLevel < FeatureLevels.Inventory)
+        {
+            var refusal = $"cannot record the reason: {FeatureLevels.Refusal(FeatureLevels.Inventory)}";
+            throw new RpcException(new Status(StatusCode.FailedPrecondition, refusal));
+        }
+
+        var entry = new EntryPayload.Closed(incident.Id, CloseReason.Operator, By(request.By))
+        {
+            Why = FreeText.Clip(request.Why),
+        };
+        await cluster.CommitOrThrowAsync(entry, context.CancellationToken).ConfigureAwait(false);
 
         return new V1.CloseIncidentReply { Incident = view.Of(await FindAsync(request.Id).ConfigureAwait(false)) };
     }
@@ -210,6 +214,12 @@ internal sealed class ClusterService(
     public override Task<V1.MuteReply> Mute(V1.MuteRequest request, ServerCallContext context)
     {
         var mute = request.Mute ?? new V1.Mute();
+        if (mute is { Maintenance: true, NodeName: "" } && !request.AllNodes)
+        {
+            const string Refusal = "the host list is empty; for the whole cluster, use rasctl maintenance --all";
+            throw new RpcException(new Status(StatusCode.InvalidArgument, Refusal));
+        }
+
         return mutes.MuteAsync(mute, Signed(mute.By, mute.Why), context.CancellationToken);
     }
 

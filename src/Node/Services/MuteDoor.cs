@@ -84,20 +84,8 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
         return reply;
     }
 
-    private V1.Mute Of(LogIndex index, EntryPayload.Muted muted)
-    {
-        var mute = new V1.Mute
-        {
-            Id = (ulong)index.Value,
-            NodeName = HostList.Compress(muted.AllNodes.Select(view.Name)),
-            UntilUnixMs = (ulong)muted.UntilUnixMs,
-            Maintenance = muted.IsMaintenance,
-            By = muted.Warrant.By,
-            Why = muted.Warrant.Why,
-        };
-        mute.Kinds.AddRange(muted.Kinds.Select(kind => (V1.EventKind)kind));
-        return mute;
-    }
+    private V1.Mute Of(LogIndex index, EntryPayload.Muted muted) =>
+        MuteMessages.Of(index, muted, HostList.Compress(muted.AllNodes.Select(view.Name)));
 
     private static RpcException Refused(StatusCode code, string why) => new(new Status(code, why));
 }

@@ -34,19 +34,55 @@ internal static class NodeResolver
             : [.. nodes.Select(static node => node!.Value).Order()];
     }
 
-    /// <summary>Tests for the nodes of a host list, removed ones too. A single name must be known.</summary>
+    /// <summary>Tests for the nodes of a host list, removed ones too. Each name, and a node of each range, must be known.</summary>
     public static Func<NodeId, bool> Matcher(this SiteDirectory site, string hosts)
     {
         var (list, known) = (Parse(hosts), site.FindEver(hosts));
-        return known is null && !hosts.AsSpan().ContainsAny('[', ',')
-            ? throw NotFound(site, hosts)
-            : node => node == known || list.Contains(site.NameOf(node));
+        RequireKnown(site, list, [.. site.Names(), .. site.RemovedNames()]);
+        return node => node == known || list.Contains(site.NameOf(node));
     }
+
+    /// <summary>Fails unless each name of the list is a server or agent, and each range has one. A range may have gaps.</summary>
+    public static void RequireKnown(this SiteDirectory site, HostList hosts) =>
+        RequireKnown(site, hosts, [.. site.Names()]);
+
+    /// <summary>Fails unless some node has the label. An empty value stands for any.</summary>
+    public static void RequireLabel(this SiteDirectory site, string key, string value)
+    {
+        var labels = site.Ids().SelectMany(node => site.LabelsOf(node)).Distinct().ToList();
+        var known = labels.ConvertAll(label => value.Length == 0 ? label.Key : label.ToString()).Distinct().ToList();
+        var wanted = value.Length == 0 ? key : $"{key}={value}";
+        if (!known.Contains(wanted))
+        {
+            var problem = $"no node has the label {Spelling.Shown(wanted)}{Guess(wanted, known)}";
+            throw new RpcException(new(StatusCode.NotFound, problem));
+        }
+    }
+
+    /// <summary><c>; did you mean "n3"?</c>; empty: no one word is near.</summary>
+    public static string Guess(string word, IEnumerable<string> known) =>
+        Spelling.Closest(word, known) is { } near ? $"; did you mean \"{near}\"?" : "";
 
     public static HostList Parse(string hosts) => Checked(() => HostList.Parse(hosts));
 
     /// <summary>A host list that is short enough for an error message.</summary>
     public static string Shown(IEnumerable<string> names) => HostList.Compress(names, ShownLength);
+
+    private static IEnumerable<NodeId> Ids(this SiteDirectory site) =>
+        site
+            .Members.Nodes.Select(static node => node.Id)
+            .Concat(site.Agents.Active.Keys)
+            .Concat(site.Agents.Expected.Keys);
+
+    private static IEnumerable<string> Names(this SiteDirectory site) => site.Ids().Select(site.NameOf);
+
+    private static void RequireKnown(SiteDirectory site, HostList hosts, HashSet<string> names)
+    {
+        if (hosts.FirstWithout(names) is { } unknown)
+        {
+            throw NotFound(site, unknown);
+        }
+    }
 
     private static T Checked<T>(Func<T> read)
     {
@@ -64,13 +100,10 @@ internal static class NodeResolver
     {
         var shown = name.Length > 2 * ShownLength ? name[..ShownLength] : name;
         var servers = string.Join(", ", site.Members.Nodes.Select(static node => node.Name));
-        return new(
-            new Status(
-                StatusCode.NotFound,
-                site.Agents.Count == 0
-                    ? $"no node \"{shown}\" in the topology; expected one of: {servers}"
-                    : $"no server or agent \"{shown}\"; rasctl nodes lists them"
-            )
-        );
+        var problem =
+            site.Agents.Count == 0
+                ? $"no node \"{shown}\" in the topology; expected one of: {servers}"
+                : $"no server or agent \"{shown}\"; rasctl nodes lists them";
+        return new(new Status(StatusCode.NotFound, problem + Guess(name, site.Names())));
     }
 }

@@ -27,6 +27,12 @@ internal sealed class NodesService(
 
         var hosts = request.Hosts.Length == 0 ? null : NodeResolver.Parse(request.Hosts);
         var status = await feed.ReadAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false);
+        if (request.Strict)
+        {
+            RequireKnown(status.Nodes, request, hosts);
+            conditions.RequireType(request.ConditionType);
+        }
+
         return NodeMessages.List(status, request, hosts, RasdHost.Version);
     }
 
@@ -152,6 +158,19 @@ internal sealed class NodesService(
             {
                 throw Refused(StatusCode.FailedPrecondition, $"cannot remove {hosts}: {why}. Nothing was removed");
             }
+        }
+    }
+
+    private static void RequireKnown(SiteDirectory site, V1.ListNodesRequest request, HostList? hosts)
+    {
+        if (hosts is not null)
+        {
+            site.RequireKnown(hosts);
+        }
+
+        foreach (var label in request.Labels)
+        {
+            site.RequireLabel(label.Key, label.Value);
         }
     }
 

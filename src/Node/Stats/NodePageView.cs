@@ -34,7 +34,11 @@ internal sealed record NodeIncidentView(
     OutageKind? Outage,
     string Cause,
     long? DowntimeMs
-);
+)
+{
+    /// <summary>It records a condition that has not been cleared.</summary>
+    public bool Active { get; init; }
+}
 
 /// <summary>The node page. Lists are newest first, and cut at <see cref="RowsMax"/>.</summary>
 /// <param name="Node">Null: it was removed.</param>
@@ -142,7 +146,10 @@ internal sealed record NodePageView(
                 null,
                 Diagnosis.Of(incident).Cause,
                 null
-            ));
+            )
+            {
+                Active = incident.Condition is { IsActive: true },
+            });
         return outages.Take(RowsMax).UnionBy(others, static one => one.Id);
     }
 }

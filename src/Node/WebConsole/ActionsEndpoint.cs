@@ -71,13 +71,26 @@ internal sealed class ActionsEndpoint(ClusterService cluster, NodesService nodes
     {
         return action switch
         {
-            "close" => cluster.CloseIncident(new() { Id = Number("id") }, call),
+            "close" => cluster.CloseIncident(new() { Id = Number("id"), Why = Optional("why").Trim() }, call),
             "maintenance" => cluster.Mute(new() { Mute = Maintenance() }, call),
             "end-maintenance" => cluster.Unmute(new() { Id = Number("id"), Why = Text("why") }, call),
             "quarantine" => nodes.QuarantineNodes(new() { Hosts = Text("node"), Why = Text("why") }, call),
             "release" => nodes.ReleaseNodes(new() { Hosts = Text("node"), Why = Text("why") }, call),
-            _ => throw Invalid("the action must be close, maintenance, end-maintenance, quarantine or release"),
+            "clear" => nodes.ClearConditions(Clearing(), call),
+            _ => throw Invalid("the action must be close, maintenance, end-maintenance, quarantine, release or clear"),
         };
+
+        Wire.V1.ClearConditionsRequest Clearing() =>
+            new()
+            {
+                Hosts = Text("node"),
+                Type = Text("type"),
+                Subject = Optional("subject"),
+                Why = Text("why"),
+            };
+
+        string Optional(string field) =>
+            form[field].Count <= 1 ? form[field].ToString() : throw Invalid($"the field \"{field}\" is given twice");
 
         Wire.V1.Mute Maintenance() =>
             new()

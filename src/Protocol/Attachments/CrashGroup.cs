@@ -8,6 +8,12 @@ public sealed record CrashGroup(int Count, EquatableArray<NodeId> Nodes, Equatab
 {
     private const int MaxListed = 20;
 
+    /// <summary>The kernel release of all these crashes; empty: there is only one, they differ, or one is not recorded.</summary>
+    public string Kernel { get; init; } = "";
+
+    /// <summary>The machine model of all these crashes; empty: they are on one node, they differ, or one is not recorded.</summary>
+    public string Model { get; init; } = "";
+
     /// <summary>The group of an incident, itself or its crash included; null: it has no signature.</summary>
     public static CrashGroup? Of(IncidentBook book, Incident incident)
     {
@@ -22,11 +28,18 @@ public sealed record CrashGroup(int Count, EquatableArray<NodeId> Nodes, Equatab
                 )
                 .Reverse()
         );
-        return new(
-            same.Count,
-            [.. same.Select(static other => other.Victim).Distinct().Order()],
-            [.. same.Take(MaxListed).Select(static other => other.Id)]
-        );
+        EquatableArray<NodeId> nodes = [.. same.Select(static other => other.Victim).Distinct().Order()];
+        return new(same.Count, nodes, [.. same.Take(MaxListed).Select(static other => other.Id)])
+        {
+            Kernel = same.Count > 1 ? Shared(static boot => boot.Kernel) : "",
+            Model = nodes.Count > 1 ? Shared(static boot => boot.Model) : "",
+        };
+
+        string Shared(Func<BootDetails, string> select)
+        {
+            var values = same.Select(other => book.Boots.Of(other) is { } boot ? select(boot.Details) : "");
+            return values.Distinct().Take(2).ToList() is [var only] ? only : "";
+        }
     }
 
     /// <summary>An oops or hang that set a condition and then ended its boot is one crash, which the later incident stands for.</summary>

@@ -88,7 +88,10 @@ internal static class PayloadReader
                 check.Incident(wire.Closed.Incident),
                 check.CloseReason(wire.Closed.Reason),
                 check.Text(wire.Closed.By, "by")
-            ),
+            )
+            {
+                Why = check.Text(wire.Closed.Why, "why"),
+            },
             V1.EntryPayload.PayloadOneofCase.HandlerDeclared => new EntryPayload.HandlerDeclared(
                 LogReader.Handler(wire.HandlerDeclared.Handler, ref check)
             ),

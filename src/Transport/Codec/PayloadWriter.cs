@@ -43,6 +43,7 @@ internal static class PayloadWriter
                     Incident = (ulong)closed.Incident.Index.Value,
                     Reason = (V1.CloseReason)closed.Reason,
                     By = FreeText.Clip(closed.By),
+                    Why = FreeText.Clip(closed.Why),
                 },
             },
             EntryPayload.HandlerDeclared declared => new()

@@ -160,7 +160,12 @@ internal sealed class RealCluster : IDisposable
             ? list.Select(AsReleased).SequenceEqual(other.Select(AsReleased))
             : list.SequenceEqual(other);
 
-        static Incident AsReleased(Incident incident) => new(incident) { Answered = false, Condition = null };
+        static Incident AsReleased(Incident incident)
+        {
+            var released = new Incident(incident) { Answered = false, Condition = null };
+            released.ClearConditionActive();
+            return released;
+        }
     }
 
     // The last ones, and before them whatever may be the reason: no ending yet, or not what the first node shows.

@@ -37,6 +37,40 @@ public sealed class NotificationPlanTests
     }
 
     [Fact]
+    public void BelowTheChannelsSeverity_IsNotSent_UntilItEscalates()
+    {
+        var critical = Pager with
+        {
+            Kinds = [EventKind.Panic, EventKind.KernelReboot, EventKind.Condition],
+            Policy = new() { MinSeverity = ConditionSeverity.Critical },
+        };
+        Next(Set(ConditionSeverity.Warning), channel: critical).ShouldBeOfType<NotificationStep.Over>();
+        Next(Set(ConditionSeverity.Critical), channel: critical).ShouldBe(new NotificationStep.Send(1));
+
+        var id = Open(EventKind.KernelReboot);
+        Next(id, channel: critical).ShouldBe(new NotificationStep.Wait(null));
+        known.Log(new EntryPayload.Reported(Id(id), Known.Word(3, Victim, EventKind.Panic), 0, null));
+        Next(id, channel: critical).ShouldBe(new NotificationStep.Send(1));
+
+        long Set(ConditionSeverity severity) =>
+            known.Log(
+                new EntryPayload.Opened(
+                    Known.Node(Victim),
+                    Known.LifeOf(Victim),
+                    0,
+                    EventKind.Condition,
+                    null,
+                    0,
+                    null,
+                    []
+                )
+                {
+                    Condition = new("disk-error", $"{severity}", severity, "I/O error", ConditionClearing.Reboot),
+                }
+            );
+    }
+
+    [Fact]
     public void KindThatIsNotWanted_IsOverOnceItsIncidentIs()
     {
         var id = Open(EventKind.Silent);

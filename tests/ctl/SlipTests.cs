@@ -1,0 +1,140 @@
+using System.CommandLine;
+using ClusterRas.Ctl.Reference;
+using ClusterRas.Wire.V1;
+
+namespace ClusterRas.Ctl.Tests;
+
+/// <summary>An empty value or a guessed option must neither act nor reassure.</summary>
+public sealed class SlipTests : IAsyncLifetime
+{
+    private readonly RootCommand root = Rasctl.CreateRoot(Run.Around(TextWriter.Null, TextWriter.Null));
+    private FakeNode node = null!;
+
+    public async ValueTask InitializeAsync() => node = await FakeNode.StartAsync(Samples.Status("n01"));
+
+    public ValueTask DisposeAsync() => node.DisposeAsync();
+
+    // These lines are only checked: if the check failed, running them would configure this machine.
+    [Fact]
+    public void EveryCommand_RefusesAnUnknownOption_AndEachEmptyValue()
+    {
+        var commands = Tree(root).Where(command => command.Action is not null).ToList();
+        commands.Count.ShouldBeGreaterThan(70);
+        foreach (var command in commands)
+        {
+            string[] path = [.. HelpPage.FullName(command).Split(' ').Skip(1)];
+            var options = command.Options.Concat(root.Options.Where(option => option.Recursive));
+            foreach (var option in options.Where(one => one.Arity.MinimumNumberOfValues > 0 && one.HelpName != "TEXT"))
+            {
+                Refused([.. path, option.Name, ""], $"{option.Name} is empty");
+                Refused([.. path, option.Name, " "], $"{option.Name} is empty");
+                if (path is not ["set"])
+                {
+                    Refused([.. path, $"{option.Name}=", "word"], $"{option.Name} is empty");
+                }
+            }
+
+            // Its words go to sentryctl's parser; the next test runs it.
+            if (path is ["set"])
+            {
+                continue;
+            }
+
+            for (var at = 0; at <= command.Arguments.Count; at++)
+            {
+                string[] before = [.. path, .. Enumerable.Repeat("1", at)];
+                Refused([.. before, "--no-such-option"], "--no-such-option");
+                if (at < command.Arguments.Count)
+                {
+                    Refused([.. before, ""], $"{command.Arguments[at].Name} is empty");
+                }
+            }
+        }
+
+        void Refused(string[] args, string says) =>
+            string.Join('\n', CommandLineCheck.Problems(root.Parse(args), args))
+                .ShouldContain(says, customMessage: string.Join('|', args));
+    }
+
+    [Theory]
+    [InlineData("maintenance  --for 4h", "NODE is empty")]
+    [InlineData("maintenance --for 4h", "give either NODE, or --all")]
+    [InlineData("maintenance n01 --all --for 4h", "give either NODE, or --all")]
+    [InlineData("maintenance n01", "give either --for")]
+    [InlineData("maintenance n01 --for 4h --end", "give either --for")]
+    [InlineData("maintenance end n01", "did you mean --end?")]
+    [InlineData("mute add --for 7d", "confirm with --all")]
+    [InlineData("--timeout 30s mute add --node , --for 7d", "--node is empty")]
+    [InlineData("mute add --node n01 --all --for 7d", "either --node or --all")]
+    [InlineData("nodes conditions --critical", "did you mean --severity critical?")]
+    [InlineData("nodes conditions --all", "unknown option \"--all\"")]
+    [InlineData("nodes --down", "unknown option \"--down\"")]
+    [InlineData("nodes --severty critical", "did you mean --severity?")]
+    [InlineData("nodes --type oops clear n01", "--type comes before \"clear\"")]
+    [InlineData("nodes clear n01 --subject ", "--subject is empty")]
+    [InlineData("events list --victim --down", "unknown option \"--down\"")]
+    [InlineData("events list --limit 5", "did you mean --count?")]
+    [InlineData("events close 17 --reason x", "did you mean --why?")]
+    [InlineData("incidnets", "did you mean rasctl incidents?")]
+    [InlineData("set --no-such-option", "rasctl: ")]
+    [InlineData("set ", "rasctl: ")]
+    public async Task Slip_IsAUsageError_AndAsksForNothing(string line, string says)
+    {
+        var run = await AskAsync(line);
+
+        (run.ExitCode, run.Out).ShouldBe((ExitCode.Usage, ""));
+        run.Error.ShouldContain(says);
+        node.Requests.ShouldBeEmpty();
+    }
+
+    [Theory]
+    [InlineData("maintenance --all --for 1h30m")]
+    [InlineData("mute add --all --for 90m --why ")]
+    public async Task Everything_HasItsOwnWord(string line)
+    {
+        (await AskAsync(line)).Out.ShouldMatch("^muted all notifications.* until 2026-11-20 13:30");
+
+        node.Requests.ShouldHaveSingleItem().ShouldBeOfType<MuteRequest>().AllNodes.ShouldBeTrue();
+    }
+
+    [Theory]
+    [InlineData("nodes --count 3")]
+    [InlineData("nodes conditions --count 3")]
+    [InlineData("incidents --count 3 --since 1h30m")]
+    [InlineData("incidents list --count 3 --since 90000ms")]
+    [InlineData("fleet events --count 3 --since 2w")]
+    [InlineData("audit --count 3 --timeout 1m30s")]
+    [InlineData("stats --count 3")]
+    [InlineData("console tail n01 --count 3")]
+    [InlineData("drill panic n01 --window 1m30s")]
+    [InlineData("report reboot --window 500ms")]
+    [InlineData("kdump test n01 --wait 1h30m")]
+    [InlineData("token create a --role join --days 12w --expire-after 1d12h")]
+    // The released spellings.
+    [InlineData("nodes --limit 3 --timeout 5000")]
+    [InlineData("stats --top 3")]
+    [InlineData("console tail n01 --lines 3")]
+    [InlineData("drill panic n01 --window-ms=35000")]
+    [InlineData("token create a --role join --days 90")]
+    [InlineData("classify -- -odd.log")]
+    public void CountsAndDurations_HaveOneSpelling_BesideTheReleasedOnes(string line) =>
+        CommandLineCheck.Problems(root.Parse(line.Split(' ')), line.Split(' ')).ShouldBeEmpty();
+
+    [Fact]
+    public async Task Help_ListsEachCommandInOneGroup_DailyOnesFirst()
+    {
+        CommandGroups
+            .All.SelectMany(group => group.Commands)
+            .ShouldBe(root.Subcommands.Where(child => !child.Hidden).Select(child => child.Name), ignoreOrder: true);
+
+        (await Run.OfAsync("--help")).Out.ShouldMatch(
+            "(?s)See what is wrong:\n  status .*events, incidents .*\n  init "
+        );
+        (await Run.OfAsync("version")).ShouldBe(await Run.OfAsync("--version"));
+    }
+
+    private static IEnumerable<Command> Tree(Command top) =>
+        top.Subcommands.Where(child => !child.Hidden).SelectMany(Tree).Prepend(top);
+
+    private Task<Run> AskAsync(string line) => Run.OfAsync([.. line.Split(' '), "--address", $"{node.Address}"]);
+}
