@@ -1,41 +1,41 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 
 namespace ClusterRas.Views;
 
 /// <summary>Durations as rasctl and the HTTP API take them.</summary>
-internal static class SpanText
+internal static partial class SpanText
 {
-    private const long CenturySeconds = 100L * 366 * 86_400;
+    private const long CenturyMs = 100L * 366 * 86_400_000;
 
-    public static bool TryParse(string text, out TimeSpan span)
-    {
-        var unit = text.Length == 0 ? 0 : UnitSeconds(text[^1]);
-        if (
-            unit > 0
-            && int.TryParse(
-                text.AsSpan(0, text.Length - 1),
-                NumberStyles.None,
-                CultureInfo.InvariantCulture,
-                out var number
+    private static readonly (string Name, long Ms)[] Units =
+    [
+        ("d", 86_400_000),
+        ("h", 3_600_000),
+        ("m", 60_000),
+        ("s", 1000),
+        ("ms", 1),
+        ("w", 7 * 86_400_000),
+    ];
+
+    /// <summary>Null: it is no duration. More than a century counts as one, which every option refuses.</summary>
+    public static TimeSpan? Parse(string text) =>
+        Duration().Match(text) is { Success: true } match
+            ? TimeSpan.FromMilliseconds(
+                Math.Min(match.Groups["count"].Captures.Zip(match.Groups["unit"].Captures, Ms).Sum(), CenturyMs)
             )
-        )
-        {
-            // More than a century is refused by its own limit all the same, and a span would not hold it.
-            span = TimeSpan.FromSeconds(Math.Min((long)number * unit, CenturySeconds));
-            return true;
-        }
+            : null;
 
-        span = TimeSpan.Zero;
-        return false;
+    private static long Ms(Capture count, Capture unit) =>
+        long.Parse(count.Value, CultureInfo.InvariantCulture) * Array.Find(Units, known => known.Name == unit.Value).Ms;
+
+    public static string Shown(TimeSpan span)
+    {
+        var ms = (long)span.TotalMilliseconds;
+        var unit = Array.Find(Units, known => ms % known.Ms == 0);
+        return string.Create(CultureInfo.InvariantCulture, $"{ms / unit.Ms}{unit.Name}");
     }
 
-    private static int UnitSeconds(char unit) =>
-        unit switch
-        {
-            's' => 1,
-            'm' => 60,
-            'h' => 3600,
-            'd' => 86_400,
-            _ => 0,
-        };
+    [GeneratedRegex(@"\A(?:(?<count>[0-9]{1,9})(?<unit>ms|[smhdw])){1,5}\z")]
+    private static partial Regex Duration();
 }

@@ -9,6 +9,12 @@ internal static partial class TimeText
     /// <summary>A timestamp, in UTC by default, or an age. Null: it is neither.</summary>
     public static DateTimeOffset? Parse(string text, DateTimeOffset now)
     {
+        if (SpanText.Parse(text) is { } span)
+        {
+            return now - TimeSpan.FromMilliseconds(Math.Min(span.TotalMilliseconds, now.ToUnixTimeMilliseconds()));
+        }
+
+        // As journalctl and date take them: "-2h", "3 days ago".
         if (Age().Match(text) is { Success: true } age)
         {
             var seconds = age.Groups["count"]

@@ -42,7 +42,8 @@ public sealed partial class HttpApiTests
         await ActAsync(ops);
         var id = await CrashAsync(cluster, tls);
         await FilterAndPageAsync(cluster, viewer, id);
-        await CallAsync(ops, $"/incidents/{id}/close", "{}");
+        await CallAsync(ops, $"/incidents/{id}/close", """{"why": "known"}""");
+        Column(await CallAsync(ops, "/audit?count=1"), "acts", "why").ShouldBe("known");
         var until = $"{DateTime.UtcNow.AddSeconds(-1):s}Z";
         (string Path, string Command)[] reads =
         [
@@ -180,6 +181,9 @@ public sealed partial class HttpApiTests
             ("/health", "{}", 405, "only GET"),
             ("/nodes?hosts=", null, 400, "hosts is empty"),
             ("/nodes?hosts=n9", null, 404, "n9"),
+            ("/incidents?hosts=n1,n9", null, 404, "n9"),
+            ("/nodes?label=rack", null, 404, "no node has the label"),
+            ("/conditions?type=oosp", null, 404, "did you mean \"oops\"?"),
             ("/nodes?hosts=n[1", null, 400, "invalid host list"),
             ("/nodes?hosts=n1&hosts=n2", null, 400, "one value"),
             ("/nodes?state=paniced", null, 400, "did you mean panicked?"),

@@ -10,7 +10,7 @@ public sealed class OpenApiTests
     [Fact]
     public void Operations_AreTheRoutes_WithTheirParameters()
     {
-        var queries = new ApiQueries(null!, null!, null!, null!);
+        var queries = new ApiQueries(null!, null!, null!);
         var routes = queries.Routes.Concat(new ApiActions(null!, null!, queries).Routes);
 
         OpenApiFile

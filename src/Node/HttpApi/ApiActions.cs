@@ -11,7 +11,7 @@ internal sealed class ApiActions(ClusterService cluster, NodesService nodes, Api
 {
     public ApiRoute[] Routes =>
         [
-            Post("/incidents/{id}/close", "Cluster/CloseIncident", "", CloseAsync),
+            Post("/incidents/{id}/close", "Cluster/CloseIncident", "why", CloseAsync),
             Post("/incidents/release", "Cluster/ReleaseActions", "incidents all why", ReleaseActionsAsync),
             Post("/mutes", "Cluster/Mute", "hosts all kinds for why", MuteAsync),
             Post("/maintenance", "Cluster/Mute", "hosts for why", MaintenanceAsync),
@@ -52,7 +52,8 @@ internal sealed class ApiActions(ClusterService cluster, NodesService nodes, Api
 
     private async Task<string> CloseAsync(ApiRequest request)
     {
-        var reply = await cluster.CloseIncident(new() { Id = request.Id }, request.Call).ConfigureAwait(false);
+        var close = new CloseIncidentRequest { Id = request.Id, Why = request.Text("why") };
+        var reply = await cluster.CloseIncident(close, request.Call).ConfigureAwait(false);
         return await queries.JsonAsync(reply.Incident, request).ConfigureAwait(false);
     }
 

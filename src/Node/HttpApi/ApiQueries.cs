@@ -10,7 +10,7 @@ using static ClusterRas.Node.HttpApi.ApiError;
 namespace ClusterRas.Node.HttpApi;
 
 /// <summary>The routes that read. Each calls the RPC that rasctl calls, and writes the reply with rasctl's code.</summary>
-internal sealed class ApiQueries(ClusterService cluster, NodesService nodes, StatsService stats, CurrentMap map)
+internal sealed class ApiQueries(ClusterService cluster, NodesService nodes, StatsService stats)
 {
     private const int PageMax = 1000;
 
@@ -61,14 +61,6 @@ internal sealed class ApiQueries(ClusterService cluster, NodesService nodes, Sta
 
     private Task<Status> StatusOfAsync(ApiRequest request) => cluster.GetStatus(new(), request.Call);
 
-    /// <summary>A misspelt name must not look like a node without problems.</summary>
-    private string Hosts(ApiRequest request)
-    {
-        var hosts = request.Text("hosts");
-        _ = hosts.Length > 0 ? map.Nodes.Matcher(hosts) : null;
-        return hosts;
-    }
-
     private async Task<string> HealthAsync(ApiRequest request)
     {
         var status = await StatusOfAsync(request).ConfigureAwait(false);
@@ -86,7 +78,7 @@ internal sealed class ApiQueries(ClusterService cluster, NodesService nodes, Sta
     {
         var filter = new ListNodesRequest
         {
-            Hosts = Hosts(request),
+            Hosts = request.Text("hosts"),
             States = { request.Choices<NodeState>("state") },
             Role = request.Choice<NodeRole>("role") ?? default,
             Labels = { request.Texts("label").Select(LabelFilter) },
@@ -95,6 +87,7 @@ internal sealed class ApiQueries(ClusterService cluster, NodesService nodes, Sta
             Severity = request.Choice<ConditionSeverity>("severity") ?? leastSeverity,
             ConditionType = request.Text("type"),
             After = request.Text("after"),
+            Strict = true,
             Count = (uint)(request.Number("count", PageMax) ?? 100),
         };
         var reply = await nodes.ListNodes(filter, request.Call).ConfigureAwait(false);
@@ -105,7 +98,7 @@ internal sealed class ApiQueries(ClusterService cluster, NodesService nodes, Sta
     {
         var filter = new ListIncidentsRequest
         {
-            VictimNodeName = Hosts(request),
+            VictimNodeName = request.Text("hosts"),
             Kinds = { request.Choices<EventKind>("kind") },
             Signature = request.Text("signature"),
             Job = request.Text("job"),
@@ -165,7 +158,7 @@ internal sealed class ApiQueries(ClusterService cluster, NodesService nodes, Sta
     {
         var period = new GetStatsRequest
         {
-            Hosts = Hosts(request),
+            Hosts = request.Text("hosts"),
             Top = (int)(request.Number("count", StatsTables.TopMax) ?? StatsTables.TopMax),
         };
         if (request.Time("since") is { } since)

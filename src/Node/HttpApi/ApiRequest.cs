@@ -78,7 +78,7 @@ internal sealed class ApiRequest(HttpContext http, Dictionary<string, string[]> 
     }
 
     public TimeSpan Duration(string name) =>
-        SpanText.TryParse(Required(name), out var span) && span > TimeSpan.Zero
+        SpanText.Parse(Required(name)) is { TotalSeconds: >= 1 } span
             ? span
             : throw Invalid($"{name} takes a duration such as 90s, 30m, 2h or 1d, not {Spelling.Shown(Text(name))}");
 

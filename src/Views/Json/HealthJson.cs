@@ -19,6 +19,7 @@ internal static class HealthJson
             NodesJson.Write(json, status.Agents);
             NodesJson.Write(json, status.Coverage);
             WriteProblems(json, problems);
+            json.List("mutes", status.Mutes, MuteJson.Write);
         });
 
     /// <summary>The field <c>problems</c>.</summary>

@@ -107,5 +107,6 @@ internal static class NodesJson
         json.WriteBoolean("quarantined", node.Quarantined);
         json.List("conditions", node.Conditions, ConditionJson.Write);
         StatusJson.WriteLife(json, node.Life);
+        json.List("mutes", node.Mutes, MuteJson.Write);
     }
 }
