@@ -28,6 +28,7 @@ static const struct {
 	{ "System is deadlocked on memory", "out of memory" },
 	{ "panic forced after error", "a file system error" },
 	{ "achine check", "a hardware error" },
+	{ "Timeout: ", "a hardware error" }, /* CPUs failed to meet in the machine check handler */
 	{ "MCE", "a hardware error" },
 	{ "MCA ", "a hardware error" },
 	{ "ardware error", "a hardware error" },
