@@ -29,6 +29,7 @@ public sealed partial class AccessControlTests : IDisposable
     private static readonly string[] BetweenNodes =
     [
         "CheckNode",
+        "GetScheduler",
         "GetText",
         "StoreText",
         "StoreTexts",

@@ -32,7 +32,7 @@ public sealed class StatsTests
             .Select(line => line.Split(' ')[0])
             .ShouldBe([SyntheticSite.BadNode, SyntheticSite.BadKernel]);
         (await StatsAsync(cluster, "--csv", "signatures")).ShouldContain(
-            ",\"'=1+1,\"\"<img src=x>\"\" (synthetic)\"\n"
+            ",\"'=1+1,\"\"<img src=x>\"\" (synthetic)\",0\n"
         );
         (await StatsAsync(cluster, "synth[1-5]", "--since", "7d")).ShouldContain(" of 5 nodes");
         (await StatsAsync(cluster, "--until", "2001-01-01")).ShouldStartWith("no data");

@@ -25,10 +25,14 @@ internal static class OtherRasd
         var bytes = File.ReadAllBytes(patched);
         var (from, to) = (Encoding.UTF8.GetBytes(own), Encoding.UTF8.GetBytes(other));
         var places = 0;
-        for (var at = bytes.AsSpan().IndexOf(from); at >= 0; at = bytes.AsSpan().IndexOf(from))
+        for (var rest = bytes.AsSpan(); rest.IndexOf(from) is >= 0 and var at; rest = rest[(at + from.Length)..])
         {
-            to.CopyTo(bytes.AsSpan(at));
-            places++;
+            // A fourth number is an assembly's version, by which a native program finds its embedded files.
+            if (rest[at + from.Length] != '.')
+            {
+                to.CopyTo(rest[at..]);
+                places++;
+            }
         }
 
         places.ShouldBeGreaterThan(0);
