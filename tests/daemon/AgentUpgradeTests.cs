@@ -53,6 +53,11 @@ public sealed class AgentUpgradeTests : IDisposable
             "the old agent's release is shown",
             async () => (string?)(await AgentAsync())["version"] == "0.3.0"
         );
+
+        // The upgraded agent records its boot again, with its version, and that replaces the mark.
+        (await files.RunAsync("stats", "--json", "--node", "n1", "--credentials", files.Admin)).ShouldContain(
+            MarkedKernel
+        );
         await UpgradeAgentAsync(agent, logind);
         await cluster.UntilAsync(
             "the upgraded agent's release is shown",
@@ -65,9 +70,6 @@ public sealed class AgentUpgradeTests : IDisposable
         agent.Start(logind);
         await ConditionsAreAsync("disk-error", "nic-timeout", "quarantine");
         await OomsAreRecordedOnceAsync();
-        (await files.RunAsync("stats", "--json", "--node", "n1", "--credentials", files.Admin)).ShouldContain(
-            MarkedKernel
-        );
     }
 
     private async Task UpgradeServersAsync(RealAgent agent)
