@@ -1,4 +1,4 @@
-# docker build -t clusterras:local .    See docs/containers.md.
+# docker build -t clusterras:local .    See docs/guides/containers.md.
 ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:10.0
 ARG BASE_IMAGE=mcr.microsoft.com/dotnet/runtime-deps:10.0
 

@@ -10,7 +10,7 @@ usage: ./x build            build everything, Release, warnings are errors
        ./x test --all       also simulator, power cuts, transports, browser and NativeAOT daemons; --rest: only these
        ./x test --long      long runs: 100 failovers, full outboxes, a console with 10,000 incidents
        ./x test PART...     all tests of the projects whose name contains a PART
-       ./x package [...]    build deb, rpm and tar packages in artifacts/packages (docs/install.md; --help)
+       ./x package [...]    build deb, rpm and tar packages in artifacts/packages (docs/guides/install.md; --help)
        ./x install [...]    install from this checkout; --prefix DIR (default: /usr/local)
        ./x demo [options]   sixteen real nodes on this machine; --kernel: a real Linux guest panics and is acked
        ./x e2e SUITE [...]  end-to-end tests with QEMU guests (tests/e2e/README.md; --help)
@@ -25,7 +25,7 @@ usage: ./x build            build everything, Release, warnings are errors
        ./x reach [options]  list the lines of src/Protocol that the simulation never runs
        ./x native           test the C libraries, under sanitizers and on aarch64
        ./x lint             formatting, machine-specific paths, ShellCheck, ESLint and tsc
-       ./x compat           compare the public API and proto/ with the last release (docs/upgrading.md)
+       ./x compat           compare the public API and proto/ with the last release (docs/guides/upgrading.md)
        ./x api              update tests/api, the list of the public API, after a deliberate change
        ./x check            lint, then test --all
        ./x format           format the C# sources

@@ -1,4 +1,4 @@
-# Three nodes with mutual TLS, and the console on https://localhost:7400. See docs/containers.md.
+# Three nodes with mutual TLS, and the console on https://localhost:7400. See docs/guides/containers.md.
 version: "2.4"
 
 x-node: &node

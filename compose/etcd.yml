@@ -1,4 +1,4 @@
-# Three nodes on three etcd members, without TLS, on internal networks. See docs/etcd.md.
+# Three nodes on three etcd members, without TLS, on internal networks. See docs/guides/etcd.md.
 # Build the image with: compose/make-image --with-etcd
 version: "2.4"
 

@@ -1,5 +1,5 @@
 # Three nodes on two internal IPv6 networks, without TLS, for trying out faults.
-# Build the image with compose/make-image; see docs/containers.md.
+# Build the image with compose/make-image; see docs/guides/containers.md.
 version: "2.4"
 
 x-node: &node

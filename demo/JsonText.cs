@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace ClusterRas.Demo;
 
-/// <summary>Members of the JSON that rasctl prints (docs/rasctl.md); what is not known is null there.</summary>
+/// <summary>Members of the JSON that rasctl prints (docs/reference/rasctl.md); what is not known is null there.</summary>
 internal static class JsonText
 {
     /// <summary>The text; null: not known.</summary>

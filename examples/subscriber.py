@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A ClusterRas handler that subscribes over gRPC; see docs/api.md. Usage: subscriber.py HOST:PORT [CREDENTIALS_DIR]"""
+"""A ClusterRas handler that subscribes over gRPC; see docs/reference/grpc-api.md. Usage: subscriber.py HOST:PORT [CREDENTIALS_DIR]"""
 
 from __future__ import annotations
 

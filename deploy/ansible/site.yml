@@ -1,5 +1,5 @@
 ---
-# Sets up or upgrades every host of the inventory; see docs/ansible.md.
+# Sets up or upgrades every host of the inventory; see docs/guides/ansible.md.
 - name: Set up ClusterRas
   hosts: all
   become: true

@@ -1,4 +1,4 @@
-/* The crash-kernel notifier; see docs/kdump.md. */
+/* The crash-kernel notifier; see docs/guides/kdump.md. */
 #ifndef CRAS_NOTIFY_H
 #define CRAS_NOTIFY_H
 

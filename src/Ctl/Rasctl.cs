@@ -46,7 +46,7 @@ internal static class Rasctl
         }
     }
 
-    /// <summary>The command tree, which also feeds the man page and docs/rasctl.md.</summary>
+    /// <summary>The command tree, which also feeds the man page and docs/reference/rasctl.md.</summary>
     public static RootCommand CreateRoot(Surroundings surroundings)
     {
         var asking = new AskingOptions();

@@ -147,7 +147,7 @@ public abstract record EntryPayload
     public sealed record HandoverAsked(NodeId? To, Warrant Warrant) : EntryPayload;
 
     /// <summary>A majority of the group is lost, and an operator has one survivor go on alone, with what its log holds.</summary>
-    /// <remarks>The only change of the group that nobody votes for. What it may break: docs/adr/0012-recovery.md.</remarks>
+    /// <remarks>The only change of the group that nobody votes for. What it may break: docs/internals/adr/0012-recovery.md.</remarks>
     /// <param name="Epoch">One more than the recovery before; 1 for the first.</param>
     /// <param name="BaseTerm">Term of the entry before this one: what comes later than (this, that index) may be lost.</param>
     /// <param name="Survivor">The only seat from here on; others are seated as followers are.</param>

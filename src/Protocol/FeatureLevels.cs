@@ -18,7 +18,7 @@ public static class FeatureLevels
     /// <summary>Attachments, audit records of actions on nodes, and the crash kernel as an origin.</summary>
     public const int Attachments = 4;
 
-    /// <summary>The formats added after release 0.2.0; docs/upgrading.md lists them.</summary>
+    /// <summary>The formats added after release 0.2.0; docs/guides/upgrading.md lists them.</summary>
     public const int Safeguards = 5;
 
     /// <summary>Agents, node labels and mutes of host lists.</summary>
@@ -27,7 +27,7 @@ public static class FeatureLevels
     /// <summary>Conditions and quarantine.</summary>
     public const int Conditions = 7;
 
-    /// <summary>The inventory, and the other formats added after release 0.3.0; docs/upgrading.md lists them.</summary>
+    /// <summary>The inventory, and the other formats added after release 0.3.0; docs/guides/upgrading.md lists them.</summary>
     public const int Inventory = 8;
 
     /// <summary>The highest level that this build supports.</summary>

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace ClusterRas.Schedulers;
 
-/// <summary>The contents of schedulers.json (docs/schedulers.md).</summary>
+/// <summary>The contents of schedulers.json (docs/guides/schedulers.md).</summary>
 internal sealed record SchedulerSettings
 {
     public const string PathDefault = "/etc/clusterras/schedulers.json";

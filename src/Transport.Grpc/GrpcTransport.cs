@@ -13,7 +13,7 @@ namespace ClusterRas.Transport.Grpc;
 /// <remarks>
 /// It listens through <see cref="LinkService"/>, which the host maps; the host must be listening before
 /// <see cref="StartAsync"/>, and ends it before the host. Frames may arrive on any connection of a link and leave on
-/// the newest. Why there is mostly one, and who closes which: docs/adr/0009-one-connection-per-link.md.
+/// the newest. Why there is mostly one, and who closes which: docs/internals/adr/0009-one-connection-per-link.md.
 /// </remarks>
 [SuppressMessage(
     "Reliability",

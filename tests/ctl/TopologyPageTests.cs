@@ -160,7 +160,7 @@ public sealed partial class TopologyPageTests : IDisposable
     {
         if (Environment.GetEnvironmentVariable("CLUSTERRAS_REWRITE_GOLDENS") is { Length: > 0 })
         {
-            File.WriteAllText(Path.Combine(AppContext.BaseDirectory, "../../../../docs", name), fresh);
+            File.WriteAllText(Path.Combine(AppContext.BaseDirectory, "../../../../docs/reference", name), fresh);
             File.WriteAllText(Path.Combine(AppContext.BaseDirectory, name), fresh);
             return;
         }

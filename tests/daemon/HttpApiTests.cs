@@ -99,7 +99,7 @@ public sealed partial class HttpApiTests
         cluster.Nodes.ToList().ForEach(tls.Enable);
         await cluster.StartAsync();
         await CrashAsync(cluster, tls);
-        var page = TutorialTests.Page("http-api.md");
+        var page = TutorialTests.Page("reference/http-api.md");
         var script = string.Concat(TutorialTests.Blocks(page, "sh"))
             .Replace("n1:7400", $"{cluster[1].Node.Dies[0].Grpc}", StringComparison.Ordinal);
         const string Prelude = """exec 2>&1; cd "$1"; export no_proxy='*'; rasctl() { "$0" "$@"; }""";

@@ -15,7 +15,7 @@ public sealed partial class TutorialTests : IDisposable
     [Fact]
     public async Task GettingStarted_HandlesADrillOnce_NotifiesIt_AndReplacesANode()
     {
-        var output = await RunAsync(Page("getting-started.md"));
+        var output = await RunAsync(Page("guides/getting-started.md"));
 
         output.ShouldMatch(@"incident \d+: .*n3.*handled");
         output.ShouldMatch(@"(?m)^\d+ +n3 +panic +closed: rebooted .* drill, handled");
@@ -34,11 +34,11 @@ public sealed partial class TutorialTests : IDisposable
             File.Exists("/usr/bin/grpc_python_plugin") && Directory.Exists("/usr/lib/python3/dist-packages/grpc"),
             "needs Debian's protobuf-compiler-grpc and python3-grpcio"
         );
-        var tutorial = Page("getting-started.md");
+        var tutorial = Page("guides/getting-started.md");
 
         var output = await RunAsync(
             tutorial[..tutorial.IndexOf("## Run a drill", StringComparison.Ordinal)]
-                + Page("api.md")
+                + Page("reference/grpc-api.md")
                 + tutorial[tutorial.IndexOf(CleanUp, StringComparison.Ordinal)..]
         );
 

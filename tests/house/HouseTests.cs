@@ -50,7 +50,7 @@ public partial class HouseTests
             if (!Levels.TryGetValue(room, out var level))
             {
                 wrong.Add(
-                    $"{project}: a new room; give it a level in {nameof(HouseTests)} and in docs/architecture.md"
+                    $"{project}: a new room; give it a level in {nameof(HouseTests)} and in docs/internals/architecture.md"
                 );
                 continue;
             }

@@ -47,7 +47,7 @@ public partial class ManualTests
             from Match call in ProblemCall().Matches(source)
             select call.Groups[1].Value;
         var listed =
-            from Match row in ProblemRow().Matches(House.Read("docs/health.md"))
+            from Match row in ProblemRow().Matches(House.Read("docs/reference/health.md"))
             from Capture code in row.Groups[1].Captures
             select code.Value;
 

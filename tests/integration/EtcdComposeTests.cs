@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace ClusterRas.Integration;
 
-/// <summary>The compose example of docs/etcd.md.</summary>
+/// <summary>The compose example of docs/guides/etcd.md.</summary>
 public sealed class EtcdComposeTests
 {
     [Fact]

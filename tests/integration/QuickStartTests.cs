@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 
 namespace ClusterRas.Integration;
 
-/// <summary>The quick start of docs/containers.md.</summary>
+/// <summary>The quick start of docs/guides/containers.md.</summary>
 public sealed class QuickStartTests
 {
     [Fact]

@@ -119,7 +119,7 @@ next_pass() {
 }
 
 # The manual's JSON blocks are the controller's option, and then the handler and the channel.
-manual() { sed -n '/^```json/,/^```/{/^```/!p}' "$here/../../docs/schedulers.md" | jq -s "$@"; }
+manual() { sed -n '/^```json/,/^```/{/^```/!p}' "$here/../../docs/guides/schedulers.md" | jq -s "$@"; }
 
 # A part may set controller=1, and jq filters: manual_filter for [rasd.json, notifications.json], and node_filter for the file of each $node.
 start_cluster() {

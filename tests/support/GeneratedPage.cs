@@ -11,7 +11,7 @@ public static class GeneratedPage
     /// <summary>Fails if the section is stale. With CLUSTERRAS_REWRITE_GOLDENS set, rewrites it instead.</summary>
     public static void Verify(string name, string section, [CallerFilePath] string testFile = "")
     {
-        var path = Path.Combine(Path.GetDirectoryName(testFile)!, "..", "..", "docs", name);
+        var path = Path.Combine(Path.GetDirectoryName(testFile)!, "..", "..", "docs", "reference", name);
         var parts = File.ReadAllText(path).Split([Begin, End], StringSplitOptions.None);
         parts.Length.ShouldBe(3, $"docs/{name} needs one pair of markers");
         var expected = $"\n{section.Trim()}\n\n";

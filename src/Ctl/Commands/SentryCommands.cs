@@ -113,7 +113,7 @@ internal static class SentryCommands
                 var reply = await node.CallAsync(
                         (_, options) => node.Sentry.GetSettingsAsync(new GetSentrySettingsRequest(), options),
                         Longer,
-                        "see docs/sysSentry.md",
+                        "see docs/guides/sysSentry.md",
                         stop
                     )
                     .ConfigureAwait(false);

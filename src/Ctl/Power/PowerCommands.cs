@@ -51,7 +51,7 @@ internal static class PowerCommands
                     .CallAsync(
                         (_, options) => client.ReadPowerAsync(new() { NodeName = name }, options),
                         Timeout,
-                        "see docs/recovery.md",
+                        "see docs/guides/recovery.md",
                         stop
                     )
                     .ConfigureAwait(false);

@@ -49,7 +49,7 @@ internal static class VouchCommand
                     .CallAsync(
                         (_, options) => client.VouchAsync(request, options),
                         Timeout,
-                        "see docs/recovery.md",
+                        "see docs/guides/recovery.md",
                         stop
                     )
                     .ConfigureAwait(false);

@@ -7,7 +7,7 @@ namespace ClusterRas.Ctl.Serial;
 /// <summary>What the serial console commands share.</summary>
 internal static class SerialCalls
 {
-    public const string Advice = "see docs/serial-consoles.md";
+    public const string Advice = "see docs/guides/serial-consoles.md";
 
     /// <summary>Tries the target last, because it may be hung or about to crash.</summary>
     public static Task<ReachedNode> ReachAsync(

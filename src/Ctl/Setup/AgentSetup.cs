@@ -59,7 +59,7 @@ internal sealed partial class AgentSetup(IReadOnlyList<string> agents)
 
         if (agents.Count >= EtcdFromAgents && !hasEtcd)
         {
-            yield return "For a site of this size, keep the servers' log in etcd: start again with --etcd URL; see docs/etcd.md.";
+            yield return "For a site of this size, keep the servers' log in etcd: start again with --etcd URL; see docs/guides/etcd.md.";
         }
     }
 

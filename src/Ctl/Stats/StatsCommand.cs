@@ -39,7 +39,7 @@ internal sealed class StatsCommand(AskingOptions asking, Surroundings surroundin
                 ("rasctl stats 'cn[001-040]' --since 7d", "one rack, one week"),
                 ("rasctl stats --csv kernels", "rates by kernel, for a spreadsheet"),
             ],
-            "A failure is a panic, or a node that stayed unresponsive until it rebooted. See docs/trends.md."
+            "A failure is a panic, or a node that stayed unresponsive until it rebooted. See docs/guides/trends.md."
         );
 
     public Command Create()

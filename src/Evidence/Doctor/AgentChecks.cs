@@ -168,7 +168,7 @@ internal static class AgentChecks
 
         if (agent.TlsDirectory is not { } directory)
         {
-            return Warn("TLS is off", "enable it as in docs/security.md");
+            return Warn("TLS is off", "enable it as in docs/guides/security.md");
         }
 
         // Throws if this user may not read the key, which says nothing about rasd.

@@ -3,7 +3,7 @@ using static ClusterRas.Fabric.HealthProblem;
 namespace ClusterRas.Fabric;
 
 /// <summary>The one list of problems behind <c>rasctl health</c>, the doctor, the console and the alert rules.</summary>
-/// <remarks>To add a problem, register a source with <c>AddProblemSource</c> in rasd, and list its code in docs/health.md.</remarks>
+/// <remarks>To add a problem, register a source with <c>AddProblemSource</c> in rasd, and list its code in docs/reference/health.md.</remarks>
 public static class HealthJudgement
 {
     internal const string OffFix =

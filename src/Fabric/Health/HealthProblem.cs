@@ -17,7 +17,7 @@ public enum HealthLevel
 }
 
 /// <summary>Something that stops, or will soon stop, a panic from being reported, acked or notified.</summary>
-/// <param name="Code">A stable name for scripts and alerts. Every code has a row in docs/health.md.</param>
+/// <param name="Code">A stable name for scripts and alerts. Every code has a row in docs/reference/health.md.</param>
 /// <param name="Node">The affected node; null: the cluster. A node's heartbeats carry the codes that it finds for itself.</param>
 public sealed record HealthProblem(HealthLevel Level, string Code, string? Node, string Message, string Fix)
 {

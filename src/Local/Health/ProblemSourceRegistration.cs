@@ -8,7 +8,7 @@ internal delegate IEnumerable<HealthProblem> ProblemSource(NodeStatus status);
 
 internal static class ProblemSourceRegistration
 {
-    /// <summary>Adds problems to <c>rasctl health</c>, the doctor, the console and the metrics. List each code in docs/health.md.</summary>
+    /// <summary>Adds problems to <c>rasctl health</c>, the doctor, the console and the metrics. List each code in docs/reference/health.md.</summary>
     /// <remarks>Other nodes show the code of a problem whose node is this one.</remarks>
     public static IServiceCollection AddProblemSource(
         this IServiceCollection services,

@@ -7,7 +7,7 @@ namespace ClusterRas.Master;
 /// tables.</summary>
 /// <remarks>One thread puts all that waits into one transaction and one fsync (group commit), as <see cref="WriteQueue"/>
 /// orders it. Nothing that enqueues ever waits; reading goes over a connection of its own and is served while the disk takes
-/// no writes. What happens when it does not: docs/adr/0005-full-disk-and-failed-fsync.md.</remarks>
+/// no writes. What happens when it does not: docs/internals/adr/0005-full-disk-and-failed-fsync.md.</remarks>
 public sealed class Ledger : IDisposable
 {
     private readonly Lock gate = new();

@@ -33,7 +33,7 @@ public sealed record NotificationDoors
 }
 
 /// <summary>Tells people, on the master: each notification is started by an entry of the log before it is sent, so that the
-/// next master knows what may have been sent already (docs/adr/0033-notifications.md).</summary>
+/// next master knows what may have been sent already (docs/internals/adr/0033-notifications.md).</summary>
 [SuppressMessage("Reliability", "CA1001", Justification = "The semaphore holds no handle: nobody asks it for one.")]
 public sealed class NotificationDesk(
     IReadOnlyList<NotificationChannel> channels,

@@ -106,7 +106,7 @@ internal static class AgentMonitorRegistration
                 "agents_need_tls",
                 node,
                 $"{node} takes no agents, because it has no TLS certificate or no cluster key",
-                "set up TLS and a cluster key (docs/security.md)"
+                "set up TLS and a cluster key (docs/guides/security.md)"
             );
         }
         else if (failure is not null)

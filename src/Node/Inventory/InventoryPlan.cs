@@ -6,7 +6,7 @@ namespace ClusterRas.Node.Inventory;
 /// <summary>The entries that bring a list of nodes into the log.</summary>
 internal static class InventoryPlan
 {
-    // Well below the smallest request limit that docs/etcd.md allows.
+    // Well below the smallest request limit that docs/guides/etcd.md allows.
     private const int EntryBytesMax = 128 * 1024;
 
     // Fits that size with the longest names and addresses.

@@ -6,7 +6,7 @@ using ClusterRas.Protocol;
 
 namespace ClusterRas.Node;
 
-/// <summary>What a start makes of the file and of the ledger's map (docs/adr/0017-live-map.md).</summary>
+/// <summary>What a start makes of the file and of the ledger's map (docs/internals/adr/0017-live-map.md).</summary>
 internal static class MapStart
 {
     /// <summary>After a boot an adapter may have its address some seconds later than rasd begins: by DHCP, in a bond, or while IPv6 looks for

@@ -34,11 +34,11 @@ internal static partial class SourceLog
     public static partial void Gone(ILogger log, string path, string reason);
 
     /// <summary group="Kernel device">Another process reads the device, and the driver allows only one.</summary>
-    /// <remarks>Follow the migration steps in docs/sysSentry.md. Just stopping sysSentry unloads the drivers.</remarks>
+    /// <remarks>Follow the migration steps in docs/guides/sysSentry.md. Just stopping sysSentry unloads the drivers.</remarks>
     [LoggerMessage(
         EventName = "source.second_reader",
         Level = LogLevel.Error,
-        Message = "{Path} has another reader, probably sentry_msg_monitor. Stopping that also unloads the drivers, so start rasd with --sentry first (docs/sysSentry.md); retrying every {RetryEvery}"
+        Message = "{Path} has another reader, probably sentry_msg_monitor. Stopping that also unloads the drivers, so start rasd with --sentry first (docs/guides/sysSentry.md); retrying every {RetryEvery}"
     )]
     public static partial void SecondReader(ILogger log, string path, TimeSpan retryEvery);
 

@@ -5,7 +5,7 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Stats;
 
-/// <summary>Computes the statistics of one period. docs/trends.md defines them.</summary>
+/// <summary>Computes the statistics of one period. docs/guides/trends.md defines them.</summary>
 internal sealed class StatsBuilder
 {
     private const int IntervalsMax = 100;

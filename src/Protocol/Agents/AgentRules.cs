@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The master's rules for joining, removing and labelling (docs/agents.md).</summary>
+/// <summary>The master's rules for joining, removing and labelling (docs/guides/agents.md).</summary>
 public static class AgentRules
 {
     /// <summary>The refusal of a request that may succeed if it is made again from the current state.</summary>

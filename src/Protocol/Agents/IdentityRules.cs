@@ -18,7 +18,7 @@ internal enum AgentPresence
     Gone,
 }
 
-/// <summary>Which machine may have a name and an address (docs/agents.md). Pure.</summary>
+/// <summary>Which machine may have a name and an address (docs/guides/agents.md). Pure.</summary>
 internal static class IdentityRules
 {
     /// <summary>Not a refusal of the machine, which should ask again soon.</summary>

@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The master's rules for declaring agents before they join (docs/agents.md).</summary>
+/// <summary>The master's rules for declaring agents before they join (docs/guides/agents.md).</summary>
 public static class InventoryRules
 {
     /// <summary>Why the cluster cannot take this many further agents; null: it can.</summary>

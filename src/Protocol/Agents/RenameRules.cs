@@ -1,6 +1,6 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>A running machine that asks to join under another name (docs/agents.md). Pure.</summary>
+/// <summary>A running machine that asks to join under another name (docs/guides/agents.md). Pure.</summary>
 internal static class RenameRules
 {
     /// <summary>The node that has this join's boot and one of its addresses; null: none.</summary>

@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Decides whether a node has failed too often (docs/conditions.md).</summary>
+/// <summary>Decides whether a node has failed too often (docs/guides/conditions.md).</summary>
 internal static class QuarantineRule
 {
     private const long HourMs = 3_600_000;

@@ -10,7 +10,7 @@ internal readonly record struct DatedSigns(LifeSigns Signs, Instant Earliest, In
     public Instant? NotAfter(long? agoMs) => agoMs is { } ms ? Latest - TimeSpan.FromMilliseconds(ms) : null;
 }
 
-/// <summary>When an incident proves that a node's kernel is dead and no later one runs (docs/fencing.md). Null means no objection.</summary>
+/// <summary>When an incident proves that a node's kernel is dead and no later one runs (docs/guides/fencing.md). Null means no objection.</summary>
 internal static class DeathRule
 {
     /// <summary>Names the attachment that says that some kernel has answered, which may be the crash kernel.</summary>

@@ -182,7 +182,7 @@ public sealed partial record Incident
             || (record.Attachment.Type == AttachmentTypes.StackTrace && Kind == EventKind.Silent)
         );
 
-    /// <summary>An outage that nobody planned (docs/concepts.md).</summary>
+    /// <summary>An outage that nobody planned (docs/guides/concepts.md).</summary>
     /// <param name="inMaintenance">Maintenance excuses a reset or a kdump test, but not the panic of a kernel that is being rolled out.</param>
     public bool IsFailure(bool inMaintenance)
     {

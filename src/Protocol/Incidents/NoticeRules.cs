@@ -4,7 +4,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>To which channels notices go, and what operators want none of, as the log has it.</summary>
-/// <remarks>No clock decides here when a mute is over: whoever is about to send reads it (docs/adr/0007).</remarks>
+/// <remarks>No clock decides here when a mute is over: whoever is about to send reads it (docs/internals/adr/0007).</remarks>
 public sealed record NoticeRules
 {
     /// <summary>Mutes that are kept. One more drops the one that ends first.</summary>

@@ -1,6 +1,6 @@
 namespace ClusterRas.Protocol;
 
-/// <summary>Chooses the closed incidents that a snapshot drops (docs/concepts.md).</summary>
+/// <summary>Chooses the closed incidents that a snapshot drops (docs/guides/concepts.md).</summary>
 /// <remarks>Replicas compact at different times. The result does not depend on that, and the rule changes only with the feature level.</remarks>
 public static class RetentionRule
 {

@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>The back end on an external store (docs/etcd.md). It has no voters, bootstrap order or recovery.</summary>
+/// <summary>The back end on an external store (docs/guides/etcd.md). It has no voters, bootstrap order or recovery.</summary>
 internal sealed class StoreBackend : Backend
 {
     private readonly BackendContext context;

@@ -4,7 +4,7 @@ namespace ClusterRas.Protocol;
 internal sealed class StoreCopy
 {
     private const string Reimport =
-        "stop all nodes and import the newest ledger with rasctl ledger migrate (docs/etcd.md)";
+        "stop all nodes and import the newest ledger with rasctl ledger migrate (docs/guides/etcd.md)";
 
     private readonly ProtocolOptions options;
     private readonly Outlet outlet;

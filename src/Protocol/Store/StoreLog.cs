@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
-/// <summary>Election and log on an external store with compare-and-swap (docs/etcd.md).</summary>
+/// <summary>Election and log on an external store with compare-and-swap (docs/guides/etcd.md).</summary>
 /// <remarks>Commits and elections follow only from heads that the store has shown, never from a request's failure or a timer.
 /// Timers and the master's heartbeats decide only when a node tries to take over.</remarks>
 internal sealed class StoreLog : ILogReplica

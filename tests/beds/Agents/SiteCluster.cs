@@ -109,7 +109,7 @@ public sealed class SiteCluster(string home, bool usesEtcd) : IDisposable
         }
     }
 
-    /// <summary>Stops all servers and starts them at other addresses, as docs/operating.md describes.</summary>
+    /// <summary>Stops all servers and starts them at other addresses, as docs/guides/operating.md describes.</summary>
     public async Task RenumberAsync(IReadOnlyList<string> addresses)
     {
         Array.ForEach(processes, process => process?.Dispose());

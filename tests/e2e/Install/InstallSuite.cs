@@ -3,7 +3,7 @@ using ClusterRas.E2e.Fixture;
 
 namespace ClusterRas.E2e.Install;
 
-/// <summary>The scenarios of <c>./x e2e install</c>. Each sets up its own TLS cluster as docs/install.md describes.</summary>
+/// <summary>The scenarios of <c>./x e2e install</c>. Each sets up its own TLS cluster as docs/guides/install.md describes.</summary>
 internal static class InstallSuite
 {
     private static readonly InstallScenario[] All =

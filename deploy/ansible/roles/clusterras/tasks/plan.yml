@@ -44,7 +44,7 @@
 - name: Refuse a downgrade
   ansible.builtin.assert:
     that: item.version | regex_findall('[0-9]+') | map('int') | list >= item.installed | regex_findall('[0-9]+') | map('int') | list
-    fail_msg: "{{ item.name }} {{ item.installed }} is newer than {{ item.path }}. The role does not downgrade; see docs/upgrading.md."
+    fail_msg: "{{ item.name }} {{ item.installed }} is newer than {{ item.path }}. The role does not downgrade; see docs/guides/upgrading.md."
     quiet: true
   loop: "{{ clusterras_offered }}"
   loop_control:
