@@ -94,8 +94,15 @@ public sealed class AgentReachTests : IDisposable
             );
         }
 
-        var health = await Rasctl.RunAsync(cluster.TopologyPath, ["health", .. AsAdmin]);
-        health.Out.ShouldContain("1 agent (c1) had a feature fail");
+        // Health is evaluated once a second, so it follows the node list.
+        await cluster.UntilAsync(
+            "health names the agent",
+            async () =>
+                (await Rasctl.RunAsync(cluster.TopologyPath, ["health", .. AsAdmin])).Out.Contains(
+                    "1 agent (c1) had a feature fail",
+                    StringComparison.Ordinal
+                )
+        );
         await cluster.UntilAsync(
             "the agent names the feature",
             async () =>
