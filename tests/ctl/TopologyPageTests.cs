@@ -77,7 +77,7 @@ public sealed partial class TopologyPageTests : IDisposable
     [Fact]
     public void Rules_OnThePage_AreAllRules() =>
         CompareTable(
-            "validation.md",
+            PageName,
             "rules",
             ["Rule", "Severity", "Why it matters"],
             TopologyRule.All.Select(rule => new[] { $"`{rule.Name}`", TopologyRule.WordOf(rule.Severity), rule.Why })
