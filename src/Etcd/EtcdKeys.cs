@@ -3,7 +3,7 @@ using Google.Protobuf;
 
 namespace ClusterRas.Etcd;
 
-/// <summary>The key layout under the configured prefix (docs/guides/etcd.md).</summary>
+/// <summary>The key layout under the configured prefix (docs/internals/formats.md).</summary>
 public static class EtcdKeys
 {
     /// <summary>The directory of one cluster's election and log.</summary>

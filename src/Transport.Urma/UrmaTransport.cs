@@ -11,7 +11,7 @@ namespace ClusterRas.Transport.Urma;
 /// <summary>Links over URMA jetties: on each DIE one port, and on it a session with each peer.</summary>
 /// <remarks>
 /// Where the library, a device with our eid or the jetty is missing the links of that DIE stay closed, one line says why,
-/// and it is looked for again; nothing else waits for it. Rules of sessions and windows: docs/reference/transports.md.
+/// and it is looked for again; nothing else waits for it. Rules of sessions and windows: docs/internals/formats.md.
 /// </remarks>
 public sealed class UrmaTransport : INativeWire
 {

@@ -217,7 +217,7 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
         if (!takesAgents)
         {
             throw RefusedException.Usage(
-                "this cluster takes no agents; set limits.agent_port in its topology first (docs/guides/agents.md)."
+                "this cluster takes no agents; set limits.agent_port in its topology first (docs/guides/install.md)."
             );
         }
 

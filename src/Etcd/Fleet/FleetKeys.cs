@@ -3,7 +3,7 @@ using Google.Protobuf;
 
 namespace ClusterRas.Etcd.Fleet;
 
-/// <summary>One cluster's keys in the fleet directory (docs/guides/etcd.md).</summary>
+/// <summary>One cluster's keys in the fleet directory (docs/internals/formats.md).</summary>
 internal sealed class FleetKeys(string prefix, string cluster)
 {
     public string Directory { get; } = $"{EtcdKeys.Fleet(prefix)}{cluster}/";

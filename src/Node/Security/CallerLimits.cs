@@ -34,7 +34,7 @@ internal sealed class CallerConnection(ConnectionContext connection)
     public void Drain() => lifetime?.RequestClose();
 }
 
-/// <summary>Bounds what one caller can occupy, so that peers always get through. docs/guides/security.md lists the limits.</summary>
+/// <summary>Bounds what one caller can occupy, so that peers always get through. docs/reference/limits.md lists the limits.</summary>
 /// <param name="connectionsMax">Of one listening address. Agents get half of them.</param>
 internal sealed class CallerLimits(KnownAddresses addresses, long connectionsMax, ILogger log)
 {

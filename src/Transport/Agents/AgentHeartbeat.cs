@@ -5,7 +5,7 @@ using static System.Buffers.Binary.BinaryPrimitives;
 
 namespace ClusterRas.Transport;
 
-/// <summary>An agent's heartbeat datagram. docs/guides/agents.md has the layout.</summary>
+/// <summary>An agent's heartbeat datagram. docs/internals/formats.md has the layout.</summary>
 /// <param name="Server">The receiver, so that a heartbeat cannot be replayed to another server.</param>
 /// <param name="Sequence">Grows throughout the boot, also across restarts of the agent.</param>
 /// <param name="WantsReply">The server is to send an <see cref="AgentHeartbeatReply"/>.</param>
