@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT OR GPL-2.0-only */
-/* The signed datagram. Its layout is in docs/guides/kernel-module.md. */
+/* The signed datagram. Its layout is in docs/internals/kernel-module.md. */
 #ifndef CRAS_WIRE_H
 #define CRAS_WIRE_H
 

@@ -32,7 +32,7 @@ boot() {
     spawn "$1" rasd --config "cluster/$1/rasd.json" --boot-id-file "cluster/$1/boot-id" --data "$PWD/data/$1" --sources kdump
 }
 
-# Stands in for n3's kernel module: stops its rasd and sends the report of docs/guides/kernel-module.md.
+# Stands in for n3's kernel module: stops its rasd and sends the report of docs/internals/kernel-module.md.
 panic() {
     eventually test -s data/n3/crash-notify.conf
     kill -STOP "${pids[n3]}"

@@ -1,4 +1,4 @@
-"""Stands in for the kernel module: sends the panic report of docs/guides/kernel-module.md. Usage: signed-panic.py crash-notify.conf [CGROUP]
+"""Stands in for the kernel module: sends the panic report of docs/internals/kernel-module.md. Usage: signed-panic.py crash-notify.conf [CGROUP]
 
 With a cgroup it also sends a synthetic log, in which a task of that cgroup was running."""
 import hmac, os, socket, struct, subprocess, sys

@@ -4,7 +4,7 @@ using static System.Buffers.Binary.BinaryPrimitives;
 
 namespace ClusterRas.Beds.Agents;
 
-/// <summary>The datagrams of one synthetic panic, in the format of docs/guides/kernel-module.md.</summary>
+/// <summary>The datagrams of one synthetic panic, in the format of docs/internals/kernel-module.md.</summary>
 internal sealed class PanicDatagrams
 {
     public const int PieceLength = 1024;

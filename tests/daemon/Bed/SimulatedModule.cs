@@ -6,7 +6,7 @@ using System.Text;
 
 namespace ClusterRas.Daemon.Tests;
 
-/// <summary>Sends the datagrams of one panic as docs/guides/kernel-module.md describes them.</summary>
+/// <summary>Sends the datagrams of one panic as docs/internals/kernel-module.md describes them.</summary>
 internal sealed class SimulatedModule(byte[] clusterKey, string cluster, RealNode victim, LifeView boot) : IDisposable
 {
     private readonly UdpClient socket = new(new IPEndPoint(Address(victim).Address, 0));

@@ -37,7 +37,7 @@ internal readonly record struct KernelEventId(NodeId Node, Life Boot, EventKind 
         Kind is EventKind.Panic or EventKind.KernelReboot && Boot.Tag <= Life.TagMax && Boot.Boot != default;
 }
 
-/// <summary>A datagram of the kernel module. The layout is in docs/guides/kernel-module.md; the other side is native/kmod/wire.c.</summary>
+/// <summary>A datagram of the kernel module. The layout is in docs/internals/kernel-module.md; the other side is native/kmod/wire.c.</summary>
 /// <param name="Witness">The node that it is sent to, or that sends the ack.</param>
 /// <param name="Sequence">Counts the kernel's datagrams for this event.</param>
 /// <param name="Waits">The kernel waits for an ack.</param>
