@@ -106,7 +106,7 @@ public sealed class DoctorRunner
                     error.Message,
                     "run rasctl doctor as root"
                 ),
-                _ => Finding.Unknown(error.Message, "check it by hand; docs/guides/doctor.md has the rule"),
+                _ => Finding.Unknown(error.Message, "check it by hand; docs/reference/doctor-checks.md has the rule"),
             };
         }
     }

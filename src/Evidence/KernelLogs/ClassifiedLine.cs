@@ -3,7 +3,7 @@ using ClusterRas.Options;
 
 namespace ClusterRas.Evidence.KernelLogs;
 
-/// <summary>What a line of a kernel log says. docs/guides/kernel-logs.md lists the kinds and their fields.</summary>
+/// <summary>What a line of a kernel log says. docs/reference/kernel-log-formats.md lists the kinds and their fields.</summary>
 /// <param name="Fields">Each value is a string, long or bool.</param>
 /// <param name="Site">The first site rule that matches.</param>
 public readonly record struct ClassifiedLine(
