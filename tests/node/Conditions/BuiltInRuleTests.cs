@@ -45,7 +45,7 @@ public sealed class BuiltInRuleTests
     [Fact]
     public void EveryType_HasARule_AndARowInTheManual()
     {
-        var manual = File.ReadAllLines($"{AppContext.BaseDirectory}/conditions.md");
+        var manual = File.ReadAllLines($"{AppContext.BaseDirectory}/condition-rules.md");
         foreach (var (type, policy) in ConditionRule.BuiltIn.Where(one => one.Key != Fault.ProcessCrash))
         {
             Matchers.ShouldContain(rule => rule.Sets == type, type);
