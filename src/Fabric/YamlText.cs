@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 namespace ClusterRas.Fabric;
 
 /// <summary>Recognizes YAML, which no part of ClusterRas reads, so that a message can say so.</summary>
-public static partial class YamlText
+internal static partial class YamlText
 {
     private const int BytesSearched = 8192;
 

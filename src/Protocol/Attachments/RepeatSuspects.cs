@@ -4,7 +4,7 @@ namespace ClusterRas.Protocol;
 /// <param name="Workload">The <see cref="Workload.Family"/>.</param>
 /// <param name="Incidents">Oldest first.</param>
 /// <param name="IsListed">The scheduler too had it on one of the nodes, so it is more than the name of a cgroup.</param>
-public sealed record RepeatSuspect(Workload Workload, IReadOnlyList<Incident> Incidents, int NodeCount, bool IsListed)
+internal sealed record RepeatSuspect(Workload Workload, IReadOnlyList<Incident> Incidents, int NodeCount, bool IsListed)
 {
     private const int IncidentsShown = 5;
 
@@ -16,7 +16,7 @@ public sealed record RepeatSuspect(Workload Workload, IReadOnlyList<Incident> In
 
 /// <summary>Finds repeat suspects. Having been on the failed nodes never makes one: a large job is on most.</summary>
 /// <remarks>It reads the book once, and only when asked about an incident that has a suspect. Thread-safe.</remarks>
-public sealed class RepeatSuspects(IncidentBook book)
+internal sealed class RepeatSuspects(IncidentBook book)
 {
     // Job numbers are used again, and a service is replaced under the same name.
     private const long GapMsMax = 7 * TimeSpan.MillisecondsPerDay;
