@@ -1,4 +1,3 @@
-using System.Globalization;
 using ClusterRas.Fabric;
 using ClusterRas.Fabric.Drafts;
 
@@ -49,6 +48,8 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options, Server
     /// <summary>After <see cref="Build"/> or <see cref="ReadAgents"/>: the hosts' addresses and labels.</summary>
     public HostDeclarations Declarations { get; } = new(keepsLabels: servers is not null);
 
+    private SettingValues Values => new(problems);
+
     /// <summary>The map of an inventory.</summary>
     public static TopologyReading Read(SourceText source, InventoryOptions options, int? nodeCountMax)
     {
@@ -79,52 +80,7 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options, Server
     }
 
     /// <param name="source">From <see cref="SourceText.Decode"/>.</param>
-    public void AddFile(SourceText source, bool ipv6IsEid)
-    {
-        var isBinary = source.Bytes.Contains((byte)0);
-        if (!isBinary && AnsibleInventory.Read(source, problems) is { } hosts)
-        {
-            Add(hosts);
-        }
-        else if (isBinary || source.Bytes.TrimStart(" \t\n"u8).StartsWith("{"u8))
-        {
-            problems.Add(
-                source.At(0),
-                TopologyProblemCode.Syntax,
-                "this is a binary or JSON file",
-                "a host list, a CSV file or the output of ansible-inventory --list",
-                "export a spreadsheet as CSV in UTF-8"
-            );
-        }
-        else if (YamlText.IsYaml(source.Bytes) && !HostTable.HasHeader(source))
-        {
-            problems.Add(
-                source.At(0),
-                TopologyProblemCode.Syntax,
-                "this file looks like YAML",
-                "a host list, a CSV file or the output of ansible-inventory --list",
-                "write one node per line, as NAME or NAME ADDRESS"
-            );
-        }
-        else if (HostLines.Lines(source).FirstOrDefault(IsSlurmNode) is [var first, ..])
-        {
-            problems.Add(
-                first.At,
-                TopologyProblemCode.Syntax,
-                "this is Slurm's configuration",
-                "a host list",
-                "save its NodeName values, such as cn[01-04], one per line"
-            );
-        }
-        else
-        {
-            var list = new HostLines(ipv6IsEid, problems);
-            Add(HostTable.Read(source, list, problems) ?? list.Read(source));
-        }
-
-        static bool IsSlurmNode(List<Said<string>> fields) =>
-            fields[0].Value.StartsWith("NodeName=", StringComparison.OrdinalIgnoreCase);
-    }
+    public void AddFile(SourceText source, bool ipv6IsEid) => Add(HostFile.Read(source, ipv6IsEid, problems));
 
     /// <summary>Validates every host as an agent.</summary>
     /// <returns>The errors and warnings.</returns>
@@ -266,17 +222,17 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options, Server
 
         var said = new HashSet<string>(StringComparer.Ordinal);
         var settings = entry
-            .Settings.Where(one => IsNewKey(one.Key, NodeKeys, node.Owner, said))
+            .Settings.Where(one => Values.IsNewKey(one.Key, NodeKeys, node.Owner, said))
             .ToDictionary(one => one.Key.Value, one => one.Value);
         if (settings.Remove("id", out var id))
         {
-            node.Id = NumberOf("id", id, TopologyProblemCode.NodeId);
+            node.Id = Values.NumberOf("id", id, TopologyProblemCode.NodeId);
         }
 
         AddDies(node, entry, settings);
         foreach (var (key, value) in settings)
         {
-            ReadKey(node, key, value);
+            Values.ReadKey(node, key, value);
         }
 
         Declarations.Add(node, settings.GetValueOrDefault(HostDeclarations.LabelsKey), problems);
@@ -297,10 +253,10 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options, Server
         List<Said<string>> addresses =
         [
             .. entry.Addresses,
-            .. settings.TryGetValue("grpc", out var grpc) ? Parts(grpc) : [],
+            .. settings.TryGetValue("grpc", out var grpc) ? SettingValues.Parts(grpc) : [],
         ];
         var port = settings.TryGetValue("port", out var given)
-            ? NumberOf("port", given, TopologyProblemCode.Address)?.Value
+            ? Values.NumberOf("port", given, TopologyProblemCode.Address)?.Value
             : null;
         for (var index = 0; index < Math.Max(1, Math.Max(entry.Eids.Count, addresses.Count)); index++)
         {
@@ -352,7 +308,7 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options, Server
 
     private void ReadCommon(Said<string> name, Said<string> value)
     {
-        var key = IsNewKey(name, CommonKeys, "the cluster", saidOfAll) ? name.Value : null;
+        var key = Values.IsNewKey(name, CommonKeys, "the cluster", saidOfAll) ? name.Value : null;
         switch (key)
         {
             case "cluster":
@@ -370,162 +326,22 @@ internal sealed class Inventory(MapDraft draft, InventoryOptions options, Server
 
                 break;
             case "jetty":
-                draft.Jetty = NumberOf("jetty", value, TopologyProblemCode.JettyRange);
+                draft.Jetty = Values.NumberOf("jetty", value, TopologyProblemCode.JettyRange);
                 break;
             case "control":
-                draft.Control = ControlOf(value.At, [.. Parts(value)]);
+                draft.Control = ControlOf(value.At, [.. SettingValues.Parts(value)]);
                 break;
             case "grpc":
                 grpcPattern ??= value;
                 break;
             case "panic_ms":
-                draft.Timeouts.PanicMs = NumberOf("panic_ms", value, TopologyProblemCode.Timeout);
+                draft.Timeouts.PanicMs = Values.NumberOf("panic_ms", value, TopologyProblemCode.Timeout);
                 break;
             case "kernel_reboot_ms":
-                draft.Timeouts.KernelRebootMs = NumberOf("kernel_reboot_ms", value, TopologyProblemCode.Timeout);
+                draft.Timeouts.KernelRebootMs = Values.NumberOf("kernel_reboot_ms", value, TopologyProblemCode.Timeout);
                 break;
             default:
                 break;
         }
     }
-
-    private void ReadKey(DraftNode node, string key, Said<string> value)
-    {
-        switch (key)
-        {
-            case "cna":
-                ReadCna(node, value);
-                break;
-            case "rack":
-                node.Rack = SiteOf(node.Owner, "rack", value);
-                break;
-            case "switch":
-                foreach (
-                    var (die, part) in PartsOfDies(node, key, value).Where(one => one.Part.Value is not ("" or "-"))
-                )
-                {
-                    node.Dies[die].Switch = SiteOf(node.Dies[die].Owner, "switch", part);
-                }
-
-                break;
-            case "panic_ms":
-                node.Timeouts.PanicMs = NumberOf("panic_ms", value, TopologyProblemCode.Timeout);
-                break;
-            case "kernel_reboot_ms":
-                node.Timeouts.KernelRebootMs = NumberOf("kernel_reboot_ms", value, TopologyProblemCode.Timeout);
-                break;
-            default:
-                break;
-        }
-    }
-
-    private bool IsNewKey(Said<string> key, string[] known, string owner, HashSet<string> said)
-    {
-        if (!known.Contains(key.Value))
-        {
-            var guess = Spelling.Closest(key.Value, known);
-            problems.Add(
-                key.At,
-                TopologyProblemCode.UnknownMember,
-                $"{owner}: unknown setting {Spelling.Shown(key.Value)}",
-                string.Join(", ", known.Select(one => one + "=...")),
-                guess is null ? "remove it" : $"did you mean {guess}=?"
-            );
-            return false;
-        }
-
-        if (!said.Add(key.Value))
-        {
-            problems.Add(
-                key.At,
-                TopologyProblemCode.UnknownMember,
-                $"{owner}: a second {key.Value}=",
-                "each setting once",
-                "remove one of them"
-            );
-            return false;
-        }
-
-        return true;
-    }
-
-    // Spreadsheets export whole numbers as 7.0 or 7.00, but 7.000 may mean seven thousand.
-    private static bool TryParseNumber(string text, out uint value) =>
-        text.StartsWith("0x", StringComparison.OrdinalIgnoreCase)
-            ? uint.TryParse(text.AsSpan(2), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out value)
-            : uint.TryParse(
-                text.Split('.', ',') is [var whole, "0" or "00"] ? whole : text,
-                NumberStyles.None,
-                CultureInfo.InvariantCulture,
-                out value
-            );
-
-    private void ReadCna(DraftNode node, Said<string> word)
-    {
-        var isNumber = TryParseNumber(word.Value, out var value);
-        node.Cna =
-            AddressReader.ReadCna(
-                node.Owner,
-                word with
-                {
-                    Value = isNumber ? word.Value : Spelling.Shown(word.Value),
-                },
-                isNumber ? value : null,
-                problems
-            ) ?? node.Cna;
-    }
-
-    private Said<int>? NumberOf(string name, Said<string> word, TopologyProblemCode code)
-    {
-        if (TryParseNumber(word.Value, out var value) && value <= int.MaxValue)
-        {
-            return new Said<int>((int)value, word.At);
-        }
-
-        problems.Add(word.At, code, $"{name} is {Spelling.Shown(word.Value)}", "a whole number", "use digits only");
-        return null;
-    }
-
-    private Said<string>? SiteOf(string owner, string kind, Said<string> word)
-    {
-        // Spreadsheets have "Rack 1".
-        word = word with
-        {
-            Value = word.Value.Trim().Replace(' ', '-'),
-        };
-        if (SiteLabel.IsValid(word.Value))
-        {
-            return word;
-        }
-
-        problems.Add(
-            word.At,
-            TopologyProblemCode.SiteName,
-            $"{owner}: {kind} {Spelling.Shown(word.Value)}",
-            SiteLabel.Form,
-            "remove the other characters"
-        );
-        return null;
-    }
-
-    /// <summary>One part for each DIE; a part without a DIE would be dropped in silence, and is a mistake.</summary>
-    private List<(int Die, Said<string> Part)> PartsOfDies(DraftNode node, string key, Said<string> word)
-    {
-        var parts = Parts(word).Index().ToList();
-        if (parts.Count > node.Dies.Count)
-        {
-            problems.Add(
-                parts[node.Dies.Count].Item.At,
-                TopologyProblemCode.UnknownMember,
-                $"{node.Owner}: {key}= has {parts.Count} parts for {node.Dies.Count} DIEs",
-                "at most one value per eid or address",
-                "remove the extra values, or add the missing eid or address"
-            );
-        }
-
-        return parts[..Math.Min(parts.Count, node.Dies.Count)];
-    }
-
-    private static IEnumerable<Said<string>> Parts(Said<string> word) =>
-        InventoryEntry.Split(word, letter => letter == ',');
 }

@@ -41,12 +41,7 @@ public sealed class NotificationDesk(
     TimeProvider time
 )
 {
-    // The entries of a large group must leave room for reports in the core's queue.
-    private const int EntriesAtOnce = 32;
-
     private const int ManyPending = 100;
-
-    private static readonly TimeSpan RefusedAgain = TimeSpan.FromSeconds(1);
 
     // Of a burst of entries one look takes all.
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(5);
@@ -67,6 +62,7 @@ public sealed class NotificationDesk(
         channel => new ChannelQueue(channel, time)
     );
     private readonly FrameReader frames = new(doors.ReadFramesAsync, time);
+    private readonly RecordedDelivery recorded = new(doors, time);
     private readonly AcksFirst acksFirst = new(doors.HasReportBacklog, time);
     private readonly HashSet<(IncidentId Incident, string Channel)> missed = [];
     private readonly Dictionary<string, AlertTracker> trackers = [];
@@ -140,7 +136,7 @@ public sealed class NotificationDesk(
         // After a failure of the previous run, everything that is owed is planned again.
         masterSince = null;
         Wake();
-        var declaring = channels.Select(channel => DeclareAsync(channel.Name, stop)).ToList();
+        var declaring = channels.Select(channel => recorded.DeclareAsync(channel.Name, stop)).ToList();
         try
         {
             var next = Timeout.InfiniteTimeSpan;
@@ -371,7 +367,7 @@ public sealed class NotificationDesk(
         if (batch.Items is [{ Step: NotificationStep.Record record } only])
         {
             var attempt = only.Incident.FindNotice(channel.Name, only.Moment)?.Attempt ?? 0;
-            Run(batch, () => RecordAsync(Entry(only, record.Stage, attempt, record.Detail), stop), stop);
+            Run(batch, () => recorded.RecordAsync(Entry(only, record.Stage, attempt, record.Detail), stop), stop);
             return;
         }
 
@@ -389,7 +385,7 @@ public sealed class NotificationDesk(
                 Entry(due, NoticeStage.Started, what.Attempt, detail)
             );
         });
-        Run(batch, () => SendAsync(channel.Delivery, members, stop), stop);
+        Run(batch, () => recorded.SendAsync(channel.Delivery, members, frames, () => isMaster, stop), stop);
 
         EntryPayload.Notified Entry(DueNotification due, NoticeStage stage, int attempt, string detail) =>
             new(due.Incident.Id, channel.Name, due.Moment, stage, attempt, status.Node, process, FreeText.Clip(detail));
@@ -415,82 +411,6 @@ public sealed class NotificationDesk(
                 ended.Enqueue(batch);
                 Wake();
             }
-        }
-    }
-
-    private async Task SendAsync(
-        INotificationDelivery delivery,
-        List<(Notification What, EntryPayload.Notified Start)> members,
-        CancellationToken stop
-    )
-    {
-        // Before the start is recorded: a program that is started but never run is lost in a failover.
-        var lead = Notification.Of(members.ConvertAll(static member => member.What));
-        var details = (await frames.AddAsync([lead], stop).ConfigureAwait(false))[0].Details;
-
-        // First the word that it may be sent, then the sending: who comes after this node knows of it.
-        var started = new List<(Notification What, EntryPayload.Notified Start)>();
-        foreach (var chunk in members.Chunk(EntriesAtOnce))
-        {
-            var isRecorded = await Task.WhenAll(chunk.Select(member => RecordAsync(member.Start, stop)))
-                .ConfigureAwait(false);
-            started.AddRange(chunk.Where((_, at) => isRecorded[at]));
-            if (isRecorded.Contains(false))
-            {
-                break;
-            }
-        }
-
-        if (started.Count == 0)
-        {
-            return;
-        }
-
-        var what = Notification.Of(started.ConvertAll(static member => member.What));
-        what = what.Incident == lead.Incident ? what with { Details = details } : what;
-        if (
-            await delivery.DeliverAsync(what, () => isMaster, doors.Failed, stop).ConfigureAwait(false)
-            is not { } outcome
-        )
-        {
-            return;
-        }
-
-        var stage = outcome.IsTaken ? NoticeStage.Sent : NoticeStage.Failed;
-        var detail = FreeText.Clip(
-            started.Count == 1 ? outcome.Detail : $"{outcome.Detail}, in a group of {started.Count}"
-        );
-        foreach (var chunk in started.Chunk(EntriesAtOnce))
-        {
-            await Task.WhenAll(
-                    chunk.Select(member => RecordAsync(member.Start with { Stage = stage, Detail = detail }, stop))
-                )
-                .ConfigureAwait(false);
-        }
-    }
-
-    private async Task<bool> RecordAsync(EntryPayload entry, CancellationToken stop)
-    {
-        if ((await doors.RecordAsync(entry, stop).ConfigureAwait(false)).Length == 0)
-        {
-            return true;
-        }
-
-        // Another node was first, or the master takes nothing now: not at once again.
-        await Task.Delay(RefusedAgain, time, stop).ConfigureAwait(false);
-        return false;
-    }
-
-    /// <summary>From when on it is told, however long it takes until there is a master.</summary>
-    private async Task DeclareAsync(string name, CancellationToken stop)
-    {
-        try
-        {
-            while (!await RecordAsync(new EntryPayload.ChannelDeclared(name), stop).ConfigureAwait(false)) { }
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
-        {
-            // This process ends; there is nothing to declare any more.
         }
     }
 }

@@ -1,0 +1,88 @@
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Master.Notifications;
+
+/// <summary>Delivers a notification, and records its start and its outcome in the log, so that the next master can go on.</summary>
+internal sealed class RecordedDelivery(NotificationDoors doors, TimeProvider time)
+{
+    // The entries of a large group must leave room for reports in the core's queue.
+    private const int EntriesAtOnce = 32;
+
+    private static readonly TimeSpan RefusedAgain = TimeSpan.FromSeconds(1);
+
+    public async Task SendAsync(
+        INotificationDelivery delivery,
+        List<(Notification What, EntryPayload.Notified Start)> members,
+        FrameReader frames,
+        Func<bool> isMaster,
+        CancellationToken stop
+    )
+    {
+        // Before the start is recorded: a program that is started but never run is lost in a failover.
+        var lead = Notification.Of(members.ConvertAll(static member => member.What));
+        var details = (await frames.AddAsync([lead], stop).ConfigureAwait(false))[0].Details;
+
+        // First the word that it may be sent, then the sending: who comes after this node knows of it.
+        var started = new List<(Notification What, EntryPayload.Notified Start)>();
+        foreach (var chunk in members.Chunk(EntriesAtOnce))
+        {
+            var isRecorded = await Task.WhenAll(chunk.Select(member => RecordAsync(member.Start, stop)))
+                .ConfigureAwait(false);
+            started.AddRange(chunk.Where((_, at) => isRecorded[at]));
+            if (isRecorded.Contains(false))
+            {
+                break;
+            }
+        }
+
+        if (started.Count == 0)
+        {
+            return;
+        }
+
+        var what = Notification.Of(started.ConvertAll(static member => member.What));
+        what = what.Incident == lead.Incident ? what with { Details = details } : what;
+        if (await delivery.DeliverAsync(what, isMaster, doors.Failed, stop).ConfigureAwait(false) is not { } outcome)
+        {
+            return;
+        }
+
+        var stage = outcome.IsTaken ? NoticeStage.Sent : NoticeStage.Failed;
+        var detail = FreeText.Clip(
+            started.Count == 1 ? outcome.Detail : $"{outcome.Detail}, in a group of {started.Count}"
+        );
+        foreach (var chunk in started.Chunk(EntriesAtOnce))
+        {
+            await Task.WhenAll(
+                    chunk.Select(member => RecordAsync(member.Start with { Stage = stage, Detail = detail }, stop))
+                )
+                .ConfigureAwait(false);
+        }
+    }
+
+    public async Task<bool> RecordAsync(EntryPayload entry, CancellationToken stop)
+    {
+        if ((await doors.RecordAsync(entry, stop).ConfigureAwait(false)).Length == 0)
+        {
+            return true;
+        }
+
+        // Another node was first, or the master takes nothing now: not at once again.
+        await Task.Delay(RefusedAgain, time, stop).ConfigureAwait(false);
+        return false;
+    }
+
+    /// <summary>From when on it is told, however long it takes until there is a master.</summary>
+    public async Task DeclareAsync(string name, CancellationToken stop)
+    {
+        try
+        {
+            while (!await RecordAsync(new EntryPayload.ChannelDeclared(name), stop).ConfigureAwait(false)) { }
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            // This process ends; there is nothing to declare any more.
+        }
+    }
+}
