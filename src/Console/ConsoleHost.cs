@@ -74,6 +74,7 @@ public sealed class ConsoleHost : IAsyncDisposable
         });
         access?.AddServices(builder.Services);
         app = builder.Build();
+        app.Use(UnreadBody.AnnounceCloseAsync);
         app.Use(Guard);
         access?.Protect(app);
         app.MapGet("/api/stream", StreamAsync);

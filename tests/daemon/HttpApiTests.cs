@@ -87,6 +87,10 @@ public sealed partial class HttpApiTests
 
         await RefusedAsync(http, "/maintenance", """{"hosts": "n1", "for": "1h"}""", 403, "need TLS");
 
+        // The server will not read this body, so the next request must not use the connection.
+        using var body = new StringContent("{}");
+        using var refused = await http.PostAsync("/api/v1/maintenance", body);
+        refused.Headers.ConnectionClose.ShouldBe(true);
         (await CallAsync(http, "/mutes"))["mutes"]!.AsArray().ShouldBeEmpty();
     }
 
