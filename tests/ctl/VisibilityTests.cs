@@ -1,3 +1,5 @@
+using ClusterRas.Ctl.Text;
+using ClusterRas.Etcd.Fleet;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Tests;
@@ -33,6 +35,32 @@ public sealed class VisibilityTests : IAsyncLifetime
         health.ExitCode.ShouldBe(0);
         (await AskAsync("health --json")).Out.ShouldContain("\"mutes\":[{\"id\":9,");
         (await AskAsync("status --json")).Out.ShouldContain("\"mutes\":[{\"id\":9,");
+    }
+
+    [Fact]
+    public void Fleet_ShowsAnActiveCondition_AndNamesItsCluster()
+    {
+        const string Json = """
+            {"version":1,"master":"n1","term":3,"release":"0.4.0","nodes":[{"name":"n1","up":true,"problem":""}],"open_incidents":0,
+             "incidents":[{"id":7,"victim":"n1","kind":"condition","open":false,"drill":false,"opened_unix_ms":5,"cause":"","signature":"","active":true}],
+             "omitted_incidents":0,"crashes":[],"omitted_crashes":0}
+            """;
+        var active = ClusterSummary.Decode(System.Text.Encoding.UTF8.GetBytes(Json));
+        var cleared = active with { Incidents = [active.Incidents[0] with { Active = false }] };
+        PublishedCluster[] clusters = [new("east", active, "", true, null), new("west", cleared, "", true, null)];
+        using var output = new StringWriter();
+        var notes = new List<string>();
+
+        FleetText.Write(
+            Page.On(Run.Around(output, TextWriter.Null)),
+            FleetEvents.Of(clusters, _ => true, 9),
+            notes.Add
+        );
+        FleetText.NoteConditions(clusters, notes.Add);
+        FleetText.NoteConditions(clusters[1..], notes.Add);
+
+        output.ToString().ShouldMatch("east .* active .*\nwest .* closed");
+        notes.ShouldBe(["conditions are active in east; see rasctl fleet events --kind condition."]);
     }
 
     [Theory]

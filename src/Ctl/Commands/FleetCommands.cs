@@ -72,8 +72,9 @@ internal sealed class FleetCommands(AskingOptions asking, Surroundings surroundi
             },
             (parsed, _, clusters, _) =>
             {
+                var chosen = parsed.GetValue(cluster) is { } name ? [Find(clusters, name)] : clusters;
                 var events = FleetEvents.Of(
-                    parsed.GetValue(cluster) is { } name ? [Find(clusters, name)] : clusters,
+                    chosen,
                     incident =>
                         (incident.Open || !parsed.GetValue(open))
                         && incident.Signature.StartsWith(
@@ -87,7 +88,18 @@ internal sealed class FleetCommands(AskingOptions asking, Surroundings surroundi
                         ),
                     parsed.GetValue(count) ?? CountDefault
                 );
-                return PrintAsync(parsed, events.ToJson, page => FleetText.Write(page, events, surroundings.Note));
+                return PrintAsync(
+                    parsed,
+                    events.ToJson,
+                    page =>
+                    {
+                        FleetText.Write(page, events, surroundings.Note);
+                        if (parsed.GetValue(open))
+                        {
+                            FleetText.NoteConditions(chosen, surroundings.Note);
+                        }
+                    }
+                );
             }
         );
     }

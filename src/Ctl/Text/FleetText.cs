@@ -42,6 +42,18 @@ internal static class FleetText
         }
     }
 
+    /// <summary>A condition's incident is closed from the start, so "no open incidents" must not pass for "nothing is wrong".</summary>
+    public static void NoteConditions(IEnumerable<PublishedCluster> clusters, Action<string> note)
+    {
+        var names = clusters
+            .Where(static cluster => cluster.Summary?.Incidents.Any(static incident => incident.Active) == true)
+            .Select(static cluster => cluster.Name);
+        if (Fabric.HostList.Compress(names, lengthMax: 200) is { Length: > 0 } list)
+        {
+            note($"conditions are active in {list}; see rasctl fleet events --kind condition.");
+        }
+    }
+
     public static void Write(Page page, FleetEvents events, Action<string> note)
     {
         var sheet = new Sheet("CLUSTER", "ID", "OPENED", "VICTIM", "KIND", "STATE", "SIGNATURE", "CAUSE");

@@ -27,7 +27,7 @@ public sealed class Summarizer(string release)
         };
     }
 
-    /// <summary>Fills in the incidents and crashes. A flood of minor events displaces neither open incidents nor node failures.</summary>
+    /// <summary>Fills in the incidents and crashes. A flood of minor events displaces no open incident, node failure or active condition.</summary>
     public static ClusterSummary WithIncidents(
         ClusterSummary summary,
         IReadOnlyList<Incident> newestFirst,
@@ -56,10 +56,15 @@ public sealed class Summarizer(string release)
     }
 
     private static int Rank(Incident incident) =>
-        incident.IsDrill ? 2
-        : incident.IsOpen ? 0
-        : incident.Kind.IsFatal() ? 1
-        : 2;
+        incident switch
+        {
+            { IsDrill: true } => 4,
+            { IsOpen: true } => 0,
+            { Condition: { IsActive: true, Condition.Severity: ConditionSeverity.Critical } } => 1,
+            _ when incident.Kind.IsFatal() => 2,
+            { Condition.IsActive: true } => 3,
+            _ => 4,
+        };
 
     private static NodeSummary Of(NodeStatus status, Fabric.TopologyNode node, NodeHealth health)
     {

@@ -57,6 +57,38 @@ public sealed class SummaryTests
         summary.Crashes.ShouldBe([new CrashSummary("ab", 60, 4, null, "crash 61", "crash 61")]);
     }
 
+    [Fact]
+    public void ActiveConditions_ArePublishedAsActive_BeforeNewerClosedIncidents()
+    {
+        var summary = Summarize([
+            Set(1, ConditionSeverity.Critical, isActive: true),
+            Set(2, ConditionSeverity.Warning, isActive: true),
+            Incident(3, EventKind.KernelReboot),
+            .. Enumerable.Range(4, 100).Select(id => Set(id, ConditionSeverity.Critical, isActive: false)),
+        ]);
+
+        var read = ClusterSummary.Decode(summary.Encode());
+
+        read.Incidents.Take(4)
+            .Select(one => (one.Id, one.Active))
+            .ShouldBe([(1, true), (3, false), (2, true), (103, false)]);
+        FleetEvents
+            .Of([new("a", read, "", true, null)], one => one.Id == 1, 1)
+            .ToJson()
+            .ShouldContain("\"active\":true");
+        Sample.Incidents[0].Active.ShouldBeFalse("an older master does not write the field");
+
+        static Incident Set(int id, ConditionSeverity severity, bool isActive)
+        {
+            var incident = Incident(id, EventKind.Condition);
+            var condition = new Condition("disk-error", "sda", severity, "I/O error", ConditionClearing.Reboot);
+            return incident with
+            {
+                Condition = new(new(id), incident.Victim, condition, incident.Id, null) { IsActive = isActive },
+            };
+        }
+    }
+
     [Theory]
     [InlineData("\u0001")]
     [InlineData("😀")]
