@@ -144,7 +144,7 @@ public sealed class InitTests : IDisposable
             "token create agents --role join --names cn[08-10] --names gpu*,x? --networks 10.1.0.0/16,fd00::/64 --dynamic-addresses --expire-after 2h --ca @/ca"
         );
         await DoAsync("pki rotate-ca --ca @/ca");
-        await DoAsync("pki rotate --ca @/ca");
+        (await DoAsync("pki rotate --ca @/ca")).Out.ShouldStartWith("Rotated all servers and the admin credentials. ");
         await DoAsync("pki rotate-ca --finish --ca @/ca");
 
         var scope = await ScopeAsync($"{folder}/agent.bundle", File.ReadAllText($"{folder}/agent.bundle/join-token"));
@@ -281,7 +281,7 @@ public sealed class InitTests : IDisposable
     {
         await DoAsync("init --cluster lab --out @ n1=[fd00::1] n2=[fd00::2]");
         var old = NodeCertificate.Load($"{folder}/n2/tls", "lab", "n2").Credential.Serial;
-        await DoAsync("pki rotate n2 --ca @/ca");
+        (await DoAsync("pki rotate n2 --ca @/ca")).Out.ShouldStartWith("Rotated n2. ");
 
         (await RunAsync("pki revoke n2 --ca @/ca")).Error.ShouldContain($"the older ones are {old}");
         await DoAsync($"pki revoke {old} --ca @/ca");

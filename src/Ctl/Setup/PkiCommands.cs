@@ -202,7 +202,10 @@ internal sealed class PkiCommands(AskingOptions asking, Surroundings surrounding
                     );
                 }
 
-                output.Done(parsed, "ca", ca.Path, $"Rotated. {CopyTls}");
+                // An empty shell variable also ends here, so say what was done.
+                var scope =
+                    named.Length > 0 ? Fabric.HostList.Compress(named) : "all servers and the admin credentials";
+                output.Done(parsed, "ca", ca.Path, $"Rotated {scope}. {CopyTls}");
             }
         );
     }
