@@ -99,6 +99,17 @@ public sealed class LedgerBackupTests : IDisposable
     }
 
     [Fact]
+    public async Task Backup_SaysThatTheHistoryHasAProblem()
+    {
+        var backup = Path.Combine(cluster.Folder, "ras.db");
+        Directory.CreateDirectory(Path.Combine(cluster[1].Data, "history.db"));
+        await cluster.StartAsync();
+        await cluster.SaidAsync(cluster[1], "history.db");
+
+        await ExpectAsync(0, "the history of n1 may be incomplete: Cannot", "backup", backup, "--node", "n1");
+    }
+
+    [Fact]
     public async Task Backup_RightAfterAnAck_HoldsItsIncident()
     {
         await cluster.StartAsync();

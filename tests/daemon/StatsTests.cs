@@ -99,6 +99,37 @@ public sealed class StatsTests
         ShouldMatchPlan(JsonNode.Parse(await StatsAsync(cluster, query))!, site);
     }
 
+    [Fact]
+    public async Task ReplacedServer_CopiesTheHistory_OnEtcdAndOverTls()
+    {
+        Assert.SkipUnless(EtcdCluster.IsInstalled, "etcd is not installed");
+        using var cluster = new RealCluster(2, tuning: new Tuning([new(ClusterOption.LogEntriesMax, 256)]));
+        using var etcd = new EtcdCluster(cluster.Folder, 1);
+        await etcd.StartAsync();
+        cluster.Nodes.ToList().ForEach(node => node.Options.AddRange(["--etcd", etcd.Endpoints]));
+        await TlsFiles.StartAsync(cluster);
+        await Task.WhenAll(Enumerable.Range(1, 10).Select(FillLogAsync));
+
+        await cluster[2].StopAsync();
+        Directory.Delete(cluster[2].Data, recursive: true);
+        cluster[2].NewBoot();
+        await cluster.StartAsync(cluster[2]);
+
+        await cluster.SaidAsync(cluster[2], "Copied the history from n1");
+
+        async Task FillLogAsync(int hours)
+        {
+            var until = (ulong)DateTimeOffset.UtcNow.AddHours(hours).ToUnixTimeMilliseconds();
+            var (client, mute) = (cluster[1].Operator, new Mute { NodeName = "n1", UntilUnixMs = until });
+            for (var round = 0; round < 20; round++)
+            {
+                var deadline = DateTime.UtcNow + RealCluster.Patience;
+                var reply = await client.MuteAsync(new() { Mute = mute }, deadline: deadline);
+                await client.UnmuteAsync(new() { Id = reply.Mute.Id }, deadline: deadline);
+            }
+        }
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

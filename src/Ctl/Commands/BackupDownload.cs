@@ -10,7 +10,20 @@ namespace ClusterRas.Ctl.Commands;
 /// <param name="timeout">For each message, so that a large backup may take as long as it needs.</param>
 internal sealed class BackupDownload(ReachedNode node, TimeSpan timeout, CancellationToken stop)
 {
+    private const string Advice = "no backup was written; choose another node with --node";
+    private const string ExtrasAdvice = Advice + ", or use --ledger-only";
+
     private readonly List<byte[]> history = [];
+    private HistorySummary? summary;
+
+    /// <summary>After <see cref="TryHistoryAsync"/>: why the history may lack rows; null: there is no reason to think so.</summary>
+    public string? HistoryProblem =>
+        summary switch
+        {
+            { Problem.Length: > 0 } => Text.Printable.Of(summary.Problem),
+            { GapUntilUnixMs: > 0 } => "It missed part of the log",
+            _ => null,
+        };
 
     /// <summary>Call it first: after a restore, the history catches up from the ledger. False: the server's release cannot send it.</summary>
     public async Task<bool> TryHistoryAsync()
@@ -19,7 +32,12 @@ internal sealed class BackupDownload(ReachedNode node, TimeSpan timeout, Cancell
         {
             await ReadAsync(
                     options => new Statistics.StatisticsClient(node.Channel).GetHistory(new(), options),
-                    part => history.Add(part.ToByteArray()),
+                    part =>
+                    {
+                        summary ??= part.Summary;
+                        history.Add(part.ToByteArray());
+                    },
+                    ExtrasAdvice,
                     isOptional: true
                 )
                 .ConfigureAwait(false);
@@ -32,7 +50,7 @@ internal sealed class BackupDownload(ReachedNode node, TimeSpan timeout, Cancell
     }
 
     public Task LedgerAsync(Stream output) =>
-        ReadAsync(options => node.Client.BackupLedger(new(), options), chunk => output.Write(chunk.Data.Span));
+        ReadAsync(options => node.Client.BackupLedger(new(), options), chunk => output.Write(chunk.Data.Span), Advice);
 
     /// <summary>Adds the history and the texts, which are read after the ledger so that they include all that it names.</summary>
     public Task ExtrasAsync(BackupExtras extras)
@@ -50,7 +68,8 @@ internal sealed class BackupDownload(ReachedNode node, TimeSpan timeout, Cancell
                 {
                     extras.AddMissingText(found.Sha256);
                 }
-            }
+            },
+            ExtrasAdvice
         );
     }
 
@@ -58,6 +77,7 @@ internal sealed class BackupDownload(ReachedNode node, TimeSpan timeout, Cancell
     private async Task ReadAsync<T>(
         Func<CallOptions, AsyncServerStreamingCall<T>> start,
         Action<T> take,
+        string advice,
         bool isOptional = false
     )
     {
@@ -78,7 +98,7 @@ internal sealed class BackupDownload(ReachedNode node, TimeSpan timeout, Cancell
             throw node.Refusal(
                 stalled.IsCancellationRequested ? new(new(StatusCode.DeadlineExceeded, "")) : error,
                 timeout,
-                "no backup was written; choose another node with --node"
+                advice
             );
         }
     }

@@ -93,6 +93,13 @@ internal static class LedgerCommands
                     surroundings.Note($"{node.Name} runs an older release, so the backup has only the ledger.");
                 }
 
+                if (download.HistoryProblem is { } problem)
+                {
+                    surroundings.Note(
+                        $"the history of {node.Name} may be incomplete: {problem.TrimEnd('.')}.\n  choose another node with --node"
+                    );
+                }
+
                 try
                 {
                     var saved = await LedgerBackup

@@ -22,6 +22,7 @@ internal sealed class StatsService(StatusFeed feed, HistoryKeeper keeper) : V1.S
         var stop = context.CancellationToken;
         var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
         var (summary, rows) = await keeper.UseAsync(Read, stop).ConfigureAwait(false);
+        summary.Problem = keeper.Problem ?? "";
         await responseStream.WriteAsync(new() { Summary = summary }, stop).ConfigureAwait(false);
         foreach (var part in rows is null ? [] : HistoryWire.Parts(rows))
         {
