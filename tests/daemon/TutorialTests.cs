@@ -6,25 +6,85 @@ namespace ClusterRas.Daemon.Tests;
 /// <summary>Runs the <c>sh</c> blocks of the manual in one shell, and expects its <c>text</c> blocks in the output.</summary>
 public sealed partial class TutorialTests : IDisposable
 {
-    private const string CleanUp = "## Clean up";
+    private const string PatientRasctl = """command rasctl "$@" --timeout 60s""";
 
     private static readonly string Root = Path.GetFullPath("../../../..", AppContext.BaseDirectory);
 
     private readonly DirectoryInfo temporary = Directory.CreateTempSubdirectory("tutorial-");
 
+    private static string Tutorial => Page("guides/getting-started.md");
+
+    private static string CleanUp => Tutorial[Tutorial.IndexOf("## Clean up", StringComparison.Ordinal)..];
+
     [Fact]
-    public async Task GettingStarted_HandlesADrillOnce_NotifiesIt_AndReplacesANode()
+    public async Task GettingStarted_HandlesADrill_AndFollowsAnAgentThroughAConditionAndACrash()
     {
-        var output = await RunAsync(Page("guides/getting-started.md"));
+        var output = await RunAsync(Tutorial);
 
         output.ShouldMatch(@"incident \d+: .*n3.*handled");
-        output.ShouldMatch(@"(?m)^\d+ +n3 +panic +closed: rebooted .* drill, handled");
-        Lines("handler.log").ShouldBe(["Panic of n3, drill=1"]);
+        output.ShouldMatch(@"(?m)^cn1 +critical +fs-failed +sdb1 ");
+        output.ShouldMatch(@"incident \d+: cn1 panicked, handled");
+        output.ShouldMatch(@"(?m)^\d+ +cn1 +panic +closed: rebooted .*BUG: kernel NULL pointer");
+        output.ShouldMatch(@"(?m)^ +frames +nic_complete\+");
+        output.ShouldMatch(@"(?m)^ +before +critical fs-failed sdb1");
+        Lines("handler.log").ShouldBe(["Panic of n3, drill=1", "Panic of cn1, drill=0"]);
         Lines("webhook.log")
             .Where(line => line.Contains("\"opened\"", StringComparison.Ordinal))
-            .Where(line => line.Contains("\"panic\"", StringComparison.Ordinal))
+            .Where(line => line.Contains("\"drill\": true", StringComparison.Ordinal))
             .ShouldHaveSingleItem()
             .ShouldContain("\"node\": \"n3\"");
+    }
+
+    [Fact]
+    public async Task OnCall_CommandsWork_WhileTheTutorialsAgentIsDown()
+    {
+        // The long window keeps the incident open on a slow machine.
+        var crash = TutorialUpTo("## Boot it again")
+            .Replace("report panic", "report panic --window 10m", StringComparison.Ordinal);
+        const string ShowFailures = $$"""
+            ```sh
+            until rasctl health | grep panicked; do sleep 1; done
+            rasctl() { {{PatientRasctl}} || echo "FAILED with $?: $*"; }
+            echo ON CALL
+            ```
+
+            """;
+        var page = Page("guides/on-call.md");
+
+        var output = await RunAsync(crash + ShowFailures + IncidentNumber().Replace(page, " $$id") + CleanUp);
+
+        output = output[output.IndexOf("ON CALL", StringComparison.Ordinal)..];
+        output
+            .Split('\n')
+            .Where(line => line.StartsWith("FAILED", StringComparison.Ordinal))
+            .ShouldBe(["FAILED with 1: health"]);
+        string[] expected =
+        [
+            "^WARNING: 1 agent panicked: cn1",
+            @"^\d+ +cn1 +panic +open .* in nic_complete",
+            "^ +next +Wait for cn1 to reboot",
+            "^agent cn1: panicked",
+            @"^\[ +81.103010\] +nic_poll",
+            "^[0-9a-f]{16} +1 +cn1 ",
+            "^n2 +0 +grpc ",
+            @"^muted cn1 \(maintenance\)",
+            "^ended the maintenance of cn1",
+            @"^\d+ +cn1 +panic +closed: resolved by an operator",
+            "^no active condition matches",
+            @"^\d+ +oom of cn1 .* OPS-17",
+            @"^\d+ +\d+ +close +incident \d+ +admin .* waiting for parts",
+            @"^wrote incident-\d+\.tar\.gz",
+        ];
+        foreach (var pattern in expected)
+        {
+            output.ShouldMatch($"(?m){pattern}");
+        }
+
+        var commands = string.Concat(Blocks(page, "sh"));
+        InlineCommand()
+            .Matches(page)
+            .Select(command => command.Groups[1].Value)
+            .ShouldAllBe(command => commands.Contains(command, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -34,13 +94,8 @@ public sealed partial class TutorialTests : IDisposable
             File.Exists("/usr/bin/grpc_python_plugin") && Directory.Exists("/usr/lib/python3/dist-packages/grpc"),
             "needs Debian's protobuf-compiler-grpc and python3-grpcio"
         );
-        var tutorial = Page("guides/getting-started.md");
 
-        var output = await RunAsync(
-            tutorial[..tutorial.IndexOf("## Run a drill", StringComparison.Ordinal)]
-                + Page("reference/grpc-api.md")
-                + tutorial[tutorial.IndexOf(CleanUp, StringComparison.Ordinal)..]
-        );
+        var output = await RunAsync(TutorialUpTo("## Run a drill") + Page("reference/grpc-api.md") + CleanUp);
 
         output.ShouldMatch(@"incident \d+: .*n2.*handled");
     }
@@ -55,6 +110,15 @@ public sealed partial class TutorialTests : IDisposable
             .Where(block => block.Groups[1].Value == language)
             .Select(block => block.Groups[2].Value);
 
+    private static string TutorialUpTo(string heading) =>
+        Tutorial[..Tutorial.IndexOf(heading, StringComparison.Ordinal)];
+
+    [GeneratedRegex(@" 42\b")]
+    private static partial Regex IncidentNumber();
+
+    [GeneratedRegex("`(rasctl [^`]+)`")]
+    private static partial Regex InlineCommand();
+
     [GeneratedRegex(@"(?ms)^```(\w+)\n(.*?)^```$")]
     private static partial Regex CodeBlock();
 
@@ -66,10 +130,13 @@ public sealed partial class TutorialTests : IDisposable
         // A subnet of its own, in case someone is following the tutorial on this machine.
         var script = string.Concat(Blocks(page, "sh"))
             .Replace("127.0.0.", $"127.5.{Environment.ProcessId % 256}.", StringComparison.Ordinal);
-        var start = new ProcessStartInfo(
-            "timeout",
-            ["180", "bash", "-euc", "exec 2>&1; trap 'jobs -rp | xargs -r kill -KILL' EXIT\n" + script]
-        )
+        const string Prelude = $$"""
+            exec 2>&1
+            trap 'jobs -rp | xargs -r kill -KILL' EXIT
+            rasctl() { {{PatientRasctl}}; }
+
+            """;
+        var start = new ProcessStartInfo("timeout", ["300", "bash", "-euc", Prelude + script])
         {
             WorkingDirectory = Root,
             RedirectStandardOutput = true,

@@ -54,6 +54,32 @@ public partial class ManualTests
         listed.ShouldBe(raised.Distinct(), ignoreOrder: true);
     }
 
+    [Fact]
+    public void OnCallPage_ListsExactlyTheAlertRules()
+    {
+        static IEnumerable<string> Alerts(string file) =>
+            AlertName().Matches(House.Read(file)).Select(name => name.Value).Distinct();
+
+        Alerts("docs/guides/on-call.md")
+            .ShouldBe(Alerts("deploy/prometheus/alerts.yml").Append("ClusterRasIncident"), ignoreOrder: true);
+    }
+
+    [Fact]
+    public void Index_LinksToEveryPage()
+    {
+        var index = House.Read("docs/README.md");
+
+        House
+            .Files("docs", "*.md")
+            .Select(file => Path.GetRelativePath("docs", file))
+            .Where(page => page.Count(character => character == '/') == 1)
+            .Where(page => !index.Contains($"]({page})", StringComparison.Ordinal))
+            .ShouldBeEmpty();
+    }
+
+    [GeneratedRegex(@"\bClusterRas[A-Z]\w+")]
+    private static partial Regex AlertName();
+
     [GeneratedRegex(@"(?:\b(?:Warning|Critical)\(|(?:HealthLevel|AgentFaults)\.\w+,)\s*""([a-z0-9_]+)"",")]
     private static partial Regex ProblemCall();
 
