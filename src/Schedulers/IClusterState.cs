@@ -24,6 +24,13 @@ internal interface IStepJournal : IClusterState
     /// <summary>Notes that a node has been marked, which sets <see cref="Failure.IsMarked"/>.</summary>
     Task RecordMarkAsync(ulong incident, string summary, Protocol.Casualties? lost, CancellationToken stop);
 
+    /// <summary>Notes once why a failure that has no mark has no list of jobs either. A refusal is ignored.</summary>
+    Task NoteUnmarkedAsync(ulong incident, string reason, CancellationToken stop);
+
+    /// <summary>Adds the one of these workloads that was running to the record of the mark.</summary>
+    /// <returns>False: try again later.</returns>
+    Task<bool> NameRunningAsync(ulong incident, IReadOnlyList<Protocol.Workload> unlisted, CancellationToken stop);
+
     /// <summary>Audits a hold before its first attempt.</summary>
     Task BeginHoldAsync(Step hold, CancellationToken stop);
 

@@ -54,6 +54,7 @@ internal sealed class Reconciler(
     public async Task<Plan?> PlanAsync(SchedulerSettings settings, CancellationToken stop)
     {
         hasMore = false;
+        await runner.NameRunningAsync(stop).ConfigureAwait(false);
         var listed = await scheduler.ListAsync(stop).ConfigureAwait(false);
         if (await cluster.ObserveAsync(null, stop).ConfigureAwait(false) is not { } snapshot)
         {

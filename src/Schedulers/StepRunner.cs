@@ -59,6 +59,7 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
         {
             var subject = step.Kind == StepKind.Hold ? $"job {step.Job}" : step.Name;
             var message = $"cannot {step.Action.Replace('_', ' ')} {subject}: {error.Message}";
+            await NoteUnmarkedAsync(step, message, stop).ConfigureAwait(false);
             return new(step, Outcome.Failed, message, error.Trouble);
         }
 
@@ -76,6 +77,12 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
                 stop
             );
     }
+
+    /// <summary>See <see cref="CasualtyFinder.NameRunningAsync"/>.</summary>
+    public Task NameRunningAsync(CancellationToken stop) =>
+        casualties is not null && cluster is IStepJournal journal
+            ? casualties.NameRunningAsync(journal, stop)
+            : Task.CompletedTask;
 
     public void Dispose()
     {
@@ -153,6 +160,12 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
         var steps = new NodeRules(now, node, target, settings).Steps();
         if (steps.FirstOrDefault(fresh => IsStillDue(planned, fresh, settings)) is not { } step)
         {
+            if (node.OpenIncident != planned.Incident)
+            {
+                await NoteUnmarkedAsync(planned, "the incident was closed before the node could be marked", stop)
+                    .ConfigureAwait(false);
+            }
+
             return null;
         }
 
@@ -167,6 +180,11 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
         };
     }
 
+    private Task NoteUnmarkedAsync(Step step, string reason, CancellationToken stop) =>
+        step.Kind == StepKind.Mark && cluster is IStepJournal journal
+            ? journal.NoteUnmarkedAsync(step.Incident, reason, stop)
+            : Task.CompletedTask;
+
     private async Task<string?> MarkAsync(
         Step step,
         SchedulerNode target,
@@ -175,9 +193,10 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
         CancellationToken stop
     )
     {
+        var isMarked = target.Mark is { IsFailure: true } mark && mark.Incident == step.Incident;
         var (lost, problem) = survey is null
             ? (null, "")
-            : await casualties!.FinishAsync(survey, step, settings.TellJobs, stop).ConfigureAwait(false);
+            : await casualties!.FinishAsync(survey, step, settings.TellJobs, isMarked, stop).ConfigureAwait(false);
         var done = await scheduler.ApplyAsync(step, target, settings, stop).ConfigureAwait(false);
         if (cluster is IStepJournal journal)
         {
@@ -197,7 +216,7 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
         }
 
         await journal.BeginHoldAsync(step, stop).ConfigureAwait(false);
-        var done = await workloads.HoldAsync(step.Job, stop).ConfigureAwait(false)
+        var done = await workloads.HoldAsync(step.Suspect!, stop).ConfigureAwait(false)
             ? $"held job {step.Job}, a repeat suspect; to undo that: scontrol release {step.Job}"
             : $"job {step.Job}, a repeat suspect, has ended and needs no hold";
         await journal.EndHoldAsync(step, done, stop).ConfigureAwait(false);

@@ -44,9 +44,14 @@ internal static class WorkloadView
             || RunningTask.Of(incident)?.WorkloadIn(lost)?.IsCalled(name) == true
         );
 
+    /// <summary>Whether it may have been lost in the incident although it is not listed there.</summary>
+    public static bool MayOmit(Incident incident, string name) =>
+        Casualties.Of(incident) is { } lost && lost.Count > lost.Listed.Count && !Names(incident, name);
+
     /// <summary>Whether the running workload has this name.</summary>
     public static bool IsRunning(V1.IncidentWorkloads workloads, string name) =>
-        workloads.Running is { } one && new Workload(one.Kind, one.Id) { Name = one.Name }.IsCalled(name);
+        workloads.Running is { } one
+        && new Workload(one.Kind, one.Id) { Name = one.Name, CgroupId = one.CgroupId }.IsCalled(name);
 
     /// <summary>Labels and untrusted texts. None of them says "caused".</summary>
     public static IEnumerable<(string Label, string Text)> Lines(V1.IncidentWorkloads? workloads, bool isOomKill) =>

@@ -43,6 +43,8 @@ public sealed class EventFilterTests
     [InlineData("--until|2026-02-30", 2, "--until takes an age")]
     [InlineData("--until|", 2, "--until")]
     [InlineData("--job|", 2, "--job is empty")]
+    [InlineData("--job|1,2", 2, "--job takes one job")]
+    [InlineData("--job|15_[1-3]", 2, "give only its number")]
     [InlineData("--job|7", 1, "this server cannot search by job")]
     [InlineData("--kind|crash", 2, "'panic'")]
     public async Task SkippedIncidentsAndBadValues_AreExplained(string options, int exitCode, string message)
@@ -52,6 +54,14 @@ public sealed class EventFilterTests
         run.ExitCode.ShouldBe(exitCode);
         run.Error.ShouldContain(message);
     }
+
+    [Theory]
+    [InlineData("12.0", "12")]
+    [InlineData("12.batch", "12")]
+    [InlineData("15_2.extern", "15_2")]
+    [InlineData("11+0.3", "11+0")]
+    [InlineData("12.service", "12.service")]
+    public void Step_StandsForItsJob(string text, string job) => Commands.JobArgument.Parse(text).ShouldBe(job);
 
     /// <summary>One incident per hour until now. Every hundredth is a panic, and the first has no time.</summary>
     private static async Task<Run> ListAsync(string options)

@@ -5,7 +5,15 @@ rasd_options=(--sources kdump)
 # shellcheck source=tests/schedulers/crashes.sh
 . "$here/crashes.sh"
 
-field() { squeue -h -t all -j "$1" -O "$2:0"; }
+# For 11+1, squeue would show every component.
+field() {
+    if [[ $1 == *+* ]]; then
+        squeue -h -t all -j "$1" -O "JobArrayID:0|,$2:0" | sed -n "s/^$1|//p"
+    else
+        squeue -h -t all -j "$1" -O "$2:0"
+    fi
+}
+
 field_is() { equal "$(field "$1" "$2")" "$3"; }
 holds() { admin audit | grep -c 'hold.*job' || true; }
 
@@ -90,3 +98,53 @@ equal "$(holds)" 1
 [[ $(field "${array}_1" PriorityLong) != 0 && $(field "${array}_1" admin_comment) == *" $second on other1"* ]]
 eventually shows '.lost_jobs == 5' stats
 passed "an administrator's release stands, tell_jobs turns the comment off, and the trends count the jobs"
+
+scancel "$array" "$bystander"
+recover n3
+settings '{hold_suspects: true}'
+pair=$(sbatch --parsable -J left -w other1 -n1 : -J right -w n3 -n1 --wrap 'sleep 600')
+latin=$(sbatch --parsable -w n3 --wrap 'sleep 600')
+eventually field_is "$pair+1" State RUNNING
+eventually field_is "$latin" State RUNNING
+scontrol update "JobId=$latin" $'AdminComment=caf\xe9'
+# Like a node that crashes a moment later, other1 does not confirm the end of its component.
+kill -STOP "${pids['slurmd-other1']}"
+crash n3 "$pair+1"
+for part in 0 1; do [[ $(field "$pair+$part" admin_comment) == "ClusterRas=\"incident $incident on n3: "* ]]; done
+for name in "$pair" "$pair+0" "$pair+1.batch"; do shows "[.incidents[].id] == [$incident]" events list --job "$name"; done
+field_is "$latin" admin_comment $'caf\xe9'
+shows "any(.attachments[]; .summary | test(\"AdminComment of job $latin .* is not UTF-8\"))" events show "$incident"
+passed "all components of a heterogeneous job are listed and told; a comment that is not UTF-8 stays"
+
+scancel "$latin"
+recover n3
+crash other1 "$pair+0"
+eventually shows ".lost_count == 0 and .running.name == \"$pair+0\" and .repeat_suspect.id == \"$pair\"" events show "$incident"
+for part in 0 1; do eventually field_is "$pair+$part" PriorityLong 0; done
+passed "two components in the same crash are held, although the first mark had ended both"
+
+kill -CONT "${pids['slurmd-other1']}"
+recover other1
+reused=$(sbatch --parsable -w n3 --wrap 'sleep 600')
+eventually field_is "$reused" State RUNNING
+crash n3 "$reused"
+recover n3
+stop_server
+signed_panic n3
+eventually shows '.nodes[0].open_incident != null' nodes n3
+incident=$(newest n3)
+restart n3
+eventually shows '.lost == null and any(.attachments[]; .summary | test("jobs or pods are unknown: .*(connect|contact)"))' events show "$incident"
+passed "a node that is back before slurmctld has an incident that says why it lists no jobs"
+
+rm -r state/*
+echo "FirstJobId=$reused" >>slurm.conf
+start_server
+equal "$(sbatch --parsable -w other1 --wrap 'sleep 600')" "$reused"
+eventually field_is "$reused" State RUNNING
+crash other1 "$reused"
+next_pass
+shows ".running.id == \"$reused\" and .running.owner == \"root\" and .repeat_suspect == null" events show "$incident"
+equal "$(holds)" 2
+[[ $(field "$reused" PriorityLong) != 0 ]]
+passed "a new job with a reused number is no suspect, even with the same user and name"

@@ -50,6 +50,30 @@ kube delete job batch --wait=false >>kubectl.log
 restart n3
 start_kubelet n3
 eventually is_free n3
+hash=0f3a1b2c4d5e6f708192a3b4c5d6e7f8
+# Long names fill the list with few pods. A static pod comes last in it.
+kube get node n3 -o json | jq --arg hash "$hash" '.metadata.uid as $node |
+    def pod(metadata; tolerations): {apiVersion: "v1", kind: "Pod", metadata: metadata,
+        spec: {containers: [{name: "app", image: "none"}], nodeName: "n3", tolerations: [tolerations + {operator: "Exists"}]}};
+    pod({name: "\("x" * 240)\(range(60))"}; {}),
+    pod({name: "partial", annotations: {"kubernetes.io/config.hash": "a\tb\nc"}}; {key: "node.kubernetes.io/out-of-service"}),
+    pod({name: "static-n3", annotations: {"kubernetes.io/config.hash": $hash, "kubernetes.io/config.mirror": $hash},
+        ownerReferences: [{apiVersion: "v1", kind: "Node", name: "n3", uid: $node, controller: true}]}; {})' |
+    kube create --validate=false -f - >>kubectl.log
+signed_panic n3 "/kubepods/burstable/pod$hash/0123"
+await_handler n3
+eventually shows '.running.name == "default/static-n3" and .lost_count > (.lost | length) and all(.lost[]; .name != "default/static-n3")' events show "$incident"
+shows "[.incidents[].id] == [$incident]" events list --job static-n3
+[[ $(admin events list --job absent 2>&1) == *'skipped 1 with more jobs or pods than an incident lists'* ]]
+passed "a running static pod is named, although the list is cut before it; a search says that it was cut"
+
+is_terminating() { [[ -n $(kube get pod "$1" -o 'jsonpath={.metadata.deletionTimestamp}') ]]; }
+eventually is_terminating partial
+passed "Kubernetes evicts a pod that tolerates out-of-service but not clusterras/failed"
+
+restart n3
+start_kubelet n3
+eventually is_free n3
 kube patch clusterrole clusterras --type=json --patch '[{"op": "remove", "path": "/rules/3"}]' >>kubectl.log
 signed_panic n3
 await_handler n3

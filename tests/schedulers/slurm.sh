@@ -22,7 +22,7 @@ RebootProgram=$PWD/reboot
 SelectType=select/cons_tres
 SelectTypeParameters=CR_CPU
 SlurmdParameters=config_overrides
-SchedulerParameters=batch_sched_delay=0
+SchedulerParameters=batch_sched_delay=0,bf_interval=1
 SuspendProgram=/bin/true
 ResumeProgram=/bin/true
 SuspendTime=86400

@@ -181,9 +181,14 @@ public static class Samples
                             Name = "5_2",
                             Owner = "alice",
                             Title = "train",
+                            SubmittedUnixMs = 1_700_000_000_000,
+                            Restarts = 2,
                         },
                     ]
-                ),
+                )
+                {
+                    Running = new("pod", "1-2") { CgroupId = "0f" },
+                },
             },
             new LogIndex(300)
         ),

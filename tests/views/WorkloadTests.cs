@@ -84,12 +84,25 @@ public sealed class WorkloadTests
             );
     }
 
-    [Fact]
-    public void OomKill_NamesTheKilledJob()
+    [Theory]
+    [InlineData(
+        $"Killed process 42 (java) total-vm:9kB, shmem-rss:0kB, UID:1000 pgtables:2kB oom_score_adj:0 task_memcg={Steps}/job_7 (3 similar events suppressed)",
+        "7",
+        "job 7: java (pid 42, uid 1000)"
+    )]
+    [InlineData(
+        "Kill process 42 (java) score 0 or sacrifice child task_memcg=/slurm/uid_1/job_7",
+        "7",
+        "job 7: java (pid 42)"
+    )]
+    [InlineData(
+        @"Killed process 42 (caf\xc3\xa9) total-vm:9kB, UID:0 task_memcg=/system.slice/prune@minio\x5cx2da.service",
+        @"prune@minio\x2da.service",
+        @"unit prune@minio\x2da.service: café (pid 42, uid 0)"
+    )]
+    public void OomKill_NamesTheKilledWorkload(string kill, string name, string killed)
     {
-        var text =
-            "Memory cgroup out of memory: Killed process 42 (java) total-vm:9kB, anon-rss:1kB, file-rss:0kB, shmem-rss:0kB, "
-            + $"UID:1000 pgtables:2kB oom_score_adj:0 task_memcg={Steps}/job_7 (3 similar events suppressed)";
+        var text = $"Memory cgroup out of memory: {kill}";
         var id = known.Open(
             2,
             EventKind.OutOfMemory,
@@ -97,8 +110,11 @@ public sealed class WorkloadTests
         );
         var incident = known.Status().Book.Incidents[new(new(id))];
 
-        MessageLines.Of(Notified(incident)).ShouldContain("killed: job 7: java (pid 42, uid 1000)");
-        WorkloadView.Names(incident, "7").ShouldBeTrue();
+        RunningTask.Of(incident)!.Text(null).ShouldBe(killed);
+        MessageLines
+            .Of(Notified(incident))
+            .ShouldContain(line => line.StartsWith($"killed: {killed.Substring(0, 5)}", StringComparison.Ordinal));
+        WorkloadView.Names(incident, name).ShouldBeTrue();
     }
 
     [Theory]
@@ -125,11 +141,47 @@ public sealed class WorkloadTests
         (Notified(first).Details.RepeatSuspect, Notified(second).Details.RepeatSuspect).ShouldBe((expected, expected));
     }
 
+    [Theory]
+    [InlineData("alice", "train", -60, 0, "held")]
+    [InlineData("alice", "train", 1, 1, "held")]
+    [InlineData("alice", "train", 600, 1, "named")]
+    [InlineData("alice", "train", 1, 0, "")]
+    [InlineData("alice", "other", 1, 1, "")]
+    [InlineData("nobody", "train", 1, 1, "")]
+    public void ReusedNumber_IsNoSuspect_AndAHoldNeedsProof(
+        string owner,
+        string title,
+        int minutesAfterCrash,
+        int restarts,
+        string verdict
+    )
+    {
+        Crash(1, $"{Steps}/job_7", lost: [Train with { SubmittedUnixMs = SampleIncident.StartUnixMs - 3_600_000 }]);
+        var submitted = SampleIncident.StartUnixMs + (minutesAfterCrash * 60_000L);
+        var later = Train with { Owner = owner, Title = title, SubmittedUnixMs = submitted, Restarts = restarts };
+
+        VerdictOn(Crash(2, $"{Steps}/job_7", days: 1, lost: [later])).ShouldBe(verdict);
+    }
+
+    [Theory]
+    [InlineData(1000, "named")]
+    [InlineData(1001, "")]
+    public void JobThatOnlyOneListHas_IsNeverHeld(uint uid, string verdict)
+    {
+        Crash(1, $"{Steps}/job_7", uid: uid);
+
+        VerdictOn(Crash(2, $"{Steps}/job_7", lost: [Train with { SubmittedUnixMs = 1 }])).ShouldBe(verdict);
+    }
+
     [Fact]
     public void TasksOfAnArray_AndPodsOfAController_AreOneWorkload_ButSessionsAreNot()
     {
-        Crash(1, $"{Steps}/job_21", lost: [new(Workload.Job, "21") { Name = "20_1" }]);
-        var task = Crash(2, $"{Steps}/sEKNKTV3WPV500", lost: [new(Workload.Job, "22") { Name = "20_2" }]);
+        Crash(1, $"{Steps}/job_21", lost: [new(Workload.Job, "21") { Name = "20_1", SubmittedUnixMs = 1 }]);
+        var task = Crash(
+            2,
+            $"{Steps}/sEKNKTV3WPV500",
+            lost: [new(Workload.Job, "22") { Name = "20_2", SubmittedUnixMs = 1 }]
+        );
         Crash(1, $"/kubepods/pod{Uid}", lost: [new(Workload.Pod, Uid) { Name = "ml/db-0", Owner = "StatefulSet/db" }]);
         var other = Uid.Replace('0', '1');
         var pod = Crash(
@@ -144,8 +196,8 @@ public sealed class WorkloadTests
 
         var repeats = new RepeatSuspects(known.Status().Book);
         ((Incident[])[task, pod, session, unlisted])
-            .Select(one => repeats.Of(one) is { } found ? $"{found.Workload.Id} {found.IsListed}" : "")
-            .ShouldBe(["20 True", "ml/StatefulSet/db True", "", "99 False"]);
+            .Select(one => repeats.Of(one) is { } found ? $"{found.Workload.Id} {found.ProvenJob is not null}" : "")
+            .ShouldBe(["20 True", "ml/StatefulSet/db False", "", "99 False"]);
         (WorkloadView.Names(task, "20"), WorkloadView.Names(pod, "db-1")).ShouldBe((true, true));
     }
 
@@ -160,18 +212,51 @@ public sealed class WorkloadTests
         lost.Text(2).ShouldEndWith(" of bob and 498 more");
     }
 
+    [Fact]
+    public void Search_KnowsWhenAListWasCut()
+    {
+        var (cut, whole) = (
+            Crash(1, null, lost: [.. Enumerable.Repeat(Innocent, 181)]),
+            Crash(2, null, lost: [Innocent])
+        );
+
+        (WorkloadView.MayOmit(cut, "7"), WorkloadView.MayOmit(cut, "8"), WorkloadView.MayOmit(whole, "7")).ShouldBe(
+            (true, false, false)
+        );
+    }
+
+    private string VerdictOn(Incident incident) =>
+        new RepeatSuspects(known.Status().Book).Of(incident) switch
+        {
+            null => "",
+            { ProvenJob: null } => "named",
+            _ => "held",
+        };
+
     private Notification Notified(Incident incident) => GoldenTests.NotificationOf(known.Status(), incident);
 
-    private Incident Crash(int node, string? cgroup, string signature = "5ig", int days = 0, Workload[]? lost = null)
+    private Incident Crash(
+        int node,
+        string? cgroup,
+        string signature = "5ig",
+        int days = 0,
+        Workload[]? lost = null,
+        uint uid = 1000
+    )
     {
         var id = new IncidentId(new(known.Open(node, EventKind.Panic, Known.Word(4, node, EventKind.Panic))));
         known.Times[id.Index.Value] = SampleIncident.StartUnixMs + (days * Day);
         var trace = new Attachment(AttachmentTypes.StackTrace, AttachmentSources.KernelModule, 0, "")
         {
             Signature = signature,
-            Task = cgroup is null ? null : new(312, 1000, "a.out", cgroup),
+            Task = cgroup is null ? null : new(312, uid, "a.out", cgroup),
         };
-        var mark = new Attachment(AttachmentTypes.Action, AttachmentSources.Policy, 0, "")
+        var mark = new Attachment(
+            AttachmentTypes.Action,
+            AttachmentSources.Policy,
+            SampleIncident.StartUnixMs + (days * Day),
+            ""
+        )
         {
             Casualties = lost is null ? null : Casualties.Of(lost, lost.Length),
         };

@@ -82,7 +82,7 @@ internal static class EventsListCommand
                 )
                 {
                     Signature = parsed.GetValue(signature),
-                    Job = parsed.GetValue(job),
+                    Job = parsed.GetValue(job) is { } name ? JobArgument.Parse(name) : null,
                 };
                 var request = new ListIncidentsRequest { VictimNodeName = parsed.GetValue(victim) ?? "" };
                 if (parsed.GetValue(open) || parsed.GetValue(closed))
@@ -99,6 +99,13 @@ internal static class EventsListCommand
                 {
                     surroundings.Note(
                         $"skipped {undated} without a recorded time; omit --since and --until to list them."
+                    );
+                }
+
+                if (reply.PartlyListedCount > 0)
+                {
+                    surroundings.Note(
+                        $"skipped {reply.PartlyListedCount} with more jobs or pods than an incident lists; search for its node with --victim instead."
                     );
                 }
 
@@ -141,6 +148,7 @@ internal static class EventsListCommand
                 .ConfigureAwait(false);
             all.Incidents.AddRange(part.Incidents.Where(filter.Accept));
             all.UndatedCount = Math.Max(all.UndatedCount, part.UndatedCount);
+            all.PartlyListedCount = Math.Max(all.PartlyListedCount, part.PartlyListedCount);
             all.More = part.More && part.Incidents.Count > 0;
             if (part.HasAgeMs)
             {

@@ -36,6 +36,41 @@ internal sealed class MasterClusterAccess(
         }
     }
 
+    public async Task NoteUnmarkedAsync(ulong incident, string reason, CancellationToken stop)
+    {
+        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        if (
+            status.Book.Incidents.GetValueOrDefault(IdOf(incident)) is { } found
+            && SchedulerView.ActionOf(found, SchedulerView.MarkAction) is null
+            && SchedulerView.ActionOf(found, SchedulerView.UnmarkedAction) is null
+        )
+        {
+            var note = Action(SchedulerView.UnmarkedAction, $"not marked, so {CasualtyFinder.Unknown}: {reason}");
+            await sink.AttachAsync(found.Id, note, null, stop).ConfigureAwait(false);
+        }
+    }
+
+    public async Task<bool> NameRunningAsync(ulong incident, IReadOnlyList<Workload> unlisted, CancellationToken stop)
+    {
+        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        if (
+            status.Book.Incidents.GetValueOrDefault(IdOf(incident)) is not { } found
+            || RunningTask.Of(found) is not { } task
+            || SchedulerView.ActionOf(found, SchedulerView.MarkAction) is not { Casualties: { } lost } mark
+        )
+        {
+            return false;
+        }
+
+        if (task.FindIn(lost.Listed) is not null || task.FindIn(unlisted) is not { } running)
+        {
+            return true;
+        }
+
+        var named = mark with { Casualties = lost with { Running = running.Clipped() } };
+        return await sink.AttachAsync(found.Id, named, null, stop).ConfigureAwait(false) is null;
+    }
+
     public async Task BeginHoldAsync(Step hold, CancellationToken stop)
     {
         var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);

@@ -16,6 +16,7 @@ internal sealed class SchedulerController : IDisposable
 
     private readonly SchedulerOptions options;
     private readonly StatusFeed feed;
+    private readonly MasterClusterAccess cluster;
     private readonly SchedulerBoard board;
     private readonly IScheduler scheduler;
     private readonly Reconciler reconciler;
@@ -29,7 +30,7 @@ internal sealed class SchedulerController : IDisposable
         SchedulerBoard board
     )
     {
-        (this.options, this.feed, this.board) = (options, feed, board);
+        (this.options, this.feed, this.cluster, this.board) = (options, feed, cluster, board);
         scheduler = IScheduler.Create(options.Name);
         reconciler = new(scheduler, cluster, time, board.Note, IWorkloads.Create(options.Name));
         board.Reconciler = reconciler;
@@ -52,7 +53,7 @@ internal sealed class SchedulerController : IDisposable
             if (inputs != seen || (inputs is not null && reconciler.IsDue) || time.GetElapsedTime(lastAt) >= pause)
             {
                 seen = inputs;
-                var hasWorked = await PassAsync(status.IsReady, stop).ConfigureAwait(false);
+                var hasWorked = await PassAsync(status, stop).ConfigureAwait(false);
                 var interval = settings.Interval * (status.IsReady ? 1 : IntervalsPerProbe);
                 var retry = status.IsReady ? RetryAfter : settings.Interval;
                 (lastAt, pause) = (time.GetTimestamp(), hasWorked || interval < retry ? interval : retry);
@@ -69,12 +70,7 @@ internal sealed class SchedulerController : IDisposable
         await foreach (var status in feed.WatchAsync(stop).ConfigureAwait(false))
         {
             var current = settings;
-            var due = SchedulerView
-                .Unmarked(status.Book)
-                .Where(incident =>
-                    status.IsReady && SchedulerView.KindOf(incident) is { } kind && current.Mark.Contains(kind)
-                )
-                .ToList();
+            var due = DueMarks(status, current).ToList();
             foreach (var incident in due.Where(incident => !started.Contains(incident.Id)))
             {
                 reconciler.StartMark(
@@ -91,13 +87,20 @@ internal sealed class SchedulerController : IDisposable
 
     public void Dispose() => reconciler.Dispose();
 
+    private static IEnumerable<Incident> DueMarks(NodeStatus status, SchedulerSettings current) =>
+        SchedulerView
+            .Unmarked(status.Book)
+            .Where(incident =>
+                status.IsReady && SchedulerView.KindOf(incident) is { } kind && current.Mark.Contains(kind)
+            );
+
     /// <returns>The settings were valid, and the scheduler has answered.</returns>
-    private async Task<bool> PassAsync(bool isMaster, CancellationToken stop)
+    private async Task<bool> PassAsync(NodeStatus status, CancellationToken stop)
     {
         var areSettingsValid = await ReadSettingsAsync(stop).ConfigureAwait(false);
         try
         {
-            if (!isMaster)
+            if (!status.IsReady)
             {
                 // So that a server that could not take over is found before it has to.
                 await scheduler.ListAsync(stop).ConfigureAwait(false);
@@ -123,6 +126,16 @@ internal sealed class SchedulerController : IDisposable
         catch (SchedulerException error)
         {
             board.NoteScheduler(error.Message);
+
+            // The node may be back before the scheduler is, and is then never marked.
+            var unmarked = DueMarks(status, settings)
+                .Where(one =>
+                    !options.IsDryRun && reconciler.Plan?.Names.ContainsKey(status.Nodes.NameOf(one.Victim)) != false
+                );
+            await Task.WhenAll(
+                    unmarked.Select(one => cluster.NoteUnmarkedAsync((ulong)one.Id.Index.Value, error.Message, stop))
+                )
+                .ConfigureAwait(false);
             return false;
         }
     }

@@ -10,6 +10,7 @@ namespace ClusterRas.Node.Schedulers;
 internal static class SchedulerView
 {
     public const string MarkAction = ActionNames.SchedulerMark;
+    public const string UnmarkedAction = "scheduler-unmarked";
     public const string HoldAction = "scheduler-hold";
     public const string RebootAction = "scheduler-reboot";
 
@@ -88,11 +89,11 @@ internal static class SchedulerView
     }
 
     // One hold for a series of crashes, so that an administrator's release stands.
-    private static string? JobToHold(Incident crash, RepeatSuspects repeats) =>
-        repeats.Of(crash) is { Workload.Kind: Workload.Job, IsListed: true } suspect
+    private static Workload? JobToHold(Incident crash, RepeatSuspects repeats) =>
+        repeats.Of(crash) is { ProvenJob: { } job } suspect
         && suspect.Incidents[^1].Id == crash.Id
         && !suspect.Incidents.Any(static one => ActionOf(one, HoldAction)?.State == AttachmentStates.Complete)
-            ? suspect.Workload.Id
+            ? job
             : null;
 
     // Silence is a crash once the node has booted again.

@@ -54,25 +54,26 @@ internal sealed class ClusterService(
             throw new RpcException(new Status(StatusCode.InvalidArgument, "since_unix_ms is later than until_unix_ms"));
         }
 
-        var matching = status
+        var candidates = status
             .Book.NewestFirst(request.Before is 0 or > long.MaxValue ? long.MaxValue : (long)request.Before)
             .Where(incident =>
                 (!request.HasState || incident.IsOpen == (request.State == V1.IncidentState.Open))
                 && (isVictim is null || isVictim(incident.Victim))
                 && (kinds.Count == 0 || kinds.Contains(incident.Kind))
-                && (request.Job.Length == 0 || WorkloadView.Names(incident, request.Job))
                 && (request.Signature.Length == 0 || HasSignature(incident, request.Signature))
             );
-        var wanted = matching
-            .Where(incident =>
-                !byTime || (incident.OpenedUnixMs is { } at && (ulong)at >= request.SinceUnixMs && (ulong)at <= until)
-            )
-            .Take(count + 1)
-            .ToList();
+        var matching = candidates.Where(incident =>
+            request.Job.Length == 0 || WorkloadView.Names(incident, request.Job)
+        );
+        var wanted = matching.Where(IsInTime).Take(count + 1).ToList();
         var reply = new V1.ListIncidentsReply
         {
             More = wanted.Count > count,
             UndatedCount = byTime ? (uint)matching.Count(incident => incident.OpenedUnixMs is null) : 0,
+            PartlyListedCount =
+                request.Job.Length > 0
+                    ? (uint)candidates.Count(one => IsInTime(one) && WorkloadView.MayOmit(one, request.Job))
+                    : 0,
         };
         if (status.MasterHeardAgo is { } age)
         {
@@ -87,6 +88,9 @@ internal sealed class ClusterService(
         }
 
         return reply;
+
+        bool IsInTime(Incident incident) =>
+            !byTime || (incident.OpenedUnixMs is { } at && (ulong)at >= request.SinceUnixMs && (ulong)at <= until);
     }
 
     /// <inheritdoc />

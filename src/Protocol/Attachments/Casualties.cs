@@ -1,5 +1,4 @@
 using System.Text;
-using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
@@ -15,21 +14,18 @@ public sealed record Casualties(int Count, int NewCount, EquatableArray<Workload
     /// <summary>Most UTF-8 bytes of their texts together.</summary>
     public const int TextBytesMax = 16 * 1024;
 
-    private const int TitleLengthMax = 32;
+    /// <summary>The workload of the <see cref="RunningTask"/>, if the scheduler had it on the node but it is not listed.</summary>
+    public Workload? Running { get; init; }
 
     /// <summary>Lists as many as fit.</summary>
     public static Casualties Of(IReadOnlyList<Workload> all, int newCount)
     {
         var bytes = 0;
         var listed = all.Take(ListedMax)
-            .Select(static one => new Workload(one.Kind, Cut(one.Id))
-            {
-                Name = Cut(one.Name),
-                Owner = Cut(one.Owner),
-                Title = Cut(one.Title, TitleLengthMax),
-            })
+            .Select(static one => one.Clipped())
             .TakeWhile(one =>
-                (bytes += Encoding.UTF8.GetByteCount(one.Id + one.Name + one.Owner + one.Title)) <= TextBytesMax
+                (bytes += Encoding.UTF8.GetByteCount(one.Id + one.Name + one.Owner + one.Title + one.CgroupId))
+                <= TextBytesMax
             );
         return new(all.Count, newCount, [.. listed]);
     }
@@ -52,8 +48,4 @@ public sealed record Casualties(int Count, int NewCount, EquatableArray<Workload
         var more = Count > shown.Count ? $" and {Count - shown.Count} more" : "";
         return Count == 1 ? shown[0] : $"{Count} {Listed[0].Kind}s: {string.Join(", ", shown)}{more}";
     }
-
-    // The result reads back from the log unchanged, even if the cut splits a character.
-    private static string Cut(string text, int lengthMax = FreeText.LengthMax) =>
-        Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text.Length <= lengthMax ? text : text[..lengthMax]));
 }

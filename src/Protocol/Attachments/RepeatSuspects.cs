@@ -3,8 +3,13 @@ namespace ClusterRas.Protocol;
 /// <summary>A workload that was on the crashing CPU of several nodes, each time with the same signature.</summary>
 /// <param name="Workload">The <see cref="Workload.Family"/>.</param>
 /// <param name="Incidents">Oldest first.</param>
-/// <param name="IsListed">The scheduler too had it on one of the nodes, so it is more than the name of a cgroup.</param>
-internal sealed record RepeatSuspect(Workload Workload, IReadOnlyList<Incident> Incidents, int NodeCount, bool IsListed)
+/// <param name="ProvenJob">Its latest run, if Slurm's lists prove that this same job was running on two of the nodes.</param>
+internal sealed record RepeatSuspect(
+    Workload Workload,
+    IReadOnlyList<Incident> Incidents,
+    int NodeCount,
+    Workload? ProvenJob
+)
 {
     private const int IncidentsShown = 5;
 
@@ -21,6 +26,9 @@ internal sealed class RepeatSuspects(IncidentBook book)
     // Job numbers are used again, and a service is replaced under the same name.
     private const long GapMsMax = 7 * TimeSpan.MillisecondsPerDay;
 
+    // Slurm resets SubmitTime when the job's epilogs have ended, and by its own clock.
+    private const long RequeueMsMax = 15 * TimeSpan.MillisecondsPerMinute;
+
     private readonly Lazy<Dictionary<IncidentId, RepeatSuspect>> byIncident = new(() => Index(book));
 
     /// <summary>Null: the incident has none.</summary>
@@ -36,7 +44,7 @@ internal sealed class RepeatSuspects(IncidentBook book)
             {
                 if (series.DistinctBy(static one => one.Victim).Count() is > 1 and var nodes)
                 {
-                    var suspect = new RepeatSuspect(same.Key!.Family, series, nodes, series.Exists(IsListed));
+                    var suspect = new RepeatSuspect(same.Key!.Family, series, nodes, ProvenJob(series));
                     series.ForEach(one => index[one.Id] = suspect);
                 }
             }
@@ -50,21 +58,65 @@ internal sealed class RepeatSuspects(IncidentBook book)
         var all = new List<List<Incident>>();
         foreach (var incident in incidents)
         {
-            if (all.Count == 0 || incident.OpenedUnixMs - all[^1][^1].OpenedUnixMs > GapMsMax)
+            var series = all.FindLast(one =>
+                !(incident.OpenedUnixMs - one[^1].OpenedUnixMs > GapMsMax) && MayContinue(one, incident)
+            );
+            if (series is null)
             {
-                all.Add([]);
+                all.Add(series = []);
             }
 
-            all[^1].Add(incident);
+            series.Add(incident);
         }
 
         return all;
     }
 
-    private static bool IsListed(Incident incident) =>
-        Casualties.Of(incident) is { } lost
-        && RunningTask.Of(incident)?.WorkloadIn(lost) is { } running
-        && lost.Listed.Contains(running);
+    // Slurm uses a number again after it has wrapped around or lost its state.
+    private static bool MayContinue(List<Incident> series, Incident next)
+    {
+        if (ListedJob(next) is { } job && series.FindLast(static one => ListedJob(one) is not null) is { } listed)
+        {
+            return job.Continues(ListedJob(listed)!);
+        }
+
+        var task = RunningTask.Of(next)!;
+        return task.WorkloadIn(null)!.Kind != Workload.Job || task.Uid == RunningTask.Of(series[^1])!.Uid;
+    }
+
+    private static Workload? ProvenJob(List<Incident> series)
+    {
+        var later = series[^1];
+        if (ListedJob(later) is not { } job)
+        {
+            return null;
+        }
+
+        foreach (var earlier in series.SkipLast(1).Reverse().Where(static one => ListedJob(one) is not null))
+        {
+            // It existed at the earlier crash, or that crash has requeued it.
+            var submitted = ListedJob(later)!.SubmittedUnixMs;
+            var markedAt = earlier
+                .Attachments.Last(static one => one.Attachment.Casualties is not null)
+                .Attachment.UnixMs;
+            if (submitted > ListedJob(earlier)!.SubmittedUnixMs && Math.Abs(submitted - markedAt) > RequeueMsMax)
+            {
+                return null;
+            }
+
+            if (earlier.Victim != later.Victim)
+            {
+                return job;
+            }
+
+            later = earlier;
+        }
+
+        return null;
+    }
+
+    private static Workload? ListedJob(Incident incident) =>
+        RunningTask.Of(incident)?.WorkloadIn(Casualties.Of(incident)) is { SubmittedUnixMs: > 0 } job ? job : null;
 
     private static Key? KeyOf(Incident incident) =>
         incident is { Attachments.Count: > 0, IsDrill: false, Kind: not EventKind.OutOfMemory }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using System.Text.RegularExpressions;
 using ClusterRas.Fabric;
 
@@ -12,12 +13,15 @@ public sealed partial record RunningTask(uint Pid, uint Uid, string Command, str
     /// <summary>In the text of an OOM kill, this precedes the cgroup, which the kernel logs in another line.</summary>
     public const string CgroupLabel = " task_memcg=";
 
+    /// <summary>Older kernels do not log the user of an OOM kill.</summary>
+    public const uint UnknownUid = uint.MaxValue;
+
     /// <summary>Null: the incident names none.</summary>
     public static RunningTask? Of(Incident incident)
     {
         if (incident.Kind == EventKind.OutOfMemory)
         {
-            return Parse(OomKill().Match(incident.Message), static text => text);
+            return Parse(OomKill().Match(incident.Message), UnescapeKmsg);
         }
 
         return incident
@@ -52,13 +56,22 @@ public sealed partial record RunningTask(uint Pid, uint Uid, string Command, str
             return only;
         }
 
-        return casualties?.Listed.FirstOrDefault(one => (one.Kind, one.Id) == (found.Kind, found.Id)) ?? found;
+        return casualties?.Running ?? FindIn(casualties?.Listed ?? []) ?? found;
     }
+
+    /// <summary>The one of these that owns its cgroup; null: none does.</summary>
+    public Workload? FindIn(IEnumerable<Workload> workloads) =>
+        Workload.OfCgroup(Cgroup) is { } found
+            ? workloads
+                .Where(one => one.Kind == found.Kind && (one.Id == found.Id || one.CgroupId == found.Id))
+                .MinBy(one => one.Id != found.Id)
+            : null;
 
     /// <summary><c>job 7 of alice: a.out (pid 312, uid 1000)</c>.</summary>
     public string Text(Casualties? casualties)
     {
-        var process = FormattableString.Invariant($"{Command} (pid {Pid}, uid {Uid})");
+        var user = Uid == UnknownUid ? "" : FormattableString.Invariant($", uid {Uid}");
+        var process = FormattableString.Invariant($"{Command} (pid {Pid}{user})");
         return WorkloadIn(casualties) is { } workload ? $"{workload.Text}: {process}"
             : Cgroup is "" or "/" ? process
             : $"{process} in cgroup {Cgroup}";
@@ -66,14 +79,27 @@ public sealed partial record RunningTask(uint Pid, uint Uid, string Command, str
 
     private static RunningTask? Parse(Match match, Func<string, string> decode) =>
         uint.TryParse(match.Groups["pid"].Value, CultureInfo.InvariantCulture, out var pid)
-        && uint.TryParse(match.Groups["uid"].Value, CultureInfo.InvariantCulture, out var uid)
             ? new(
                 pid,
-                uid,
+                uint.TryParse(match.Groups["uid"].Value, CultureInfo.InvariantCulture, out var uid) ? uid : UnknownUid,
                 FreeText.Clip(decode(match.Groups["comm"].Value)),
                 FreeText.Clip(decode(match.Groups["cgroup"].Value))
             )
             : null;
+
+    // /dev/kmsg writes a backslash, and each byte that is not printable ASCII, as \xNN.
+    private static string UnescapeKmsg(string text) =>
+        KmsgEscapes()
+            .Replace(
+                text,
+                static run =>
+                    Encoding.UTF8.GetString(
+                        Convert.FromHexString(run.Value.Replace(@"\x", "", StringComparison.Ordinal))
+                    )
+            );
+
+    [GeneratedRegex(@"(?:\\x[0-9a-f]{2})+")]
+    private static partial Regex KmsgEscapes();
 
     [GeneratedRegex(
         @"\A\*\* running task: pid=(?<pid>[0-9]+) uid=(?<uid>[0-9]+) comm=(?<comm>[!-~]{0,45}) cgroup=(?<cgroup>[!-~]{0,512}) \*\*\n\z"
@@ -81,7 +107,7 @@ public sealed partial record RunningTask(uint Pid, uint Uid, string Command, str
     private static partial Regex ModuleLine();
 
     [GeneratedRegex(
-        @"Killed process (?<pid>[0-9]+) \((?<comm>.{0,64})\) total-vm:.*? UID:(?<uid>[0-9]+) .*?task_memcg=(?<cgroup>\S*)"
+        @"Kill(?:ed)? process (?<pid>[0-9]+) \((?<comm>.{0,64})\) (?:total-vm:|score )(?: UID:(?<uid>[0-9]+)|.)*? task_memcg=(?<cgroup>\S*)"
     )]
     private static partial Regex OomKill();
 }

@@ -1,4 +1,6 @@
+using System.Text;
 using System.Text.RegularExpressions;
+using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol;
 
@@ -16,6 +18,8 @@ public sealed partial record Workload(string Kind, string Id)
     /// <summary>A systemd service or scope.</summary>
     public const string Unit = "unit";
 
+    private const int TitleLengthMax = 32;
+
     /// <summary>What its user calls it, if that is not <see cref="Id"/>: 123_4 for a task of an array, or NAMESPACE/POD.</summary>
     public string Name { get; init; } = "";
 
@@ -25,21 +29,54 @@ public sealed partial record Workload(string Kind, string Id)
     /// <summary>A job's own name.</summary>
     public string Title { get; init; } = "";
 
+    /// <summary>What a static pod's cgroup has instead of <see cref="Id"/>, which is the UID of its mirror pod.</summary>
+    public string CgroupId { get; init; } = "";
+
+    /// <summary>A job's SubmitTime, which each requeue resets; 0: Slurm has not listed it.</summary>
+    public long SubmittedUnixMs { get; init; }
+
+    /// <summary>How often a job was requeued before this run.</summary>
+    public int Restarts { get; init; }
+
     /// <summary><c>job 123_4 "train" of alice</c>.</summary>
     public string Text =>
         $"{Kind} {(Name.Length > 0 ? Name : Id)}"
         + (Title.Length > 0 ? $" \"{Title}\"" : "")
         + (Owner.Length > 0 ? $" of {Owner}" : "");
 
-    /// <summary>What its runs on other nodes have in common: a job's array or a pod's controller. Null: nothing, as for a login session.</summary>
+    /// <summary>What its runs on other nodes have in common: a job's array or heterogeneous job, or a pod's controller. Null: nothing, as for a login session.</summary>
     public Workload? Family() =>
         Kind switch
         {
-            Job => new(Job, Name.Contains('_', StringComparison.Ordinal) ? Name.Split('_')[0] : Id),
+            Job => new(Job, Name.Length > 0 ? Name.Split('_', '+')[0] : Id),
             Pod => Owner.Length > 0 ? new(Pod, $"{Name.Split('/')[0]}/{Owner}") : null,
             _ => Id.EndsWith(".service", StringComparison.Ordinal) && !Id.StartsWith("user@", StringComparison.Ordinal)
                 ? this
                 : null,
+        };
+
+    /// <summary>Whether Slurm's data fit a later run or another part of an earlier job, and not a new job with the same number.</summary>
+    public bool Continues(Workload earlier)
+    {
+        var isSibling = Id != earlier.Id;
+        var existedThen =
+            SubmittedUnixMs == earlier.SubmittedUnixMs || (isSibling && SubmittedUnixMs < earlier.SubmittedUnixMs);
+        var wasRequeued = Restarts > (isSibling ? 0 : earlier.Restarts);
+
+        // Each component of a heterogeneous job can have its own name.
+        var mayDiffer = isSibling && Name.Contains('+', StringComparison.Ordinal);
+        return Owner == earlier.Owner && (mayDiffer || Title == earlier.Title) && (existedThen || wasRequeued);
+    }
+
+    /// <summary>With texts that fit into the log, and read back from it unchanged.</summary>
+    public Workload Clipped() =>
+        this with
+        {
+            Id = Cut(Id),
+            Name = Cut(Name),
+            Owner = Cut(Owner),
+            Title = Cut(Title, TitleLengthMax),
+            CgroupId = Cut(CgroupId),
         };
 
     /// <summary>The owner of a cgroup of version 1 or 2; null: there is none.</summary>
@@ -65,9 +102,14 @@ public sealed partial record Workload(string Kind, string Id)
         && (
             text == Id
             || text == Name
+            || text == CgroupId
             || (Kind == Job && text == Name.Split('_', '+')[0])
             || (Kind == Pod && text == Name.Split('/')[^1])
         );
+
+    // The cut may split a character.
+    private static string Cut(string text, int lengthMax = FreeText.LengthMax) =>
+        Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text.Length <= lengthMax ? text : text[..lengthMax]));
 
     // Since Slurm 26.05 a job's cgroup may be named by its SLUID.
     [GeneratedRegex(

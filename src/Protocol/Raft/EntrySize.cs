@@ -48,11 +48,17 @@ public static class EntrySize
 
     private static int BytesOf(Attachment attachment) =>
         (attachment.Task is { } task ? (task.Command.Length + task.Cgroup.Length) * CharacterBytes : 0)
-        + (
-            attachment.Casualties?.Listed.Sum(static one =>
-                ItemBytes + ((one.Id.Length + one.Name.Length + one.Owner.Length + one.Title.Length) * CharacterBytes)
-            ) ?? 0
-        );
+        + (attachment.Casualties is { } lost ? lost.Listed.Sum(BytesOf) + BytesOf(lost.Running) : 0);
+
+    private static int BytesOf(Workload? one) =>
+        one is null
+            ? 0
+            : ItemBytes
+                + (2 * NumberBytes)
+                + (
+                    (one.Id.Length + one.Name.Length + one.Owner.Length + one.Title.Length + one.CgroupId.Length)
+                    * CharacterBytes
+                );
 
     private static int BytesOf(EventDetail? detail) =>
         detail switch

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using ClusterRas.Protocol;
@@ -16,7 +17,6 @@ internal sealed class KubernetesPods(Client kubectl) : IWorkloads
     // After this the proof is old, and the garbage collector is about to run.
     private static readonly TimeSpan EvictionLimit = TimeSpan.FromSeconds(15);
 
-    // Only names and JSON, so that no pod can put a tab or a line break into it.
     private static readonly string[] Fields =
     [
         "{.spec.nodeName}",
@@ -26,6 +26,7 @@ internal sealed class KubernetesPods(Client kubectl) : IWorkloads
         "{.spec.restartPolicy}",
         "{.metadata.ownerReferences}",
         "{.spec.tolerations}",
+        @"{.metadata.annotations.kubernetes\.io/config\.hash}",
     ];
 
     private readonly SemaphoreSlim calls = new(CallsAtOnce);
@@ -66,11 +67,11 @@ internal sealed class KubernetesPods(Client kubectl) : IWorkloads
         }
     }
 
-    private static Pod Parse(string line)
+    private static Pod Parse(string[] record)
     {
-        if (line.Split('\t') is not [var node, var space, var name, var uid, var restarts, var owners, var tolerations])
+        if (record is not [var node, var space, var name, var uid, var restarts, var owners, var tolerations, var hash])
         {
-            throw new JsonException("a line has the wrong number of fields");
+            throw new JsonException("a pod has the wrong number of fields");
         }
 
         var owner = Items(owners).FirstOrDefault(static one => (bool?)one["controller"] == true);
@@ -78,6 +79,9 @@ internal sealed class KubernetesPods(Client kubectl) : IWorkloads
         {
             Name = $"{space}/{name}",
             Owner = owner is null ? "" : $"{(string?)owner["kind"]}/{(string?)owner["name"]}",
+
+            // The kubelet runs a static pod under this UID, and the API server gives its mirror pod another.
+            CgroupId = (string?)owner?["kind"] == "Node" && hash.Length <= uid.Length ? hash : "",
         };
         return new(workload, node, space, name)
         {
@@ -109,18 +113,20 @@ internal sealed class KubernetesPods(Client kubectl) : IWorkloads
 
     private async Task<List<Pod>> GetAsync(string selector, CancellationToken stop)
     {
+        // An annotation may hold any text.
+        var separator = $"@{RandomNumberGenerator.GetHexString(16)}@";
         string[] arguments =
         [
             "get",
             "pods",
             "--all-namespaces",
             $"--field-selector={selector},status.phase!=Succeeded,status.phase!=Failed",
-            $"--output=jsonpath={{range .items[*]}}{string.Join("""{"\t"}""", Fields)}{{\"\\n\"}}{{end}}",
+            $"--output=jsonpath={{range .items[*]}}{string.Join(separator, Fields)}{separator}{{end}}",
         ];
         var output = await kubectl(arguments, "", stop).ConfigureAwait(false);
         try
         {
-            return [.. output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(Parse)];
+            return [.. output.Split(separator).SkipLast(1).Chunk(Fields.Length).Select(Parse)];
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {

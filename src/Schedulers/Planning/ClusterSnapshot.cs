@@ -44,7 +44,7 @@ internal sealed record ClusterNode(string Name, Presence Presence)
     public bool InMaintenance { get; init; }
 
     /// <summary>The Slurm job that has just been running in the same crash here as elsewhere, unless it has had its hold. It searches all incidents.</summary>
-    public Func<string?> FindSuspect { get; init; } = static () => null;
+    public Func<Protocol.Workload?> FindSuspect { get; init; } = static () => null;
 
     public static ClusterNode Of(V1.NodeView view) =>
         new(view.Name, PresenceOf(view))

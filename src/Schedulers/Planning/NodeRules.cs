@@ -201,9 +201,9 @@ internal sealed class NodeRules
         settings is { IsController: true, HoldSuspects: true }
         && node.Crash is { } crash
         && node.FindSuspect() is { } job
-            ? Step(StepKind.Hold, crash.Incident, $"job {job} is a repeat suspect") with
+            ? Step(StepKind.Hold, crash.Incident, $"job {job.Family()!.Id} is a repeat suspect") with
             {
-                Job = job,
+                Suspect = job,
             }
             : null;
 

@@ -54,8 +54,11 @@ internal sealed record Step(StepKind Kind, string Node, string Name, ulong Incid
     /// <summary>The pods that <see cref="StepKind.Announce"/> gives an Event.</summary>
     public Protocol.Casualties? Lost { get; init; }
 
-    /// <summary>What <see cref="StepKind.Hold"/> holds.</summary>
-    public string Job { get; init; } = "";
+    /// <summary>The latest run of the job that <see cref="StepKind.Hold"/> holds.</summary>
+    public Protocol.Workload? Suspect { get; init; }
+
+    /// <summary>Its number, or that of its array or heterogeneous job.</summary>
+    public string Job => Suspect?.Family()?.Id ?? "";
 
     /// <summary>As rasctl shows it.</summary>
     public string Action => Kind == StepKind.EndEviction ? "end_eviction" : Kind.ToString().ToLowerInvariant();

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using ClusterRas.Fabric;
@@ -15,7 +16,10 @@ internal sealed partial class SlurmJobs(Client squeue, Client scontrol) : IWorkl
         "JobID",
         "JobArrayID",
         "UserName",
+        "State",
+        "SubmitTime",
         "StartTime",
+        "RestartCnt",
         "NodeList",
         "admin_comment",
         "Name",
@@ -23,40 +27,17 @@ internal sealed partial class SlurmJobs(Client squeue, Client scontrol) : IWorkl
 
     public async Task<ILookup<string, Tenant>> ListAsync(IReadOnlySet<string> nodes, CancellationToken stop)
     {
-        // A job's name may hold any text, such as a line that looks like another job's.
-        var separator = $"@{RandomNumberGenerator.GetHexString(16)}@";
-        var format = string.Join(',', Fields.Select(field => $"{field}:0{separator}"));
-
         // squeue fetches all jobs even when asked for one node.
-        string[] arguments =
-        [
-            "--all",
-            "--noheader",
-            "--states=RUNNING,SUSPENDED,CONFIGURING,STOPPED",
-            $"--Format={format}",
-        ];
-        var output = await squeue(arguments, "", stop).ConfigureAwait(false);
+        var jobs = await QueryAsync("--states=RUNNING,SUSPENDED,CONFIGURING,STOPPED,COMPLETING", stop)
+            .ConfigureAwait(false);
         var found = new List<(string Node, Tenant Job)>();
         var byLowerCase = nodes.ToLookup(static node => node.ToLowerInvariant());
-        foreach (var record in output.Split(separator).SkipLast(1).Chunk(Fields.Length))
-        {
-            if (record is not [var number, var name, var user, var start, var list, var comment, var title])
-            {
-                throw new SchedulerException("cannot read squeue's output");
-            }
 
-            var (id, hosts) = (number.Trim(), Expand(list));
-            var workload = new Workload(Workload.Job, id)
-            {
-                Name = name == id ? "" : name,
-                Owner = user,
-                Title = title,
-            };
-            var job = new Job(workload, name, comment == "(null)" ? "" : comment)
-            {
-                SharedRun = hosts.Count > 1 ? $"{id} {start}" : null,
-            };
-            found.AddRange(hosts.SelectMany(host => byLowerCase[host], (_, node) => (node, (Tenant)job)));
+        // Slurm ends all components of a heterogeneous job when a node of any of them fails.
+        foreach (var whole in jobs.GroupBy(static job => job.Address.Split('+')[0]))
+        {
+            var failed = whole.SelectMany(static job => job.Hosts).SelectMany(host => byLowerCase[host]).Distinct();
+            found.AddRange(failed.SelectMany(_ => whole, static (node, job) => (node, (Tenant)job)));
         }
 
         return found.ToLookup(static one => one.Node, static one => one.Job);
@@ -91,8 +72,22 @@ internal sealed partial class SlurmJobs(Client squeue, Client scontrol) : IWorkl
         }
     }
 
-    public async Task<bool> HoldAsync(string job, CancellationToken stop)
+    public async Task<bool> HoldAsync(Workload run, CancellationToken stop)
     {
+        var job = run.Family()!.Id;
+        try
+        {
+            var now = await QueryAsync($"--jobs={job}", stop).ConfigureAwait(false);
+            if (!now.Exists(one => one.Workload.Family()!.Id == job && one.Workload.Clipped().Continues(run)))
+            {
+                return false;
+            }
+        }
+        catch (SchedulerException error) when (IsGone(error))
+        {
+            return false;
+        }
+
         try
         {
             await scontrol(["hold", job], "", stop).ConfigureAwait(false);
@@ -110,6 +105,49 @@ internal sealed partial class SlurmJobs(Client squeue, Client scontrol) : IWorkl
             return priorities.Length > 0;
         }
     }
+
+    private static Job Parse(string[] record)
+    {
+        if (
+            record
+            is not [
+                var number,
+                var name,
+                var user,
+                var state,
+                var submit,
+                var start,
+                var restarts,
+                var nodes,
+                var comment,
+                var title,
+            ]
+        )
+        {
+            throw new SchedulerException("cannot read squeue's output");
+        }
+
+        var (id, hosts, isEnding) = (number.Trim(), Expand(nodes), state == "COMPLETING");
+        var workload = new Workload(Workload.Job, id)
+        {
+            Name = name == id ? "" : name,
+            Owner = user,
+            Title = title,
+            SubmittedUnixMs = Number(submit) * 1000L,
+
+            // Slurm counts a requeue while the run is still ending.
+            Restarts = Math.Max(0, (ushort)Number(restarts) - (isEnding ? 1 : 0)),
+        };
+        var job = new Job(workload, name, comment == "(null)" ? "" : comment, hosts)
+        {
+            IsEnding = isEnding,
+            HasUnreadableComment = comment.Contains('\uFFFD', StringComparison.Ordinal),
+        };
+        return hosts.Count > 1 || job.IsComponent ? job with { SharedRun = $"{id} {start}" } : job;
+    }
+
+    private static uint Number(string text) =>
+        uint.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
     private static bool IsGone(SchedulerException error) =>
         error.Message.Contains("already finished", StringComparison.Ordinal)
@@ -135,6 +173,16 @@ internal sealed partial class SlurmJobs(Client squeue, Client scontrol) : IWorkl
     [GeneratedRegex(" ?ClusterRas=\"incident [0-9]+ on [^\"]*\"")]
     private static partial Regex OurComment();
 
+    private async Task<List<Job>> QueryAsync(string filter, CancellationToken stop)
+    {
+        // A job's name may hold any text, such as a line that looks like another job's.
+        var separator = $"@{RandomNumberGenerator.GetHexString(16)}@";
+        var format = string.Join(',', Fields.Select(field => $"{field}:0{separator}"));
+        var output = await squeue(["--all", "--noheader", filter, $"--Format={format}"], "", stop)
+            .ConfigureAwait(false);
+        return [.. output.Split(separator).SkipLast(1).Chunk(Fields.Length).Select(Parse)];
+    }
+
     private async Task<string[]> PrioritiesAsync(string job, CancellationToken stop)
     {
         try
@@ -150,5 +198,9 @@ internal sealed partial class SlurmJobs(Client squeue, Client scontrol) : IWorkl
     }
 
     /// <param name="Address">Such as 123_4. The plain number of an array's last task would mean the whole array.</param>
-    private sealed record Job(Workload Workload, string Address, string Comment) : Tenant(Workload);
+    private sealed record Job(Workload Workload, string Address, string Comment, List<string> Hosts) : Tenant(Workload)
+    {
+        /// <summary>It is part of a heterogeneous job.</summary>
+        public bool IsComponent => Address.Contains('+', StringComparison.Ordinal);
+    }
 }

@@ -10,6 +10,12 @@ internal record Tenant(Workload Workload)
 
     /// <summary>It runs nowhere else, like the pod of a DaemonSet.</summary>
     public bool BelongsToNode { get; init; }
+
+    /// <summary>It has ended, as with the failure of its other node, and so is not lost here. Its processes may still have been running.</summary>
+    public bool IsEnding { get; init; }
+
+    /// <summary>It cannot be told, because its AdminComment could not be written back unchanged.</summary>
+    public bool HasUnreadableComment { get; init; }
 }
 
 /// <summary>The jobs or pods of a scheduler. Only the controller touches them. Failures are a <see cref="SchedulerException"/>.</summary>
@@ -26,8 +32,9 @@ internal interface IWorkloads
     Task<string?> EvictAsync(Step step, CancellationToken stop) => Task.FromResult<string?>(null);
 
     /// <summary>Keeps a job, or all tasks of an array, from starting again.</summary>
-    /// <returns>False: it has ended for good.</returns>
-    Task<bool> HoldAsync(string job, CancellationToken stop) => Task.FromResult(false);
+    /// <param name="run">As it was listed at its latest crash.</param>
+    /// <returns>False: it has ended for good, even if another job now has its number.</returns>
+    Task<bool> HoldAsync(Workload run, CancellationToken stop) => Task.FromResult(false);
 
     /// <param name="name">slurm or kubernetes.</param>
     static IWorkloads Create(string name) =>

@@ -25,6 +25,9 @@ public static class WorkloadEntries
             Name = workload.Name,
             Owner = workload.Owner,
             Title = workload.Title,
+            CgroupId = workload.CgroupId,
+            SubmittedUnixMs = (ulong)workload.SubmittedUnixMs,
+            Restarts = (uint)workload.Restarts,
         };
 
     /// <summary>The message that both the log and the API carry.</summary>
@@ -34,6 +37,7 @@ public static class WorkloadEntries
             Count = (uint)casualties.Count,
             NewCount = (uint)casualties.NewCount,
             Listed = { casualties.Listed.Select(Write) },
+            Running = casualties.Running is { } running ? Write(running) : null,
         };
 
     internal static RunningTask? Read(V1.RunningTask? task, ref FieldCheck check) =>
@@ -56,16 +60,23 @@ public static class WorkloadEntries
         var listed = new List<Workload>();
         foreach (var one in casualties.Listed.Take(Casualties.ListedMax))
         {
-            listed.Add(
-                new(check.Text(one.Kind, "kind"), check.Text(one.Id, "id"))
-                {
-                    Name = check.Text(one.Name, "name"),
-                    Owner = check.Text(one.Owner, "owner"),
-                    Title = check.Text(one.Title, "title"),
-                }
-            );
+            listed.Add(Read(one, ref check));
         }
 
-        return new(check.Count(casualties.Count, "count"), check.Count(casualties.NewCount, "new_count"), [.. listed]);
+        return new(check.Count(casualties.Count, "count"), check.Count(casualties.NewCount, "new_count"), [.. listed])
+        {
+            Running = casualties.Running is { } running ? Read(running, ref check) : null,
+        };
     }
+
+    private static Workload Read(V1.Workload one, ref FieldCheck check) =>
+        new(check.Text(one.Kind, "kind"), check.Text(one.Id, "id"))
+        {
+            Name = check.Text(one.Name, "name"),
+            Owner = check.Text(one.Owner, "owner"),
+            Title = check.Text(one.Title, "title"),
+            CgroupId = check.Text(one.CgroupId, "cgroup_id"),
+            SubmittedUnixMs = (long)Math.Min(one.SubmittedUnixMs, CodecLimits.UnixMsMax),
+            Restarts = check.Count(one.Restarts, "restarts"),
+        };
 }

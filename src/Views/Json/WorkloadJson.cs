@@ -13,7 +13,15 @@ internal static class WorkloadJson
             json.WriteStartObject("running");
             json.WriteString("command", task.Command);
             json.WriteNumber("pid", task.Pid);
-            json.WriteNumber("uid", task.Uid);
+            if (task.Uid == Protocol.RunningTask.UnknownUid)
+            {
+                json.WriteNull("uid");
+            }
+            else
+            {
+                json.WriteNumber("uid", task.Uid);
+            }
+
             json.Word("cgroup", task.Cgroup);
             WriteMembers(json, workloads.Running ?? new());
             json.WriteEndObject();

@@ -1,3 +1,4 @@
+using ClusterRas.Protocol;
 using ClusterRas.Schedulers;
 
 namespace ClusterRas.Node.Tests.Schedulers;
@@ -34,7 +35,7 @@ public sealed class CasualtyTests
         answer.SetResult();
 
         var results = await Task.WhenAll(
-            marks.Select(one => finder.FinishAsync(one.survey, one.mark, tells: true, Stop))
+            marks.Select(one => finder.FinishAsync(one.survey, one.mark, tells: true, isMarked: false, Stop))
         );
 
         lists.ShouldBeLessThanOrEqualTo(2);
@@ -50,10 +51,16 @@ public sealed class CasualtyTests
     {
         jobs = [Job("1", "cn1")];
         answer.SetResult();
-        await finder.FinishAsync(finder.Begin(Mark(1), Stop), Mark(1), tells: false, Stop);
+        await finder.FinishAsync(finder.Begin(Mark(1), Stop), Mark(1), tells: false, isMarked: false, Stop);
         jobs = [];
 
-        var (lost, _) = await finder.FinishAsync(finder.Begin(Mark(1), Stop), Mark(1), tells: false, Stop);
+        var (lost, _) = await finder.FinishAsync(
+            finder.Begin(Mark(1), Stop),
+            Mark(1),
+            tells: false,
+            isMarked: true,
+            Stop
+        );
 
         lost!.Text(1).ShouldBe("job 1 \"train\" of alice");
         updates.ShouldBeEmpty();
@@ -64,18 +71,71 @@ public sealed class CasualtyTests
     {
         var survey = finder.Begin(Mark(1), Stop);
         var overdue = survey with { At = survey.At - (60 * TimeProvider.System.TimestampFrequency) };
-        (await finder.FinishAsync(overdue, Mark(1), tells: true, Stop)).ShouldBe(
+        (await finder.FinishAsync(overdue, Mark(1), tells: true, isMarked: false, Stop)).ShouldBe(
             (null, "; its jobs or pods are unknown: no answer within 5 s")
         );
 
         answer.SetException(new SchedulerException("squeue: refused"));
-        (await finder.FinishAsync(survey, Mark(1), tells: true, Stop)).Problem.ShouldEndWith("squeue: refused");
+        (await finder.FinishAsync(survey, Mark(1), tells: true, isMarked: false, Stop)).Problem.ShouldEndWith(
+            "squeue: refused"
+        );
+    }
+
+    [Theory]
+    [InlineData("other", null, "; its jobs or pods are unknown: it was marked before")]
+    [InlineData("cn1", 1, "; some of its jobs or pods are unknown: it was marked before")]
+    public async Task MarkOfAnEarlierMaster_SaysThatTheListIsIncomplete(string node, int? count, string note)
+    {
+        jobs = [Job("1", node)];
+        answer.SetResult();
+
+        var (lost, problem) = await finder.FinishAsync(
+            finder.Begin(Mark(1), Stop),
+            Mark(1),
+            tells: true,
+            isMarked: true,
+            Stop
+        );
+
+        (lost?.Count).ShouldBe(count);
+        problem.ShouldStartWith(note);
+    }
+
+    [Theory]
+    [InlineData("alice", "train", "90", "0", true)]
+    [InlineData("alice", "train", "200", "1", true)]
+    [InlineData("alice", "train", "200", "0", false)]
+    [InlineData("alice", "other", "200", "1", false)]
+    [InlineData("bob", "train", "200", "1", false)]
+    public async Task Hold_SparesAnotherJobWithTheSuspectsNumber(
+        string user,
+        string title,
+        string submitted,
+        string restarts,
+        bool isHeld
+    )
+    {
+        var run = new Workload(Workload.Job, "25")
+        {
+            Owner = "alice",
+            Title = "train",
+            SubmittedUnixMs = 90_000,
+        };
+        jobs =
+        [
+            ["25", "25", user, "PENDING", submitted, "N/A", restarts, "", "(null)", title],
+        ];
+        answer.SetResult();
+
+        (await new SlurmJobs(SqueueAsync, Scontrol).HoldAsync(run, Stop)).ShouldBe(isHeld);
+
+        updates.ShouldBe(isHeld ? ["hold 25"] : []);
     }
 
     private static Step Mark(int node) => new(StepKind.Mark, $"cn{node}", $"cn{node}", (ulong)node, "panic: f [nic]");
 
     private static string[] Job(string id, string nodes, string comment = "(null)") =>
-        [id, id, "alice", "100", nodes, comment, "train"];
+        [id, id, "alice", "RUNNING", "90", "100", "0", nodes, comment, "train"];
 
     private async Task<string> SqueueAsync(IReadOnlyList<string> arguments, string input, CancellationToken stop)
     {

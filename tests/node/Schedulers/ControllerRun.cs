@@ -86,6 +86,14 @@ internal sealed class ControllerRun : IStepJournal, IDisposable
 
     public Task EndHoldAsync(Step hold, string summary, CancellationToken stop) => throw new NotSupportedException();
 
+    public Task NoteUnmarkedAsync(ulong incident, string reason, CancellationToken stop) => Task.CompletedTask;
+
+    public Task<bool> NameRunningAsync(
+        ulong incident,
+        IReadOnlyList<Protocol.Workload> unlisted,
+        CancellationToken stop
+    ) => throw new NotSupportedException();
+
     public Task RecordMarkAsync(ulong incident, string summary, Protocol.Casualties? lost, CancellationToken stop)
     {
         FailIfUnlucky();

@@ -64,6 +64,39 @@ public sealed class KmsgTests : IDisposable
             .ShouldBe(["1 (a) task_memcg=/a/b", "2 (b)", "3 (c) task_memcg=/j"]);
     }
 
+    [Theory]
+    [InlineData(1, "2 (b) task_memcg=/g")]
+    [InlineData(10, "2 (b)")]
+    public async Task GroupKill_NamesTheGroup_UnlessTheStartOfAnotherOomMayBeSuppressed(int summaries, string member)
+    {
+        const string Killed = "Memory cgroup out of memory: Killed process";
+        (int At, string Text)[] lines =
+        [
+            .. Enumerable.Repeat(
+                (0, "oom-kill:constraint=CONSTRAINT_MEMCG,oom_memcg=/g,task_memcg=/g/a,task=a,pid=1,uid=0"),
+                summaries
+            ),
+            (0, $"{Killed} 1 (a)"),
+            (0, "Tasks in /g are going to be killed due to memory.oom.group set"),
+            (0, $"{Killed} 1 (a)"),
+            (0, $"{Killed} 2 (b)"),
+            (2, $"{Killed} 3 (c)"),
+            (9, "Tasks in /h are going to be killed due to memory.oom.group set"),
+            (9, "d invoked oom-killer: gfp_mask=0xd0, order=0"),
+            (9, $"{Killed} 4 (d)"),
+            (9, "Task in /old/e killed as a result of limit of /old"),
+            (9, "Memory cgroup out of memory: Kill process 5 (e) score 0"),
+            (9, $"{Killed} 6 (f)"),
+        ];
+
+        var host = await RunAsync(
+            new Host([.. lines.Select((line, at) => $"3,{at},{line.At * 1_000_000},-;{line.Text}\n")])
+        );
+
+        host.Reports.Select(report => report.Text.Split("process ")[1])
+            .ShouldBe(["1 (a) task_memcg=/g/a", member, "3 (c)", "4 (d)", "5 (e) score 0 task_memcg=/old/e", "6 (f)"]);
+    }
+
     [Fact]
     public async Task Overrun_IsLoggedWithItsSize_AndReadingContinues()
     {

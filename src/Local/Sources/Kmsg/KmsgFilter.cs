@@ -15,26 +15,20 @@ internal sealed class KmsgFilter(IReadOnlySet<EventKind> kinds, ILogger log)
     /// <summary>A token bucket per rule, kept as the time at which it is full again.</summary>
     private readonly Dictionary<string, (long FullAt, long Suppressed)> buckets = [];
     private readonly Queue<(string Pid, long At)> recentKills = new();
-
-    // The kernel logs the victim's cgroup in the line before the kill.
-    private (string Pid, string Cgroup) chosen = ("", "");
+    private readonly OomCgroups cgroups = new();
 
     /// <summary>The event for a record; null: none. Call it for every record in order.</summary>
     /// <param name="replay">The record was handled before a restart and only restores the limits.</param>
     public (EventKind Kind, string Text)? Accept(KmsgRecord record, bool replay)
     {
-        if (record.FromKernel && record.Text.StartsWith("oom-kill:", StringComparison.Ordinal))
+        if (!record.FromKernel)
         {
-            var summary = KernelLogClassifier.BuiltIn.ClassifyMessage(record.Text);
-            chosen = (summary["pid"], summary["cgroup"]);
+            return null;
         }
 
-        if (
-            !record.FromKernel
-            || KernelLogRule.Find(record.Text) is not { } rule
-            || !kinds.Contains(rule.Kind)
-            || IsRepeat(rule, record)
-        )
+        var rule = KernelLogRule.Find(record.Text);
+        var cgroup = cgroups.Follow(record, rule?.Pid ?? "");
+        if (rule is null || !kinds.Contains(rule.Kind) || IsRepeat(rule, record))
         {
             return null;
         }
@@ -53,8 +47,7 @@ internal sealed class KmsgFilter(IReadOnlySet<EventKind> kinds, ILogger log)
         }
 
         buckets[rule.Name] = (Math.Max(fullAt, record.Microseconds) + refill, 0);
-        var text =
-            rule.Pid == chosen.Pid && chosen.Cgroup.Length > 0 ? WithCgroup(record.Text, chosen.Cgroup) : record.Text;
+        var text = cgroup.Length > 0 ? WithCgroup(record.Text, cgroup) : record.Text;
         return (rule.Kind, suppressed == 0 ? text : $"{text} ({suppressed} similar events suppressed)");
     }
 
