@@ -122,7 +122,11 @@ public abstract record Message
     public sealed record Adopt(Entry Founding) : Message;
 
     /// <summary>A witness's word, on its way to the master and the control nodes.</summary>
-    public sealed record Reporting(Report Report) : Message;
+    public sealed record Reporting(Report Report) : Message
+    {
+        /// <summary>When the receiver decoded it, from which the report's instants count. Null: in this step. Never on the wire.</summary>
+        public Instant? ReadAt { get; init; }
+    }
 
     /// <summary>The master's answer to one word.</summary>
     /// <param name="DecidedAt">On the sender's clock; never on the wire.</param>

@@ -191,10 +191,14 @@ public sealed partial class NodeMachine
     private Message Aged(Message message, TimeSpan held, TimeSpan doubt) =>
         message switch
         {
-            Message.Reporting reporting => reporting with
-            {
-                Report = reporting.Report with { RaisedAt = reporting.Report.RaisedAt - held, Doubt = doubt },
-            },
+            Message.Reporting reporting => new Message.Reporting(
+                reporting.Report with
+                {
+                    // The wait in this node's queue is part of held, and the decoded instant has aged by it already.
+                    RaisedAt = reporting.Report.RaisedAt - held + (outlet.Now - (reporting.ReadAt ?? outlet.Now)),
+                    Doubt = doubt,
+                }
+            ),
             Message.Presence presence => presence with { Held = presence.Held + held },
             Message.AgentsObserved observed => observed with { Held = observed.Held + held },
             Message.AppendEntries append when held >= options.BeatEvery => append with { Held = append.Held + held },

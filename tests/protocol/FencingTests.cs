@@ -42,6 +42,24 @@ public sealed class FencingTests
     }
 
     [Fact]
+    public void AReportThatWaitedInTheMastersQueue_KeepsItsDate()
+    {
+        var story = new FencingStory();
+        var cluster = story.Cluster;
+        cluster.SaysWhenSent = true;
+        cluster.Run(1);
+        cluster.Rewrite = (_, message) =>
+            message is Message.Reporting report ? report with { ReadAt = cluster.Now } : message;
+        cluster.MoreDelay = message => TimeSpan.FromSeconds(message is Message.Reporting ? 1.5 : 0);
+
+        cluster.Stop(story.Victim);
+        story.Report(ReportDoor.KernelModule, witness: story.Others.First(node => node != cluster.Master));
+        cluster.Run(6);
+
+        story.Ask().ShouldBe("");
+    }
+
+    [Fact]
     public void AKernelThatOneNodeSawAfterThePanic_IsRememberedAfterThatNodeAndTheMasterAreGone()
     {
         var story = new FencingStory();

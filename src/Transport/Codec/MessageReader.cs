@@ -170,7 +170,7 @@ internal static class MessageReader
     {
         if (OptionalReport(wire.Report, now, ref check) is { } report)
         {
-            return new Message.Reporting(report);
+            return new Message.Reporting(report) { ReadAt = now };
         }
 
         check.Refuse("report is not set");

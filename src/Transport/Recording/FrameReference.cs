@@ -10,7 +10,7 @@ internal static class FrameReference
     public static Instant Of(Message message) =>
         message switch
         {
-            Message.Reporting reporting => reporting.Report.RaisedAt,
+            Message.Reporting reporting => reporting.ReadAt ?? reporting.Report.RaisedAt,
             Message.PreVote { Because: { } word } => word.RaisedAt,
             Message.RequestVote { Because: { } word } => word.RaisedAt,
             Message.Relayed relayed => Of(relayed.Inner),

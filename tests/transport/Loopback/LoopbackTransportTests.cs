@@ -67,6 +67,9 @@ public sealed class LoopbackTransportTests : TransportContract
                         WindowEnds = LoopbackPair.NowAtB + TimeSpan.FromMilliseconds(1001),
                     }
                 )
+                {
+                    ReadAt = LoopbackPair.NowAtB,
+                }
             );
     }
 
