@@ -13,6 +13,9 @@ public static class HealthPicture
     public static List<HealthProblem> Of(NodeStatus status) =>
         HealthJudgement.Of(Facts(status), [.. status.Problems, .. AgentSummary.Of(status)?.Problems() ?? []]);
 
+    /// <summary>What follows from the members' states alone. Its cost does not depend on the number of agents.</summary>
+    internal static List<HealthProblem> OfMembers(NodeStatus status) => HealthJudgement.Of(Facts(status), []);
+
     internal static ProblemView View(HealthProblem problem) =>
         new(problem.Level.ToString().ToLowerInvariant(), problem.Code, problem.Node, problem.Message, problem.Fix);
 

@@ -31,6 +31,9 @@ internal sealed class AgentMonitor(
     private const int HeartbeatBatchesMax = 64;
     private const int ProbesMax = 512;
 
+    // Each observation costs the core and the master time for every agent in it.
+    private const int SightsPostedAtOnceMax = 1000;
+
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(250);
 
     // One wake-up for each of 10,000 heartbeats a second would cost more than reading them.
@@ -252,7 +255,9 @@ internal sealed class AgentMonitor(
             || !last.Sights.Select(Key).SequenceEqual(seen.Sights.Select(Key));
 
         // Early by one look, so that two observations are never more than the interval apart.
-        if (isNews || now - published.At >= AgentTiming.ObserveEvery - LookEvery)
+        var isDue = now - published.At >= AgentTiming.ObserveEvery - LookEvery;
+        isNews &= isDue || seen.Sights.Count <= SightsPostedAtOnceMax;
+        if (isNews || isDue)
         {
             published = (seen, now);
             post(new Input.AgentsObserved(seen, now));

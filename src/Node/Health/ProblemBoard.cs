@@ -29,7 +29,7 @@ internal sealed class ProblemBoard(IEnumerable<string> channels)
 
         // Whether a peer has a master changes too fast to pass on, but these last.
         var own = HealthRegistration
-            .Run(Console.View.HealthPicture.Of, status with { Problems = [] })
+            .Run(Console.View.HealthPicture.OfMembers, status)
             .Where(problem => problem.Code is "storage_stalled" or "etcd_unavailable" or "check_failed")
             .Concat(found.Where(problem => problem.Node == self))
             .OrderByDescending(problem => problem.Level)

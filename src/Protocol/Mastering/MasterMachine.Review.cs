@@ -10,6 +10,7 @@ internal sealed partial class MasterMachine
 
     private readonly AgentTurns claimTurns = new();
     private Instant nextReview;
+    private Instant nextSiteReview;
 
     /// <summary>The log has it that this node is silent, be it told or not.</summary>
     public bool IsKnownSilent(NodeId node) =>
@@ -43,9 +44,12 @@ internal sealed partial class MasterMachine
             }
         }
 
+        // With much of a site down, the work below would take the time that acks need.
+        var isSiteDue = Appended.Open.Count <= AgentTurns.PerRound || outlet.Now >= nextSiteReview;
+        nextSiteReview = isSiteDue ? outlet.Now + AgentTiming.ObserveEvery : nextSiteReview;
         var claimed = Appended
             .Open.Keys.TakeWhile(static node => !node.IsAgent)
-            .Concat(claimTurns.Next(Appended.Open.Keys));
+            .Concat(isSiteDue ? claimTurns.Next(Appended.Open.Keys) : []);
         foreach (var id in claimed.SelectMany(node => Appended.Open[node]).Order().ToArray())
         {
             // A power-off too: one that was let go need not happen, and would pass for the cause of any later death.
@@ -58,6 +62,11 @@ internal sealed partial class MasterMachine
         foreach (var incident in Appended.Dismissed())
         {
             ReviewDismissed(incident);
+        }
+
+        if (!isSiteDue)
+        {
+            return;
         }
 
         bool? isEveryNodeKnown = null;

@@ -59,15 +59,23 @@ internal sealed class PanicDatagrams
         bytes.Length >= HeaderLength + MacLength ? ReadInt32BigEndian(bytes[8..]) : null;
 
     public byte[] Report(int witness, int remainingMs) =>
-        Write(Type.Report, witness, "synthetic panic"u8, ++sequence, agent.PanicWindowMs, remainingMs);
+        Sign(Write(Type.Report, witness, "synthetic panic"u8, ++sequence, agent.PanicWindowMs, remainingMs));
 
     public byte[] Receipt(int witness, int remainingMs) =>
-        Write(Type.Receipt, witness, [], ++sequence, agent.PanicWindowMs, remainingMs);
+        Sign(Write(Type.Receipt, witness, [], ++sequence, agent.PanicWindowMs, remainingMs));
 
-    public byte[] Piece(int witness, int index)
+    /// <summary>The last piece comes first, as from the kernel module.</summary>
+    public IEnumerable<byte[]> Pieces(int witness)
     {
-        var rest = log.AsSpan(index * PieceLength);
-        return Write(Type.Piece, witness, rest[..Math.Min(rest.Length, PieceLength)], index, log.Length, 0);
+        using var hmac = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, agent.KernelKey);
+        for (var index = PieceCount - 1; index >= 0; index--)
+        {
+            var body = log.AsSpan(index * PieceLength, Math.Min(log.Length - (index * PieceLength), PieceLength));
+            var datagram = Write(Type.Piece, witness, body, index, log.Length, 0);
+            hmac.AppendData(datagram.AsSpan(..^MacLength));
+            hmac.GetHashAndReset(datagram.AsSpan(^MacLength..));
+            yield return datagram;
+        }
     }
 
     /// <summary>Null: it is no signed ack of this panic.</summary>
@@ -96,7 +104,12 @@ internal sealed class PanicDatagrams
         WriteInt32BigEndian(bytes[56..], whole);
         WriteInt32BigEndian(bytes[60..], remaining);
         body.CopyTo(bytes[HeaderLength..]);
-        HMACSHA256.HashData(agent.KernelKey, bytes[..^MacLength], bytes[^MacLength..]);
+        return datagram;
+    }
+
+    private byte[] Sign(byte[] datagram)
+    {
+        HMACSHA256.HashData(agent.KernelKey, datagram.AsSpan(..^MacLength), datagram.AsSpan(^MacLength..));
         return datagram;
     }
 

@@ -156,9 +156,9 @@ public sealed class PanicStorm
     private void SendLog(Kernel kernel, int target)
     {
         var (witness, address) = kernel.Targets[target];
-        for (var piece = kernel.Datagrams.PieceCount - 1; piece >= 0; piece--)
+        foreach (var piece in kernel.Datagrams.Pieces(witness))
         {
-            send(kernel.Datagrams.Piece(witness, piece), address);
+            send(piece, address);
         }
     }
 

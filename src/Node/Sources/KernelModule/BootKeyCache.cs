@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Security.Cryptography;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
@@ -8,16 +9,15 @@ namespace ClusterRas.Node.Sources.KernelModule;
 /// <summary>Verifies kernels' datagrams, and remembers each node's last key, since a panic is dozens of them. Thread-safe.</summary>
 internal sealed class BootKeyCache(ImmutableArray<ImmutableArray<byte>> clusterKeys, Func<string> cluster)
 {
+    [ThreadStatic]
+    private static (byte[] Key, IncrementalHash Hash)? signer;
+
     private readonly ConcurrentDictionary<NodeId, (Life Boot, byte[] Key)> verified = [];
 
     /// <summary>The key that the datagram is signed with; null: none of this cluster.</summary>
     public byte[]? KeyOf(ReadOnlySpan<byte> datagram, NodeId node, Life boot)
     {
-        if (
-            verified.TryGetValue(node, out var last)
-            && last.Boot == boot
-            && KernelDatagram.IsSigned(datagram, last.Key)
-        )
+        if (verified.TryGetValue(node, out var last) && last.Boot == boot && IsSigned(datagram, last.Key))
         {
             return last.Key;
         }
@@ -39,5 +39,18 @@ internal sealed class BootKeyCache(ImmutableArray<ImmutableArray<byte>> clusterK
         }
 
         return null;
+    }
+
+    /// <summary>The pieces of a log come in a row, and setting up the key costs more than hashing one.</summary>
+    private static bool IsSigned(ReadOnlySpan<byte> datagram, byte[] key)
+    {
+        if (signer is not var (lastKey, hash) || lastKey != key)
+        {
+            var next = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, key);
+            signer?.Hash.Dispose();
+            signer = (key, hash = next);
+        }
+
+        return KernelDatagram.IsSigned(datagram, hash);
     }
 }

@@ -120,6 +120,15 @@ internal sealed record KernelDatagram(
     public static bool IsSigned(ReadOnlySpan<byte> bytes, byte[] bootKey) =>
         CryptographicOperations.FixedTimeEquals(HMACSHA256.HashData(bootKey, bytes[..^MacLength]), bytes[^MacLength..]);
 
+    /// <summary>The same, with an HMAC of the boot key that can be used again.</summary>
+    public static bool IsSigned(ReadOnlySpan<byte> bytes, IncrementalHash hmac)
+    {
+        Span<byte> mac = stackalloc byte[MacLength];
+        hmac.AppendData(bytes[..^MacLength]);
+        hmac.GetHashAndReset(mac);
+        return CryptographicOperations.FixedTimeEquals(mac, bytes[^MacLength..]);
+    }
+
     /// <summary>The ack of this report.</summary>
     public KernelDatagram ToAck(long incident) =>
         this with
