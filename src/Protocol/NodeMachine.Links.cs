@@ -200,7 +200,8 @@ public sealed partial class NodeMachine
                 }
             ),
             Message.Presence presence => presence with { Held = presence.Held + held },
-            Message.AgentsObserved observed => observed with { Held = observed.Held + held },
+            // On a relay, the codec adds the wait from now until it is passed on.
+            Message.AgentsObserved observed => observed with { Held = observed.Held + held, ObservedAt = outlet.Now },
             Message.AppendEntries append when held >= options.BeatEvery => append with { Held = append.Held + held },
             Message.HandlerStart start => start with
             {

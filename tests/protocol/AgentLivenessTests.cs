@@ -150,4 +150,40 @@ public class AgentLivenessTests
         site.Run(1);
         site.AskDeath(incident).ShouldContain("withdrawn");
     }
+
+    [Fact]
+    public void Death_IsStillProven_WhenObservationsArriveLaterThanTheySeem()
+    {
+        site.See(agent, AgentState.Late);
+        site.Run(1);
+        site.Cluster.MoreDelay = message => TimeSpan.FromSeconds(message is Message.AgentsObserved ? 1.5 : 0);
+        var incident = Panic(ago: AgentTiming.SilentAfter + TimeSpan.FromSeconds(1));
+        site.Run(4);
+        site.Cluster.MoreDelay = _ => default;
+        site.See(agent, AgentState.Unreachable);
+        site.Run(3);
+
+        site.AskDeath(incident).ShouldBe("");
+    }
+
+    [Fact]
+    public void Death_IsNotProven_WhenOnlyAFollowerHasHeardItAfterItsPanic()
+    {
+        site.See(agent, AgentState.Late, [.. site.Cluster.Running.Where(node => node != site.Follower)]);
+        var incident = Panic(ago: TimeSpan.Zero);
+        site.Run(7);
+        site.See(agent, AgentState.Unreachable);
+        site.Run(8);
+
+        site.AskDeath(incident).ShouldContain("heartbeats after its panic report");
+    }
+
+    private IncidentId Panic(TimeSpan ago)
+    {
+        var master = site.Cluster.Master;
+        var report = site.Report(agent, new NodeId(master), EventKind.Panic, ReportDoor.KernelModule, 35_000);
+        site.Cluster.Give(master, new Input.Raised(report with { RaisedAt = report.RaisedAt - ago }, null));
+        site.Run(0.1);
+        return site.Book.OpenFatal(agent).ShouldNotBeNull().Id;
+    }
 }

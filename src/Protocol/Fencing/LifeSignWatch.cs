@@ -113,7 +113,8 @@ internal sealed class LifeSignWatch(ILiveness liveness, Outlet outlet)
     private void MovedOn(NodeId node, Instant at) =>
         movedOnAt[node] = movedOnAt.TryGetValue(node, out var known) ? Instant.Max(known, at) : at;
 
-    private Instant? HeardAt(NodeId node) => liveness.ToldLife(node) is { } life ? liveness.SpokeAt(node, life) : null;
+    private Instant? HeardAt(NodeId node) =>
+        liveness.ToldLife(node) is { } life ? liveness.SpokeNotBefore(node, life) : null;
 
     private Instant? PanicAt(NodeId node, BootId boot, ReportDoor origin) =>
         panics.TryGetValue((node, origin), out var panic) && panic.Boot == boot ? panic.At : null;

@@ -9,6 +9,9 @@ internal sealed class AgentLiveness(NodeId self, MapInForce map, ClusterState st
     /// <summary>An agent may have come back since an older observation.</summary>
     private static readonly TimeSpan ObservationLasts = AgentTiming.ObserveEvery * 2;
 
+    /// <summary>Another server's observation may have been under way this much longer than it seems.</summary>
+    private static readonly TimeSpan TransitDoubt = TimeSpan.FromSeconds(5);
+
     private readonly SortedList<NodeId, (AgentObservation Seen, Instant At)> observations = [];
 
     /// <summary>This server's observation and its age; null: it has no current one.</summary>
@@ -120,6 +123,10 @@ internal sealed class AgentLiveness(NodeId self, MapInForce map, ClusterState st
 
     public Instant? SpokeAt(NodeId node, Life life) => LivedAt(node, life);
 
+    /// <remarks>Each server compares its own observation with the panic too, and is asked before a proof is given.</remarks>
+    public Instant? SpokeNotBefore(NodeId node, Life life) =>
+        life == ToldLife(node) ? LastHeard(node, TransitDoubt) : null;
+
     private NodeLives? LivesOf(NodeId node) =>
         state.Committed.Agents.Active.ContainsKey(node) ? state.Committed.Lives.GetValueOrDefault(node) : null;
 
@@ -129,13 +136,14 @@ internal sealed class AgentLiveness(NodeId self, MapInForce map, ClusterState st
             : null;
 
     /// <summary>The agent lived at this instant or later.</summary>
-    private Instant? LastHeard(NodeId node)
+    private Instant? LastHeard(NodeId node, TimeSpan othersDoubt = default)
     {
         var lives = LivesOf(node);
         Instant? last = null;
         for (var at = 0; at < observations.Count; at++)
         {
             var (seen, seenAt) = observations.GetValueAtIndex(at);
+            seenAt -= observations.GetKeyAtIndex(at) == self ? TimeSpan.Zero : othersDoubt;
             if (seen.HeardAgo(node, lives) is { } ago && !(last >= seenAt - ago))
             {
                 last = seenAt - ago;

@@ -49,4 +49,7 @@ internal interface ILiveness
 
     /// <summary>The same without hellos, whose age may be unknown. Only this refutes a report.</summary>
     Instant? SpokeAt(NodeId node, Life life);
+
+    /// <summary>The same, but never too late, for comparing it with the time of a panic.</summary>
+    Instant? SpokeNotBefore(NodeId node, Life life) => SpokeAt(node, life);
 }

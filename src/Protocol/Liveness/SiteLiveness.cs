@@ -35,5 +35,7 @@ internal sealed class SiteLiveness(ILiveness members, ILiveness agents) : ILiven
 
     public Instant? SpokeAt(NodeId node, Life life) => Of(node).SpokeAt(node, life);
 
+    public Instant? SpokeNotBefore(NodeId node, Life life) => Of(node).SpokeNotBefore(node, life);
+
     private ILiveness Of(NodeId node) => node.IsAgent ? agents : members;
 }
