@@ -8,7 +8,10 @@ public sealed partial class NodeMachine
 
     private static readonly TimeSpan PresenceEvery = TimeSpan.FromSeconds(2);
 
+    private static readonly TimeSpan StormEndsAfter = TimeSpan.FromSeconds(5);
+
     private readonly CallsHere calls = new();
+    private Instant? incidentOpenedAt;
 
     long? ILogListener.EntryTime() =>
         Book.FeatureLevel >= FeatureLevels.EntryTimes ? entryClock.UnixMs(outlet.Now) : null;
@@ -35,6 +38,7 @@ public sealed partial class NodeMachine
             }
 
             backend.OnApplied(entry);
+            incidentOpenedAt = entry.Payload is EntryPayload.Opened ? outlet.Now : incidentOpenedAt;
             if (entry.Payload is EntryPayload.Released released)
             {
                 reporter.OnCommitted(released);
@@ -55,8 +59,9 @@ public sealed partial class NodeMachine
             state.Committed = Book.Without(dropped);
         }
 
-        // A snapshot costs time in proportion to the site, so a large one takes it less often.
-        if (raft.CommittedInMemory > options.LogEntriesMax + (EntriesPerAgent * Book.Agents.Active.Count))
+        // A snapshot costs time in proportion to the site, so a large one takes it less often, and not while kernels wait.
+        var entriesPerAgent = outlet.Now - incidentOpenedAt < StormEndsAfter ? 2 * EntriesPerAgent : EntriesPerAgent;
+        if (raft.CommittedInMemory > options.LogEntriesMax + (entriesPerAgent * Book.Agents.Active.Count))
         {
             Compact();
             GrantCommitted();

@@ -53,6 +53,8 @@ internal sealed class FakeRaftHost : IRaftHost
 
     public bool IsDiskStalled { get; set; }
 
+    public TimeSpan MasterGrace => TimeSpan.Zero;
+
     public Report? ReportOn(NodeId node) => Told.GetValueOrDefault(node.Value);
 
     public bool IsAbout(Report report, NodeId node) => ReportOn(node)?.Id == report.Id;

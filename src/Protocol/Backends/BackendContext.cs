@@ -14,5 +14,11 @@ internal sealed record BackendContext(
     IBackendHost Host
 )
 {
+    private static readonly TimeSpan GraceInAStorm = TimeSpan.FromSeconds(3);
+
     public NodeId Self => Identity.Node;
+
+    /// <summary>How much longer than the election timeout a master may be unheard, unless it is reported to be going down.</summary>
+    /// <remarks>With much of a site down, every server is busy, and an election only adds to the work of the next master.</remarks>
+    public TimeSpan MasterGrace => State.Committed.Open.Count > AgentTurns.PerRound ? GraceInAStorm : TimeSpan.Zero;
 }

@@ -44,6 +44,8 @@ internal sealed class EmbeddedBackend : Backend, IRaftHost
 
     public bool IsDiskStalled => context.Host.StorageStalled is not null;
 
+    public TimeSpan MasterGrace => context.MasterGrace;
+
     private GroupRecord Group => context.State.Committed.Group;
 
     public Report? ReportOn(NodeId node) => context.Host.ReportOn(node);

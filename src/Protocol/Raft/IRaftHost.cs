@@ -8,6 +8,9 @@ internal interface IRaftHost
     /// <summary>This node's disk takes no writes.</summary>
     bool IsDiskStalled { get; }
 
+    /// <inheritdoc cref="BackendContext.MasterGrace"/>
+    TimeSpan MasterGrace { get; }
+
     /// <inheritdoc cref="IBackendHost.ReportOn"/>
     Report? ReportOn(NodeId node);
 

@@ -84,7 +84,7 @@ internal sealed partial class RaftMachine
         var voters = Math.Max(1, Voters.Count);
         var span = (options.ElectionTimeoutMax - options.ElectionTimeoutMin) / voters;
         var timeout = options.ElectionTimeoutMin + (span * Seat) + prng.Below(span);
-        electionDeadline = now + (timeout * (1 << Math.Min(failedCandidacies, DoublingsMax)));
+        electionDeadline = now + host.MasterGrace + (timeout * (1 << Math.Min(failedCandidacies, DoublingsMax)));
     }
 
     private int Seat => Math.Max(0, SeatOf(new Voter(self, disk)));

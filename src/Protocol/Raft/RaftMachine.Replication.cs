@@ -34,7 +34,7 @@ internal sealed partial class RaftMachine
         SetLeader(self);
         outlet.Note(new Fact.RoleChanged(Role, term));
         firstOfTerm = log.LastIndex.Next;
-        quorumDeadline = outlet.Now + options.ElectionTimeoutMax;
+        quorumDeadline = outlet.Now + options.ElectionTimeoutMax + host.MasterGrace;
         nextBeat = outlet.Now + options.BeatEvery;
         AppendAsLeader(new EntryPayload.NoOp());
         allBeatenAt = outlet.Now;
@@ -163,7 +163,7 @@ internal sealed partial class RaftMachine
                 || (
                     progress.TryGetValue(voter.Node, out var peer)
                     && peer.Holds(voter)
-                    && peer.IsAnswering(outlet.Now, options.ElectionTimeoutMax)
+                    && peer.IsAnswering(outlet.Now, options.ElectionTimeoutMax + host.MasterGrace)
                 )
             )
             {

@@ -9,6 +9,7 @@ internal sealed class StoreLog : ILogReplica
 {
     private static readonly TimeSpan ReadEvery = TimeSpan.FromSeconds(2);
 
+    private readonly BackendContext context;
     private readonly NodeId self;
     private readonly DiskId disk;
     private readonly MapInForce map;
@@ -42,6 +43,7 @@ internal sealed class StoreLog : ILogReplica
 
     public StoreLog(BackendContext context, StoredState stored, Prng prng, StoreCandidates candidates)
     {
+        this.context = context;
         (self, disk, map, options) = (context.Self, stored.Disk, context.Map, context.Options);
         (outlet, listener, this.candidates) = (context.Outlet, context.Host, candidates);
         process = prng.NextBits() | 1;
@@ -78,7 +80,7 @@ internal sealed class StoreLog : ILogReplica
     private TimeSpan MissedBeats => options.BeatEvery * 1.5;
 
     /// <summary>Long enough for a master to outlast an election within the store.</summary>
-    private TimeSpan GiveUpAfter => options.ElectionTimeoutMax + TimeSpan.FromSeconds(3);
+    private TimeSpan GiveUpAfter => options.ElectionTimeoutMax + TimeSpan.FromSeconds(3) + context.MasterGrace;
 
     private bool IsStalled => leader?.StalledFor > options.ElectionTimeoutMax;
 
@@ -289,7 +291,8 @@ internal sealed class StoreLog : ILogReplica
         waited -= options.SeatDelay * candidates.Rank(master);
         return lastBeat?.Term == head.Term && candidates.IsReported(master)
             ? waited >= MissedBeats
-            : waited >= options.ElectionTimeoutMin / 2 && rollCall.IsAbsent(master, waitingSince, TimeSpan.Zero);
+            : waited >= (options.ElectionTimeoutMin / 2) + context.MasterGrace
+                && rollCall.IsAbsent(master, waitingSince, TimeSpan.Zero);
     }
 
     private void Campaign()
