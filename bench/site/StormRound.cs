@@ -119,13 +119,19 @@ internal sealed class StormRound(SiteCluster cluster, SyntheticAgents agents, No
         return $", notified within {Stopwatch.GetElapsedTime(since).TotalSeconds:0} s";
     }
 
-    /// <summary>Waits until nothing was committed for a second.</summary>
+    /// <summary>Waits until nothing was committed for a second, or for three where a snapshot can take that long.</summary>
     private Task QuietAsync(int server)
     {
-        var index = -1L;
+        var (index, quietSeconds, needed) = (-1L, 0, agents.All.Count > 1000 ? 3 : 1);
         return Patience.UntilAsync(
             "the log is quiet",
-            async () => index == (index = await cluster.CommitIndexAsync(server))
+            async () =>
+            {
+                var last = index;
+                index = await cluster.CommitIndexAsync(server);
+                quietSeconds = index == last ? quietSeconds + 1 : 0;
+                return quietSeconds >= needed;
+            }
         );
     }
 }
