@@ -91,6 +91,15 @@ public sealed class ReachTests
     }
 
     [Fact]
+    public void Failure_OfAConnectionThatMissedItsPing_IsNoAnswer()
+    {
+        var cause = new HttpRequestException("aborted", new ObjectDisposedException("SslStream"));
+        var failure = new global::Grpc.Core.RpcException(new(global::Grpc.Core.StatusCode.Internal, "", cause));
+
+        Asking.FailureWords.Of(failure).ShouldBe("no answer");
+    }
+
+    [Fact]
     public async Task Asking_FrozenNode_EndsWithTheTime()
     {
         await using var node = await FakeNode.StartAsync(Samples.Status("n01"));

@@ -25,8 +25,10 @@ internal static class FailureWords
         {
             StatusCode.DeadlineExceeded => NoAnswer,
             StatusCode.Unimplemented => "this version of rasd does not support the request; upgrade it",
-            // For a local failure the detail is a chain of exception type names.
-            _ when failure.Status.DebugException?.GetBaseException() is { } cause => cause is TimeoutException
+            // For a local failure the detail is a chain of exception type names. A missed ping disposes the stream.
+            _ when failure.Status.DebugException?.GetBaseException() is { } cause => cause
+                is TimeoutException
+                    or ObjectDisposedException
                 ? NoAnswer
                 : Printable.Of(cause.Message),
             _ when failure.Status.Detail.Length > 0 => Printable.Of(failure.Status.Detail),

@@ -47,7 +47,9 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
         handler.ConnectTimeout = plan.Within;
         handler.KeepAlivePingDelay = TimeSpan.FromSeconds(1);
         handler.KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests;
-        handler.KeepAlivePingTimeout = TimeSpan.FromSeconds(3);
+
+        // A longer --timeout is also the patience for a server that stalls.
+        handler.KeepAlivePingTimeout = TimeSpan.FromSeconds(Math.Max(3, plan.Within.TotalSeconds - 2));
         return GrpcChannel.ForAddress(
             $"http://{door.Address}",
             new GrpcChannelOptions
