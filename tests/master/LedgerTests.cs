@@ -251,6 +251,17 @@ public sealed class LedgerTests : IDisposable
     }
 
     [Fact]
+    public void Enqueue_ALargeSitesLogInOneBatch_IsTaken()
+    {
+        using var ledger = folder.Open().Ledger;
+        Entry[] entries = [.. Enumerable.Range(1, 80_000).Select(index => Text(index, 1, "x"))];
+
+        ledger.Enqueue(new(1), Append(entries)).ShouldBeTrue();
+        ledger.Enqueue(new Effect.Committed([.. entries], entries[^1].Index)).ShouldBeTrue();
+        ledger.Enqueue(new(2), State(2)).ShouldBeTrue();
+    }
+
+    [Fact]
     public void Enqueue_OlderTicket_IsABug()
     {
         using var ledger = folder.Open().Ledger;

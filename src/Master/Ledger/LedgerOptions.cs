@@ -22,12 +22,12 @@ public sealed record LedgerOptions
     /// <summary>Committed entries are collected for this long before the incident tables are updated. Default 200 ms.</summary>
     public TimeSpan ShowWithin { get; init; } = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>An entry that is written and shown by itself counts four times, and there are other writes: sixteen times
-    /// what a node appends without having it on disk, so that reaching it means that the protocol no longer limits itself.</summary>
-    internal const int QueuedPerUnpersisted = 16;
+    /// <summary>An entry counts twice, written and shown, and on etcd a node takes sixteen times its limit of unwritten entries.
+    /// Reaching this multiple therefore means that the protocol no longer limits itself.</summary>
+    internal const int QueuedPerUnpersisted = 64;
 
     /// <summary>Waiting work, in entries plus writes, after which no more is taken, unless <see cref="Ledger.MakeRoomFor"/>
-    /// wants more. Default 16,384.</summary>
+    /// wants more. Default 65,536.</summary>
     public int QueuedMax { get; init; } = 1024 * QueuedPerUnpersisted;
 
     /// <summary>Most work of one transaction, in entries plus writes; more than one entry per fsync, and less than a

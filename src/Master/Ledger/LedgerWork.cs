@@ -5,6 +5,9 @@ namespace ClusterRas.Master;
 /// <summary>What waits for the ledger's thread.</summary>
 internal abstract record LedgerWork
 {
+    // A node on etcd catches up in one batch, whatever its size, and takes no more until that is written.
+    private const int EntriesCountedMax = 4096;
+
     private LedgerWork() { }
 
     /// <summary>Entries plus one: what it counts against the limits.</summary>
@@ -16,7 +19,7 @@ internal abstract record LedgerWork
     /// <summary>What the protocol wants on disk.</summary>
     internal sealed record Write(Ticket Ticket, DiskWrite Change) : LedgerWork
     {
-        internal override int Weight => 1 + Change.Append.Count;
+        internal override int Weight => 1 + Math.Min(Change.Append.Count, EntriesCountedMax);
 
         /// <summary>Words that leave the outbox wait for the next write: where that is lost they are said again.</summary>
         internal override bool IsDurable =>
@@ -31,7 +34,7 @@ internal abstract record LedgerWork
     /// <param name="IsRecalled">They were shown before the last opening, and are no backlog.</param>
     internal sealed record Committed(EquatableArray<Entry> Entries, bool IsRecalled = false) : LedgerWork
     {
-        internal override int Weight => IsRecalled ? 1 : 1 + Entries.Count;
+        internal override int Weight => IsRecalled ? 1 : 1 + Math.Min(Entries.Count, EntriesCountedMax);
     }
 
     /// <summary>Makes all earlier work due, and completes when that is in the database.</summary>

@@ -3,12 +3,16 @@ namespace ClusterRas.Protocol;
 /// <summary>This node's copy of the store's committed entries, in memory and in its ledger. No ack waits for it.</summary>
 internal sealed class StoreCopy
 {
+    // A write has up to 120 entries, and the ledger's queue counts entries.
+    private const int EntriesPerWriteAllowed = 16;
+
     private const string Reimport =
         "stop all nodes and import the newest ledger with rasctl ledger migrate (docs/guides/etcd.md)";
 
     private readonly ProtocolOptions options;
     private readonly Outlet outlet;
-    private readonly Queue<Ticket> unwritten = new();
+    private readonly Queue<(Ticket Ticket, int Entries)> unwritten = new();
+    private long unwrittenEntries;
     private Ticket snapshotWritten;
     private bool hasUnconfirmedTail;
 
@@ -32,7 +36,9 @@ internal sealed class StoreCopy
 
     /// <summary>The ledger is too far behind to queue more (S12).</summary>
     public bool IsBacklogged =>
-        unwritten.Count >= options.UnpersistedMax || snapshotWritten.Value > outlet.Persisted.Value;
+        unwritten.Count >= options.UnpersistedMax
+        || unwrittenEntries >= (long)options.UnpersistedMax * EntriesPerWriteAllowed
+        || snapshotWritten.Value > outlet.Persisted.Value;
 
     /// <summary>Why what was read does not continue this copy; null: it does.</summary>
     /// <param name="topology">The digest of this node's topology.</param>
@@ -73,7 +79,7 @@ internal sealed class StoreCopy
         {
             State = state with { Cluster = head.Cluster };
             outlet.WriteHardState(State);
-            NoteWrite();
+            NoteWrite(entries: 0);
         }
     }
 
@@ -86,7 +92,7 @@ internal sealed class StoreCopy
             outlet.WriteAppend(entry);
         }
 
-        NoteWrite();
+        NoteWrite(entries.Count);
     }
 
     public void Install(Snapshot snapshot)
@@ -106,13 +112,17 @@ internal sealed class StoreCopy
 
     public void OnPersisted(Ticket ticket)
     {
-        while (unwritten.TryPeek(out var first) && first.Value <= ticket.Value)
+        while (unwritten.TryPeek(out var first) && first.Ticket.Value <= ticket.Value)
         {
-            unwritten.Dequeue();
+            unwrittenEntries -= unwritten.Dequeue().Entries;
         }
     }
 
-    private void NoteWrite() => unwritten.Enqueue(outlet.Latest);
+    private void NoteWrite(int entries)
+    {
+        unwritten.Enqueue((outlet.Latest, entries));
+        unwrittenEntries += entries;
+    }
 
     private bool Contradicts(Entry entry) =>
         Log.TermAt(entry.Index) is { } term
