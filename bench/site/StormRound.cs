@@ -13,6 +13,8 @@ internal sealed class StormRound(SiteCluster cluster, SyntheticAgents agents, No
     private double BackEndCpuMs =>
         cluster.Etcd is { } etcd ? etcd.Members.Sum(member => new ProcessUsage(etcd[member].Id).CpuMs) : 0;
 
+    private int QuietSeconds => agents.All.Count > 1000 ? 10 : 1;
+
     private static double OwnCpuMs => Environment.CpuUsage.TotalTime.TotalMilliseconds;
 
     /// <param name="report">Gets a line with what the table has no column for.</param>
@@ -44,7 +46,7 @@ internal sealed class StormRound(SiteCluster cluster, SyntheticAgents agents, No
 
         await QuietAsync(master);
         var (serverMs, etcdMs) = (ServerCpuMs - servers, BackEndCpuMs - backEnd);
-        var quiet = Stopwatch.GetElapsedTime(startedAt);
+        var quiet = Stopwatch.GetElapsedTime(startedAt) - TimeSpan.FromSeconds(QuietSeconds);
         var memoryMiB = SiteCluster.Servers.Max(server => new ProcessUsage(cluster[server].Id).PeakRssMiB);
         var incidents = await CheckAsync(master, before, acks, needsSignature: logKib > 0);
         var opened = await NotifiedAsync("opened", acks, startedAt);
@@ -119,10 +121,10 @@ internal sealed class StormRound(SiteCluster cluster, SyntheticAgents agents, No
         return $", notified within {Stopwatch.GetElapsedTime(since).TotalSeconds:0} s";
     }
 
-    /// <summary>Waits until nothing was committed for a second, or for three where a snapshot can take that long.</summary>
+    /// <summary>Waits until nothing was committed for a second, or for ten where a snapshot can stall the log.</summary>
     private Task QuietAsync(int server)
     {
-        var (index, quietSeconds, needed) = (-1L, 0, agents.All.Count > 1000 ? 3 : 1);
+        var (index, quietSeconds) = (-1L, 0);
         return Patience.UntilAsync(
             "the log is quiet",
             async () =>
@@ -130,7 +132,7 @@ internal sealed class StormRound(SiteCluster cluster, SyntheticAgents agents, No
                 var last = index;
                 index = await cluster.CommitIndexAsync(server);
                 quietSeconds = index == last ? quietSeconds + 1 : 0;
-                return quietSeconds >= needed;
+                return quietSeconds >= QuietSeconds;
             }
         );
     }
