@@ -178,6 +178,24 @@ public class AgentLivenessTests
         site.AskDeath(incident).ShouldContain("heartbeats after its panic report");
     }
 
+    [Fact]
+    public void Death_IsProvenRightAfterItsOwnJoin_ButNotIfItJoinsAfterItsPanic()
+    {
+        var claim = new Input.NameClaimed(agent, site.Book.Lives[agent].Current.Boot);
+        site.See(agent, AgentState.Late);
+        site.Run(1);
+        site.Cluster.Give(site.Cluster.Master, claim);
+        site.Run(0.5);
+        var incident = Panic(ago: TimeSpan.Zero);
+        site.See(agent, AgentState.Unreachable);
+        site.Run(4);
+        site.AskDeath(incident).ShouldBe("");
+
+        site.Cluster.Give(site.Cluster.Master, claim);
+
+        site.AskDeath(incident).ShouldContain("asked to join");
+    }
+
     private IncidentId Panic(TimeSpan ago)
     {
         var master = site.Cluster.Master;

@@ -30,7 +30,6 @@ internal sealed class LifeSignWatch(ILiveness liveness, Outlet outlet)
                 break;
             case Input.NameClaimed claimed:
                 claims[claimed.Node] = (claimed.Boot, outlet.Now);
-                MovedOn(claimed.Node, outlet.Now);
                 break;
             case Input.Raised raised:
                 Note(raised.Report);
@@ -83,13 +82,17 @@ internal sealed class LifeSignWatch(ILiveness liveness, Outlet outlet)
             }
         }
 
+        // A boot can panic so soon after its own join that no heartbeat is known in between.
+        var panic = Earlier(PanicAt(node, boot, ReportDoor.KernelModule), crashKernel);
+        var isClaimed =
+            claims.TryGetValue(node, out var claim) && !(heard > claim.At) && !(claim.Boot == boot && panic > claim.At);
         return new LifeSigns(
-            claims.TryGetValue(node, out var claim) && !(heard > claim.At) ? claim.Boot : boot,
+            isClaimed ? claim.Boot : boot,
             Ago(heard),
-            Ago(Earlier(PanicAt(node, boot, ReportDoor.KernelModule), crashKernel)),
+            Ago(panic),
             Ago(crashKernel),
             Ago(answers),
-            movedOnAt.TryGetValue(node, out var at) && !(heard > at)
+            isClaimed || (movedOnAt.TryGetValue(node, out var at) && !(heard > at))
         );
     }
 
