@@ -76,7 +76,7 @@ public sealed class DoctorTests : IDisposable
         }
 
         (await Rasctl.RunAsync(cluster.TopologyPath, "doctor", "--root", root, "profile", "debug")).Error.ShouldContain(
-            "--root does not apply"
+            "--root comes before"
         );
     }
 
