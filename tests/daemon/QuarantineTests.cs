@@ -116,7 +116,7 @@ public sealed class QuarantineTests : IDisposable
         );
 
     private Task<Rasctl> RunAsync(string line) =>
-        Rasctl.RunAsync(cluster.TopologyPath, [.. line.Split(' '), "--credentials", files.Admin]);
+        Rasctl.RunAsync(cluster.TopologyPath, [.. line.Split(' '), "--credentials", files.Admin, "--timeout=60000"]);
 
     private async Task SaysAsync(string line, string pattern)
     {

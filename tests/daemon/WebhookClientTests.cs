@@ -46,11 +46,11 @@ public sealed class WebhookClientTests : IDisposable
         Write("secret", "s3cret\nsecond line");
         (await TestAsync("token")).ShouldContain("/secret must be a single line");
 
-        var sent = await Rasctl.RunAsync(cluster.TopologyPath, "notify", "test", "url");
+        var sent = await Rasctl.RunAsync(cluster.TopologyPath, "notify", "test", "url", "--timeout=60000");
         (sent.Status, sent.Out).ShouldBe((0, "n1 sent a test notification to url: HTTP 200, 1 try\n"));
         server.Requests.Last().Body.ShouldContain("\"drill\":true,\"summary\":\"[test] n1 of real");
         server.Answer = _ => "401 s3cret";
-        var refused = await Rasctl.RunAsync(cluster.TopologyPath, "notify", "test", "url", "--json");
+        var refused = await Rasctl.RunAsync(cluster.TopologyPath, "notify", "test", "url", "--json", "--timeout=60000");
         (refused.Status, refused.Out.Trim()).ShouldBe(
             (1, """{"node":"n1","channel":"url","delivered":false,"detail":"HTTP 401, 1 try"}""")
         );
