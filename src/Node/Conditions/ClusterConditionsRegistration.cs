@@ -10,6 +10,7 @@ internal static partial class ClusterConditionsRegistration
     public static IServiceCollection AddClusterConditions(this IServiceCollection services) =>
         services
             .AddSingleton<ConditionWriter>()
+            .AddSingleton<AuditedChanges>()
             .AddSingleton<ConditionActions>()
             .AddSingleton<AgentConditionCalls>()
             .AddSingleton<IConditionSink, MemberConditionSink>()

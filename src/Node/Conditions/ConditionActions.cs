@@ -13,26 +13,24 @@ namespace ClusterRas.Node.Conditions;
 internal sealed class ConditionActions(
     CurrentMap map,
     ConditionWriter writer,
-    ClusterClient cluster,
+    AuditedChanges audited,
     NodeOptions options
 )
 {
-    private const int NodesAtOnce = 32;
-
     public Task<V1.ChangedNodes> QuarantineAsync(V1.QuarantineRequest request, CancellationToken stop)
     {
         var warrant = ClusterService.Signed(request.By, request.Why);
         var condition = Condition.OfQuarantine($"by {warrant.By}{(warrant.Why.Length > 0 ? $": {warrant.Why}" : "")}");
         var changes = Nodes(request.Hosts)
             .Where(node => !map.Book.Conditions.IsQuarantined(node))
-            .Select(node => new Change(node, () => writer.SetAsync(node, condition, warrant.By, stop)));
+            .Select(node => new NodeChange(node, limit => writer.SetAsync(node, condition, warrant.By, limit)));
         return RunAsync("quarantine", "start", warrant, [.. changes], stop);
     }
 
     public Task<V1.ChangedNodes> ReleaseAsync(V1.QuarantineRequest request, CancellationToken stop)
     {
         var warrant = ClusterService.Signed(request.By, request.Why);
-        var changes = Clearing(request.Hosts, static one => one.Type == Condition.Quarantine, warrant, stop);
+        var changes = Clearing(request.Hosts, static one => one.Type == Condition.Quarantine, warrant);
         return RunAsync("quarantine", "release", warrant, changes, stop);
     }
 
@@ -47,7 +45,7 @@ internal sealed class ConditionActions(
         RequireType(type);
         var warrant = ClusterService.Signed(request.By, request.Why);
         var detail = $"{(type.Length > 0 ? type : "conditions")} {subject}".TrimEnd();
-        return RunAsync("clear", detail, warrant, Clearing(request.Hosts, Matches, warrant, stop), stop);
+        return RunAsync("clear", detail, warrant, Clearing(request.Hosts, Matches, warrant), stop);
 
         bool Matches(Condition one) =>
             (type.Length == 0 ? one.Type != Condition.Quarantine : one.Type == type)
@@ -79,24 +77,19 @@ internal sealed class ConditionActions(
             ? throw Refused(FeatureLevels.Refusal(FeatureLevels.Conditions))
         : map.Nodes.All(hosts);
 
-    private List<Change> Clearing(
-        string hosts,
-        Func<Condition, bool> matches,
-        Warrant warrant,
-        CancellationToken stop
-    ) =>
+    private List<NodeChange> Clearing(string hosts, Func<Condition, bool> matches, Warrant warrant) =>
         [
             .. from node in Nodes(hosts)
             from record in map.Book.Conditions.ActiveOf(node)
             where matches(record.Condition)
-            select new Change(node, () => writer.ClearAsync(node, record.Condition.Key, warrant.By, stop)),
+            select new NodeChange(node, limit => writer.ClearAsync(node, record.Condition.Key, warrant.By, limit)),
         ];
 
     private async Task<V1.ChangedNodes> RunAsync(
         string action,
         string detail,
         Warrant warrant,
-        List<Change> changes,
+        List<NodeChange> changes,
         CancellationToken stop
     )
     {
@@ -107,24 +100,9 @@ internal sealed class ConditionActions(
 
         var nodes = changes.Select(static change => change.Node).Distinct().ToList();
         var audit = new EntryPayload.Audited(action, nodes[0], detail, warrant) { MoreNodes = [.. nodes.Skip(1)] };
-        var audited = await cluster.CommitAsync(audit, CommitPolicy.Once, stop).ConfigureAwait(false);
-        if (!audited.IsCommitted)
-        {
-            throw Refused($"{audited.Reason}. Nothing was changed");
-        }
-
-        foreach (var batch in changes.Chunk(NodesAtOnce))
-        {
-            var refusals = await Task.WhenAll(batch.Select(static change => change.CommitAsync()))
-                .ConfigureAwait(false);
-            if (Array.FindIndex(refusals, static refusal => refusal.Length > 0) is >= 0 and var at)
-            {
-                throw Refused($"{map.Name(batch[at].Node)}: {refusals[at]}. Repeat the command for the other nodes");
-            }
-        }
-
-        return new() { Hosts = HostList.Compress(nodes.Select(map.Name)), Count = (uint)nodes.Count };
+        var refusal = await audited.CommitAsync(audit, changes, stop).ConfigureAwait(false);
+        return refusal.Length > 0
+            ? throw Refused(refusal)
+            : new() { Hosts = HostList.Compress(nodes.Select(map.Name)), Count = (uint)nodes.Count };
     }
-
-    private sealed record Change(NodeId Node, Func<Task<string>> CommitAsync);
 }

@@ -66,6 +66,8 @@ internal sealed class RealNode : IDisposable
 
     public Cluster.ClusterClient Operator => new(channel);
 
+    public Nodes.NodesClient Inventory => new(channel);
+
     public Events.EventsClient Programs => new(channel);
 
     public Probe.HealthClient Health => new(channel);
