@@ -68,6 +68,9 @@ public sealed record AgentSummary(
     /// <summary>The agents that are not up, without those whose absence is planned.</summary>
     public int NeedingAttention => Count - Up - States.Sum(static group => group.Planned);
 
+    /// <summary>The unreachable agents whose outage an operator has closed.</summary>
+    private (int Count, string? Hosts) KnownDown { get; init; }
+
     /// <summary>At most one problem for each cause, however many agents have it.</summary>
     public IEnumerable<HealthProblem> Problems()
     {
@@ -75,6 +78,10 @@ public sealed record AgentSummary(
         foreach (var same in groups.GroupBy(static group => Cause(group.State)))
         {
             var filter = string.Concat(same.Select(static group => $" --state {group.State.Name()}"));
+            var fix =
+                same.Key.Code == "agents_unreachable"
+                    ? UnreachableFix(same.Key.Fix, same.Sum(static group => group.Count))
+                    : same.Key.Fix;
             yield return same.Key with
             {
                 Message = string.Join(
@@ -83,7 +90,7 @@ public sealed record AgentSummary(
                         $"{Agents(group.Count - group.Planned)} {Words(group.State)}: {group.Hosts}"
                     )
                 ),
-                Fix = $"{same.Key.Fix}; list them with rasctl nodes{filter}",
+                Fix = $"{fix}; list them with rasctl nodes{filter}",
             };
         }
 
@@ -109,6 +116,17 @@ public sealed record AgentSummary(
     }
 
     internal static string Agents(int count) => count == 1 ? "1 agent" : $"{count} agents";
+
+    private string UnreachableFix(string usual, int count)
+    {
+        if (KnownDown.Count == 0)
+        {
+            return usual;
+        }
+
+        var others = count > KnownDown.Count ? $"; for the others, {usual}" : "";
+        return $"an operator closed the incident of {KnownDown.Hosts}, so this lasts until the node boots, or until rasctl nodes remove{others}";
+    }
 
     private static HealthProblem Cause(NodeState state) =>
         state switch
@@ -156,6 +174,7 @@ public sealed record AgentSummary(
         var reporting = new Tally<PanicReportingState>(static state =>
             PanicReportingPicture.OfAgents(state).Level is Level.Weak or Level.Bad
         );
+        var knownDown = new List<string>();
         foreach (var (node, agent) in status.Book.Agents.Active.Concat(status.Book.Agents.Expected))
         {
             var state = status.StateOf(node);
@@ -164,9 +183,20 @@ public sealed record AgentSummary(
             {
                 reporting.Add(status.PanicReporting.Of(node), agent.Name);
             }
+            else if (
+                state == NodeState.Unreachable
+                && status.Book.OutagesOf(node).LastOrDefault() is { Closed: CloseReason.Operator } outage
+                && status.Book.IsPresentLife(outage, told: null)
+            )
+            {
+                knownDown.Add(agent.Name);
+            }
         }
 
-        return new(status.Book.Agents.Count, states.Groups(), reporting.Groups());
+        return new(status.Book.Agents.Count, states.Groups(), reporting.Groups())
+        {
+            KnownDown = (knownDown.Count, HostList.Compress(knownDown, HostsLengthMax)),
+        };
     }
 
     private sealed record Cached(object?[] Inputs, Instant At, AgentSummary Summary);

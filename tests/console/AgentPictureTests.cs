@@ -32,6 +32,21 @@ public sealed class AgentPictureTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void UnreachableAgent_WhoseIncidentAnOperatorClosed_IsNotBlamedOnTheNetwork()
+    {
+        var site = new KnownSite(5);
+        site.Missed[1] = AgentState.Unreachable;
+        site.Known.Log(new EntryPayload.Closed(new(new(site.Panic(1))), CloseReason.Operator, "anna"));
+
+        var fix = HealthPicture.Of(site.Status()).ShouldHaveSingleItem().Fix;
+        fix.ShouldStartWith("an operator closed the incident of cn1,");
+        fix.ShouldNotContain("network");
+
+        site.Missed[2] = AgentState.Unreachable;
+        HealthPicture.Of(site.Status()).ShouldHaveSingleItem().Fix.ShouldContain("for the others, check the network");
+    }
+
+    [Fact]
     public void EachCause_IsOneProblem()
     {
         var site = new KnownSite(20);
