@@ -2,10 +2,11 @@ using System.CommandLine;
 using System.CommandLine.Completions;
 using System.CommandLine.Parsing;
 using ClusterRas.Fabric;
+using ClusterRas.Options;
 
 namespace ClusterRas.Ctl;
 
-/// <summary>Finds the slips that the parser accepts, in every command: empty values, and unknown options that it takes for names.</summary>
+/// <summary>Finds the slips that the parser accepts, in every command: missing or empty values, and unknown options that it takes for names.</summary>
 internal static class CommandLineCheck
 {
     /// <summary>Options with this placeholder take any text, even none.</summary>
@@ -24,8 +25,32 @@ internal static class CommandLineCheck
         ["--host"] = "--victim",
     };
 
-    /// <summary>The parser's errors and ours, then what may have been meant; empty: the command may run.</summary>
-    public static List<string> Problems(ParseResult parsed, string[] args)
+    /// <summary>A word that starts with "@" is text, not the name of a file to read.</summary>
+    public static ParseResult Parse(Command root, string[] words) =>
+        root.Parse(words, new() { ResponseFileTokenReplacer = null });
+
+    /// <summary>Parses the line. Without problems, the command may run.</summary>
+    public static (ParseResult Parsed, List<string> Problems) Run(RootCommand root, string[] args)
+    {
+        // An option that lacks its value may have taken a command word, so the second pass may know more options.
+        var (words, _) = OptionWords.Check(args, TakesValue(Parse(root, args)));
+        (words, var problems) = OptionWords.Check(words, TakesValue(Parse(root, words)));
+        var parsed = Parse(root, words);
+        return (
+            parsed,
+            problems.Count > 0 || parsed.Action is HelpPage or VersionLine ? problems : Problems(parsed, words)
+        );
+    }
+
+    private static Func<string, bool> TakesValue(ParseResult parsed) =>
+        word =>
+            Commands(parsed)
+                .SelectMany(static result => result.Command.Options)
+                .FirstOrDefault(option => option.Name == word || option.Aliases.Contains(word))
+                is { Arity.MinimumNumberOfValues: > 0 };
+
+    /// <summary>The parser's errors and ours, then what may have been meant.</summary>
+    private static List<string> Problems(ParseResult parsed, string[] args)
     {
         var command = parsed.CommandResult.Command;
         var problems = parsed.Errors.Select(static error => error.Message).ToList();
@@ -39,12 +64,12 @@ internal static class CommandLineCheck
         // After "--", a word that starts with a dash is meant as a name.
         var words = args.TakeWhile(static word => word != "--").ToList();
         var unknown = Values(parsed)
-            .Where(value => IsOption(value.Symbol, value.Text) && words.Contains(value.Text))
+            .Where(value => value.Symbol is Argument && IsOption(value.Text) && words.Contains(value.Text))
             .Select(static value => value.Text)
             .ToList();
         problems.AddRange(unknown.Select(static word => $"unknown option {Spelling.Shown(word)}."));
         problems.AddRange(EmptyValues(parsed, withArguments: true));
-        problems.AddRange(EmptyAssignments(parsed, words));
+        problems.AddRange(DashedDirectories(parsed));
         problems.AddRange(Misplaced(parsed));
         if (problems.Count > 0)
         {
@@ -63,10 +88,7 @@ internal static class CommandLineCheck
         return [.. problems.Distinct()];
     }
 
-    private static bool IsOption(Symbol owner, string word) =>
-        owner is Option option
-            ? option.HelpName != FreeText && word is ['-', '-', _, ..]
-            : word is ['-', not (>= '0' and <= '9'), ..];
+    private static bool IsOption(string word) => word is ['-', not (>= '0' and <= '9'), ..];
 
     private static IEnumerable<CommandResult> Commands(ParseResult parsed)
     {
@@ -106,11 +128,10 @@ internal static class CommandLineCheck
         where value.Text.All(static letter => char.IsWhiteSpace(letter) || letter == ',')
         select Empty(value.Symbol.Name);
 
-    // The parser gives "--node=" the next word as its value.
-    private static IEnumerable<string> EmptyAssignments(ParseResult parsed, List<string> words) =>
-        from option in OptionsOf(parsed)
-        where option.HelpName != FreeText && option.Aliases.Append(option.Name).Any(name => words.Contains($"{name}="))
-        select Empty(option.Name);
+    private static IEnumerable<string> DashedDirectories(ParseResult parsed) =>
+        from value in Values(parsed)
+        where value is (Option { HelpName: "DIR" }, "-")
+        select $"{value.Symbol.Name} takes a directory, so \"-\" cannot stand for standard input or output.";
 
     // The subcommand would not see them, so "nodes --type oops clear n1" would clear every type.
     private static IEnumerable<string> Misplaced(ParseResult parsed) =>

@@ -110,7 +110,7 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                 """
                 Exit codes: 0 OK; 1 warning: some panics would not be reported, acked or notified, now or soon;
                 2 critical: no report at the answering node would be acked; 3 unknown: no node answers, or the
-                topology file is unusable. docs/reference/health.md lists the problems.
+                command line or topology file is unusable. docs/reference/health.md lists the problems.
                 """
             ),
             "rasctl console plan" => ConmanSetup.ConsolePlanCommand.Help,
@@ -137,7 +137,7 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                     ("rasctl maintenance 'cn[001-400]' --for 4h", "one window for a range of nodes"),
                     ("rasctl maintenance cn017 --end", "end it for one node; the others stay in maintenance"),
                 ],
-                ""
+                "Windows may overlap. --end ends your own on these nodes, or everyone's if you have none there."
             ),
             "rasctl logs" or "rasctl logs explain" => (
                 [("rasctl logs explain window.over", "explain one log event")],

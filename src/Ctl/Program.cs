@@ -23,6 +23,7 @@ var surroundings = new Surroundings(
     CredentialsVariable = Environment.GetEnvironmentVariable("CLUSTERRAS_CREDENTIALS"),
     TokenVariable = Environment.GetEnvironmentVariable("CLUSTERRAS_TOKEN"),
     AgentConfig = ClusterRas.Ctl.OnAgent.LocalAgent.FindConfig(),
+    BinaryOut = Console.IsOutputRedirected ? output.BaseStream : null,
     HeightRows = isTerminal ? Console.WindowHeight : 0,
 };
 if (FenceAgent.IsProgramName)

@@ -171,15 +171,16 @@ internal static class Rasctl
 
     private static async Task<int> ParseAndRunAsync(string[] args, Surroundings surroundings, CancellationToken stop)
     {
-        var parsed = CreateRoot(surroundings).Parse(args);
-        if (
-            parsed.Action is not (HelpPage or VersionLine)
-            && CommandLineCheck.Problems(parsed, args) is [_, ..] problems
-        )
+        var (parsed, problems) = CommandLineCheck.Run(CreateRoot(surroundings), args);
+        if (problems.Count > 0)
         {
-            throw RefusedException.Usage(
-                string.Join("\n  ", problems) + $"\n  try: {HelpPage.FullName(parsed.CommandResult.Command)} --help"
-            );
+            var name = HelpPage.FullName(parsed.CommandResult.Command);
+            var message = string.Join("\n  ", problems) + $"\n  try: {name} --help";
+
+            // Monitoring would read the usual code as "critical".
+            throw name == "rasctl health"
+                ? new RefusedException((int)Fabric.HealthLevel.Unknown, message)
+                : RefusedException.Usage(message);
         }
 
         var invocation = new InvocationConfiguration

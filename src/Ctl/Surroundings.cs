@@ -21,6 +21,9 @@ internal sealed record Surroundings(
     /// <summary>Of the terminal; 0: not known. Used only where a whole screen is drawn.</summary>
     public int HeightRows { get; init; }
 
+    /// <summary>The stream under <see cref="Out"/>, for binary answers; null: it is a terminal.</summary>
+    public Stream? BinaryOut { get; init; }
+
     /// <summary>$CLUSTERRAS_CREDENTIALS; null: not set.</summary>
     public string? CredentialsVariable { get; init; }
 

@@ -14,7 +14,7 @@ public sealed class EventFilterTests
     [InlineData("--since|2026-11-20 11:00:00 UTC", "250 249", false)]
     [InlineData("--since|2026-11-20T19:00:00.000000000+08:00", "250 249", false)]
     [InlineData("--since|today|--until|2026-11-20 01:00", "239 238", false)]
-    [InlineData("--since|yesterday|--until|2026-11-19", "214", false)]
+    [InlineData("--since|yesterday|--until|2026-11-19 00:30", "214", false)]
     [InlineData("--until|10d|--count|2", "10 9", true)]
     [InlineData("--kind|panic", "201 101 1", false)]
     [InlineData("--kind|panic|--count|2", "201 101", true)]

@@ -296,7 +296,7 @@ public sealed class EventsTests : IAsyncLifetime
     {
         node.OnClose = _ =>
             throw new Grpc.Core.RpcException(
-                new Grpc.Core.Status(Grpc.Core.StatusCode.Unavailable, "no master is known")
+                new Grpc.Core.Status(Grpc.Core.StatusCode.FailedPrecondition, "no master is known")
             );
 
         var run = await AskAsync("events", "close", "130", "--by", "alice");

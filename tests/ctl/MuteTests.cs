@@ -61,6 +61,43 @@ public sealed class MuteTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("unresponsive")]
+    [InlineData("silent")]
+    public async Task Add_TakesTheKindThatListsPrint_AndTheOneInJson(string kind) =>
+        (await AskAsync("mute", "add", "--kind", kind, "--for", "1h")).Out.ShouldStartWith("muted unresponsive of any");
+
+    [Theory]
+    [InlineData("cn2", "bob", "2", "not ended: all notifications .* by cy\nnot ended: cn\\[1-2] .* by ana")]
+    [InlineData("cn[1-2]", "bob", "2", "^ended the maintenance of cn2, mute 2 by bob\n")]
+    [InlineData("cn1", "bob", "1", "^ended the maintenance of cn1, mute 1 by ana\nstill muted: cn2 .* by ana\n")]
+    [InlineData("cn1", "cy", "", "cannot end for single nodes")]
+    [InlineData("--all", "cy", "3", "^ended the maintenance of all nodes, mute 3 by cy\nnot ended: ")]
+    [InlineData("--all", "dee", "3 1 2", "mute 3 by cy\n.* of cn\\[1-2], mute 1 by ana\n.* of cn2, mute 2 by bob\n$")]
+    public async Task MaintenanceEnd_PrefersTheCallersOwnWindows_AndNamesAll(
+        string hosts,
+        string by,
+        string ended,
+        string says
+    )
+    {
+        node.Mutes.Mutes.Add([Window(3, "", "cy"), Window(1, "cn[1-2]", "ana"), Window(2, "cn2", "bob")]);
+
+        var run = await AskAsync("maintenance", hosts, "--end", "--by", by);
+
+        (run.Out + run.Error).ShouldMatch(says);
+        string.Join(' ', node.Requests.OfType<UnmuteRequest>().Select(request => request.Id)).ShouldBe(ended);
+
+        static Mute Window(ulong id, string nodes, string author) =>
+            new()
+            {
+                Id = id,
+                NodeName = nodes,
+                By = author,
+                Maintenance = true,
+            };
+    }
+
+    [Theory]
     [InlineData("30")]
     [InlineData("m")]
     [InlineData("0s")]

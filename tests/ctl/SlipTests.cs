@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.Formats.Tar;
+using System.IO.Compression;
 using ClusterRas.Ctl.Reference;
 using ClusterRas.Wire.V1;
 
@@ -28,10 +30,12 @@ public sealed class SlipTests : IAsyncLifetime
             {
                 Refused([.. path, option.Name, ""], $"{option.Name} is empty");
                 Refused([.. path, option.Name, " "], $"{option.Name} is empty");
-                if (path is not ["set"])
-                {
-                    Refused([.. path, $"{option.Name}=", "word"], $"{option.Name} is empty");
-                }
+                Refused([.. path, $"{option.Name}=", "word"], $"{option.Name} is empty");
+            }
+
+            foreach (var option in options.Where(one => one.Arity.MinimumNumberOfValues > 0))
+            {
+                Refused([.. path, option.Aliases.FirstOrDefault() ?? option.Name, "--help"], "needs a value");
             }
 
             // Its words go to sentryctl's parser; the next test runs it.
@@ -52,7 +56,7 @@ public sealed class SlipTests : IAsyncLifetime
         }
 
         void Refused(string[] args, string says) =>
-            string.Join('\n', CommandLineCheck.Problems(root.Parse(args), args))
+            string.Join('\n', CommandLineCheck.Run(root, args).Problems)
                 .ShouldContain(says, customMessage: string.Join('|', args));
     }
 
@@ -72,7 +76,18 @@ public sealed class SlipTests : IAsyncLifetime
     [InlineData("nodes --severty critical", "did you mean --severity?")]
     [InlineData("nodes --type oops clear n01", "--type comes before \"clear\"")]
     [InlineData("nodes clear n01 --subject ", "--subject is empty")]
-    [InlineData("events list --victim --down", "unknown option \"--down\"")]
+    [InlineData("events list --victim --down", "--victim needs a value")]
+    [InlineData("maintenance n01 --for 1h --why --end", "write --why=VALUE")]
+    [InlineData("nodes release n01 --why -h", "--why needs a value")]
+    [InlineData("nodes release n01 --why --by=ana", "--why needs a value")]
+    [InlineData("maintenance n01 --for 1h --why= --end", "give either --for")]
+    [InlineData("events --since 2026-11-19 --until 2026-11-19", "--since 2026-11-19 --until 2026-11-20")]
+    [InlineData("stats --since 2026-11-19 --until 2026-11-19T00:00:00Z", "--since 2026-11-19 --until 2026-11-20")]
+    [InlineData("events --since 2026-11-21", "--since is in the future")]
+    [InlineData("events crashes --since 2026-11-21", "--since is in the future")]
+    [InlineData("events export 17 -o -", "to the terminal")]
+    [InlineData("events export 17 -o - --json", "use one of them")]
+    [InlineData("topology export none.json --output-dir -", "takes a directory")]
     [InlineData("events list --limit 5", "did you mean --count?")]
     [InlineData("events close 17 --reason x", "did you mean --why?")]
     [InlineData("incidnets", "did you mean rasctl incidents?")]
@@ -85,6 +100,93 @@ public sealed class SlipTests : IAsyncLifetime
         (run.ExitCode, run.Out).ShouldBe((ExitCode.Usage, ""));
         run.Error.ShouldContain(says);
         node.Requests.ShouldBeEmpty();
+    }
+
+    [Theory]
+    [InlineData("--why|@bob is looking", "@bob is looking")]
+    [InlineData("--why|@/proc/version", "@/proc/version")]
+    [InlineData("--why=--end", "--end")]
+    [InlineData("--why|--force was needed", "--force was needed")]
+    [InlineData("--why|-", "-")]
+    [InlineData("--why=|--json", "")]
+    public async Task Text_StaysText(string words, string why)
+    {
+        await Run.OfAsync(["maintenance", "n01", "--for", "1h", .. words.Split('|'), "--address", $"{node.Address}"]);
+
+        node.Requests.ShouldHaveSingleItem().ShouldBeOfType<MuteRequest>().Mute.Why.ShouldBe(why);
+    }
+
+    [Fact]
+    public async Task Health_WithASlip_IsUnknown_NotCritical()
+    {
+        var run = await AskAsync("health --bogus");
+
+        run.ExitCode.ShouldBe(3);
+        run.Error.ShouldContain("--bogus");
+    }
+
+    [Theory]
+    [InlineData("events", "rasctl events --victim cn1")]
+    [InlineData("nodes conditions", "rasctl nodes conditions cn1")]
+    [InlineData("stats", "rasctl stats cn1")]
+    public async Task NodeOption_TakenForAFilter_NamesTheFilter(string command, string says)
+    {
+        var topology = Path.Combine(AppContext.BaseDirectory, "maps", "lab.json");
+
+        var run = await Run.OfAsync([.. command.Split(' '), "--node", "cn1", "--topology", topology]);
+
+        run.ExitCode.ShouldBe(ExitCode.Usage);
+        run.Error.ShouldEndWith($"{says}\n");
+    }
+
+    [Fact]
+    public async Task Export_ToADash_WritesOnlyTheArchiveToStandardOutput()
+    {
+        node.Incidents.Add(Samples.Closed());
+        var (text, bytes) = (new StringWriter(), new MemoryStream());
+        var surroundings = Run.Around(text, TextWriter.Null) with { BinaryOut = bytes };
+
+        string[] args = ["events", "export", "118", "-o", "-", "--address", $"{node.Address}"];
+        (await Rasctl.RunAsync(args, surroundings, TestContext.Current.CancellationToken)).ShouldBe(0);
+
+        bytes.Position = 0;
+        await using var archive = new TarReader(new GZipStream(bytes, CompressionMode.Decompress));
+        var first = await archive.GetNextEntryAsync(cancellationToken: TestContext.Current.CancellationToken);
+        (first?.Name, text.ToString(), File.Exists("-")).ShouldBe(("incident-118/incident.txt", "", false));
+    }
+
+    [Fact]
+    public async Task Change_WithoutAnAnswer_MayStillTakeEffect_AndKeepsToTheTimeout()
+    {
+        await AskAsync("drain n02");
+        node.Status.Master.ClearNode();
+        node.OnDrain = _ =>
+        {
+            node.Dead.WaitHandle.WaitOne();
+            return new();
+        };
+
+        var run = await AskAsync("drain n02 --timeout 3s");
+
+        run.ExitCode.ShouldBe(ExitCode.Refused);
+        run.Error.ShouldMatch("^rasctl: not confirmed; this may still take effect.\n.* within 3 s; it had no master");
+    }
+
+    [Theory]
+    [InlineData("mute list")]
+    [InlineData("audit")]
+    [InlineData("nodes conditions")]
+    [InlineData("events crashes")]
+    [InlineData("events show 118")]
+    public async Task Read_WithoutAMaster_Warns(string line)
+    {
+        node.Incidents.Add(Samples.Closed());
+        node.Status.ClearAgeMs();
+
+        var run = await AskAsync(line);
+
+        run.ExitCode.ShouldBe(0);
+        run.Error.ShouldContain("has no master; this may be out of date");
     }
 
     [Theory]
@@ -118,7 +220,7 @@ public sealed class SlipTests : IAsyncLifetime
     [InlineData("token create a --role join --days 90")]
     [InlineData("classify -- -odd.log")]
     public void CountsAndDurations_HaveOneSpelling_BesideTheReleasedOnes(string line) =>
-        CommandLineCheck.Problems(root.Parse(line.Split(' ')), line.Split(' ')).ShouldBeEmpty();
+        CommandLineCheck.Run(root, line.Split(' ')).Problems.ShouldBeEmpty();
 
     [Fact]
     public async Task Help_ListsEachCommandInOneGroup_DailyOnesFirst()

@@ -51,6 +51,13 @@ public sealed class BadOptionsTests : IDisposable
             line.Contains("--no-such-option", StringComparison.Ordinal)
         );
 
+    [Theory]
+    [InlineData("--data --check", "--data needs a value")]
+    [InlineData("agent --config --check", "--config needs a value")]
+    [InlineData("--config @/proc/version", "@/proc/version")]
+    public async Task Value_IsNeitherTheNextOption_NorAFilesContent(string line, string says) =>
+        string.Join('\n', await RefusedAsync(line.Split(' '))).ShouldContain(says);
+
     [Fact]
     public async Task Topology_NamingAnUnknownControlNode_IsRefused()
     {

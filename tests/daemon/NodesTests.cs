@@ -24,11 +24,18 @@ public sealed class NodesTests : IDisposable
 
         await SaysAsync("nodes label cn[8-9],n1 rack=r1", 0, "changed the labels of 3 nodes: cn[8-9],n1");
         await SaysAsync("nodes --label rack=r1 --role agent --hostlist", 0, "cn[8-9]");
-        await SaysAsync("maintenance cn[8-10] --for 1h", 0, "muted cn[8-10] (maintenance)");
+        await SaysAsync("maintenance cn[8-10] --for 1h --why fans", 0, "muted cn[8-10] (maintenance)");
         await SaysAsync("nodes cm8", 1, "no server or agent \"cm8\"", "did you mean \"cn8\"?");
         await SaysAsync("nodes --label rack=r9 --hostlist", 1, "no node has the label \"rack=r9\"");
         await SaysAsync("nodes conditions --type gpu-faild", 1, "did you mean \"gpu-failed\"?");
-        await SaysAsync("maintenance cn10 --end", 0, "still muted: cn[8-9] (maintenance)");
+
+        // A colleague ends his own window first, and then part of the administrator's.
+        var bob = Directory.CreateDirectory(files.In("bob")).FullName;
+        File.Copy(files.In("ca/ca.crt"), Path.Combine(bob, "ca.crt"));
+        await File.WriteAllTextAsync(Path.Combine(bob, "token"), await files.TokenAsync("bob", "operator"));
+        await SaysAsync($"maintenance cn10 --for 10m --credentials {bob}", 0, "this overlaps cn[8-10] (maintenance)");
+        await SaysAsync($"maintenance cn10 --end --credentials {bob}", 0, "by bob\nnot ended: cn[8-10] (maintenance)");
+        await SaysAsync($"maintenance cn10 --end --credentials {bob}", 0, "by admin: fans\nstill muted: cn[8-9] (");
         await SaysAsync("maintenance cn10 --end", 1, "no maintenance covers cn10");
         await SaysAsync("nodes show cn9", 0, "agent cn9", "cn[8-9] (maintenance) until", "rack=r1");
         await SaysAsync("drill panic cn[9-10]", 0, "panic of cn9 (drill)", "panic of cn10 (drill)");
@@ -41,7 +48,15 @@ public sealed class NodesTests : IDisposable
             server.MuteAsync(everything, RealNode.Soon).ResponseAsync
         );
         refused.Status.Detail.ShouldContain("the host list is empty");
-        (await server.ListMutesAsync(new(), RealNode.Soon)).Mutes.ShouldHaveSingleItem();
+        var rest = (await server.ListMutesAsync(new(), RealNode.Soon)).Mutes.ShouldHaveSingleItem();
+        (rest.By, rest.Why).ShouldBe(("admin", "fans"));
+        var wider = new MuteRequest
+        {
+            Mute = new() { NodeName = "cn10" },
+            RemainderOf = rest.Id,
+        };
+        refused = await Should.ThrowAsync<Grpc.Core.RpcException>(server.MuteAsync(wider, RealNode.Soon).ResponseAsync);
+        refused.Status.Detail.ShouldContain("must be some of the nodes that it names");
         var incidents = await server.ListIncidentsAsync(new() { VictimNodeName = "cn[1-9]" }, RealNode.Soon);
         incidents.Incidents.ShouldHaveSingleItem().VictimNodeName.ShouldBe("cn9");
 
@@ -65,7 +80,8 @@ public sealed class NodesTests : IDisposable
 
     private async Task SaysAsync(string line, int exitCode, params string[] texts)
     {
-        var run = await Rasctl.RunAsync(cluster.TopologyPath, [.. line.Split(' '), "--credentials", files.Admin]);
+        string[] login = line.Contains("--credentials", StringComparison.Ordinal) ? [] : ["--credentials", files.Admin];
+        var run = await Rasctl.RunAsync(cluster.TopologyPath, [.. line.Split(' '), .. login, "--timeout=60s"]);
         var said = run.Out + run.Error;
         run.Status.ShouldBe(exitCode, said);
         Array.ForEach(texts, text => said.ShouldContain(text, customMessage: said));

@@ -64,6 +64,7 @@ public sealed class QuarantineTests : IDisposable
         await SaysAsync($"events cat {incident.Id} stack-trace", "Call Trace:");
         await SaysAsync("nodes conditions", "cn1 +critical +oops +nic_poll +2 .* reboot .* NULL pointer");
         await SaysAsync("incidents", "cn1 +condition +active ");
+        (await RunAsync($"events close {incident.Id}")).Error.ShouldContain("rasctl nodes clear cn1 --type oops");
         await SaysAsync("status", "critical oops on cn1: NULL pointer");
         await cluster.UntilAsync(
             "health names it",
@@ -85,6 +86,8 @@ public sealed class QuarantineTests : IDisposable
 
         (await RunAsync("nodes quarantine cn[1-2]")).Error.ShouldContain("cn2");
         await SaysAsync("nodes quarantine cn1,n1 --why fans", "quarantined 2 nodes: cn1,n1");
+        var quarantine = (await cluster[1].IncidentsAsync())!.Single(one => one.VictimNodeName == "n1");
+        (await RunAsync($"events close {quarantine.Id}")).Error.ShouldContain("rasctl nodes release n1");
         var own = new AgentConditionsRequest
         {
             Condition = new() { Type = "quarantine" },

@@ -17,6 +17,9 @@ internal sealed record AskPlan(
     /// <summary>What to suggest when no node answers; null: the usual advice.</summary>
     public string? Advice { get; init; }
 
+    /// <summary>The operator chose <see cref="Within"/> with --timeout.</summary>
+    public bool IsTimeoutGiven { get; init; }
+
     /// <summary>The same with one door last: it has just failed.</summary>
     public AskPlan Last(Door failed) =>
         this with

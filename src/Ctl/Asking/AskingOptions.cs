@@ -149,7 +149,7 @@ internal sealed class AskingOptions
             throw OnlyThisAgent();
         }
 
-        var within = Within(parsed);
+        var (within, isTimeoutGiven) = (Within(parsed), parsed.GetValue(timeout) > TimeSpan.Zero);
         var name = parsed.GetValue(node);
         if (parsed.GetValue(address) is { } place)
         {
@@ -162,6 +162,7 @@ internal sealed class AskingOptions
                 ? new AskPlan([new Door(null, hostPort)], within, IsOneNode: true, Map: null)
                 {
                     Credentials = Credentials(parsed, surroundings, cluster: null),
+                    IsTimeoutGiven = isTimeoutGiven,
                 }
                 : throw RefusedException.Usage(
                     $"--address takes name:port, 1.2.3.4:port or [ipv6]:port, not \"{place}\"."
@@ -178,6 +179,18 @@ internal sealed class AskingOptions
             name = null;
         }
 
+        if (
+            name is not null
+            && map.FindHost(name) is null
+            && FilterFor(parsed.CommandResult.Command, name) is { } filter
+        )
+        {
+            throw RefusedException.Usage(
+                $"--node chooses the server to ask, and {path} has no node {Spelling.Shown(name)}; it has {string.Join(", ", map.Nodes.Select(n => n.Name))}."
+                    + $"\n  to select a server or agent, use: {Text.Printable.Of(filter)}"
+            );
+        }
+
         var login = Credentials(parsed, surroundings, map.Cluster);
         return new AskPlan(
             name is null ? InOrder(map, login?.Node ?? surroundings.HostName) : [.. DoorsOf(Find(map, path, name))],
@@ -187,6 +200,7 @@ internal sealed class AskingOptions
         )
         {
             Credentials = login,
+            IsTimeoutGiven = isTimeoutGiven,
         };
     }
 
@@ -203,6 +217,17 @@ internal sealed class AskingOptions
                         : " Only servers answer rasctl; for an agent, see rasctl nodes."
                 )
         );
+
+    /// <summary>How this command selects a node, which is easily confused with --node; null: it does not.</summary>
+    private static string? FilterFor(Command command, string name) =>
+        command switch
+        {
+            _ when command.Options.Any(static option => option.Name == "--victim") =>
+                $"{HelpPage.FullName(command)} --victim {name}",
+            { Arguments: [{ Name: "HOSTLIST" or "HOSTS", Arity.MinimumNumberOfValues: 0 }] } =>
+                $"{HelpPage.FullName(command)} {name}",
+            _ => null,
+        };
 
     private static ImmutableArray<Door> InOrder(Topology map, string hostName)
     {

@@ -7,18 +7,23 @@ internal static class MuteCalls
 {
     private const string Advice = "check the active mutes: rasctl mute list";
 
-    /// <param name="mute">Without a host list it covers every node, which the caller must have confirmed.</param>
+    /// <param name="mute">Without a host list it covers every node, which the caller must have confirmed. With an id, it is the remainder of that mute.</param>
     public static async Task<Mute> MuteAsync(this ReachedNode asked, Mute mute, CancellationToken stop)
     {
-        var request = new MuteRequest { Mute = mute, AllNodes = mute.NodeName.Length == 0 };
+        var request = new MuteRequest
+        {
+            Mute = mute,
+            AllNodes = mute.NodeName.Length == 0,
+            RemainderOf = mute.Id,
+        };
         var reply = await asked
-            .CallAsync((client, options) => client.MuteAsync(request, options), TimeSpan.Zero, Advice, stop)
+            .ChangeAsync((client, options) => client.MuteAsync(request, options), TimeSpan.Zero, Advice, stop)
             .ConfigureAwait(false);
         return reply.Mute;
     }
 
     public static Task UnmuteAsync(this ReachedNode asked, UnmuteRequest request, CancellationToken stop) =>
-        asked.CallAsync((client, options) => client.UnmuteAsync(request, options), TimeSpan.Zero, Advice, stop);
+        asked.ChangeAsync((client, options) => client.UnmuteAsync(request, options), TimeSpan.Zero, Advice, stop);
 
     public static Task<ListMutesReply> ListMutesAsync(this ReachedNode asked, CancellationToken stop) =>
         asked.CallAsync(

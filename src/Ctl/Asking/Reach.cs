@@ -7,6 +7,8 @@ namespace ClusterRas.Ctl.Asking;
 /// </remarks>
 internal static class Reach
 {
+    public const ulong StaleAfterMs = 10_000;
+
     private static readonly TimeSpan NextAfterMax = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Asks until one answers, and notes it where that is not the first.</summary>
@@ -37,6 +39,21 @@ internal static class Reach
         }
 
         CheckIdentity(reached, plan, surroundings);
+        return reached;
+    }
+
+    /// <summary>Like <see cref="AnyAsync"/>, and warns if the server's copy of the ledger may be behind.</summary>
+    public static async Task<ReachedNode> ToReadAsync(AskPlan plan, Surroundings surroundings, CancellationToken stop)
+    {
+        var reached = await AnyAsync(plan, surroundings, stop).ConfigureAwait(false);
+        if (reached.Status is not { HasAgeMs: true, AgeMs: <= StaleAfterMs })
+        {
+            var cause = reached.Status.HasAgeMs
+                ? $"last heard from the master {Text.Spans.OfMs(reached.Status.AgeMs)} ago"
+                : "has no master";
+            surroundings.Note($"{reached.Title} {cause}; this may be out of date, and lacks unconfirmed changes.");
+        }
+
         return reached;
     }
 

@@ -61,28 +61,37 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
         );
     }
 
-    /// <summary>One call.</summary>
+    /// <summary>What a slow change may take beside the default timeout. A --timeout is the whole limit.</summary>
+    public TimeSpan UnlessTimeoutGiven(TimeSpan longer) => plan.IsTimeoutGiven ? TimeSpan.Zero : longer;
+
+    /// <summary>One call that only reads.</summary>
     /// <param name="call">Makes it with these options.</param>
     /// <param name="longer">What the node may take beside the usual time.</param>
     /// <param name="advice">What to do when the node says no.</param>
     /// <exception cref="RefusedException">The node says no, or nothing.</exception>
-    public async Task<T> CallAsync<T>(
+    public Task<T> CallAsync<T>(
         Func<Cluster.ClusterClient, CallOptions, AsyncUnaryCall<T>> call,
         TimeSpan longer,
         string advice,
         CancellationToken stop
-    )
-    {
-        var options = new CallOptions(deadline: DateTime.UtcNow + plan.Within + longer, cancellationToken: stop);
-        try
-        {
-            return await call(Client, options).ConfigureAwait(false);
-        }
-        catch (RpcException failure) when (!stop.IsCancellationRequested)
-        {
-            throw Refusal(failure, plan.Within + longer, advice);
-        }
-    }
+    ) => SendAsync(call, longer, failure => Refusal(failure, plan.Within + longer, advice), stop);
+
+    /// <summary>Like <see cref="CallAsync"/>, for a call that changes something: without an answer, its outcome is unknown.</summary>
+    public Task<T> ChangeAsync<T>(
+        Func<Cluster.ClusterClient, CallOptions, AsyncUnaryCall<T>> call,
+        TimeSpan longer,
+        string advice,
+        CancellationToken stop
+    ) =>
+        SendAsync(
+            call,
+            longer,
+            failure =>
+                FailureWords.IsOfConnection(failure) && !FailureWords.IsDenial(failure)
+                    ? Unconfirmed(failure, plan.Within + longer, advice)
+                    : Refusal(failure, plan.Within + longer, advice),
+            stop
+        );
 
     /// <summary>One incident in full.</summary>
     /// <exception cref="RefusedException">There is none of this number, or no answer.</exception>
@@ -124,4 +133,34 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
         );
 
     public void Dispose() => channel.Dispose();
+
+    private RefusedException Unconfirmed(RpcException failure, TimeSpan waited, string advice)
+    {
+        var cause =
+            failure.StatusCode == StatusCode.DeadlineExceeded
+                ? $"{Title} did not confirm it within {Spans.OfMs((ulong)waited.TotalMilliseconds)}"
+                : $"{Title}: {FailureWords.Of(failure)}";
+        var master = Status.Master is { HasNode: true }
+            ? ""
+            : "; it had no master, and the request can be committed when quorum returns";
+        return RefusedException.No($"not confirmed; this may still take effect.\n  {cause}{master}\n  {advice}");
+    }
+
+    private async Task<T> SendAsync<T>(
+        Func<Cluster.ClusterClient, CallOptions, AsyncUnaryCall<T>> call,
+        TimeSpan longer,
+        Func<RpcException, RefusedException> explain,
+        CancellationToken stop
+    )
+    {
+        var options = new CallOptions(deadline: DateTime.UtcNow + plan.Within + longer, cancellationToken: stop);
+        try
+        {
+            return await call(Client, options).ConfigureAwait(false);
+        }
+        catch (RpcException failure) when (!stop.IsCancellationRequested)
+        {
+            throw explain(failure);
+        }
+    }
 }

@@ -21,7 +21,7 @@ internal static class AuditCommand
             {
                 var request = new ListActsRequest { Count = (uint)(parsed.GetValue(count) ?? 0) };
                 using var asked = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
+                    .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
                 var reply = await asked
                     .CallAsync(

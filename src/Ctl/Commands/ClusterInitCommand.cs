@@ -40,7 +40,7 @@ internal static class ClusterInitCommand
                 var request = new InitRequest { By = signing.By(parsed), Why = signing.Why(parsed) };
                 request.WithoutNodeNames.Add(missing);
                 var reply = await asked
-                    .CallAsync(
+                    .ChangeAsync(
                         (client, options) => client.InitAsync(request, options),
                         Longer,
                         $"check the node: rasctl --node {asked.Name} status",

@@ -38,9 +38,9 @@ internal static class DrainCommand
                     .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
                 var reply = await asked
-                    .CallAsync(
+                    .ChangeAsync(
                         (client, options) => client.DrainAsync(request, options),
-                        Longer,
+                        asked.UnlessTimeoutGiven(Longer),
                         "check the voters with rasctl status; rasctl audit shows whether the request was recorded",
                         stop
                     )

@@ -59,7 +59,7 @@ internal static class DrillCommand
                 {
                     request.VictimNodeName = node;
                     var reply = await asked
-                        .CallAsync(
+                        .ChangeAsync(
                             (client, options) => client.DrillAsync(request, options),
                             TimeSpan.FromMilliseconds(request.WindowMs),
                             "rasctl events list shows whether the drill was recorded; rasctl status lists the nodes",

@@ -37,10 +37,10 @@ internal static class EventsAttachCommand
                 using var node = await Reach
                     .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
-                await node.CallAsync(
+                await node.ChangeAsync(
                         (_, options) =>
                             new Attachments.AttachmentsClient(node.Channel).AttachLogAsync(request, options),
-                        TimeSpan.FromSeconds(15),
+                        node.UnlessTimeoutGiven(TimeSpan.FromSeconds(15)),
                         "check the incident and the cluster: rasctl events list, rasctl status",
                         stop
                     )

@@ -26,7 +26,7 @@ internal static class EventsCatCommand
             async (parsed, stop) =>
             {
                 using var node = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
+                    .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
                 var incident = await node.IncidentAsync((ulong)parsed.GetValue(id), stop).ConfigureAwait(false);
                 var all = incident.Attachments.Where(one => one.Sha256.Length > 0).ToList();

@@ -39,17 +39,37 @@ internal static class EventsCloseCommand
                 }
 
                 var reply = await asked
-                    .CallAsync(
+                    .ChangeAsync(
                         (client, options) => client.CloseIncidentAsync(request, options),
                         TimeSpan.Zero,
                         $"check rasctl events show {request.Id} and rasctl status",
                         stop
                     )
                     .ConfigureAwait(false);
-                EventsShowCommand.Write(asking.IsJson(parsed), surroundings, asked, reply.Incident ?? new Incident());
+                var incident = reply.Incident ?? new Incident();
+                EventsShowCommand.Write(asking.IsJson(parsed), surroundings, asked, incident);
+                if (WhyUnchanged(incident) is { } why)
+                {
+                    await surroundings.Out.FlushAsync(stop).ConfigureAwait(false);
+                    surroundings.Note($"nothing changed: incident {incident.Id} {Text.Printable.Of(why)}");
+                }
+
                 return ExitCode.Done;
             }
         );
         return command;
     }
+
+    /// <summary>Null: an operator has closed it.</summary>
+    private static string? WhyUnchanged(Incident incident) =>
+        incident switch
+        {
+            { HasConditionActive: true, ConditionActive: false } => "records a condition that has already ended.",
+            { Condition.Type: Protocol.Condition.Quarantine } =>
+                $"records a quarantine. To end it: rasctl nodes release {incident.VictimNodeName}",
+            { Condition: { } condition } =>
+                $"records a condition. To end it: rasctl nodes clear {incident.VictimNodeName} --type {condition.Type}",
+            { State: IncidentState.Closed, CloseReason: not CloseReason.Operator } => "was already closed.",
+            _ => null,
+        };
 }

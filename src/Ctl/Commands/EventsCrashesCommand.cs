@@ -15,8 +15,9 @@ internal static class EventsCrashesCommand
         command.SetAction(
             async (parsed, stop) =>
             {
+                TimeOption.RequireRange(parsed, since, null, surroundings.Clock);
                 using var node = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
+                    .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
                 var filter = new IncidentFilter([], parsed.GetValue(since), null) { Signature = "" };
                 var reply = await EventsListCommand

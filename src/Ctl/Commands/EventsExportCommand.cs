@@ -19,7 +19,7 @@ internal static class EventsExportCommand
         id.Description = "Incident ID from rasctl events list";
         var output = new Option<string?>("--output", "-o")
         {
-            Description = "File to write. Default: incident-ID.tar.gz",
+            Description = "File to write, or - for standard output. Default: incident-ID.tar.gz",
             HelpName = "FILE",
         };
         var force = new Option<bool>("--force") { Description = "Overwrite an existing file" };
@@ -32,13 +32,14 @@ internal static class EventsExportCommand
         command.SetAction(
             async (parsed, stop) =>
             {
+                var pipe = parsed.GetValue(output) == "-" ? Pipe(asking.IsJson(parsed), surroundings) : null;
                 using var node = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
+                    .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
                 var incident = await node.IncidentAsync((ulong)parsed.GetValue(id), stop).ConfigureAwait(false);
                 var (files, unavailable) = await CollectAsync(node, incident, surroundings, stop).ConfigureAwait(false);
                 var path = parsed.GetValue(output) ?? $"incident-{incident.Id}.tar.gz";
-                OutputFile.Write(path, Pack($"incident-{incident.Id}", files), parsed.GetValue(force));
+                var archive = Pack($"incident-{incident.Id}", files);
                 var answer = asking.IsJson(parsed)
                     ? JsonLine.Of(json =>
                     {
@@ -46,8 +47,18 @@ internal static class EventsExportCommand
                         json.WordList("files", files.Keys);
                         json.WordList("unavailable", unavailable);
                     })
-                    : $"wrote {Printable.Of(path)} ({files.Count} files). Logs can hold host names and addresses: review them before sharing.";
-                await surroundings.Out.WriteLineAsync(answer).ConfigureAwait(false);
+                    : $"wrote {(pipe is null ? Printable.Of(path) : "the archive")} ({files.Count} files). Logs can hold host names and addresses: review them before sharing.";
+                if (pipe is null)
+                {
+                    OutputFile.Write(path, archive, parsed.GetValue(force));
+                    await surroundings.Out.WriteLineAsync(answer).ConfigureAwait(false);
+                }
+                else
+                {
+                    await pipe.WriteAsync(archive, stop).ConfigureAwait(false);
+                    surroundings.Note(answer);
+                }
+
                 foreach (var dump in incident.Attachments.Where(one => one.Type == Protocol.AttachmentTypes.Dump))
                 {
                     surroundings.Note($"the dump is not included: {Printable.Of(dump.Location)}");
@@ -59,6 +70,16 @@ internal static class EventsExportCommand
         );
         return command;
     }
+
+    private static Stream Pipe(bool isJson, Surroundings surroundings) =>
+        isJson
+            ? throw RefusedException.Usage(
+                "--json and --output - would both write to standard output; use one of them."
+            )
+            : surroundings.BinaryOut
+                ?? throw RefusedException.Usage(
+                    "--output - would write an archive to the terminal; redirect it, or name a file."
+                );
 
     private static async Task<(OrderedDictionary<string, byte[]> Files, List<string> Unavailable)> CollectAsync(
         ReachedNode node,

@@ -15,7 +15,6 @@ internal static class EventsListCommand
 
     // With all evidence an incident has up to some 10 KB, and a page should travel in one breath.
     private const int PageCountMax = 100;
-    private const ulong OldMs = 10_000;
 
     public static Command Create(string word, string description, AskingOptions asking, Surroundings surroundings)
     {
@@ -28,14 +27,7 @@ internal static class EventsListCommand
         };
         var count = WholeNumber.Option("--count", "N", 1, CountMax);
         count.Description = $"Maximum number of incidents. Default: {CountDefault}";
-        string[] kinds = [.. Enum.GetValues<EventKind>().Select(EnumNames.Word).Where(name => name.Length > 0)];
-        var kind = new Option<string[]>("--kind")
-        {
-            Description =
-                $"Only this kind: {string.Join(", ", Enum.GetValues<EventKind>().Skip(1).Select(EnumNames.Keyword))}; repeatable",
-            HelpName = "KIND",
-        };
-        kind.AcceptOnlyFromAmong([.. kinds, "unresponsive"]);
+        var kind = KindOption.Create();
         var since = TimeOption.Create("--since", "Only incidents opened at or after this time", surroundings.Clock);
         var until = TimeOption.Create("--until", "Only incidents opened at or before this time", surroundings.Clock);
         var signature = new Option<string?>("--signature")
@@ -70,13 +62,9 @@ internal static class EventsListCommand
         command.SetAction(
             async (parsed, stop) =>
             {
-                if (parsed.GetValue(since) > parsed.GetValue(until))
-                {
-                    throw RefusedException.Usage("--since is later than --until; swap them.");
-                }
-
+                TimeOption.RequireRange(parsed, since, until, surroundings.Clock);
                 var filter = new IncidentFilter(
-                    [.. (parsed.GetValue(kind) ?? []).Select(name => name == "unresponsive" ? "silent" : name)],
+                    [.. KindOption.Read(parsed, kind).Select(EnumNames.Word)],
                     parsed.GetValue(since),
                     parsed.GetValue(until)
                 )
@@ -188,7 +176,7 @@ internal static class EventsListCommand
     )
     {
         var names = new NodeNames(asked.Status);
-        if (!reply.HasAgeMs || reply.AgeMs > OldMs)
+        if (!reply.HasAgeMs || reply.AgeMs > Reach.StaleAfterMs)
         {
             var age = reply.HasAgeMs ? $"{Spans.OfMs(reply.AgeMs)} old" : "of unknown age (no master)";
             surroundings.Note($"the data on {asked.Title} is {age}; newer incidents may be missing.");

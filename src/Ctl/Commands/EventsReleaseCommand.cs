@@ -39,7 +39,7 @@ internal static class EventsReleaseCommand
                     .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
                 var reply = await asked
-                    .CallAsync(
+                    .ChangeAsync(
                         (client, options) => client.ReleaseActionsAsync(request, options),
                         TimeSpan.Zero,
                         "check rasctl events list and rasctl status",

@@ -19,7 +19,7 @@ internal static class EventsShowCommand
             async (parsed, stop) =>
             {
                 using var asked = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
+                    .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
                 var incident = await asked.IncidentAsync((ulong)parsed.GetValue(id), stop).ConfigureAwait(false);
                 if (asking.IsJson(parsed))

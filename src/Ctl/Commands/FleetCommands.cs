@@ -50,13 +50,7 @@ internal sealed class FleetCommands(AskingOptions asking, Surroundings surroundi
             Description = "Only crash signatures that start with this",
             HelpName = "HEX",
         };
-        string[] kinds = [.. Enum.GetValues<Wire.V1.EventKind>().Select(EnumNames.Word).Where(name => name.Length > 0)];
-        var kind = new Option<string[]>("--kind")
-        {
-            Description = $"Only this kind: {string.Join(", ", kinds)}; repeatable",
-            HelpName = "KIND",
-        };
-        kind.AcceptOnlyFromAmong(kinds);
+        var kind = KindOption.Create();
         var since = TimeOption.Create("--since", "Only incidents opened at or after this time", surroundings.Clock);
         var count = WholeNumber.Option("--count", "N", 1, 100_000);
         count.Description = $"Maximum number of incidents. Default: {CountDefault}";
@@ -72,7 +66,9 @@ internal sealed class FleetCommands(AskingOptions asking, Surroundings surroundi
             },
             (parsed, _, clusters, _) =>
             {
+                TimeOption.RequireRange(parsed, since, null, surroundings.Clock);
                 var chosen = parsed.GetValue(cluster) is { } name ? [Find(clusters, name)] : clusters;
+                var kinds = KindOption.Read(parsed, kind).Select(EnumNames.Word).ToList();
                 var events = FleetEvents.Of(
                     chosen,
                     incident =>
@@ -81,7 +77,7 @@ internal sealed class FleetCommands(AskingOptions asking, Surroundings surroundi
                             parsed.GetValue(signature) ?? "",
                             StringComparison.OrdinalIgnoreCase
                         )
-                        && (parsed.GetValue(kind) is not { Length: > 0 } wanted || wanted.Contains(incident.Kind))
+                        && (kinds.Count == 0 || kinds.Contains(incident.Kind))
                         && (
                             parsed.GetValue(since) is not { } from
                             || incident.OpenedUnixMs >= from.ToUnixTimeMilliseconds()

@@ -20,7 +20,7 @@ internal static class HandlersDropCommand
                     .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
                 await asked
-                    .CallAsync(
+                    .ChangeAsync(
                         (client, options) => client.DropHandlerAsync(request, options),
                         TimeSpan.Zero,
                         "check the registered handlers: rasctl status",

@@ -36,7 +36,7 @@ internal static class KeyCreateCommand
 
     private static void Write(string path)
     {
-        if (Path.GetFileName(path).Length == 0)
+        if (Path.GetFileName(path) is "" or "-")
         {
             throw Failure(path, "expected the name of a file");
         }

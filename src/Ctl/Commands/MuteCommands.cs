@@ -9,11 +9,6 @@ namespace ClusterRas.Ctl.Commands;
 /// <summary><c>rasctl mute add|list|end</c>: what people want no notices of.</summary>
 internal static class MuteCommands
 {
-    private static readonly (string Word, EventKind Kind)[] Kinds =
-    [
-        .. Enum.GetValues<EventKind>().Skip(1).Select(kind => (EnumNames.Word(kind), kind)),
-    ];
-
     public static Command Create(AskingOptions asking, Surroundings surroundings) =>
         new("mute", "Suppress notifications. Incidents are still recorded and handled.")
         {
@@ -29,13 +24,7 @@ internal static class MuteCommands
             Description = "Mute only this node or host list",
             HelpName = "NODE",
         };
-        var kinds = new Option<string[]>("--kind")
-        {
-            Description =
-                $"Mute only this kind: {string.Join(", ", Kinds.Select(kind => kind.Word))}; repeatable. Default: all",
-            HelpName = "KIND",
-        };
-        kinds.AcceptOnlyFromAmong([.. Kinds.Select(kind => kind.Word)]);
+        var kinds = KindOption.Create("Mute only this kind");
         var all = new Option<bool>("--all")
         {
             Description = "Mute every node. Needed if neither --node nor --kind is given",
@@ -57,11 +46,7 @@ internal static class MuteCommands
                 {
                     NodeName = parsed.GetValue(node) is { } hosts ? HostArgument.Checked(hosts) : "",
                 };
-                mute.Kinds.AddRange(
-                    (parsed.GetValue(kinds) ?? [])
-                        .Distinct()
-                        .Select(word => Array.Find(Kinds, kind => kind.Word == word).Kind)
-                );
+                mute.Kinds.AddRange(KindOption.Read(parsed, kinds));
                 using var asked = await Reach
                     .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
@@ -97,7 +82,7 @@ internal static class MuteCommands
             async (parsed, stop) =>
             {
                 using var asked = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
+                    .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
                 var reply = await asked.ListMutesAsync(stop).ConfigureAwait(false);
                 if (asking.IsJson(parsed))

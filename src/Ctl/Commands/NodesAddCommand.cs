@@ -89,9 +89,9 @@ internal sealed class NodesAddCommand(AskingOptions asking, Surroundings surroun
             .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
             .ConfigureAwait(false);
         var reply = await asked
-            .CallAsync(
+            .ChangeAsync(
                 (_, options) => new V1.Nodes.NodesClient(asked.Channel).AddNodesAsync(request, options),
-                CommitWithin,
+                asked.UnlessTimeoutGiven(CommitWithin),
                 "repeat the command",
                 stop
             )

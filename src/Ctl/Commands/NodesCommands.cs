@@ -269,9 +269,9 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
             .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
             .ConfigureAwait(false);
         return await asked
-            .CallAsync(
+            .ChangeAsync(
                 (_, options) => call(new(asked.Channel), options),
-                CommitWithin,
+                asked.UnlessTimeoutGiven(CommitWithin),
                 "check the nodes: rasctl nodes",
                 stop
             )

@@ -139,17 +139,12 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
         };
         var wanted = parsed.GetValue(limit) ?? (parsed.GetValue(hostList) ? LimitMax : LimitDefault);
         using var asked = await Reach
-            .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
+            .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
             .ConfigureAwait(false);
         var reply = await ListAsync(asked, request, wanted, parsed.CommandResult.Command, stop).ConfigureAwait(false);
         if (request.Problem.Length > 0 && reply.Nodes.Any(node => !node.Problems.Contains(request.Problem)))
         {
             throw RefusedException.No($"{asked.Title} runs an older release, which does not know --problem.");
-        }
-
-        if (!reply.HasAgeMs)
-        {
-            surroundings.Note($"{asked.Title} has no master; this list may be out of date.");
         }
 
         if (parsed.GetValue(hostList))

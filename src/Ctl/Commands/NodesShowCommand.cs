@@ -25,7 +25,7 @@ internal static class NodesShowCommand
                     Strict = true,
                 };
                 using var asked = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
+                    .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
                 var reply = await asked.ListNodesAsync(request, 1, stop).ConfigureAwait(false);
                 if (reply is not { More: false, Nodes: [var node] })
@@ -34,11 +34,6 @@ internal static class NodesShowCommand
                         ? $"{request.Hosts} is more than one node"
                         : $"no server or agent \"{request.Hosts}\"";
                     throw RefusedException.No($"{problem}.\n  rasctl nodes lists every node");
-                }
-
-                if (!reply.HasAgeMs)
-                {
-                    surroundings.Note($"{asked.Title} has no master; this may be out of date.");
                 }
 
                 if (asking.IsJson(parsed))

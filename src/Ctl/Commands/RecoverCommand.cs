@@ -87,7 +87,7 @@ internal static class RecoverCommand
                     Why = signing.Why(parsed),
                 };
                 var reply = await asked[plan.ChosenNodeName]
-                    .CallAsync(
+                    .ChangeAsync(
                         (client, options) => client.RecoverAsync(request, options),
                         Longer,
                         $"check rasctl --node {plan.ChosenNodeName} status; rasctl audit shows whether the recovery was applied",

@@ -68,7 +68,7 @@ internal sealed class RefusedJoinsCommand(AskingOptions asking, Surroundings sur
             Hosts = parsed.GetValue(hosts) is { } text ? HostArgument.Checked(text) : "",
         };
         using var asked = await Reach
-            .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
+            .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
             .ConfigureAwait(false);
         var joins = new List<RefusedJoin>();
         ListRefusedJoinsReply page;

@@ -54,7 +54,7 @@ internal static class SentryCommands
                 };
                 using var node = await ReachAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
-                var reply = await node.CallAsync(
+                var reply = await node.ChangeAsync(
                         (_, options) => node.Sentry.SetSettingsAsync(request, options),
                         Longer,
                         "rasctl get shows the current settings",

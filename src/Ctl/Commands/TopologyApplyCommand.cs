@@ -83,9 +83,9 @@ internal static class TopologyApplyCommand
                     Why = signing.Why(parsed),
                 };
                 var reply = await asked
-                    .CallAsync(
+                    .ChangeAsync(
                         (client, options) => client.ApplyTopologyAsync(request, options),
-                        CommitWithin,
+                        asked.UnlessTimeoutGiven(CommitWithin),
                         "see rasctl status for the active topology and rasctl audit for its changes",
                         stop
                     )

@@ -17,11 +17,11 @@ internal static class TopologyGetCommand
             async (parsed, stop) =>
             {
                 using var asked = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
+                    .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
                 var (map, version) = await LiveMap.OfAsync(asked, stop).ConfigureAwait(false);
                 var text = TopologyFile.WriteShort(map);
-                if (parsed.GetValue(output) is { } path)
+                if (parsed.GetValue(output) is { } path and not "-")
                 {
                     OutputFile.Write(path, text, parsed.GetValue(force));
                     surroundings.Note($"wrote {path}: version {version}, {map}");

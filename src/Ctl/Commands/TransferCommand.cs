@@ -40,7 +40,7 @@ internal static class TransferCommand
                     Why = signing.Why(parsed),
                 };
                 var reply = await asked
-                    .CallAsync(
+                    .ChangeAsync(
                         (client, options) => client.TransferAsync(request, options),
                         TimeSpan.Zero,
                         "check the master with rasctl status; rasctl audit shows whether the request was recorded",

@@ -22,7 +22,7 @@ internal static class MapOutput
         }
 
         var text = TopologyFile.WriteShort(map);
-        if (path is null)
+        if (path is null or "-")
         {
             surroundings.Out.Write(text);
         }

@@ -46,7 +46,7 @@ internal static class VouchCommand
                 };
                 var client = new SerialConsoles.SerialConsolesClient(asked.Channel);
                 var reply = await asked
-                    .CallAsync(
+                    .ChangeAsync(
                         (_, options) => client.VouchAsync(request, options),
                         Timeout,
                         "see docs/guides/recovery.md",

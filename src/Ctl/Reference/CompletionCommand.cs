@@ -82,7 +82,7 @@ internal static class CompletionCommand
         command.SetAction(parsed =>
         {
             var words = parsed.GetRequiredValue(line);
-            var before = parsed.RootCommandResult.Command.Parse(words[..^1]);
+            var before = CommandLineCheck.Parse(parsed.RootCommandResult.Command, words[..^1]);
             foreach (var candidate in Candidates(before, words, () => Nodes(asking, before, surroundings)).Distinct())
             {
                 if (candidate == Files || candidate.StartsWith(words[^1], StringComparison.Ordinal))

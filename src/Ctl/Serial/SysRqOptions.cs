@@ -60,7 +60,7 @@ internal sealed class SysRqOptions(Surroundings surroundings)
             By = signing.By(parsed),
             Why = signing.Why(parsed),
         };
-        return asked.CallAsync(
+        return asked.ChangeAsync(
             (_, options) =>
                 key.IsDestructive
                     ? client.SendDestructiveSysRqAsync(request, options)

@@ -62,7 +62,7 @@ internal sealed class StatsCommand(AskingOptions asking, Surroundings surroundin
     {
         var request = Request(parsed);
         using var node = await Reach
-            .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
+            .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
             .ConfigureAwait(false);
         var report = await node.CallAsync(
                 (_, options) => new Statistics.StatisticsClient(node.Channel).GetStatsAsync(request, options),
@@ -101,6 +101,7 @@ internal sealed class StatsCommand(AskingOptions asking, Surroundings surroundin
             throw RefusedException.Usage("use either --csv or --json.");
         }
 
+        TimeOption.RequireRange(parsed, since, until, surroundings.Clock);
         var request = new GetStatsRequest
         {
             Hosts = parsed.GetValue(hosts) is { } list ? HostArgument.Checked(list) : "",

@@ -38,11 +38,7 @@ internal static class MuteText
     {
         foreach (var mute in mutes.Take(ShownMax))
         {
-            var reason = Printable.Of(mute.Why.Length > 0 ? $"{mute.By}: {mute.Why}" : mute.By);
-            page.Line(
-                $"{heading}{About(mute)} until {Spans.Second(mute.UntilUnixMs)}, mute {mute.Id} by {reason}",
-                Tone.Uneasy
-            );
+            page.Line(heading + Describe(mute), Tone.Uneasy);
         }
 
         if (mutes.Count > ShownMax)
@@ -50,6 +46,12 @@ internal static class MuteText
             page.Line($"{heading}{mutes.Count - ShownMax} more; see rasctl mute list", Tone.Uneasy);
         }
     }
+
+    /// <summary><c>n03 (maintenance) until TIME, mute 130 by anna: new memory</c>.</summary>
+    public static string Describe(Mute mute) => $"{About(mute)} until {Spans.Second(mute.UntilUnixMs)}, {Origin(mute)}";
+
+    public static string Origin(Mute mute) =>
+        Printable.Of($"mute {mute.Id} by {mute.By}{(mute.Why.Length > 0 ? $": {mute.Why}" : "")}");
 
     private static string About(Mute mute) => Printable.Of(MuteMessages.Subject(mute));
 }

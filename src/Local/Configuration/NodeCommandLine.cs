@@ -30,12 +30,12 @@ internal sealed class NodeCommandLine
     public static async Task<int> RunAsync(RootCommand root, string[] args)
     {
         root.Options.OfType<System.CommandLine.Help.HelpOption>().Single().Action = new GroupedHelp();
-        var result = root.Parse(args);
-        if (result.Errors.Count > 0)
+        var (result, problems) = Parse(root, args);
+        if (problems.Count > 0)
         {
-            foreach (var error in result.Errors)
+            foreach (var problem in problems)
             {
-                await System.Console.Error.WriteLineAsync($"rasd: {error.Message}").ConfigureAwait(false);
+                await System.Console.Error.WriteLineAsync($"rasd: {problem}").ConfigureAwait(false);
             }
 
             var known = result.CommandResult.Command.Options.Select(static option => option.Name).ToList();
@@ -51,6 +51,19 @@ internal sealed class NodeCommandLine
         // Signals are ours: by default the process would be ended, with 143, two seconds after SIGTERM, whatever it still has to do.
         var invocation = new InvocationConfiguration { ProcessTerminationTimeout = null };
         return await result.InvokeAsync(invocation).ConfigureAwait(false);
+    }
+
+    /// <summary>No option takes another as its value, and a word that starts with "@" is not the name of a file to read.</summary>
+    public static (ParseResult Result, List<string> Problems) Parse(RootCommand root, string[] args)
+    {
+        var names = root
+            .Options.Concat(root.Subcommands.SelectMany(static command => command.Options))
+            .Where(static option => option.Arity.MinimumNumberOfValues > 0)
+            .SelectMany(static option => option.Aliases.Append(option.Name))
+            .ToHashSet();
+        var (words, problems) = OptionWords.Check(args, names.Contains);
+        var result = root.Parse(words, new() { ResponseFileTokenReplacer = null });
+        return (result, problems.Count > 0 ? problems : [.. result.Errors.Select(static error => error.Message)]);
     }
 
     /// <summary>The values that were given, on this machine.</summary>

@@ -225,7 +225,9 @@ internal sealed class ClusterService(
             throw new RpcException(new Status(StatusCode.InvalidArgument, Refusal));
         }
 
-        return mutes.MuteAsync(mute, Signed(mute.By, mute.Why), context.CancellationToken);
+        return request.RemainderOf > 0
+            ? mutes.KeepAsync(request.RemainderOf, mute.NodeName, context.CancellationToken)
+            : mutes.MuteAsync(mute, Signed(mute.By, mute.Why), context.CancellationToken);
     }
 
     /// <inheritdoc />

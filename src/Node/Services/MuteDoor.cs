@@ -44,11 +44,29 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
         {
             MoreNodes = [.. nodes.Skip(1)],
         };
-        await cluster.CommitOrThrowAsync(entry, stop).ConfigureAwait(false);
-        status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-        return status.Book.NoticeRules.IndexOf(entry) is { } index
-            ? new V1.MuteReply { Mute = Of(index, entry) }
-            : throw Refused(StatusCode.FailedPrecondition, "another operator has already removed the mute");
+        return await CommitAsync(entry, stop).ConfigureAwait(false);
+    }
+
+    /// <summary>Repeats a mute for some of its nodes, in its author's name. It covers nothing that the author had not muted.</summary>
+    public async Task<V1.MuteReply> KeepAsync(ulong id, string hosts, CancellationToken stop)
+    {
+        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        if (!status.Book.NoticeRules.Mutes.TryGetValue(new LogIndex((long)Math.Min(id, long.MaxValue)), out var whole))
+        {
+            throw Refused(StatusCode.NotFound, $"no mute {id} on this node");
+        }
+
+        var nodes = hosts.Length == 0 ? [] : status.Nodes.All(hosts);
+        if (nodes.Count == 0 || whole.Node is null || !nodes.All(whole.Includes))
+        {
+            throw Refused(
+                StatusCode.InvalidArgument,
+                $"the remainder of mute {id} must be some of the nodes that it names"
+            );
+        }
+
+        return await CommitAsync(whole with { Node = nodes[0], MoreNodes = [.. nodes.Skip(1)] }, stop)
+            .ConfigureAwait(false);
     }
 
     public async Task<V1.UnmuteReply> UnmuteAsync(ulong id, Warrant warrant, CancellationToken stop)
@@ -68,7 +86,7 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
     {
         var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
         var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-        var reply = new V1.ListMutesReply();
+        var reply = new V1.ListMutesReply { Caller = Security.Caller.AuditName ?? "" };
         reply.Mutes.AddRange(
             status
                 .Book.NoticeRules.Mutes.Where(mute => mute.Value.UntilUnixMs > now)
@@ -82,6 +100,15 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
         }
 
         return reply;
+    }
+
+    private async Task<V1.MuteReply> CommitAsync(EntryPayload.Muted entry, CancellationToken stop)
+    {
+        await cluster.CommitOrThrowAsync(entry, stop).ConfigureAwait(false);
+        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+        return status.Book.NoticeRules.IndexOf(entry) is { } index
+            ? new V1.MuteReply { Mute = Of(index, entry) }
+            : throw Refused(StatusCode.FailedPrecondition, "another operator has already removed the mute");
     }
 
     private V1.Mute Of(LogIndex index, EntryPayload.Muted muted) =>
