@@ -160,7 +160,8 @@ public sealed partial class TopologyPageTests : IDisposable
     {
         if (Environment.GetEnvironmentVariable("CLUSTERRAS_REWRITE_GOLDENS") is { Length: > 0 })
         {
-            File.WriteAllText(Path.Combine(AppContext.BaseDirectory, "../../../../docs/reference", name), fresh);
+            var docs = Path.Combine(AppContext.BaseDirectory, "../../../../docs");
+            File.WriteAllText(Directory.GetFiles(docs, name, SearchOption.AllDirectories).Single(), fresh);
             File.WriteAllText(Path.Combine(AppContext.BaseDirectory, name), fresh);
             return;
         }
