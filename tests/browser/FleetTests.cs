@@ -46,7 +46,7 @@ public sealed class FleetTests(Browser browser) : PageBed(browser)
         (await EventsAsync("--signature", signature[..6], "--since", "1h")).ShouldBe(["east panic", "west panic"]);
         (await EventsAsync("--cluster", "east", "--open")).ShouldBe(["east panic"]);
         (await EventsAsync("--kind", "memory")).ShouldBe(["east memory"]);
-        (await EventsAsync("--since", "2999-01-01")).ShouldBeEmpty();
+        (await EventsAsync("--since", $"{DateTime.UtcNow.AddSeconds(30):s}")).ShouldBeEmpty();
         (await FleetAsync(1, "events", "--cluster", "south")).ShouldContain("no cluster \"south\"");
         (await FleetAsync(2, "events", "--node=n1")).ShouldContain("reads etcd");
         (await EventsAsync("--etcd-prefix", "/other")).ShouldBeEmpty();

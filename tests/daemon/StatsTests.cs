@@ -176,7 +176,7 @@ public sealed class StatsTests
         await cluster.StartAsync();
         (string Arguments, int Status, string Error)[] commands =
         [
-            ("--since 1d --until 2d", 2, "--since must be in the past, and before --until"),
+            ("--since 1d --until 2d", 2, "--since is later than --until"),
             ("--csv nodes --json", 2, "either --csv or --json"),
             ("--csv racks", 2, "kernels"),
             ("n9", 1, "no node \"n9\""),
