@@ -14,8 +14,11 @@ public sealed record QuorumDiagnosis(string Cause, string Fix)
         bool hasMaster,
         IReadOnlyList<VoterCondition> voters,
         string? bootstrapWait
-    )
+    ) => Of(new HealthFacts(node, hasMaster, [], voters) { BootstrapWait = bootstrapWait });
+
+    internal static QuorumDiagnosis? Of(HealthFacts facts)
     {
+        var (node, hasMaster, voters, bootstrapWait) = (facts.Node, facts.HasMaster, facts.Voters, facts.BootstrapWait);
         if (!hasMaster && !string.IsNullOrEmpty(bootstrapWait))
         {
             return new(
@@ -26,7 +29,7 @@ public sealed record QuorumDiagnosis(string Cause, string Fix)
 
         if (voters.Count > 0 && voters.Count(CanVote) <= voters.Count / 2)
         {
-            return WithoutQuorum(node, voters);
+            return WithoutQuorum(facts);
         }
 
         return hasMaster ? null
@@ -57,8 +60,9 @@ public sealed record QuorumDiagnosis(string Cause, string Fix)
 
     private static bool CanVote(VoterCondition voter) => voter is { Reachable: true, DataReplaced: false };
 
-    private static QuorumDiagnosis WithoutQuorum(string node, IReadOnlyList<VoterCondition> voters)
+    private static QuorumDiagnosis WithoutQuorum(HealthFacts facts)
     {
+        var (node, voters) = (facts.Node, facts.Voters);
         var majority = (voters.Count / 2) + 1;
         var replaced = voters.Where(voter => voter.DataReplaced).Select(voter => voter.Name).ToList();
         var unreachable = string.Join(
@@ -73,9 +77,29 @@ public sealed record QuorumDiagnosis(string Cause, string Fix)
                         ? $"; {string.Join(", ", replaced)} cannot vote with a wiped or restored data directory"
                         : ""
                 ),
-            voters.Count - replaced.Count < majority
-                ? $"stop rasd on {string.Join(", ", replaced)}, then plan a recovery: rasctl recover --lost {string.Join(',', replaced)}"
-                : $"start rasd on {unreachable} or repair the network; if the loss is permanent, see rasctl recover --help"
+            voters.Count - replaced.Count >= majority
+                    ? $"start rasd on {unreachable} or repair the network; if the loss is permanent, see rasctl recover --help"
+                : voters.Any(CanVote)
+                    ? $"stop rasd on {string.Join(", ", replaced)}, then plan a recovery: rasctl recover --lost {string.Join(',', replaced)}"
+                : unreachable.Length > 0 ? $"start rasd on {unreachable}; if its data is lost too, {FromOneCopy(facts)}"
+                : FromOneCopy(facts)
         );
+    }
+
+    /// <summary>No voter has its own disk, and a recovery needs a survivor. Only the operator knows which copy is the newest.</summary>
+    private static string FromOneCopy(HealthFacts facts)
+    {
+        var node = facts.Node;
+        if (facts.IsLedgerEmpty)
+        {
+            return $"ask a node that has data, because {node} has none: rasctl health --node NAME; if all are empty, restore a backup with rasd --restore";
+        }
+
+        var names = facts.Members.Select(member => member.Name).Union(facts.Voters.Select(voter => voter.Name));
+        var others = names.Except([node]).Order(StringComparer.Ordinal).ToList();
+        return others.Count == 0
+            ? $"plan a recovery from the restored data: rasctl recover --lost {node}"
+            : "keep rasd running only on the node with the newest data, such as a restored backup. "
+                + $"If that is {node}, stop rasd on {string.Join(", ", others)}, then plan a recovery: rasctl recover --lost {string.Join(',', others)}";
     }
 }

@@ -55,12 +55,18 @@ static async Task<int> RestoreAsync(NodeOptions options, string copy)
 {
     try
     {
-        var (state, contents) = BackupRestore.Run(copy, options.DataFolder);
+        var (state, contents, warning) = BackupRestore.Run(copy, options);
+        if (warning is not null)
+        {
+            await Console.Error.WriteLineAsync($"rasd: {warning}").ConfigureAwait(false);
+        }
+
         await Console
             .Out.WriteLineAsync(
                 contents is null
                     ? "The backup has only the ledger, without the history and attachment text."
                     : $"Restored the history and {contents.TextCount} attachment texts."
+                        + (contents.MissingTextCount > 0 ? $" The backup lacks {contents.MissingTextCount} more." : "")
             )
             .ConfigureAwait(false);
         await Console

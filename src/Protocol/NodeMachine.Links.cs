@@ -301,6 +301,15 @@ public sealed partial class NodeMachine
                 if (append.Term == raft.Term)
                 {
                     entryClock.NoteMasterCommit(append.CommitIndex, outlet.Now - append.Held);
+                    copyLag.NoteMasterCommit(append.CommitIndex, raft.CommitIndex, outlet.Now);
+                }
+
+                break;
+            case Message.InstallSnapshot install:
+                backend.OnMessage(from, message);
+                if (install.Term == raft.Term && raft.CommitIndex.Value <= install.Snapshot.LastIndex.Value)
+                {
+                    copyLag.NoteSnapshot(outlet.Now);
                 }
 
                 break;

@@ -48,6 +48,7 @@ public sealed partial class NodeMachine : IBackendHost, IMasterHost
     private readonly ReporterMachine reporter;
     private readonly ReportFrames frames = new();
     private readonly EntryClock entryClock = new();
+    private readonly CopyLag copyLag = new();
     private readonly MasterMachine master;
     private readonly DeathJudge deaths;
     private readonly AgentAdmission admission;

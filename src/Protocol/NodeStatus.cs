@@ -38,7 +38,7 @@ public readonly record struct ProgramOfPeer(NodeId Node, string Version);
 /// <summary>What one node knows, at one instant. Immutable; may be handed to other threads.</summary>
 /// <param name="At">The instant it was true, on this node's clock.</param>
 /// <param name="Master">Null: nobody known.</param>
-/// <param name="MasterHeardAgo">Since the master's last beat: how old the log can be; null: no master is known.</param>
+/// <param name="MasterHeardAgo">Since the master's last beat; null: no master is known.</param>
 /// <param name="IsReady">This node is master and what it says stands.</param>
 /// <param name="Book">The committed incidents, lives and handlers.</param>
 /// <param name="Health">How every node looks from here.</param>
@@ -77,6 +77,15 @@ public sealed record NodeStatus(
 {
     /// <summary>What the peers run, as far as they were heard directly in this process; by node.</summary>
     public EquatableArray<ProgramOfPeer> Programs { get; init; } = [];
+
+    /// <summary>How old <see cref="Book"/> can be; null: no master is known, or <see cref="IsCatchingUp"/>.</summary>
+    internal TimeSpan? CopyAge => MasterHeardAgo + CopyLag;
+
+    /// <summary>It knows a master, but has not yet had all that the master has committed.</summary>
+    internal bool IsCatchingUp => Master is not null && CopyLag is null;
+
+    /// <inheritdoc cref="Protocol.CopyLag.Of"/>
+    internal TimeSpan? CopyLag { get; init; } = TimeSpan.Zero;
 
     /// <summary>When this node's certificate expires; filled in by the daemon. Null: no TLS.</summary>
     public long? CertificateExpiresUnixSeconds { get; init; }
@@ -208,6 +217,7 @@ public sealed partial class NodeMachine
                         .Hellos.OrderBy(peer => peer.Key)
                         .Select(peer => new ProgramOfPeer(peer.Key, peer.Value.Version)),
                 ]),
+                CopyLag = raft.IsReady ? TimeSpan.Zero : copyLag.Of(raft.CommitIndex),
                 Nodes = nodes.Current,
                 AgentsSeen = agents.Own?.Seen,
                 AgentsSeenAgo = agents.Own?.Age ?? default,

@@ -11,13 +11,28 @@ public static class HealthPicture
 {
     /// <summary>Critical problems come first.</summary>
     public static List<HealthProblem> Of(NodeStatus status) =>
-        HealthJudgement.Of(Facts(status), [.. status.Problems, .. AgentSummary.Of(status)?.Problems() ?? []]);
+        HealthJudgement.Of(
+            Facts(status),
+            [.. CatchingUp(status), .. status.Problems, .. AgentSummary.Of(status)?.Problems() ?? []]
+        );
+
+    /// <param name="what">What the node does not have yet.</param>
+    internal static HealthProblem CatchingUp(NodeStatus status, string what) =>
+        HealthProblem.Warning(
+            "catching_up",
+            status.Of(status.Node),
+            $"{status.Of(status.Node)} is still copying {what} from the other servers",
+            "wait for it to finish before you stop or replace another server"
+        );
 
     /// <summary>What follows from the members' states alone. Its cost does not depend on the number of agents.</summary>
     internal static List<HealthProblem> OfMembers(NodeStatus status) => HealthJudgement.Of(Facts(status), []);
 
     internal static ProblemView View(HealthProblem problem) =>
         new(problem.Level.ToString().ToLowerInvariant(), problem.Code, problem.Node, problem.Message, problem.Fix);
+
+    private static HealthProblem[] CatchingUp(NodeStatus status) =>
+        status.IsCatchingUp ? [CatchingUp(status, "the ledger")] : [];
 
     private static HealthFacts Facts(NodeStatus status) =>
         new(
@@ -37,6 +52,7 @@ public static class HealthPicture
             StorageError = status.StorageStalled,
             EtcdError = status.Store is { } store ? store.Problem ?? "" : null,
             BootstrapWait = status.FirstStartWaits,
+            IsLedgerEmpty = status.LastIndex.Value <= 1,
             MasterAge = status.MasterHeardAgo,
         };
 

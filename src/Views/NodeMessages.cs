@@ -34,7 +34,7 @@ internal static class NodeMessages
                 page.Counts.Select(static group => Of(new AgentGroup<NodeState>(group.State, group.Count, ""))),
             },
         };
-        if (status.MasterHeardAgo is { } age)
+        if (status.CopyAge is { } age)
         {
             reply.AgeMs = (ulong)Math.Max(0, age.TotalMilliseconds);
         }

@@ -68,7 +68,7 @@ internal sealed class StatusView(Func<NodeId, string> nameOf, string version, Fu
             }
         }
 
-        if (status.MasterHeardAgo is { } age)
+        if (status.CopyAge is { } age)
         {
             view.AgeMs = Ms(age);
         }

@@ -76,6 +76,12 @@ public sealed class HealthTests
         await ExpectAsync(2, "no_master data_replaced agent_down", "fix: start rasd on n03 or");
         status.Members[2].DataReplaced = true;
         await ExpectAsync(2, "no_master data_replaced agent_down", "rasctl recover --lost n02,n03\n");
+        status.Members[0].DataReplaced = true;
+        await ExpectAsync(
+            2,
+            "no_master data_replaced data_replaced agent_down",
+            "If that is n01, stop rasd on n02, n03, then plan a recovery: rasctl recover --lost n02,n03\n"
+        );
     }
 
     [Fact]

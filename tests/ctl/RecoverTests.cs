@@ -189,6 +189,7 @@ public sealed class RecoverTests : IAsyncLifetime
     [InlineData("", "Option '--lost' is required.")]
     [InlineData("--lost n01 --confirm demo-1", "--confirm and --i-have-fenced go together")]
     [InlineData("--lost n01 --i-have-fenced", "--confirm and --i-have-fenced go together")]
+    [InlineData("--lost n01,n02,n03", "leave out the node with the newest data")]
     [InlineData("--lost n01 --node n02", "--node and --address cannot be given")]
     public async Task Recover_WrongCommandLine_EndsWithTwo(string line, string says)
     {

@@ -17,6 +17,13 @@ public sealed class FullDiskTests : IDisposable
         poor.Around = SmallDisk.Around(poor, DiskSize);
         poor.Options.Add("--vote=always");
         await cluster.StartAsync(cluster[1], cluster[2], poor);
+        await cluster.UntilAsync(
+            "health says that the disk is too small for more than the ledger",
+            async () =>
+                (await poor.StatusAsync())?.Health.Problems.Any(one =>
+                    one.Message.StartsWith("n3 cannot store the history or attachment texts", StringComparison.Ordinal)
+                ) == true
+        );
 
         SmallDisk.Fill(poor);
         await cluster.UntilAsync(

@@ -75,6 +75,15 @@ public sealed partial class HttpApiTests
 
         answered.ShouldBe(OpenApiFile.Operations.Keys, ignoreOrder: true);
         (await viewer.GetStringAsync("/api/v1/openapi.json")).ShouldBe(OpenApiFile.Text);
+
+        cluster[2].Kill();
+        cluster[3].Kill();
+        await cluster.UntilAsync("n1 has no master", async () => (await CallAsync(viewer, "/mutes"))["age_ms"] is null);
+        await Task.WhenAll(
+            RefusedAsync(viewer, "/incidents/999999", null, 503, "may not be final"),
+            RefusedAsync(ops, "/nodes/release", """{"hosts": "n2"}""", 503, "nothing was changed"),
+            RefusedAsync(ops, "/maintenance", """{"hosts": "n2", "for": "1h"}""", 503, "nothing was changed")
+        );
     }
 
     [Fact]
@@ -147,7 +156,8 @@ public sealed partial class HttpApiTests
             "--credentials",
             tls.Admin,
             "--node",
-            "n1"
+            "n1",
+            "--timeout=60000"
         );
         return id;
     }

@@ -28,6 +28,11 @@ public sealed class LedgerBackupTests : IDisposable
 
         cluster[1].Kill();
         cluster[2].Kill();
+        await File.WriteAllTextAsync(Path.Combine(cluster[1].Data, "history.db"), new string('x', 8192));
+        await ExpectAsync(1, "the ledger is intact, but history.db is not", "verify", cluster[1].Data);
+        cluster[2].Data = Path.Combine(cluster.Folder, "other");
+        var (_, said) = await Rasd.RunAsync([.. cluster[2].Arguments(), "--restore", backup]);
+        said.ShouldContain(line => line.Contains("a backup of n3, not of n2"));
         await node.StopAsync();
         File.Copy(backup, damaged);
         Overwrite(damaged);
@@ -67,6 +72,11 @@ public sealed class LedgerBackupTests : IDisposable
             texts.Texts.Add((await store.GetTextAsync(new() { Sha256 = attachment.Sha256 })).Text);
         }
 
+        var whole = Path.Combine(cluster.Folder, "whole.db");
+        await ExpectAsync(0, "with the history and 2 attachment texts", "backup", whole, "--node", "n3");
+        await ReplaceAsync(cluster[2]);
+        Directory.GetFiles(Texts(cluster[2])).ShouldNotBeEmpty("health lets the next server be replaced");
+
         foreach (var folder in cluster.Nodes.Select(Texts).Where(Directory.Exists))
         {
             Directory.Delete(folder, recursive: true);
@@ -74,7 +84,10 @@ public sealed class LedgerBackupTests : IDisposable
 
         await ExpectAsync(0, "no reachable server has 2 of the texts", "backup", backup, "--node", "n3");
         await ExpectAsync(0, "\"text_count\":0,\"missing_text_count\":2", "verify", backup, "--json");
-        await ExpectAsync(0, "\"history\":false", "backup", backup, "--force", "--ledger-only", "--json");
+        await ExpectAsync(0, "is intact but incomplete", "verify", backup);
+        await ExpectAsync(1, "it has 2 of the attachment texts", "backup", whole, "--force", "--node", "n3");
+        await ExpectAsync(0, "is intact: ", "verify", whole);
+        await ExpectAsync(0, "\"history\":false", "backup", backup + ".small", "--ledger-only", "--json");
 
         await store.StoreTextsAsync(texts);
         Directory.GetFiles(Texts(cluster[1]), "pack-*").ShouldHaveSingleItem();
@@ -107,6 +120,13 @@ public sealed class LedgerBackupTests : IDisposable
         await cluster.SaidAsync(cluster[1], "history.db");
 
         await ExpectAsync(0, "the history of n1 may be incomplete: Cannot", "backup", backup, "--node", "n1");
+        await cluster.UntilAsync(
+            "another node's health says so",
+            async () =>
+                (await cluster[2].StatusAsync())?.Health.Problems.Any(one =>
+                    one is { NodeName: "n1", Code: "store_failed" }
+                ) == true
+        );
     }
 
     [Fact]
@@ -123,6 +143,17 @@ public sealed class LedgerBackupTests : IDisposable
 
         var verified = await Rasctl.RunAsync(cluster.TopologyPath, ["ledger", "verify", backup, "--json"]);
         JsonNode.Parse(verified.Out)!["commit_index"]!.GetValue<ulong>().ShouldBeGreaterThanOrEqualTo(shown);
+    }
+
+    private async Task ReplaceAsync(RealNode node)
+    {
+        await node.StopAsync();
+        Directory.Delete(node.Data, recursive: true);
+        await cluster.StartAsync(node);
+        await cluster.UntilAsync(
+            "its health passes",
+            async () => await node.StatusAsync() is { Health.Problems.Count: 0 }
+        );
     }
 
     private async Task<string> DownloadAsync(RealNode node, string name)

@@ -32,7 +32,34 @@ public sealed class RestoreTests : IDisposable
         Directory.Delete(cluster[2].Data, recursive: true);
         (await Rasd.RunAsync([.. node.Arguments(), "--restore", ledger])).Status.ShouldBe(1, "there is one already");
         node.Start();
-        string[] names = ["--lost", "n1,n2"];
+        await RecoverAsync(cluster, "n1,n2");
+
+        (await cluster.StartAsync(cluster[1], cluster[2])).ShouldBe(node);
+        var after = await cluster.SameOnAllAsync("what was known", incidents => incidents.Count > 0);
+        after.ShouldContain(incident => incident.Id == known[0].Id && incident.AckedCount == known[0].AckedCount);
+        var stats = await Rasctl.RunAsync(cluster.TopologyPath, "stats", "--json", "--node", "n1");
+        stats.Out.ShouldContain("was recovered from a backup");
+    }
+
+    [Fact]
+    public async Task OnlyServer_IsRecoveredAsHealthAdvises()
+    {
+        using var alone = new RealCluster(nodeCount: 1);
+        var node = await alone.StartAsync();
+        await node.StopAsync();
+        var ledger = Path.Combine(node.Data, "ledger.db");
+        node.Data = Path.Combine(alone.Folder, "restored");
+        (await Rasd.RunAsync([.. node.Arguments(), "--restore", ledger])).Status.ShouldBe(0);
+        node.Start();
+
+        var status = await alone.UntilAsync("it answers", node.StatusAsync);
+        status.Health.Problems[0].Fix.ShouldEndWith("rasctl recover --lost n1");
+        await RecoverAsync(alone, "n1");
+    }
+
+    private static async Task RecoverAsync(RealCluster cluster, string lost)
+    {
+        string[] names = ["--lost", lost];
         var word = "";
         await cluster.UntilAsync(
             "there is a plan",
@@ -52,8 +79,5 @@ public sealed class RestoreTests : IDisposable
         );
 
         done.Status.ShouldBe(0, done.Error);
-        (await cluster.StartAsync(cluster[1], cluster[2])).ShouldBe(node);
-        var after = await cluster.SameOnAllAsync("what was known", incidents => incidents.Count > 0);
-        after.ShouldContain(incident => incident.Id == known[0].Id && incident.AckedCount == known[0].AckedCount);
     }
 }

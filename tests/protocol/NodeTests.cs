@@ -308,6 +308,27 @@ public class NodeTests
         bed.Status().MasterHeardAgo.ShouldBe(TimeSpan.FromMinutes(1));
     }
 
+    [Fact]
+    public void Copy_HasNoAge_UntilItHasCaughtUp_AndAgesWhileItIsBehind()
+    {
+        bed.Does(new Input.LinkOpened(NodeBed.Link(1)));
+        bed.Greets(1);
+        var own = bed.Status().LastIndex;
+
+        MasterHasCommitted(own.Value + 50);
+        (bed.Status().IsCatchingUp, bed.Status().CopyAge).ShouldBe((true, null));
+        bed.Follows(1);
+        (bed.Status().IsCatchingUp, bed.Status().CopyAge).ShouldBe((false, TimeSpan.Zero));
+        MasterHasCommitted(own.Value + 50);
+        bed.Status().CopyAge.ShouldBe(TimeSpan.FromMilliseconds(100));
+
+        void MasterHasCommitted(long index)
+        {
+            var beat = new Message.AppendEntries(new(2), new(101), new(index), new(2), new(index), 1, []);
+            bed.Does(new Input.Arrived(NodeBed.Link(1), new Frame(0, 0, 0, beat)), afterMs: 100);
+        }
+    }
+
     // The hello that told it may have been lost.
     [Fact]
     public void Recovery_ThatAPeerDoesNotKnow_IsToldAgainWithEachHeartbeatsTime()

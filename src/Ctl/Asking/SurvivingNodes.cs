@@ -20,6 +20,20 @@ internal sealed record SurvivingNodes(ImmutableArray<string> Survivors, Immutabl
         ];
         var lost = Names(lostText);
         var survivors = survivorsText is null ? [.. known.Except(lost)] : Names(survivorsText);
+        if (known is [var only] && lost is [var named] && named == only && survivors.All(name => name == only))
+        {
+            // The only server was restored from a backup: what is lost is its former disk.
+            return new(known, lost, plan);
+        }
+
+        if (!known.Except(lost).Any())
+        {
+            throw RefusedException.Usage(
+                "--lost names every node, but one must survive.\n"
+                    + "  leave out the node with the newest data, even if it was restored from a backup, and keep its rasd running"
+            );
+        }
+
         var mistakes = new List<string>();
         foreach (var (option, names) in new[] { ("--lost", lost), ("--survivors", survivors) })
         {
@@ -51,7 +65,10 @@ internal sealed record SurvivingNodes(ImmutableArray<string> Survivors, Immutabl
             .Where(attempt => attempt.Reached is null)
             .Select(attempt => $"  {attempt.Found}")
             .ToArray();
-        var asked = new AskedSurvivors([.. attempts.Select(attempt => attempt.Reached).OfType<ReachedNode>()], Lost);
+        var asked = new AskedSurvivors(
+            [.. attempts.Select(attempt => attempt.Reached).OfType<ReachedNode>()],
+            [.. Lost.Except(Survivors)]
+        );
         if (silent.Length > 0)
         {
             asked.Dispose();

@@ -2,6 +2,7 @@ using System.CommandLine;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Master;
+using ClusterRas.Master.History;
 using ClusterRas.Transport;
 using ClusterRas.Wire.V1;
 using Grpc.Core;
@@ -13,6 +14,9 @@ internal static class LedgerCommands
 {
     private const string RebuildAdvice =
         "if the other nodes have a quorum, stop rasd on that node, move its data directory away and start it again";
+
+    private const string HistoryAdvice =
+        "restart rasd on that node; it sets the file aside, and rebuilds the history from its ledger and the other servers";
 
     /// <summary>Added to --timeout: the node reads its whole ledger.</summary>
     private static readonly TimeSpan ExtraTime = TimeSpan.FromMinutes(10);
@@ -50,7 +54,10 @@ internal static class LedgerCommands
     private static Command Backup(AskingOptions asking, Surroundings surroundings)
     {
         var file = new Argument<string>("FILE") { Description = "The backup to write on this machine" };
-        var force = new Option<bool>("--force") { Description = "Replace an existing backup" };
+        var force = new Option<bool>("--force")
+        {
+            Description = "Replace an existing backup, unless it is of another cluster or holds more",
+        };
         var ledgerOnly = new Option<bool>("--ledger-only")
         {
             Description = "Leave out the history and attachment text",
@@ -80,9 +87,10 @@ internal static class LedgerCommands
                     );
                 }
 
-                if (node.Status.Master is not { HasNode: true })
+                if (!node.Status.HasAgeMs)
                 {
-                    surroundings.Note($"{node.Name} has no master; its ledger may lack recent entries.");
+                    var cause = node.Status.Master is { HasNode: true } ? "is still catching up" : "has no master";
+                    surroundings.Note($"{node.Name} {cause}; its ledger may lack recent entries.");
                 }
 
                 var download = new BackupDownload(node, asking.Within(parsed) + ExtraTime, stop);
@@ -103,7 +111,14 @@ internal static class LedgerCommands
                 try
                 {
                     var saved = await LedgerBackup
-                        .SaveAsync(path, overwrite, download.LedgerAsync, isWhole ? download.ExtrasAsync : null, Codec)
+                        .SaveAsync(
+                            path,
+                            overwrite,
+                            download.LedgerAsync,
+                            isWhole ? download.ExtrasAsync : null,
+                            (draft, next) => BackupReplacement.Check(path, draft, next, Codec),
+                            Codec
+                        )
                         .ConfigureAwait(false);
                     if (saved.Contents is { MissingTextCount: > 0 and var missing })
                     {
@@ -149,11 +164,18 @@ internal static class LedgerCommands
                 var result = node is null
                     ? VerifyPath(path)
                     : await VerifyNodeAsync(node, asking.Within(parsed) + ExtraTime, stop).ConfigureAwait(false);
+                var advice = File.Exists(path) ? "use another backup" : RebuildAdvice;
+                if (result.Damage is null && Directory.Exists(path) && HistoryDamage(path, surroundings) is { } reason)
+                {
+                    (result, advice) = (new($"the ledger is intact, but history.db is not: {reason}"), HistoryAdvice);
+                }
+
                 var subject = Printable.Of(path ?? $"The ledger of {node?.Name}");
                 surroundings.Out.WriteLine(
                     asking.IsJson(parsed) ? ToJson(result, node?.Name, path)
-                    : result.Damage is { } damage
-                        ? $"{subject} is damaged: {Printable.Of(damage)}.\n  {(File.Exists(path) ? "use another backup" : RebuildAdvice)}"
+                    : result.Damage is { } damage ? $"{subject} is damaged: {Printable.Of(damage)}.\n  {advice}"
+                    : result.Contents is { MissingTextCount: > 0 and var missing }
+                        ? $"{subject} is intact but incomplete: {Summary(result)}.\n  {missing} of the texts were on no reachable server; back up again when rasctl health passes"
                     : $"{subject} is intact: {Summary(result)}."
                 );
                 return result.Damage is null ? ExitCode.Done : ExitCode.Refused;
@@ -191,6 +213,19 @@ internal static class LedgerCommands
         catch (LedgerException error)
         {
             throw RefusedException.Usage(Printable.Of(error.Message));
+        }
+    }
+
+    private static string? HistoryDamage(string directory, Surroundings surroundings)
+    {
+        try
+        {
+            return new HistoryFile(directory).FindDamage();
+        }
+        catch (LedgerException error)
+        {
+            surroundings.Note(Printable.Of($"the history was not checked. {error.Message}"));
+            return null;
         }
     }
 

@@ -22,7 +22,9 @@ internal static class StatusText
 
         page.Line($"asked    {asked.Title}: {SelfOf(status)}");
         page.Line(
-            status.HasAgeMs ? $"synced   {Spans.OfMs(status.AgeMs)} ago" : "synced   unknown: no contact with a master",
+            status.HasAgeMs ? $"synced   {Spans.OfMs(status.AgeMs)} ago"
+                : status.Master is { HasNode: true } ? "synced   not yet: catching up with the master"
+                : "synced   unknown: no contact with a master",
             status.HasAgeMs ? Tone.Plain : Tone.Uneasy
         );
         if (status.TopologyDigest.Length > 0)

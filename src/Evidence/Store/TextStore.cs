@@ -6,8 +6,10 @@ namespace ClusterRas.Evidence.Store;
 
 /// <summary>A directory of attachment texts, each in a file that is named by its SHA-256, or in a pack. Thread-safe; every call may block on the disk.</summary>
 /// <param name="reserveBytes">Free space that is left to the ledger.</param>
-public sealed class TextStore(string directory, long reserveBytes = 32 << 20)
+public sealed class TextStore(string directory, long reserveBytes = TextStore.ReserveBytes)
 {
+    internal const long ReserveBytes = 32 << 20;
+
     /// <summary>How long a text that no incident refers to is kept, because its attachment may be about to commit.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromMinutes(10);
 

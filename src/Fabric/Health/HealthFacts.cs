@@ -53,6 +53,9 @@ public sealed record HealthFacts(
     /// <summary>What the first start waits for.</summary>
     public string? BootstrapWait { get; init; }
 
+    /// <summary>Its ledger has at most the cluster's first entry.</summary>
+    internal bool IsLedgerEmpty { get; init; }
+
     /// <summary>Time since the master's last heartbeat.</summary>
     public TimeSpan? MasterAge { get; init; }
 }

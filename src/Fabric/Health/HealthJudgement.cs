@@ -69,7 +69,7 @@ public static class HealthJudgement
                 : Critical("no_master", node, $"no master: {outage.Cause}", outage.Fix);
         }
 
-        if (QuorumDiagnosis.Of(node, facts.HasMaster, facts.Voters, facts.BootstrapWait) is { } diagnosis)
+        if (QuorumDiagnosis.Of(facts) is { } diagnosis)
         {
             return facts.HasMaster
                 ? Critical("no_quorum", node, $"no quorum: {diagnosis.Cause}", diagnosis.Fix)

@@ -41,17 +41,9 @@ public sealed class HistoryFile(string folder)
         try
         {
             using var database = SqliteConnection.Open(Path, create: false, BusyTimeout);
-            return database.Number("PRAGMA user_version") > Version
-                ? throw new IOException("a newer release wrote it")
-                : Read(database);
+            return Read(database);
         }
-        catch (Exception error)
-            when (error
-                    is FormatException
-                        or OverflowException
-                        or ArgumentException
-                        or SqliteException { Code: SqliteCode.Corrupt or SqliteCode.NotADatabase or SqliteCode.Error }
-            )
+        catch (Exception error) when (IsDamage(error))
         {
             File.Move(Path, Path + ".damaged", overwrite: true);
             throw new InvalidDataException($"it was damaged, and is now {Path}.damaged: {error.Message}", error);
@@ -89,8 +81,44 @@ public sealed class HistoryFile(string folder)
         Commit(database, changed);
     }
 
+    /// <summary>Why <see cref="Read()"/> would set the file aside; null: it is sound or absent. It changes nothing.</summary>
+    /// <exception cref="LedgerException">It cannot be read, which says nothing about its contents.</exception>
+    internal string? FindDamage()
+    {
+        try
+        {
+            if (File.Exists(Path))
+            {
+                using var database = SqliteConnection.OpenForReading(Path, BusyTimeout);
+                Read(database);
+            }
+
+            return null;
+        }
+        catch (Exception error) when (IsDamage(error))
+        {
+            return error.Message;
+        }
+        catch (Exception error) when (error is SqliteException or IOException or UnauthorizedAccessException)
+        {
+            throw new LedgerException($"Cannot read {Path}: {error.Message}", error);
+        }
+    }
+
+    private static bool IsDamage(Exception error) =>
+        error
+            is FormatException
+                or OverflowException
+                or ArgumentException
+                or SqliteException { Code: SqliteCode.Corrupt or SqliteCode.NotADatabase or SqliteCode.Error };
+
     private static HistoryRows Read(SqliteConnection database)
     {
+        if (database.Number("PRAGMA user_version") > Version)
+        {
+            throw new IOException("a newer release wrote it");
+        }
+
         var row = database.Statement("SELECT * FROM extent");
         HistoryExtent extent = row.Step()
             ? new(

@@ -23,6 +23,13 @@ internal sealed class BackupExtras
     public static BackupExtras? Of(SqliteConnection database) =>
         database.Number("SELECT count(*) FROM sqlite_schema WHERE name = 'backup_texts'") > 0 ? new(database) : null;
 
+    /// <summary>Reads from a verified backup; default: it has only the ledger.</summary>
+    public static T? Read<T>(string path, Func<BackupExtras, T> read)
+    {
+        using var database = SqliteConnection.OpenForReading(path, LedgerWriter.BusyTimeout);
+        return Of(database) is { } extras ? read(extras) : default;
+    }
+
     /// <summary>Adds to a backup whose checksum is correct, and renews the checksum. After an exception the file is unusable.</summary>
     public static async Task AddAsync(string path, Func<BackupExtras, Task> add)
     {
@@ -77,6 +84,21 @@ internal sealed class BackupExtras
     public IEnumerable<byte[]> History() => Blobs("SELECT part FROM backup_history ORDER BY id");
 
     public IEnumerable<byte[]> Texts() => Blobs("SELECT text FROM backup_texts WHERE text IS NOT NULL");
+
+    /// <summary>The digests of the texts that it holds, or of those that are missing.</summary>
+    public HashSet<string> Digests(bool areMissing)
+    {
+        var digests = new HashSet<string>();
+        var row = database
+            .Statement("SELECT sha256 FROM backup_texts WHERE typeof(text) = ?1")
+            .Bind(1, areMissing ? "null" : "blob");
+        while (row.Step())
+        {
+            digests.Add(row.Text(0));
+        }
+
+        return digests;
+    }
 
     private IEnumerable<byte[]> Blobs(string query)
     {

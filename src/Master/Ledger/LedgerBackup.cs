@@ -52,14 +52,16 @@ public static class LedgerBackup
         bool overwrite,
         Func<Stream, Task> write,
         LedgerCodec codec
-    ) => SaveAsync(path, overwrite, write, addExtras: null, codec);
+    ) => SaveAsync(path, overwrite, write, addExtras: null, static (_, _) => { }, codec);
 
     /// <param name="addExtras">Adds the history and the texts; null: only the ledger is saved.</param>
+    /// <param name="approve">Gets the finished file before it is put in place, and throws to discard it.</param>
     internal static async Task<LedgerVerification> SaveAsync(
         string path,
         bool overwrite,
         Func<Stream, Task> write,
         Func<BackupExtras, Task>? addExtras,
+        Action<string, LedgerVerification> approve,
         LedgerCodec codec
     )
     {
@@ -90,6 +92,7 @@ public static class LedgerBackup
                 result = Verify(draft, codec);
             }
 
+            approve(draft, result);
             using (var file = File.OpenHandle(draft, FileMode.Open, FileAccess.Write))
             {
                 DiskSync.Flush(file, draft);

@@ -16,6 +16,9 @@ public sealed record LedgerVerification(
 {
     /// <summary>Null: there is only a ledger.</summary>
     internal BackupContents? Contents { get; init; }
+
+    /// <summary>How many quorum recoveries the log holds. After each, it goes on from an earlier entry.</summary>
+    internal int Recoveries { get; init; }
 }
 
 /// <summary>Checks a ledger without changing it, even while a daemon writes it.</summary>
@@ -76,6 +79,9 @@ public static class LedgerVerifier
             ? Intact(sound.State, sound.Mark.LastIndex) with
             {
                 Contents = BackupExtras.Of(connection)?.Count(),
+                Recoveries = (sound.State.Snapshot?.Entries ?? [])
+                    .Concat(sound.State.Entries)
+                    .Count(static entry => entry.Payload is EntryPayload.Recovered),
             }
             : new(((LedgerFinding.Untrusted)finding).Reason);
     }

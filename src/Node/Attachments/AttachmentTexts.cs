@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ClusterRas.Console.View;
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.Store;
 using ClusterRas.Fabric;
@@ -16,6 +17,7 @@ internal sealed class AttachmentTexts(
     CurrentMap map,
     PeerChannels peers,
     EvidenceCounters counters,
+    ProblemBoard board,
     ILoggerFactory logs
 )
 {
@@ -36,7 +38,32 @@ internal sealed class AttachmentTexts(
     // This node's is for its disk.
     private readonly ConcurrentDictionary<NodeId, TextBatcher> batchers = [];
 
+    private volatile int textsToCopy;
+    private volatile Exception? storeError;
+
     private bool HasPacks => map.Book.FeatureLevel >= FeatureLevels.Inventory;
+
+    public IEnumerable<HealthProblem> Problems(NodeStatus status)
+    {
+        if (storeError is { } error)
+        {
+            yield return DiskSpaceRegistration.StoreFailed(status.OwnName(), "attachment texts", error.Message);
+        }
+        else if (textsToCopy is > 0 and var count)
+        {
+            yield return HealthPicture.CatchingUp(status, $"attachment texts ({count} left)");
+        }
+    }
+
+    /// <summary>Once the ledger has caught up after the start, tells health what the first repair will have to copy.</summary>
+    public async Task CountMissingAsync(CancellationToken stop)
+    {
+        var status = await feed.ReadInSyncAsync(TimeSpan.MaxValue, stop).ConfigureAwait(false);
+        textsToCopy = (
+            await MissingAsync(status, TextPlacement.Retained(status.Book), stop).ConfigureAwait(false)
+        ).Count;
+        board.Refresh();
+    }
 
     public Task<byte[]?> ReadLocalAsync(string digest, CancellationToken stop) =>
         disk.StartNew(() => store.Read(digest), stop).WaitAsync(stop);
@@ -74,35 +101,46 @@ internal sealed class AttachmentTexts(
     public async Task RepairAsync(CancellationToken stop)
     {
         var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-        if (status.Master is null || status.Book.FeatureLevel < FeatureLevels.Attachments)
+        if (status.CopyAge is null || status.Book.FeatureLevel < FeatureLevels.Attachments)
         {
             return;
         }
 
-        var retained = TextPlacement.Retained(status.Book);
+        var (retained, earlierError) = (TextPlacement.Retained(status.Book), storeError);
         await TryAsync(() => store.Expire(retained, DateTime.UtcNow), stop).ConfigureAwait(false);
-        var ours = retained.Where(digest =>
-            TextPlacement.Ring(status, digest).Take(TextPlacement.Copies).Contains(status.Node)
-        );
-        var missing = await disk.StartNew(() => ours.Where(digest => !store.Has(digest)).ToList(), stop)
-            .WaitAsync(stop)
-            .ConfigureAwait(false);
+        var missing = await MissingAsync(status, retained, stop).ConfigureAwait(false);
 
         // Shuffled, so that texts that are lost for good do not block the others.
-        var failures = 0;
+        var (copied, failures) = (0, 0);
         foreach (var digest in missing.Shuffle().Take(MaxFetchesPerRepair))
         {
             await FetchAsync(status, digest, stop).ConfigureAwait(false);
-            var isHere = await disk.StartNew(() => store.Has(digest), stop).WaitAsync(stop).ConfigureAwait(false);
-            if (!isHere && ++failures == MaxFailuresPerRepair)
+            if (await disk.StartNew(() => store.Has(digest), stop).WaitAsync(stop).ConfigureAwait(false))
             {
-                return;
+                copied++;
+            }
+            else if (++failures == MaxFailuresPerRepair)
+            {
+                break;
             }
         }
+
+        // Without progress the rest is on no reachable server, and there is nothing to wait for.
+        textsToCopy = copied > 0 ? missing.Count - copied : 0;
+        Interlocked.CompareExchange(ref storeError, null, earlierError);
     }
 
     private static IEnumerable<NodeId> Peers(NodeStatus status, string digest) =>
         TextPlacement.Ring(status, digest).Where(node => node != status.Node);
+
+    /// <summary>The texts that this node should hold, and does not.</summary>
+    private Task<List<string>> MissingAsync(NodeStatus status, HashSet<string> retained, CancellationToken stop)
+    {
+        var ours = retained.Where(digest =>
+            TextPlacement.Ring(status, digest).Take(TextPlacement.Copies).Contains(status.Node)
+        );
+        return disk.StartNew(() => ours.Where(digest => !store.Has(digest)).ToList(), stop).WaitAsync(stop);
+    }
 
     private Task<bool> WriteToAsync(NodeId node, byte[] text, CancellationToken stop)
     {
@@ -181,6 +219,7 @@ internal sealed class AttachmentTexts(
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
+            storeError = error;
             counters.Add("attachments", "store_failed");
             log.AttachmentStoreFailed(error.Message);
             return false;

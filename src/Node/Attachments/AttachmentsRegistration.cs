@@ -21,6 +21,7 @@ internal static class AttachmentsRegistration
         return services
             .AddSingleton<EvidenceCounters>()
             .AddSingleton<AttachmentTexts>()
+            .AddProblemSource(provider => provider.GetRequiredService<AttachmentTexts>().Problems)
             .AddSingleton<TextExport>()
             .AddSingleton<IEvidenceSink, EvidenceSink>()
             .AddSingleton<ILocalEvidenceSink, MemberEvidenceSink>()
@@ -46,6 +47,8 @@ internal static class AttachmentsRegistration
     private static async Task RepairAsync(AttachmentTexts texts, Channel<bool> due, CancellationToken stop)
     {
         using var timer = new Timer(_ => due.Writer.TryWrite(true), null, RepairInterval, RepairInterval);
+        await texts.CountMissingAsync(stop).ConfigureAwait(false);
+        due.Writer.TryWrite(true);
         while (await due.Reader.ReadAsync(stop).ConfigureAwait(false))
         {
             await Task.Delay(RepairDelay, stop).ConfigureAwait(false);

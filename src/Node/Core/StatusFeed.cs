@@ -45,6 +45,23 @@ internal sealed class StatusFeed(
         }
     }
 
+    /// <summary>The state once this node is in sync with a master, or when the time is over.</summary>
+    public async Task<NodeStatus> ReadInSyncAsync(TimeSpan within, CancellationToken stop)
+    {
+        var waiting = System.Diagnostics.Stopwatch.StartNew();
+        while (true)
+        {
+            var status = await ReadAsync().WaitAsync(stop).ConfigureAwait(false);
+            if (status.CopyAge is not null || waiting.Elapsed >= within)
+            {
+                return status;
+            }
+
+            // A heartbeat that only confirms the copy is not announced as a change.
+            await Task.Delay(Pace, stop).ConfigureAwait(false);
+        }
+    }
+
     /// <summary>What this node has left, for operators who recover a cluster.</summary>
     public Task<SurvivorState> ReadSurvivorAsync() => core.AskAsync((machine, now) => machine.Survivor(now));
 

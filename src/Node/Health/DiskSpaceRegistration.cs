@@ -1,5 +1,7 @@
 using ClusterRas.Evidence;
+using ClusterRas.Evidence.Store;
 using ClusterRas.Fabric;
+using ClusterRas.Node.Stats;
 
 namespace ClusterRas.Node;
 
@@ -32,20 +34,36 @@ internal static class DiskSpaceRegistration
             );
     }
 
+    /// <summary>The ledger can be written, but something beside it cannot.</summary>
+    public static HealthProblem StoreFailed(string node, string what, string reason) =>
+        HealthProblem.Warning(
+            "store_failed",
+            node,
+            $"{node} cannot store {what}: {reason}",
+            $"check the free space and the permissions of the data directory on {node}"
+        );
+
     private static HealthProblem? Check(NodeOptions options)
     {
         try
         {
             // ramfs reports no size.
             var (node, drive) = (options.Node.Name, new DriveInfo(Path.GetFullPath(options.DataFolder)));
-            return drive is { TotalSize: > 0, AvailableFreeSpace: < FreeBytesMin }
-                ? HealthProblem.Warning(
+            return drive switch
+            {
+                { TotalSize: > 0, AvailableFreeSpace: < FreeBytesMin } => HealthProblem.Warning(
                     "disk_full",
                     node,
                     $"{options.DataFolder} on {node} has under {FreeBytesMin >> 20} MiB free, so its next ledger write may stall",
                     $"free space in the data directory on {node}"
-                )
-                : null;
+                ),
+                { TotalSize: > 0, AvailableFreeSpace: < HistoryKeeper.FreeBytesMin and var free } => StoreFailed(
+                    node,
+                    free < TextStore.ReserveBytes ? "the history or attachment texts" : "the history",
+                    $"{options.DataFolder} has under {HistoryKeeper.FreeBytesMin >> 20} MiB free"
+                ),
+                _ => null,
+            };
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -6,6 +6,8 @@ namespace ClusterRas.Node;
 
 internal static class HealthRegistration
 {
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
     /// <summary>Collects the problems of every feature for the health judgement, and exchanges them with peers.</summary>
     public static IServiceCollection AddHealth(this IServiceCollection services, NodeOptions options)
     {
@@ -52,7 +54,7 @@ internal static class HealthRegistration
     {
         var (feed, board) = (provider.GetRequiredService<StatusFeed>(), provider.GetRequiredService<ProblemBoard>());
         var sources = provider.GetServices<ProblemSource>().ToList();
-        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
+        using var timer = new Timer(_ => board.Refresh(), null, Interval, Interval);
         do
         {
             var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
@@ -60,6 +62,6 @@ internal static class HealthRegistration
             {
                 feed.Touch();
             }
-        } while (await timer.WaitForNextTickAsync(stop).ConfigureAwait(false));
+        } while (await board.WaitForRefreshAsync(stop).ConfigureAwait(false));
     }
 }

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
+using System.Threading.Channels;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
@@ -13,6 +14,7 @@ internal sealed class ProblemBoard(IEnumerable<string> channels)
 {
     private readonly uint channelsDigest = Digest(string.Join(' ', channels.Order(StringComparer.Ordinal)));
     private readonly ConcurrentDictionary<NodeId, (EquatableArray<ProblemCode> Problems, uint Channels)> peers = [];
+    private readonly Channel<bool> due = Channel.CreateBounded<bool>(1);
     private volatile Findings current = new([], []);
 
     /// <summary>The value of <see cref="NodeStatus.Problems"/>.</summary>
@@ -21,6 +23,11 @@ internal sealed class ProblemBoard(IEnumerable<string> channels)
     /// <summary>Identifies the channel names of a node; 0: it has none, or has not said.</summary>
     public uint ChannelsOf(NodeStatus status, NodeId node) =>
         node == status.Node ? channelsDigest : peers.GetValueOrDefault(node).Channels;
+
+    /// <summary>Has the sources asked now, for a problem that must not be missed even for a second.</summary>
+    public void Refresh() => due.Writer.TryWrite(true);
+
+    public ValueTask<bool> WaitForRefreshAsync(CancellationToken stop) => due.Reader.ReadAsync(stop);
 
     /// <summary>Replaces the findings, and returns whether they differ.</summary>
     public bool Update(NodeStatus status, IReadOnlyList<HealthProblem> found)

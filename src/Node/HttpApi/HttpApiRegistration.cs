@@ -9,12 +9,15 @@ internal static class HttpApiRegistration
         services
             .AddSingleton<ApiQueries>()
             .AddSingleton<ApiActions>()
+            .AddSingleton<ApiFreshness>()
             .AddSingleton(provider => new ConsoleRoutes(routes =>
                 ApiEndpoints.Map(
                     routes,
                     [
-                        .. provider.GetRequiredService<ApiQueries>().Routes,
-                        .. provider.GetRequiredService<ApiActions>().Routes,
+                        .. provider
+                            .GetRequiredService<ApiQueries>()
+                            .Routes.Concat(provider.GetRequiredService<ApiActions>().Routes)
+                            .Select(provider.GetRequiredService<ApiFreshness>().Guard),
                     ]
                 )
             ));

@@ -75,7 +75,7 @@ internal sealed class ClusterService(
                     ? (uint)candidates.Count(one => IsInTime(one) && WorkloadView.MayOmit(one, request.Job))
                     : 0,
         };
-        if (status.MasterHeardAgo is { } age)
+        if (status.CopyAge is { } age)
         {
             reply.AgeMs = (ulong)Math.Max(0, age.TotalMilliseconds);
         }
@@ -269,7 +269,7 @@ internal sealed class ClusterService(
         var status = await feed.ReadAsync().ConfigureAwait(false);
         var count = request.Count == 0 ? ActsDefault : (int)Math.Min(request.Count, AuditRecord.ActsMax);
         var reply = new V1.ListActsReply();
-        if (status.MasterHeardAgo is { } age)
+        if (status.CopyAge is { } age)
         {
             reply.AgeMs = (ulong)Math.Max(0, age.TotalMilliseconds);
         }

@@ -94,7 +94,7 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
                 .Select(mute => Of(mute.Key, mute.Value))
         );
         reply.Channels.AddRange(status.Book.NoticeRules.Channels.Keys);
-        if (status.MasterHeardAgo is { } age)
+        if (status.CopyAge is { } age)
         {
             reply.AgeMs = (ulong)Math.Max(0, age.TotalMilliseconds);
         }

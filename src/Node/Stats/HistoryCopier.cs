@@ -25,6 +25,9 @@ internal sealed partial class HistoryCopier(HistoryKeeper keeper, StatusFeed fee
             {
                 await Task.Delay(delay, stop).ConfigureAwait(false);
                 delay = delay * 2 < RetryMax ? delay * 2 : RetryMax;
+
+                // A peer that keeps refusing must not keep the warning up.
+                keeper.AwaitsCopy &= delay < RetryMax;
             }
         }
     }
@@ -36,10 +39,12 @@ internal sealed partial class HistoryCopier(HistoryKeeper keeper, StatusFeed fee
         var left = status.Map.Topology.Nodes.Select(static node => node.Id).Except([status.Node, .. compared]).ToList();
         if (status.Master is null || status.Book.FeatureLevel < FeatureLevels.Inventory)
         {
+            keeper.AwaitsCopy &= status.Master is null && left.Count > 0;
             return left.Count == 0;
         }
 
-        foreach (var peer in left.Where(peer => status.HealthOf(peer) is NodeHealth.Up or NodeHealth.Degraded))
+        var live = left.FindAll(peer => status.HealthOf(peer) is NodeHealth.Up or NodeHealth.Degraded);
+        foreach (var peer in live)
         {
             try
             {
@@ -52,6 +57,7 @@ internal sealed partial class HistoryCopier(HistoryKeeper keeper, StatusFeed fee
             }
         }
 
+        keeper.AwaitsCopy &= !live.TrueForAll(compared.Contains) || keeper.Snapshots.Count > 0;
         return left.TrueForAll(compared.Contains);
     }
 

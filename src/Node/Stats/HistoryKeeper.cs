@@ -9,11 +9,11 @@ namespace ClusterRas.Node.Stats;
 /// <summary>Keeps the history current and saves it. The core only queues entries here, and no failure here stops the daemon.</summary>
 internal sealed partial class HistoryKeeper(string folder, ILogger log) : IDisposable
 {
+    /// <summary>More than a whole history takes: the rest of a disk belongs to the ledger.</summary>
+    public const long FreeBytesMin = 128 << 20;
+
     /// <summary>Boots and outages that are kept.</summary>
     private const int RowsMax = 400_000;
-
-    /// <summary>More than a whole history takes: the rest of a disk belongs to the ledger.</summary>
-    private const long FreeBytesMin = 128 << 20;
 
     private static readonly TimeSpan ApplyAfter = TimeSpan.FromSeconds(1);
 
@@ -30,6 +30,7 @@ internal sealed partial class HistoryKeeper(string folder, ILogger log) : IDispo
     private volatile bool maySave = true;
     private volatile bool isPaused;
     private volatile bool isFromSnapshot;
+    private volatile bool awaitsCopy;
     private volatile string? problem;
 
     /// <summary>Why the history is incomplete or not saved; null: it is in order.</summary>
@@ -40,6 +41,17 @@ internal sealed partial class HistoryKeeper(string folder, ILogger log) : IDispo
 
     /// <summary>In this process, the history began with a snapshot or skipped to the master's, and has not been replaced since.</summary>
     public bool IsFromSnapshot => isFromSnapshot;
+
+    /// <summary>The master has sent a snapshot, and the peers have not been asked for their history since.</summary>
+    public bool AwaitsCopy
+    {
+        get => awaitsCopy;
+        set => awaitsCopy = value;
+    }
+
+    /// <inheritdoc cref="HistoryRecorder.Recoveries"/>
+    /// <remarks>Read it within <see cref="UseAsync"/>.</remarks>
+    public IEnumerable<(long From, long Until)> Recoveries => recorder?.Recoveries ?? [];
 
     /// <inheritdoc cref="HistoryRecorder.IsAheadOfLog"/>
     /// <remarks>Read it within <see cref="UseAsync"/>.</remarks>
@@ -60,7 +72,11 @@ internal sealed partial class HistoryKeeper(string folder, ILogger log) : IDispo
 
     public void Follow(Effect.Committed committed) => Post(to => to.Apply(committed.Entries));
 
-    public void Follow(Effect.Restored restored) => Post(to => Restore(to, restored.Snapshot, skipsEntries: true));
+    public void Follow(Effect.Restored restored)
+    {
+        awaitsCopy = true;
+        Post(to => Restore(to, restored.Snapshot, skipsEntries: true));
+    }
 
     /// <summary>Runs a function on the up-to-date history. One runs at a time, so queries never take more than one core.</summary>
     public async Task<T> UseAsync<T>(Func<SiteHistory, T> use, CancellationToken stop)

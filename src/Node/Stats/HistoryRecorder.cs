@@ -14,8 +14,10 @@ internal sealed class HistoryRecorder(SiteHistory history)
     // 2020. An earlier time comes from a master whose clock was not set yet.
     private const long PlausibleFromUnixMs = 1_577_836_800_000;
 
+    private readonly SortedDictionary<long, (long From, long Until)> recoveries = [];
     private IncidentBook book = IncidentBook.Empty;
     private long replayed;
+    private long replayedUnixMs;
     private int incidentsAfterTrim;
 
     /// <summary>The cluster's <see cref="ProtocolOptions.ClosedIncidentsMax"/>.</summary>
@@ -23,6 +25,10 @@ internal sealed class HistoryRecorder(SiteHistory history)
 
     /// <summary>The history has entries that this server's log does not, and that a recovery may have discarded.</summary>
     public bool IsAheadOfLog => history.Extent.Index > replayed;
+
+    /// <summary>For each quorum recovery, the period whose entries may be lost: from the last one that was kept, to the recovery.</summary>
+    /// <remarks>It is not stored, because every snapshot keeps the recoveries.</remarks>
+    public IEnumerable<(long From, long Until)> Recoveries => recoveries.Values;
 
     public void Apply(IEnumerable<Entry> entries)
     {
@@ -50,7 +56,7 @@ internal sealed class HistoryRecorder(SiteHistory history)
         }
 
         var before = history.Extent;
-        book = IncidentBook.Empty;
+        (book, replayedUnixMs) = (IncidentBook.Empty, 0);
         foreach (var entry in snapshot.Entries)
         {
             Apply(entry);
@@ -121,6 +127,12 @@ internal sealed class HistoryRecorder(SiteHistory history)
     private void Apply(Entry entry)
     {
         replayed = entry.Index.Value;
+        replayedUnixMs = Math.Max(replayedUnixMs, entry.UnixMs ?? 0);
+        if (entry.Payload is EntryPayload.Recovered { Warrant.UnixMs: var recoveredAt })
+        {
+            recoveries.TryAdd(replayed, (Math.Min(replayedUnixMs, recoveredAt), recoveredAt));
+        }
+
         if (entry.Payload is EntryPayload.Founded founded && founded.Cluster != history.Extent.Cluster)
         {
             history.Rewind(1);

@@ -1,4 +1,7 @@
 using ClusterRas.Console;
+using ClusterRas.Console.View;
+using ClusterRas.Fabric;
+using ClusterRas.Protocol;
 using Microsoft.AspNetCore.Builder;
 
 namespace ClusterRas.Node.Stats;
@@ -9,6 +12,7 @@ internal static class StatsRegistration
     public static IServiceCollection AddStats(this IServiceCollection services, NodeOptions options) =>
         services
             .AddSingleton(provider => new HistoryKeeper(options.DataFolder, provider.Logger("rasd")))
+            .AddProblemSource(provider => status => Problems(provider.GetRequiredService<HistoryKeeper>(), status))
             .AddSingleton<StatsService>()
             .AddSingleton<StatsEndpoints>()
             .AddWorker(
@@ -31,4 +35,9 @@ internal static class StatsRegistration
                 routes.MapGet("/api/stats", endpoints.StatsAsync);
                 routes.MapGet("/api/nodes/{name}", endpoints.NodeAsync);
             }));
+
+    private static IEnumerable<HealthProblem> Problems(HistoryKeeper keeper, NodeStatus status) =>
+        keeper.Problem is { } problem ? [DiskSpaceRegistration.StoreFailed(status.OwnName(), "the history", problem)]
+        : keeper.AwaitsCopy ? [HealthPicture.CatchingUp(status, "the history")]
+        : [];
 }

@@ -58,8 +58,16 @@ internal sealed class StatsService(StatusFeed feed, HistoryKeeper keeper) : V1.S
 
         var includes = request.Hosts.Length > 0 ? site.Matcher(request.Hosts) : static _ => true;
         var top = request.Top > 0 ? request.Top : TopDefault;
-        var (report, extent) = await keeper
-            .UseAsync(all => (StatsBuilder.Build(all, since, until, top, includes, site.NameOf), all.Extent), stop)
+        var (report, extent, recoveries) = await keeper
+            .UseAsync(
+                all =>
+                    (
+                        StatsBuilder.Build(all, since, until, top, includes, site.NameOf),
+                        all.Extent,
+                        keeper.Recoveries.ToList()
+                    ),
+                stop
+            )
             .ConfigureAwait(false);
         report.Server = site.NameOf(status.Node);
         foreach (
@@ -73,9 +81,17 @@ internal sealed class StatsService(StatusFeed feed, HistoryKeeper keeper) : V1.S
         [
             keeper.Problem,
             status.Master is null ? $"{report.Server} knows no master, so the latest failures may be missing." : null,
+            status.IsCatchingUp || keeper.AwaitsCopy
+                ? $"{report.Server} is still catching up, so failures may be missing. Ask another server."
+                : null,
             extent.GapUntil > report.FromUnixMs && extent.GapFrom < until
                 ? $"{report.Server} missed part of the log, so failures from {Time(extent.GapFrom)} to {Time(extent.GapUntil)} may be missing. Ask another server."
                 : null,
+            .. recoveries
+                .Where(lost => lost.Until > report.FromUnixMs && lost.From < until)
+                .Select(lost =>
+                    $"The cluster was recovered from a backup or a surviving server, so failures from {Time(Math.Max(lost.From, report.FromUnixMs))} to {Time(lost.Until)} may be missing."
+                ),
         ];
         report.Warnings.Add(warnings.OfType<string>());
         return report;

@@ -12,15 +12,18 @@ internal static class BackupRestore
 {
     private const int PackTextsMax = 32;
 
-    /// <returns>The ledger's state, and what else was restored; null: the backup has only the ledger.</returns>
+    /// <returns>The ledger's state, what else was restored (null: the backup has only the ledger), and a warning if there is one.</returns>
     /// <exception cref="LedgerException">No ledger was made, so the restore can be repeated.</exception>
-    public static (StoredState State, BackupContents? Contents) Run(string backup, string folder)
+    public static (StoredState State, BackupContents? Contents, string? Warning) Run(string backup, NodeOptions options)
     {
+        var folder = options.DataFolder;
         BackupContents? contents = null;
+        string? warning = null;
         var restored = LedgerRestore.Run(
             backup,
             new LedgerOptions { Folder = folder },
             LedgerWire.Codec,
+            state => (warning = OtherNodeWarning(state, options)) is null,
             (extras, state) =>
             {
                 contents = extras.Count();
@@ -32,7 +35,32 @@ internal static class BackupRestore
                 }
             }
         );
-        return (restored, contents);
+        return (restored, contents, warning);
+    }
+
+    /// <summary>The master answers a report to its witness, so another node would resend it forever.</summary>
+    private static string? OtherNodeWarning(StoredState state, NodeOptions options)
+    {
+        var origin = (state.Snapshot?.Entries ?? [])
+            .Concat(state.Entries)
+            .Select(static entry => entry.Payload)
+            .OfType<EntryPayload.Joined>()
+            .Where(joined => joined.Disk == state.Disk)
+            .Select(static joined => joined.Node)
+            .Concat(state.Outbox.Select(static stored => stored.Report.Id.Witness))
+            .LastOrDefault(options.Node.Id);
+        if (origin == options.Node.Id)
+        {
+            return null;
+        }
+
+        var name = options.Topology.FindNode(origin)?.Name ?? $"node {origin.Value}";
+        return $"This is a backup of {name}, not of {options.Node.Name}. "
+            + (
+                state.Outbox.Count == 0
+                    ? "It has no pending reports, so nothing was left out."
+                    : $"Its pending reports ({state.Outbox.Count}) were left out, because only {name} can send them."
+            );
     }
 
     private static HistoryRows ReadHistory(BackupExtras extras)

@@ -155,6 +155,27 @@ public sealed class HistoryTests
         (Of(history).Kernels.Count, Of(history).Panics, Of(history).DowntimeMs).ShouldBe((1, 0, 40 * Hour));
     }
 
+    [Fact]
+    public void Recovery_MarksTheTimeSinceTheLastEntryThatWasKept()
+    {
+        At(10).Open(Node, EventKind.Panic);
+        var recovered = new EntryPayload.Recovered(
+            1,
+            new(1),
+            default,
+            [],
+            Operator with
+            {
+                UnixMs = Zero + (30 * Hour),
+            }
+        );
+        var recorder = new HistoryRecorder(history);
+
+        recorder.Apply([.. log.Entries, new(log.Entries[^1].Index.Next, new(2), recovered)]);
+
+        recorder.Recoveries.ShouldBe([(Zero + (10 * Hour), Zero + (30 * Hour))]);
+    }
+
     [Theory]
     [InlineData(100, 0)]
     [InlineData(4, 28)]

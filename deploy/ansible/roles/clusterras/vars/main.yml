@@ -52,6 +52,7 @@ clusterras_health_harmless:
   - channels_differ
   - notification_failed
   - tls_files
+  - store_failed
   - bmc_unavailable
   - bmc_wrong
   - bmc_unverified

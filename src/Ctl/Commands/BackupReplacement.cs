@@ -1,0 +1,68 @@
+using ClusterRas.Ctl.Text;
+using ClusterRas.Master;
+using ClusterRas.Wire.V1;
+
+namespace ClusterRas.Ctl.Commands;
+
+/// <summary>Keeps <c>ledger backup --force</c> from destroying what may be the only good copy.</summary>
+internal static class BackupReplacement
+{
+    /// <param name="draft">The new backup.</param>
+    /// <exception cref="RefusedException">The file at <paramref name="path"/> is a backup that holds more.</exception>
+    public static void Check(string path, string draft, LedgerVerification next, LedgerCodec codec)
+    {
+        if (File.Exists(path) && Loss(path, draft, next, codec) is { } loss)
+        {
+            throw RefusedException.No(
+                Printable.Of($"{path} was not replaced: {loss}.")
+                    + "\n  check rasctl health; to save this backup anyway, name another file or move the old one away"
+            );
+        }
+    }
+
+    /// <summary>Why the new ledger must not replace the old one; null: it continues it.</summary>
+    public static string? Loss(LedgerVerification old, LedgerVerification next) =>
+        old.Cluster != next.Cluster
+            ? $"it is a backup of cluster {old.Cluster}, and the new one is of cluster {next.Cluster}"
+        : old.Recoveries > next.Recoveries ? "it holds a quorum recovery that the new backup lacks"
+        : old.Recoveries == next.Recoveries && old.CommitIndex > next.CommitIndex
+            ? $"it has entries up to {old.CommitIndex}, and the new backup only up to {next.CommitIndex}"
+        : old.Contents is not null && next.Contents is null
+            ? "it has the history and attachment texts, and the new backup has only the ledger"
+        : null;
+
+    private static string? Loss(string path, string draft, LedgerVerification next, LedgerCodec codec)
+    {
+        LedgerVerification old;
+        try
+        {
+            old = LedgerVerifier.Run(path, codec);
+        }
+        catch (LedgerException error)
+        {
+            return $"it cannot be compared with the new backup. {error.Message.TrimEnd('.')}";
+        }
+
+        return old.Damage is not null || old.Cluster.Length == 0 ? null : Loss(old, next) ?? LossOfExtras(path, draft);
+    }
+
+    private static string? LossOfExtras(string path, string draft)
+    {
+        // A text that has expired is not listed as missing.
+        var held = BackupExtras.Read(path, static extras => extras.Digests(areMissing: false)) ?? [];
+        held.IntersectWith(BackupExtras.Read(draft, static extras => extras.Digests(areMissing: true)) ?? []);
+
+        // A full history drops a tenth of its rows at a time.
+        var (before, after) = (BackupExtras.Read(path, HistoryRows), BackupExtras.Read(draft, HistoryRows));
+        return held.Count > 0 ? $"it has {held.Count} of the attachment texts that the new backup lacks"
+            : after < before * 0.75
+                ? $"its history has {before} boots and outages, and that of the new backup only {after}"
+            : null;
+    }
+
+    private static int HistoryRows(BackupExtras extras) =>
+        extras
+            .History()
+            .Select(static bytes => HistoryPart.Parser.ParseFrom(bytes))
+            .Sum(static part => part.Boots.Count + part.Outages.Count);
+}
