@@ -151,8 +151,10 @@ public sealed class LedgerBackupTests : IDisposable
         Directory.Delete(node.Data, recursive: true);
         await cluster.StartAsync(node);
         await cluster.UntilAsync(
-            "its health passes",
-            async () => await node.StatusAsync() is { Health.Problems.Count: 0 }
+            "it has caught up",
+            async () =>
+                await node.StatusAsync() is { HasAgeMs: true } status
+                && status.Health.Problems.All(one => one.Code != "catching_up")
         );
     }
 

@@ -123,7 +123,7 @@ public sealed class HealthTests
         here.Note(Known.Node(2), there.Stamp(Heartbeat()));
         here.Update(known.Status(), []).ShouldBeTrue();
 
-        var status = known.Status() with { Problems = here.Problems };
+        var status = known.Status() with { Problems = here.ProblemsOf(known.Status()) };
         var overview = ClusterPicture.Overview(status, "1");
         overview.Headline.Level.ShouldBe(level);
         overview.Problems.ShouldHaveSingleItem().Code.ShouldBe("storage_stalled");
@@ -134,7 +134,32 @@ public sealed class HealthTests
         // A node that is gone no longer speaks for itself.
         known.Health[2] = NodeHealth.Unheard;
         here.Update(known.Status(), []);
-        here.Problems.ShouldBeEmpty();
+        here.ProblemsOf(known.Status()).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void StartingServer_IsCatchingUp_FromItsFirstHeartbeat_UnlessTheClusterHasNoIncidents()
+    {
+        known.Master = Known.Node(1);
+        var (there, here) = (new ProblemBoard([], isStarting: true), new ProblemBoard([]));
+        Codes().ShouldBe(("", ""));
+
+        known.Join(3);
+        known.Open(3, EventKind.Panic, Known.Word(1, 3, EventKind.Panic, 3));
+        Codes().ShouldBe(("catching_up", "catching_up"));
+
+        there.NoteStarted();
+        there.Update(known.Status() with { Node = Known.Node(2) }, []);
+        Codes().ShouldBe(("", ""));
+
+        (string Here, string There) Codes()
+        {
+            here.Note(Known.Node(2), there.Stamp(Heartbeat()));
+            here.Update(known.Status(), []);
+            return (Of(here), Of(there));
+        }
+
+        string Of(ProblemBoard board) => string.Join(' ', board.ProblemsOf(known.Status()).Select(one => one.Code));
     }
 
     private static Frame Heartbeat() => new(0, 0, 0, new Message.Heartbeat(Known.LifeOf(2), []));

@@ -62,7 +62,7 @@ internal sealed class AttachmentTexts(
         textsToCopy = (
             await MissingAsync(status, TextPlacement.Retained(status.Book), stop).ConfigureAwait(false)
         ).Count;
-        board.Refresh();
+        board.NoteStarted();
     }
 
     public Task<byte[]?> ReadLocalAsync(string digest, CancellationToken stop) =>

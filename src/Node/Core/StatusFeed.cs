@@ -106,15 +106,18 @@ internal sealed class StatusFeed(
         }
     }
 
-    private NodeStatus Snapshot(NodeMachine machine, Instant now) =>
-        rejections.AddTo(machine.Status(now)) with
+    private NodeStatus Snapshot(NodeMachine machine, Instant now)
+    {
+        var status = rejections.AddTo(machine.Status(now));
+        return status with
         {
             PanicReporting = panicReporting(),
-            Problems = problems?.Problems ?? [],
+            Problems = problems?.ProblemsOf(status) ?? [],
             InputsShed = core.FramesShed,
             EvidenceCounts = evidence?.Read() ?? [],
             CertificateExpiresUnixSeconds = certificates?.Current.Credential.Expires.ToUnixTimeSeconds(),
         };
+    }
 
     private static TaskCompletionSource Fresh() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 }

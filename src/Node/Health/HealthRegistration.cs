@@ -11,11 +11,12 @@ internal static class HealthRegistration
     /// <summary>Collects the problems of every feature for the health judgement, and exchanges them with peers.</summary>
     public static IServiceCollection AddHealth(this IServiceCollection services, NodeOptions options)
     {
-        var board = new ProblemBoard(options.Channels.Select(channel => channel.Name));
+        var board = new ProblemBoard(options.Channels.Select(channel => channel.Name), isStarting: true);
         var overload = new OverloadWatch();
         return services
             .AddSingleton(board)
             .AddSingleton(new CoreObserver("overload check", overload.Note))
+            .AddSingleton(new CoreObserver("health check", fact => RefreshAfter(fact, board)))
             .AddProblemSource(_ => overload.Problems)
             .AddProblemSource(_ => ClusterProblems.SpareVoter)
             .AddProblemSource(_ => status => ClusterProblems.Channels(status, board.ChannelsOf))
@@ -50,6 +51,15 @@ internal static class HealthRegistration
         }
     }
 
+    /// <summary>A peer's problems count only while it is reachable, and must not appear later than it does.</summary>
+    private static void RefreshAfter(Fact fact, ProblemBoard board)
+    {
+        if (fact is Fact.HealthChanged { Node.IsAgent: false } or Fact.MasterChanged)
+        {
+            board.Refresh();
+        }
+    }
+
     private static async Task RunAsync(IServiceProvider provider, CancellationToken stop)
     {
         var (feed, board) = (provider.GetRequiredService<StatusFeed>(), provider.GetRequiredService<ProblemBoard>());
@@ -58,7 +68,7 @@ internal static class HealthRegistration
         do
         {
             var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-            if (board.Update(status, [.. sources.SelectMany(source => Run(source, status))]))
+            if (board.Update(status, sources.SelectMany(source => Run(source, status))))
             {
                 feed.Touch();
             }

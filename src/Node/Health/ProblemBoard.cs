@@ -10,15 +10,32 @@ namespace ClusterRas.Node;
 
 /// <summary>The latest findings of the problem sources, and those that peers send in their heartbeats. Thread-safe.</summary>
 /// <param name="channels">The names of this node's notification channels.</param>
-internal sealed class ProblemBoard(IEnumerable<string> channels)
+/// <param name="isStarting">The node counts as catching up until <see cref="NoteStarted"/>.</param>
+internal sealed class ProblemBoard(IEnumerable<string> channels, bool isStarting = false)
 {
+    private static readonly ProblemCode CatchingUp = new("catching_up", false);
+
     private readonly uint channelsDigest = Digest(string.Join(' ', channels.Order(StringComparer.Ordinal)));
     private readonly ConcurrentDictionary<NodeId, (EquatableArray<ProblemCode> Problems, uint Channels)> peers = [];
     private readonly Channel<bool> due = Channel.CreateBounded<bool>(1);
-    private volatile Findings current = new([], []);
+    private volatile Findings current = new([], isStarting ? [CatchingUp] : [], isStarting);
+    private volatile bool hasStarted = !isStarting;
 
     /// <summary>The value of <see cref="NodeStatus.Problems"/>.</summary>
-    public EquatableArray<HealthProblem> Problems => current.All;
+    public EquatableArray<HealthProblem> ProblemsOf(NodeStatus status)
+    {
+        var findings = current;
+        return findings.IsStarting && MattersToCatchUp(status)
+            ? [.. findings.All, Console.View.HealthPicture.CatchingUp(status, "data")]
+            : findings.All;
+    }
+
+    /// <summary>The problem sources now know what this node still has to copy.</summary>
+    public void NoteStarted()
+    {
+        hasStarted = true;
+        Refresh();
+    }
 
     /// <summary>Identifies the channel names of a node; 0: it has none, or has not said.</summary>
     public uint ChannelsOf(NodeStatus status, NodeId node) =>
@@ -30,8 +47,11 @@ internal sealed class ProblemBoard(IEnumerable<string> channels)
     public ValueTask<bool> WaitForRefreshAsync(CancellationToken stop) => due.Reader.ReadAsync(stop);
 
     /// <summary>Replaces the findings, and returns whether they differ.</summary>
-    public bool Update(NodeStatus status, IReadOnlyList<HealthProblem> found)
+    public bool Update(NodeStatus status, IEnumerable<HealthProblem> sources)
     {
+        // In this order: what the sources say counts only from the start's end.
+        var wasStarting = !hasStarted;
+        var found = sources.ToList();
         var self = status.OwnName();
 
         // Whether a peer has a master changes too fast to pass on, but these last.
@@ -40,13 +60,15 @@ internal sealed class ProblemBoard(IEnumerable<string> channels)
             .Where(problem => problem.Code is "storage_stalled" or "etcd_unavailable" or "check_failed")
             .Concat(found.Where(problem => problem.Node == self))
             .OrderByDescending(problem => problem.Level)
+            .Select(problem => new ProblemCode(problem.Code, problem.Level == HealthLevel.Critical))
+            .Concat(wasStarting ? [CatchingUp] : [])
             .DistinctBy(problem => problem.Code)
-            .Take(ProblemCode.CountMax)
-            .Select(problem => new ProblemCode(problem.Code, problem.Level == HealthLevel.Critical));
+            .Take(ProblemCode.CountMax);
         var heard =
             from node in status.Reachable()
             where node.Id != status.Node
             from problem in peers.GetValueOrDefault(node.Id).Problems
+            where problem != CatchingUp || MattersToCatchUp(status)
             select new HealthProblem(
                 // Every ack depends on the master.
                 problem.IsCritical
@@ -59,7 +81,7 @@ internal sealed class ProblemBoard(IEnumerable<string> channels)
                 $"run rasctl health on {node.Name}, or with --node {node.Name}, for the cause and its fix"
             );
         var before = current;
-        current = new([.. found, .. heard], [.. own]);
+        current = new([.. found, .. heard], [.. own], wasStarting);
         return current != before;
     }
 
@@ -81,13 +103,18 @@ internal sealed class ProblemBoard(IEnumerable<string> channels)
         )
         {
             peers[node] = (beat.Problems, beat.ChannelsDigest);
+            Refresh();
         }
     }
+
+    /// <summary>Every server of a new cluster is starting, and has nothing to copy.</summary>
+    private static bool MattersToCatchUp(NodeStatus status) =>
+        status.Master is not null && status.Book.Incidents.Count > 0;
 
     private static uint Digest(string names) =>
         names.Length == 0
             ? 0
             : BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(names))) | 1;
 
-    private sealed record Findings(EquatableArray<HealthProblem> All, EquatableArray<ProblemCode> Own);
+    private sealed record Findings(EquatableArray<HealthProblem> All, EquatableArray<ProblemCode> Own, bool IsStarting);
 }
