@@ -178,10 +178,12 @@ public sealed class SlipTests : IAsyncLifetime
     [InlineData("nodes conditions")]
     [InlineData("events crashes")]
     [InlineData("events show 118")]
-    public async Task Read_WithoutAMaster_Warns(string line)
+    public async Task Read_WhileCatchingUpOrWithoutAMaster_Warns(string line)
     {
         node.Incidents.Add(Samples.Closed());
         node.Status.ClearAgeMs();
+        (await AskAsync(line)).Error.ShouldContain("is still catching up; this may be out of date");
+        node.Status.Master.ClearNode();
 
         var run = await AskAsync(line);
 

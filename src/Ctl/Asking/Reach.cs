@@ -48,8 +48,9 @@ internal static class Reach
         var reached = await AnyAsync(plan, surroundings, stop).ConfigureAwait(false);
         if (reached.Status is not { HasAgeMs: true, AgeMs: <= StaleAfterMs })
         {
-            var cause = reached.Status.HasAgeMs
-                ? $"last heard from the master {Text.Spans.OfMs(reached.Status.AgeMs)} ago"
+            var cause =
+                reached.Status.HasAgeMs ? $"last heard from the master {Text.Spans.OfMs(reached.Status.AgeMs)} ago"
+                : reached.Status.Master is { HasNode: true } ? "is still catching up"
                 : "has no master";
             surroundings.Note($"{reached.Title} {cause}; this may be out of date, and lacks unconfirmed changes.");
         }

@@ -178,7 +178,10 @@ internal static class EventsListCommand
         var names = new NodeNames(asked.Status);
         if (!reply.HasAgeMs || reply.AgeMs > Reach.StaleAfterMs)
         {
-            var age = reply.HasAgeMs ? $"{Spans.OfMs(reply.AgeMs)} old" : "of unknown age (no master)";
+            var age =
+                reply.HasAgeMs ? $"{Spans.OfMs(reply.AgeMs)} old"
+                : asked.Status is { HasAgeMs: false, Master.HasNode: true } ? "still being copied"
+                : "of unknown age (no master)";
             surroundings.Note($"the data on {asked.Title} is {age}; newer incidents may be missing.");
         }
 
