@@ -47,6 +47,13 @@ clusterras_fix_command: >-
 clusterras_health_harmless:
   - panic_reporting
   - agents_panic_reporting
+  - agents_never_joined
+  - agents_off
+  - agents_token_expiring
+  - agents_token_invalid
+  - agents_ca_outdated
+  - agents_servers_outdated
+  - inventory_pending
   - crash_notifier
   - certificate_expiring
   - channels_differ
