@@ -110,7 +110,7 @@ internal sealed class HelpPage : SynchronousCommandLineAction
                 """
                 Exit codes: 0 OK; 1 warning: some panics would not be reported, acked or notified, now or soon;
                 2 critical: no report at the answering node would be acked; 3 unknown: no node answers, or the
-                command line or topology file is unusable. docs/reference/health.md lists the problems.
+                topology file is unusable. An invalid command line exits with 2. docs/reference/health.md lists the problems.
                 """
             ),
             "rasctl console plan" => ConmanSetup.ConsolePlanCommand.Help,

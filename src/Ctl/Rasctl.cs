@@ -174,13 +174,9 @@ internal static class Rasctl
         var (parsed, problems) = CommandLineCheck.Run(CreateRoot(surroundings), args);
         if (problems.Count > 0)
         {
-            var name = HelpPage.FullName(parsed.CommandResult.Command);
-            var message = string.Join("\n  ", problems) + $"\n  try: {name} --help";
-
-            // Monitoring would read the usual code as "critical".
-            throw name == "rasctl health"
-                ? new RefusedException((int)Fabric.HealthLevel.Unknown, message)
-                : RefusedException.Usage(message);
+            throw RefusedException.Usage(
+                string.Join("\n  ", problems) + $"\n  try: {HelpPage.FullName(parsed.CommandResult.Command)} --help"
+            );
         }
 
         var invocation = new InvocationConfiguration

@@ -116,15 +116,6 @@ public sealed class SlipTests : IAsyncLifetime
         node.Requests.ShouldHaveSingleItem().ShouldBeOfType<MuteRequest>().Mute.Why.ShouldBe(why);
     }
 
-    [Fact]
-    public async Task Health_WithASlip_IsUnknown_NotCritical()
-    {
-        var run = await AskAsync("health --bogus");
-
-        run.ExitCode.ShouldBe(3);
-        run.Error.ShouldContain("--bogus");
-    }
-
     [Theory]
     [InlineData("events", "rasctl events --victim cn1")]
     [InlineData("nodes conditions", "rasctl nodes conditions cn1")]
