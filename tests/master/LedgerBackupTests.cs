@@ -116,13 +116,20 @@ public sealed class LedgerBackupTests : IDisposable
         saved.Contents.ShouldBe(new(HasHistory: true, TextCount: 1, MissingTextCount: 1));
 
         Should.Throw<LedgerException>(() =>
-            LedgerRestore.Run(Backup, target, WireCodec.Instance, (_, _) => throw new IOException("disk full"))
+            LedgerRestore.Run(
+                Backup,
+                target,
+                WireCodec.Instance,
+                _ => true,
+                (_, _) => throw new IOException("disk full")
+            )
         );
         List<byte[]> restored = [];
         LedgerRestore.Run(
             Backup,
             target,
             WireCodec.Instance,
+            _ => true,
             (extras, _) => restored = [.. extras.History(), .. extras.Texts()]
         );
         restored.Select(bytes => bytes.Length).ShouldBe([1, text.Length]);
@@ -162,6 +169,13 @@ public sealed class LedgerBackupTests : IDisposable
     private async Task<LedgerVerification> SaveAsync(Func<BackupExtras, Task>? addExtras = null)
     {
         using var backup = LedgerBackup.Create(source.Options.Folder);
-        return await LedgerBackup.SaveAsync(Backup, overwrite: true, backup.CopyToAsync, addExtras, WireCodec.Instance);
+        return await LedgerBackup.SaveAsync(
+            Backup,
+            overwrite: true,
+            backup.CopyToAsync,
+            addExtras,
+            (_, _) => { },
+            WireCodec.Instance
+        );
     }
 }
