@@ -72,6 +72,9 @@ internal sealed class Cluster : IAsyncDisposable
         await Rasctl.RunAsync("topology", "apply", TopologyPath);
         StartPeer(Network.RoutedNode);
         await WaitHealthyAsync();
+
+        // Until it has the ledger, it assumes feature level 1, whose reports do not name the module.
+        await Guest.WaitAsync(PeerLog(Network.RoutedNode), $@"node\.joined: n{Network.RoutedNode} joined");
     }
 
     public void StartPeer(int node)
