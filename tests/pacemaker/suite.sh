@@ -114,11 +114,11 @@ spawn fenced env PCMK_logfacility=none /usr/lib/pacemaker/pacemaker-fenced --sta
 eventually stonith_admin --list-registered
 all_up
 
-stonith_admin --metadata --agent fence_clusterras | grep -q 'name="max_age"'
+stonith_admin --metadata --agent fence_clusterras | grep 'name="max_age"' >/dev/null
 stonith_admin --validate --agent fence_clusterras --option "topology=$PWD/cluster/n1/topology.json" >>admin.log
 device timeout=3
 stonith_admin --query ras >>admin.log
-stonith_admin --list-targets ras | grep -qw n3
+stonith_admin --list-targets ras | tee -a admin.log | grep -w n3 >/dev/null
 passed "the fencer reads the metadata, validates, monitors and lists the nodes"
 
 stonith_admin --register power --agent fence_switch --option pcmk_host_list=n3,n3.other.example
