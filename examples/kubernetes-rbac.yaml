@@ -1,4 +1,4 @@
-# What the controller and the kubernetes handler need. The kubeconfig must authenticate as the user "clusterras".
+# What the controller needs. The kubeconfig must authenticate as the user "clusterras".
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: { name: clusterras }

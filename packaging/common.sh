@@ -118,15 +118,6 @@ stage_units() {
     done
 }
 
-# stage_schedulers TREE PREFIX
-stage_schedulers() {
-    local unit prefix=${2%/}
-    install -D -t "$1/libexec/clusterras" "$root"/deploy/schedulers/{slurm,kubernetes}
-    install -D -m 644 -t "$1/lib/systemd/system" "$root/deploy/systemd/clusterras-release@.timer"
-    unit=$(<"$root/deploy/systemd/clusterras-release@.service")
-    write_file "$1/lib/systemd/system/clusterras-release@.service" <<<"${unit%%/usr/*}${prefix//%/%%}/${unit#*/usr/}"
-}
-
 # stage_programs TREE PREFIX: fills TREE with what belongs below PREFIX.
 stage_programs() {
     local share=$1/share
@@ -142,7 +133,6 @@ stage_programs() {
     "$root/native/crash-notify/build" "$1/libexec/clusterras/crash-notify" "$compiler"
     install -t "$1/libexec/clusterras" "$root/native/crash-notify/kdump-refresh"
     stage_units "$1" "$2"
-    stage_schedulers "$1" "$2"
     install -D -m 644 -t "$1/lib/systemd/logind.conf.d" "$root"/deploy/systemd/logind.conf.d/*
     rasd_man_page | gzip -9n | write_file "$share/man/man8/rasd.8.gz"
     "${emulator[@]}" "$rasctl" man | gzip -9n | write_file "$share/man/man1/rasctl.1.gz"

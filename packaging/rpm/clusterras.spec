@@ -38,6 +38,14 @@ cp -a "%{staged}/programs/." "%{staged}/module/." "%{buildroot}"
 
 %post
 if [ -d /run/systemd/system ]; then
+    # The removed slurm and kubernetes handlers had a timer, which would now fail every minute.
+    for timer in /etc/systemd/system/*.wants/clusterras-release@*.timer; do
+        [ -L "$timer" ] || continue
+        rm -f "$timer"
+        echo "Disabled $(basename "$timer"). Set \"scheduler\" in rasd.json on every server, or failed nodes keep getting work." >&2
+    done
+    systemctl stop 'clusterras-release@*' || :
+    systemctl reset-failed 'clusterras-release@*' || :
     systemctl daemon-reload || :
     systemctl kill --signal=HUP systemd-logind.service 2>/dev/null || :
     systemctl try-restart rasd.service rasd-agent.service || :

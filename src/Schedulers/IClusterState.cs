@@ -1,26 +1,18 @@
 namespace ClusterRas.Schedulers;
 
-/// <summary>The cluster, from inside the master or through its API. Failures are a <see cref="SchedulerException"/>.</summary>
+/// <summary>The cluster as the master sees it, and the record of steps in its incidents. Failures are a <see cref="SchedulerException"/>.</summary>
 internal interface IClusterState
 {
     /// <param name="node">Only this one; null: all.</param>
     /// <returns>Null: nothing may be changed now, as without a master.</returns>
     Task<ClusterSnapshot?> ObserveAsync(string? node, CancellationToken stop);
-}
 
-/// <summary>A cluster that can also prove a node dead. Without it, no node is evicted.</summary>
-internal interface IDeathEvidence : IClusterState
-{
     Task<Wire.V1.Incident> ReadIncidentAsync(ulong incident, CancellationToken stop);
 
     Task<Wire.V1.ConfirmDeathReply> ConfirmDeathAsync(string node, TimeSpan maxAge, CancellationToken stop);
 
     Task<Wire.V1.PowerReading> ReadPowerAsync(string node, CancellationToken stop);
-}
 
-/// <summary>A cluster that also records steps in its incidents, as only the master's does. Without it, no node is rebooted.</summary>
-internal interface IStepJournal : IClusterState
-{
     /// <summary>Notes that a node has been marked, which sets <see cref="Failure.IsMarked"/>.</summary>
     Task RecordMarkAsync(ulong incident, string summary, Protocol.Casualties? lost, CancellationToken stop);
 

@@ -5,9 +5,6 @@ internal interface IScheduler
 {
     Task<IReadOnlyList<SchedulerNode>> ListAsync(CancellationToken stop);
 
-    /// <summary>At least the nodes that best match one of ours. It may be faster than the whole list.</summary>
-    Task<IReadOnlyList<SchedulerNode>> SearchAsync(string node, CancellationToken stop);
-
     /// <summary>Null: there is no node of this name.</summary>
     Task<SchedulerNode?> ReadAsync(string name, CancellationToken stop);
 

@@ -23,7 +23,7 @@ internal static class Preconditions
         CancellationToken stop
     ) =>
         step.Kind == StepKind.Evict
-            ? DoubtOfDeathAsync(step, (IDeathEvidence)cluster, settings, stop)
+            ? DoubtOfDeathAsync(step, cluster, settings, stop)
             : CheckAsync(step, settings, stop);
 
     private static async Task<string?> CheckAsync(Step step, SchedulerSettings settings, CancellationToken stop)
@@ -48,7 +48,7 @@ internal static class Preconditions
     // Kubernetes starts the pods of an evicted node elsewhere without asking it, so doubt means no.
     private static async Task<string?> DoubtOfDeathAsync(
         Step step,
-        IDeathEvidence cluster,
+        IClusterState cluster,
         SchedulerSettings settings,
         CancellationToken stop
     )
@@ -96,7 +96,7 @@ internal static class Preconditions
 
     private static async Task<string?> DoubtOfReportAsync(
         Step step,
-        IDeathEvidence cluster,
+        IClusterState cluster,
         TimeSpan maxAge,
         CancellationToken stop
     )

@@ -7,7 +7,7 @@ internal sealed class Reconciler(
     IClusterState cluster,
     TimeProvider time,
     Action<StepResult> ended,
-    IWorkloads? workloads = null
+    IWorkloads workloads
 ) : IDisposable
 {
     // The rest follow in the next pass, after any more urgent steps that have come up.
@@ -15,7 +15,7 @@ internal sealed class Reconciler(
 
     private readonly StepRunner runner = new(scheduler, cluster, workloads);
     private readonly Lock gate = new();
-    private readonly Dictionary<StepKey, Task> running = [];
+    private readonly HashSet<StepKey> running = [];
     private readonly Dictionary<StepKey, Setback> setbacks = [];
     private readonly HashSet<StepKey> announced = [];
     private volatile Plan? plan;
@@ -31,7 +31,7 @@ internal sealed class Reconciler(
         {
             lock (gate)
             {
-                return hasMore || setbacks.Any(one => !running.ContainsKey(one.Key) && HasWaited(one.Value));
+                return hasMore || setbacks.Any(one => !running.Contains(one.Key) && HasWaited(one.Value));
             }
         }
     }
@@ -81,7 +81,7 @@ internal sealed class Reconciler(
         var quick = new List<Task>();
         foreach (var step in steps)
         {
-            if (settings.IsController && quick.Count == StepsPerPassMax)
+            if (quick.Count == StepsPerPassMax)
             {
                 hasMore = true;
                 break;
@@ -105,15 +105,6 @@ internal sealed class Reconciler(
         }
     }
 
-    /// <summary>Waits for the steps that have been started.</summary>
-    public Task SettleAsync()
-    {
-        lock (gate)
-        {
-            return Task.WhenAll([.. running.Values]);
-        }
-    }
-
     /// <summary>For a server that is no longer master.</summary>
     public void Forget()
     {
@@ -134,12 +125,13 @@ internal sealed class Reconciler(
         var key = StepKey.Of(step);
         lock (gate)
         {
-            if (running.ContainsKey(key) || (setbacks.TryGetValue(key, out var setback) && !HasWaited(setback)))
+            if (running.Contains(key) || (setbacks.TryGetValue(key, out var setback) && !HasWaited(setback)))
             {
                 return null;
             }
 
-            return running[key] = Task.Run(() => RunAsync(step, settings, stop), CancellationToken.None);
+            running.Add(key);
+            return Task.Run(() => RunAsync(step, settings, stop), CancellationToken.None);
         }
     }
 

@@ -13,17 +13,9 @@ internal sealed record SchedulerSettings
     private const string Names =
         "check, check_timeout_ms, cordon, drain, drain_max_percent, evict, hold_suspects, interval_ms, mark, max_age_ms, reboots_per_hour, tell_jobs";
 
-    /// <summary>The defaults of the slurm and kubernetes handlers.</summary>
-    public static SchedulerSettings OfHandlers { get; } = new();
-
-    /// <summary>The defaults of the controller in rasd.</summary>
-    public static SchedulerSettings OfController { get; } = new() { IsController = true, Drain = true };
-
-    public bool IsController { get; private init; }
-
     public ImmutableArray<FailureKind> Mark { get; init; } = [FailureKind.Panic, FailureKind.Reboot];
 
-    public bool Drain { get; init; }
+    public bool Drain { get; init; } = true;
 
     public int DrainMaxPercent { get; init; } = 10;
 
@@ -45,15 +37,15 @@ internal sealed record SchedulerSettings
 
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>These settings, with those of the file on top. Only the default file may be missing.</summary>
+    /// <summary>Only the default file may be missing.</summary>
     /// <param name="path">Null: that of the environment, or the default.</param>
     /// <exception cref="SchedulerException">The file cannot be read or is invalid.</exception>
-    public SchedulerSettings Read(string? path = null)
+    public static SchedulerSettings Read(string? path)
     {
         path ??= Environment.GetEnvironmentVariable(PathVariable) is [_, ..] named ? named : null;
         if (path is null && !Path.Exists(PathDefault))
         {
-            return this;
+            return new();
         }
 
         path ??= PathDefault;
@@ -68,19 +60,20 @@ internal sealed record SchedulerSettings
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new SchedulerException($"cannot read the settings in {path}: {error.Message}", Trouble.Settings);
+            throw new SchedulerException($"cannot read the settings in {path}: {error.Message}");
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
-            throw new SchedulerException($"{path}: {error.Message}", Trouble.Settings);
+            throw new SchedulerException($"{path}: {error.Message}");
         }
     }
 
-    private SchedulerSettings Parse(string text)
+    private static SchedulerSettings Parse(string text)
     {
         using var document = string.IsNullOrWhiteSpace(text) ? null : ParseJson(text);
         return document?.RootElement is { ValueKind: JsonValueKind.Object } root
-            ? root.EnumerateObject().Aggregate(this, static (settings, member) => settings.With(member))
+            ? root.EnumerateObject()
+                .Aggregate(new SchedulerSettings(), static (settings, member) => settings.With(member))
             : throw new JsonException("expected one JSON object");
     }
 

@@ -15,12 +15,10 @@ internal enum Outcome
     Failed,
 }
 
-internal sealed record StepResult(Step Step, Outcome Outcome, string Message = "", Trouble Trouble = Trouble.Refused);
+internal sealed record StepResult(Step Step, Outcome Outcome, string Message = "");
 
 /// <summary>Applies steps, each only if a fresh look at both sides still calls for it. Thread-safe.</summary>
-/// <param name="workloads">Null: jobs and pods are left alone, as by the handlers.</param>
-internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IWorkloads? workloads = null)
-    : IDisposable
+internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IWorkloads workloads) : IDisposable
 {
     private const int StepsAtOnce = 16;
     private const int AttemptsMax = 8;
@@ -34,11 +32,11 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
     // Otherwise a release that has just looked could undo the mark of a new failure.
     private readonly ConcurrentDictionary<string, SemaphoreSlim> nodeLocks = [];
 
-    private readonly CasualtyFinder? casualties = workloads is null ? null : new(workloads, TimeProvider.System);
+    private readonly CasualtyFinder casualties = new(workloads, TimeProvider.System);
 
     public async Task<StepResult> RunAsync(Step step, SchedulerSettings settings, CancellationToken stop)
     {
-        var survey = step.Kind == StepKind.Mark ? casualties?.Begin(step, stop) : null;
+        var survey = step.Kind == StepKind.Mark ? casualties.Begin(step, stop) : null;
         try
         {
             if (Preconditions.IsSlow(step, settings) && await AskAsync().ConfigureAwait(false) is { } objection)
@@ -48,7 +46,7 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
 
             var slots = step.Kind is StepKind.Mark or StepKind.Evict ? markSlots : otherSlots;
             var done = await WithinAsync(slots, LockAndApplyAsync, stop).ConfigureAwait(false);
-            if (done is not null && step.Kind == StepKind.Evict && workloads is not null)
+            if (done is not null && step.Kind == StepKind.Evict)
             {
                 done += await workloads.EvictAsync(step, stop).ConfigureAwait(false) is { } pods ? $"; {pods}" : "";
             }
@@ -60,7 +58,7 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
             var subject = step.Kind == StepKind.Hold ? $"job {step.Job}" : step.Name;
             var message = $"cannot {step.Action.Replace('_', ' ')} {subject}: {error.Message}";
             await NoteUnmarkedAsync(step, message, stop).ConfigureAwait(false);
-            return new(step, Outcome.Failed, message, error.Trouble);
+            return new(step, Outcome.Failed, message);
         }
 
         Task<string?> AskAsync() =>
@@ -79,10 +77,7 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
     }
 
     /// <summary>See <see cref="CasualtyFinder.NameRunningAsync"/>.</summary>
-    public Task NameRunningAsync(CancellationToken stop) =>
-        casualties is not null && cluster is IStepJournal journal
-            ? casualties.NameRunningAsync(journal, stop)
-            : Task.CompletedTask;
+    public Task NameRunningAsync(CancellationToken stop) => casualties.NameRunningAsync(cluster, stop);
 
     public void Dispose()
     {
@@ -135,7 +130,7 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
             {
                 return await ApplyAsync(step, survey, settings, stop).ConfigureAwait(false);
             }
-            catch (SchedulerException error) when (error.Trouble == Trouble.Conflict && attempt < AttemptsMax)
+            catch (SchedulerException error) when (error.IsConflict && attempt < AttemptsMax)
             {
                 // Look again.
             }
@@ -171,55 +166,42 @@ internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IW
 
         return step.Kind switch
         {
-            StepKind.Mark => await MarkAsync(step, target, survey, settings, stop).ConfigureAwait(false),
+            StepKind.Mark => await MarkAsync(step, target, survey!, settings, stop).ConfigureAwait(false),
             StepKind.Hold => await HoldAsync(step, stop).ConfigureAwait(false),
-            StepKind.Reboot
-                when cluster is not IStepJournal journal
-                    || !await journal.ClaimRebootAsync(step.Node, stop).ConfigureAwait(false) => null,
+            StepKind.Reboot when !await cluster.ClaimRebootAsync(step.Node, stop).ConfigureAwait(false) => null,
             _ => await scheduler.ApplyAsync(step, target, settings, stop).ConfigureAwait(false),
         };
     }
 
     private Task NoteUnmarkedAsync(Step step, string reason, CancellationToken stop) =>
-        step.Kind == StepKind.Mark && cluster is IStepJournal journal
-            ? journal.NoteUnmarkedAsync(step.Incident, reason, stop)
-            : Task.CompletedTask;
+        step.Kind == StepKind.Mark ? cluster.NoteUnmarkedAsync(step.Incident, reason, stop) : Task.CompletedTask;
 
     private async Task<string?> MarkAsync(
         Step step,
         SchedulerNode target,
-        CasualtyFinder.Survey? survey,
+        CasualtyFinder.Survey survey,
         SchedulerSettings settings,
         CancellationToken stop
     )
     {
         var isMarked = target.Mark is { IsFailure: true } mark && mark.Incident == step.Incident;
-        var (lost, problem) = survey is null
-            ? (null, "")
-            : await casualties!.FinishAsync(survey, step, settings.TellJobs, isMarked, stop).ConfigureAwait(false);
+        var (lost, problem) = await casualties
+            .FinishAsync(survey, step, settings.TellJobs, isMarked, stop)
+            .ConfigureAwait(false);
         var done = await scheduler.ApplyAsync(step, target, settings, stop).ConfigureAwait(false);
-        if (cluster is IStepJournal journal)
-        {
-            var summary = (done ?? $"{step.Name} is marked") + problem;
-            await journal.RecordMarkAsync(step.Incident, summary, lost, stop).ConfigureAwait(false);
-            casualties?.Forget(step.Incident);
-        }
-
+        var summary = (done ?? $"{step.Name} is marked") + problem;
+        await cluster.RecordMarkAsync(step.Incident, summary, lost, stop).ConfigureAwait(false);
+        casualties.Forget(step.Incident);
         return done is null ? null : done + problem;
     }
 
     private async Task<string?> HoldAsync(Step step, CancellationToken stop)
     {
-        if (workloads is null || cluster is not IStepJournal journal)
-        {
-            return null;
-        }
-
-        await journal.BeginHoldAsync(step, stop).ConfigureAwait(false);
+        await cluster.BeginHoldAsync(step, stop).ConfigureAwait(false);
         var done = await workloads.HoldAsync(step.Suspect!, stop).ConfigureAwait(false)
             ? $"held job {step.Job}, a repeat suspect; to undo that: scontrol release {step.Job}"
             : $"job {step.Job}, a repeat suspect, has ended and needs no hold";
-        await journal.EndHoldAsync(step, done, stop).ConfigureAwait(false);
+        await cluster.EndHoldAsync(step, done, stop).ConfigureAwait(false);
         return done;
     }
 }

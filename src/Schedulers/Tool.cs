@@ -31,8 +31,7 @@ internal sealed class Tool(string program)
                 $"{program} did not end within {Timeout.TotalSeconds} s"
             ),
             { ExitCode: 127 } => throw new SchedulerException(
-                $"{program} is not in PATH ({Environment.GetEnvironmentVariable("PATH")}); install it",
-                Trouble.MissingProgram
+                $"{program} is not in PATH ({Environment.GetEnvironmentVariable("PATH")}); install it"
             ),
             _ => throw new SchedulerException($"{program}: {Explain(result)}"),
         };

@@ -1,6 +1,5 @@
 # shellcheck shell=bash disable=SC2016,SC2034,SC2154 # shares variables with suite.sh
 # The controller, with its default settings and no settings file. For Slurm this is the short pass of CI.
-controller=1
 unset CLUSTERRAS_SCHEDULER_CONFIG
 with_checks
 set_up
@@ -44,8 +43,6 @@ after_rejoin
 eventually is_held n2
 passed "maintenance and an administrator's drain outlast the fault"
 
-timer 2>release.log
-grep -q 'runs the controller' release.log
 admin scheduler status >status.log
 grep -q '^done  *n3  *release' status.log
-passed "rasctl shows what was done, and the old timer leaves the work to the controller"
+passed "rasctl shows what was done"

@@ -9,7 +9,7 @@ hang() {
     nft -f - <<<"table inet cut { chain in { type filter hook input priority 0; ip daddr ${addresses[$1]} drop; }; }"
 }
 
-await_handler() {
+await_mark() {
     eventually shows '.nodes[0].open_incident != null' nodes "$1"
     incident=$(newest "$1")
     handled

@@ -1,6 +1,7 @@
 # shellcheck shell=bash disable=SC2016,SC2034,SC2154 # shares variables with suite.sh
-# mark --evict, with Kubernetes' own controllers and scheduler at their default timing. Kubelets and kernels are stand-ins.
-[[ -n ${controller-} ]] || manual_filter='.[0].handlers[0].command += ["--evict"]'
+# The evict setting, with Kubernetes' own controllers and scheduler at their default timing. Kubelets and kernels are stand-ins.
+base_settings='{evict: true, mark: ["panic", "silent"], interval_ms: 2000}'
+settings '{}'
 rasd_options=(--sources kdump "--sol-consoles=$PWD/sol.conf")
 # shellcheck source=tests/schedulers/crashes.sh
 . "$here/crashes.sh"
@@ -32,7 +33,7 @@ for node in n3 other1; do
     proven=$SECONDS
     eventually pod_is "db-$node" n2
     echo "     panic to proven death: $((proven - panicked)) s; proven death to replacement pod: $((SECONDS - proven)) s (aim: 30 s)"
-    await_handler "$node"
+    await_mark "$node"
     eventually taint_is "$node" "clusterras-$incident"
     # The kubelet starts last, so that it is the rejoin that removes the taint.
     settings '{check: ["/bin/false"]}'
@@ -40,17 +41,17 @@ for node in n3 other1; do
     eventually taint_is "$node" ''
     start_kubelet "$node"
     settings '{}'
-    release
+    next_pass
     eventually is_free "$node"
     passed "a signed panic of $node replaces its StatefulSet pod; the taint goes on its return, even if its check fails"
 done
 
 kube taint node n3 node.kubernetes.io/out-of-service=nodeshutdown:NoExecute >>kubectl.log
 signed_panic n3
-await_handler n3
+await_mark n3
 restart n3
 start_kubelet n3
-release
+next_pass
 taint_is n3 nodeshutdown
 kube taint node n3 node.kubernetes.io/out-of-service- >>kubectl.log
 eventually is_free n3
@@ -58,10 +59,10 @@ passed "someone else's out-of-service taint stays"
 
 start_pod queue n3
 hang n3
-await_handler n3
-release
+await_mark n3
+next_pass
 eventually pod_is queue 'n3 terminating'
-eventually grep -q 'node/n3 is not known to be dead: it has sent no signed' release.log n[12].log
+eventually grep -q 'node/n3 is not known to be dead: it has sent no signed' n[12].log
 taint_is n3 ''
 passed "silence alone does not set the taint"
 
@@ -69,7 +70,7 @@ kube patch clusterrole clusterras --type=json --patch '[{"op": "remove", "path":
 # These nodes have no SMBIOS UUID of their own and no serial console.
 admin power vouch n3 bmc >>report.log
 echo 0 >power
-release
+next_pass
 eventually taint_is n3 "clusterras-$incident"
 eventually pod_is queue n2
 passed "a power-off that the BMC confirms does, also with a role that cannot patch nodes/status"
@@ -77,6 +78,6 @@ passed "a power-off that the BMC confirms does, also with a role that cannot pat
 echo 1 >power
 cat /proc/sys/kernel/random/uuid >cluster/n3/boot-id
 start_kubelet n3
-release
+next_pass
 taint_is n3 ''
 passed "the taint goes when the kubelet reports a new boot, before rasd runs"

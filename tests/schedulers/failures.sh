@@ -1,16 +1,41 @@
-# shellcheck shell=bash disable=SC2016,SC2154 # suite.sh sets the variables
-# Marks and releases, with default settings.
+# shellcheck shell=bash disable=SC2016,SC2034,SC2154 # shares variables with suite.sh
+# Marks and releases, at a site that begins with the configuration of the removed handlers.
+base_settings='{interval_ms: 1000}'
+settings '{}'
 set_up
-start_cluster
+
+rejoin() {
+    boot n3
+    all_up
+}
+
+program=/usr/libexec/clusterras/$scheduler
+jq -n --arg program "$program" '{version: 1, channels: [{name: "old", events: ["panic"], command: [$program, "release"]}]}' >notifications.json
+node_filter='del(.scheduler) | .notifications = "\(env.PWD)/notifications.json" |
+    .handlers = [{name: "old", events: ["panic"], deadline_ms: 30000, idempotent: true, command: ["'$program'", "mark"]}]' start_cluster
+eventually has_problem scheduler_handler_removed
+grep -q 'channel old is ignored.*"scheduler": ' n1.log
+crash unmarked
+rejoin
+plant n1 "$incident"
+passed "with a removed handler in its configuration, rasd still acks panics, and health names the option"
+
+for node in n1 n2 n3; do
+    jq --arg scheduler "$scheduler" 'del(.handlers, .notifications) | .scheduler = $scheduler' "cluster/$node/rasd.json" >node.json
+    mv node.json "cluster/$node/rasd.json"
+    stop "$node" TERM
+    start "$node"
+    all_up
+done
+eventually is_free n1
+eventually has_problem scheduler_handler_removed false
+passed "the controller releases a node that the handler has marked"
 
 admin drill panic n3 --window-ms 35000 >>report.log
-incident=$(newest n3)
-handled
+next_pass
 is_free n3
-admin events close "$incident" >>report.log
-for other in PowerOff OutOfMemory MemoryFault LinkChange; do equal "$(kind=$other mark n3 1 2>&1; echo $?)" 0; done
-is_free n3
-passed "drills and events that a node survives change nothing"
+admin events close "$(newest n3)" >>report.log
+passed "a drill changes nothing"
 
 before_panic
 panic $'Oops "x" $(id) State=RESUME\n\e[2J'
@@ -19,19 +44,17 @@ is_free n2
 after_panic
 passed "a panic marks its node, with the cause as plain text"
 
+next_pass
 before=$(snapshot n3)
-mark n3 "$incident"
-release
+next_pass
 equal "$(snapshot n3)" "$before"
-passed "a repeated mark and an early release change nothing"
-
-boot n3
-notified closed sent
-is_free n3
+rejoin
+eventually is_free n3
 after_rejoin
-all_up
-passed "the mark is removed when the node rejoins"
+passed "the mark stays as it is until the node rejoins"
 
+settings '{mark: ["panic", "silent"]}'
+next_pass
 kill -STOP "${pids[n3]}"
 eventually shows '.members[2].open_incident != null' status --node n1
 incident=$(newest n3)
@@ -39,93 +62,72 @@ handled
 is_marked n3 "$incident" unresponsive
 kill -CONT "${pids[n3]}"
 eventually is_free n3
+settings '{}'
 all_up
 passed "a hung node is marked until it responds again"
 
 hold n3
-panic "held before"
-boot n3
-notified closed sent
-is_held n3
+crash "held before"
+next_pass
+rejoin
+next_pass
+eventually is_held n3
 unhold n3
-all_up
 passed "an administrator's earlier mark stays"
 
 panic "held after"
 hold n3
-boot n3
-notified closed sent
-is_held n3
+rejoin
+next_pass
+eventually is_held n3
 unhold n3
-all_up
 passed "an administrator's later mark stays"
 
 panic "closed by hand"
 eventually shows '.members[2].health | . != "up" and . != "degraded"' status --node n1
 admin events close "$incident" >>report.log
-notified closed sent
+next_pass
 is_marked n3 "$incident" "panic: closed by hand"
-boot n3
-all_up
-release
-is_free n3
-passed "closing the incident of a dead node does not release it; the timer's command does after the rejoin"
+rejoin
+eventually is_free n3
+passed "closing the incident of a dead node does not release it; the rejoin does"
 
 panic outage
 stop_server
-boot n3
-notified closed failed
+rejoin
+eventually has_problem scheduler_unavailable
 start_server
-is_marked n3 "$incident" "panic: outage"
-all_up
-release &
-release
-wait $!
-is_free n3
-passed "two concurrent releases make up for one that failed in a scheduler outage"
+eventually is_free n3
+passed "a node that rejoins during a scheduler outage is released after it"
 
 admin maintenance n3 --for 10m --why test >>report.log
 admin transfer --to n3 >>report.log
 eventually shows '.master == "n3"' status --node n1
 panic muted
-is_marked n3 "$incident" "panic: muted"
-boot n3
-notified opened muted
-all_up
-release
+rejoin
+eventually is_blocked n3 'in maintenance'
 is_marked n3 "$incident" "panic: muted"
 end_maintenance
-release
-is_free n3
+eventually is_free n3
 passed "a master that panics in maintenance is marked, and released only after the maintenance"
 
-CLUSTERRAS_CAUSE=BUG CLUSTERRAS_MESSAGE=other CLUSTERRAS_SIGNATURE=ab12 CLUSTERRAS_DUMPING=1 mark other1 1 2>>mark.log
-mark n2 999999 2>>mark.log
-release
-is_marked other1 1 "panic: BUG (signature ab12) (writing a dump)"
+plant other1 1
+plant n2 999999
+eventually is_blocked n2 "not in this server's log"
+next_pass
+is_marked other1 1 panic
 is_marked n2 999999 panic
-passed "marks of another cluster's node, or of an incident that rasd does not know yet, stay"
-
-mark absent 1 2>last.log
-grep -q 'nothing to do' last.log
-refused CLUSTERRAS_VICTIM mark 'n[1-3]' 1
-refused CLUSTERRAS_INCIDENT mark n1 ''
-refused usage "$handler" undo
-is_free n1
-passed "unknown nodes are skipped and bad calls are refused"
+passed "marks of another cluster's node, or of an incident that rasd does not know, stay"
 
 admit_agents
 join_agent
+eventually is_free other1
 stop other1
 eventually shows '.nodes[0].state == "agent_down"' nodes other1
-release
-is_marked other1 1 "panic: BUG (signature ab12) (writing a dump)"
-join_agent
-release
-is_free other1
-stop other1
+plant other1 1
+eventually is_blocked other1 'no heartbeats'
+is_marked other1 1 panic
 admin nodes remove other1 --force >>report.log
-mark other1 1 2>>mark.log
-passed "an agent's mark is removed once the agent is up"
+passed "an agent's mark is removed only while the agent is up"
 
 further_steps

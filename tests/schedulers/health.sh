@@ -1,11 +1,11 @@
 # shellcheck shell=bash disable=SC2016,SC2034,SC2154 # shares variables with suite.sh
 # Quarantine, drains and the check before release. Conditions come from a check that rasd runs on each node.
-manual_filter='.[1].channels[0] |= (.events += ["condition"] | .group = true | .group_wait_ms = 200)'
+base_settings='{interval_ms: 1000, drain_max_percent: 50}'
+settings '{}'
 with_checks
 
 rejoin() {
     boot n3
-    notified closed sent
     all_up
 }
 
@@ -18,47 +18,30 @@ limits '{quarantine_failures: 3}'
 for crash in first second; do
     panic "$crash"
     rejoin
-    is_free n3
+    eventually is_free n3
 done
 panic third
 rejoin
-release
-is_drained n3 'quarantine: 3 failures*'
+eventually is_drained n3 'quarantine: 3 failures*'
 admin nodes release n3 --why repaired >>report.log
 eventually is_free n3
 limits '{quarantine_failures: 0}'
 passed "the third crash quarantines the node, until an operator releases it"
 
-fault n3 2
-admin nodes quarantine n2 --why suspect >>report.log
-panic "not asked for"
-rejoin
-release
-is_free n3
-is_free n2
-fault n3 0
-passed "without the drain setting, conditions and quarantine remove no node"
-
-printf '\xef\xbb\xbf{"drain": true,\r\n"drain_max_percent": 50}\r\n' >schedulers.json
-release
-is_drained n2 'quarantine: *suspect*'
-admin nodes release n2 --why cleared >>report.log
-eventually is_free n2
-passed "the timer's command drains a node whose event has passed"
-
 before_panic
 fault n2 1
 fault n3 2 'bad "sda" $(id) State=DOWN'
 eventually is_drained n3 'check disk: bad sda $(id) State=DOWN'
+next_pass
 before=$(snapshot n3)
-release
+next_pass
 equal "$(snapshot n3)" "$before"
 work_continues
 is_free n2
 passed "a critical condition drains its node and spares its work; a warning does nothing"
 
 panic "while drained"
-release
+next_pass
 is_marked n3 "$incident" "panic: while drained"
 after_panic
 rejoin
@@ -68,9 +51,8 @@ passed "a crash of a drained node marks it, and it is drained again after the bo
 fault other1 2
 eventually is_drained other1 'check disk: broken'
 fault n2 2
-release
+eventually shows 'any(.problems[]; test("next: n2.*allows 2 of 4"))' scheduler status
 is_free n2
-grep -q 'next: n2.*allows 2 of 4' release.log
 fault n3 0
 eventually is_free n3
 eventually is_drained n2 'check disk: broken'
@@ -83,10 +65,10 @@ fault n2 0
 eventually is_free n2
 hold n3
 fault n3 2
-release
+next_pass
 fault n3 0
-release
-is_held n3
+next_pass
+eventually is_held n3
 unhold n3
 passed "an administrator's drain outlasts a condition"
 
@@ -94,33 +76,28 @@ settings '{check: ["/bin/sh", "\(env.PWD)/site check"], check_timeout_ms: 2000}'
 echo 'echo "checked $1 $CLUSTERRAS_NODE"; exit 3' >'site check'
 panic checked
 rejoin
-release
+eventually is_blocked n3 'the check exited with 3'
 grep -q 'checked n3 n3' n[123].log
-grep -q 'the check exited with 3' release.log
 echo 'trap "" TERM; sleep 600' >'site check'
-release
-grep -q 'did not end within 2 s' release.log
+eventually is_blocked n3 'did not end within 2 s'
 is_marked n3 "$incident" "panic: checked"
-passed "neither the channel nor the timer releases a node whose check fails or hangs"
+passed "a node whose check fails or hangs is not released"
 
-for bad in '{"chek": []}@unknown setting "chek"' '{"check": "x"}@check must be' '{"drain": "no"}@drain must be' \
-    '{"drain_max_percent": 0}@from 1 to 100' '{@schedulers.json: ' '@one JSON object'; do
-    echo "${bad%@*}" >schedulers.json
-    refused "${bad#*@}" "$handler" release
-done
-mark n2 999999 2>>mark.log
-is_marked n2 999999 panic
-passed "bad settings stop releases, but not marks"
-
-# Muted, so that only this run acts.
-admin mute add --all --for 10m >>report.log
-settings '{check: ["/bin/sh", "\(env.PWD)/site check"]}'
-echo 'rasctl --credentials cluster/admin nodes quarantine "$CLUSTERRAS_NODE" --why meanwhile' >'site check'
-release
-is_marked n3 "$incident" "panic: checked"
-shows '.nodes[0].quarantined' nodes n3
+# This check passes, but only after it has quarantined the node.
+echo 'rasctl --credentials cluster/admin nodes quarantine "$CLUSTERRAS_NODE" --why meanwhile' >check.new && mv check.new 'site check'
+eventually is_drained n3 'quarantine: *meanwhile*'
+shows '[.done[] | select(.node == "n3" and (.action == "mark" or .action == "release"))][0].action == "mark"' scheduler status
 echo true >'site check'
 admin nodes release n3 --why fine >>report.log
-release
-is_free n3
+eventually is_free n3
 passed "a node that passes its check is released, unless it was quarantined meanwhile"
+
+echo '{"chek": []}' >schedulers.json
+eventually has_problem scheduler_settings
+panic "bad settings"
+rejoin
+next_pass
+is_marked n3 "$incident" "panic: bad settings"
+printf '\xef\xbb\xbf{"drain": true,\r\n"interval_ms": 1000}\r\n' >schedulers.json
+eventually is_free n3
+passed "bad settings stop releases, but not marks"

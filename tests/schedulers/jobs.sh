@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2034,SC2154 # shares variables with suite.sh
 # What the controller does to Slurm's jobs. The kernels are stand-ins; ./x e2e jobs has real ones.
-controller=1 base_settings='{interval_ms: 2000}'
+base_settings='{interval_ms: 2000}'
 rasd_options=(--sources kdump)
 # shellcheck source=tests/schedulers/crashes.sh
 . "$here/crashes.sh"
@@ -20,7 +20,7 @@ holds() { admin audit | grep -c 'hold.*job' || true; }
 # crash NODE JOB
 crash() {
     signed_panic "$1" "/system.slice/slurmstepd.scope/job_$(field "$2" JobID)/step_batch"
-    await_handler "$1"
+    await_mark "$1"
     eventually shows '.running != null' events show "$incident"
 }
 

@@ -94,43 +94,53 @@ start_controllers() {
     spawn kube-scheduler kube-scheduler --kubeconfig=admin.kubeconfig --leader-elect=false --secure-port=0
 }
 
+# plant NODE INCIDENT [OUR-NAME]: the mark for a panic, as release 0.4.0's handler or another cluster writes it.
+plant() {
+    kube patch node "$1" --field-manager=clusterras --type=merge --patch "$(jq -n --arg id "$2" --arg node "${3:-$1}" '{
+        spec: {taints: [{key: "site", effect: "NoSchedule"}, {key: "clusterras/failed", value: $id, effect: "NoSchedule"}]},
+        metadata: {labels: {"clusterras/failed": $node}, annotations: {"clusterras/incident": $id, "clusterras/cause": "panic"}}}')" >>kubectl.log
+}
+
+# This kubectl lets an administrator in between the controller's read and its next write, once the file "race" exists.
+mkdir racing
+install /dev/stdin racing/kubectl <<END
+#!/bin/bash
+PATH='$PATH'
+if [[ \$* == *' patch node n3 '*--type=merge* ]] && rm race 2>/dev/null; then kubectl --kubeconfig=admin.kubeconfig taint node n3 race:NoSchedule; fi
+exec kubectl "\$@"
+END
+PATH=$PWD/racing:$PATH
+
 further_steps() {
-    KUBECONFIG=$PWD/nobody.kubeconfig refused Forbidden mark n1 1
-    KUBECONFIG=$PWD/missing refused "cannot read $PWD/missing" mark n1 1
-    passed "missing permissions and a missing kubeconfig fail the handler"
-
-    kube label node host.example clusterras/node=n1 >>kubectl.log
-    mark n1 1 2>>mark.log
-    mark n1 2 --evict 2>>mark.log
-    equal "$(state host.example)" 'false|site=:NoSchedule|clusterras/failed=2:NoExecute|n1|panic|2'
-    is_free n1
-    release
-    is_free host.example
-    passed "a node is found by its label, a second incident replaces the mark, and --evict taints with NoExecute"
-
-    settings '{cordon: true}'
-    mark n1 3 2>>mark.log
-    equal "$(state host.example)" 'true|site=:NoSchedule|clusterras/failed=3:NoSchedule|n1|panic|3'
+    kube label node host.example clusterras/node=n3 >>kubectl.log
+    settings '{cordon: true, check: ["/bin/false"]}'
+    next_pass
+    plant host.example 1 n3
+    panic again
+    equal "$(state host.example)" "true|site=:NoSchedule|clusterras/failed=$incident:NoSchedule|n3|panic: again|$incident"
+    is_free n3
     settings '{}'
-    release
-    is_free host.example
+    boot n3
+    eventually is_free host.example
+    kube label node host.example clusterras/node- >>kubectl.log
+    all_up
+    passed "a node is found by its label, a second incident replaces the mark, and the cordon setting also cordons"
+
     kube patch node n2 --field-manager=clusterras --type=merge --patch '{"spec": {"unschedulable": true, "taints": [{"key": "site", "effect": "NoSchedule"}]},
         "metadata": {"labels": {"clusterras/drained": "n2", "clusterras/failed": null},
             "annotations": {"clusterras/incident": null, "clusterras/condition": "1", "clusterras/cause": "oops: x"}}}' >>kubectl.log
-    release
-    is_free n2
-    passed "the cordon setting also cordons; that cordon and one of release 0.3.0 are removed"
+    eventually is_free n2
+    passed "a mark that has our cordon but no taint is removed"
 
-    # This kubectl lets an administrator in between the handler's read and its first write.
-    mkdir racing
-    cat >racing/kubectl <<'END'
-#!/bin/bash
-PATH=${PATH#*:}
-if [[ $* == *' patch '* ]] && mkdir raced 2>/dev/null; then kubectl --kubeconfig=admin.kubeconfig taint node n3 race:NoSchedule; fi
-exec kubectl "$@"
-END
-    chmod +x racing/kubectl
-    PATH=$PWD/racing:$PATH mark n3 1 2>>mark.log
-    equal "$(state n3)" 'false|race=:NoSchedule|site=:NoSchedule|clusterras/failed=1:NoSchedule|n3|panic|1'
+    next_pass
+    touch race
+    panic raced
+    equal "$(state n3)" "false|race=:NoSchedule|site=:NoSchedule|clusterras/failed=$incident:NoSchedule|n3|panic: raced|$incident"
     passed "a taint that is added during a mark is kept"
+
+    mv clusterras.kubeconfig moved.kubeconfig
+    eventually shows 'any(.problems[]; contains("put a kubeconfig there"))' scheduler status
+    cp nobody.kubeconfig clusterras.kubeconfig
+    eventually shows 'any(.problems[]; contains("Forbidden"))' scheduler status
+    passed "a missing kubeconfig and missing permissions are shown"
 }

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2034,SC2154 # shares variables with suite.sh
 # What the controller does only in Kubernetes: names with a domain, Node conditions and Events.
-controller=1 base_settings='{interval_ms: 2000}'
+base_settings='{interval_ms: 2000}'
 settings '{}'
 with_checks
 set_up

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2034,SC2154 # shares variables with suite.sh
 # The controller beside Slurm's reboot orders, its own reboots, outages and the dry run.
-controller=1 base_settings='{interval_ms: 1000}'
+base_settings='{interval_ms: 1000}'
 settings '{}'
 with_checks
 touch kmsg

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2034,SC2154 # shares variables with suite.sh
 # What the controller does to pods, with Kubernetes' own controllers. Kubelets and kernels are stand-ins; ./x e2e jobs has a real kernel.
-controller=1 base_settings='{evict: true}'
+base_settings='{evict: true}'
 rasd_options=(--sources kdump)
 # shellcheck source=tests/schedulers/crashes.sh
 . "$here/crashes.sh"
@@ -39,7 +39,7 @@ eventually has_second_pod
 equal "$(kube get pod pinned -o 'jsonpath={.status.phase}{.metadata.deletionTimestamp}')" Pending
 passed "a Job's pod fails with the reason and does not count against it; a pod that tolerates the taint stays"
 
-await_handler n3
+await_mark n3
 eventually shows '.running.name == "default/db-0" and .running.owner == "StatefulSet/db" and .lost_count == 3' events show "$incident"
 has_events() { equal "$(kube get events --field-selector reason=NodeCrashed,involvedObject.kind=Pod -o name | wc -l)" 3; }
 eventually has_events
@@ -61,7 +61,7 @@ kube get node n3 -o json | jq --arg hash "$hash" '.metadata.uid as $node |
         ownerReferences: [{apiVersion: "v1", kind: "Node", name: "n3", uid: $node, controller: true}]}; {})' |
     kube create --validate=false -f - >>kubectl.log
 signed_panic n3 "/kubepods/burstable/pod$hash/0123"
-await_handler n3
+await_mark n3
 eventually shows '.running.name == "default/static-n3" and .lost_count > (.lost | length) and all(.lost[]; .name != "default/static-n3")' events show "$incident"
 shows "[.incidents[].id] == [$incident]" events list --job static-n3
 [[ $(admin events list --job absent 2>&1) == *'skipped 1 with more jobs or pods than an incident lists'* ]]
@@ -76,7 +76,7 @@ start_kubelet n3
 eventually is_free n3
 kube patch clusterrole clusterras --type=json --patch '[{"op": "remove", "path": "/rules/3"}]' >>kubectl.log
 signed_panic n3
-await_handler n3
+await_mark n3
 shows '.lost == null and any(.attachments[]; .summary | test("pods are unknown: .*Forbidden"))' events show "$incident"
 eventually grep -q 'out of service.*left its remaining pods to Kubernetes' n1.log
 passed "with a role that cannot list pods, the node is still marked and evicted, and the incident says why it has no list"

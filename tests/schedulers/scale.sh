@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2016,SC2034,SC2154 # shares variables with suite.sh
 # The controller beside 2,000 other nodes, which exist only in the scheduler. The cap in a storm is a unit test.
-controller=1 synthetic=2000
+synthetic=2000
 with_checks
 set_up
 start_cluster
@@ -15,7 +15,4 @@ boot n3
 eventually is_free n3
 fault n2 2
 eventually is_drained n2 'check disk: broken'
-TIMEFORMAT="     reading every node and planning: %1R s, %1U s of user CPU"
-CLUSTERRAS_SCHEDULER_CONFIG=$PWD/schedulers.json
-time admin scheduler release "$scheduler" --dry-run 2>>release.log
 passed "nodes are marked, released and drained in a scheduler of 2,000 nodes"

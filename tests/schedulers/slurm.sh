@@ -86,29 +86,36 @@ after_rejoin() {
     eventually job_is COMPLETED
 }
 
+# plant NODE INCIDENT: the mark for a panic, as release 0.4.0's handler or another cluster writes it.
+plant() {
+    scontrol update "NodeName=${1/#n1/N1}" State=DOWN "Reason=ClusterRas incident $2: [$(printf 'incident %s: panic' "$2" | sha256sum | head -c 6)] panic"
+}
+
 further_steps() {
-    mark n1 1 2>>mark.log
-    kind=KernelReboot mark n1 2 2>>mark.log
-    is_marked n1 2 reboot
+    settings '{check: ["/bin/false"]}'
+    next_pass
+    plant n3 1
+    panic again
+    is_marked n3 "$incident" 'panic: again'
     passed "a second incident replaces the mark"
 
-    release
-    is_free n1
-    passed "a node whose name Slurm writes in upper case is marked and released"
-
-    scontrol update NodeName=N1 State=POWER_DOWN
-    eventually state_matches n1 'idle%|none'
-    kind=KernelReboot mark n1 3 2>>mark.log
-    kind=Silent mark n1 4 2>>mark.log
-    state_matches n1 'idle%|none'
-    passed "a node that power saving shuts down is not marked"
-
-    # n2 still has the mark of an incident that never closes.
+    # n2 and other1 still have their marks.
+    settings '{}'
     scontrol update NodeName=n2,other1 State=POWER_DOWN
-    eventually state_matches other1 'down%|ClusterRas incident 1: *'
-    eventually state_matches n2 'down%|ClusterRas incident 999999: panic'
-    release
-    state_matches n2 'idle[%~]|none'
-    state_matches other1 'down%|ClusterRas incident 1: *'
+    eventually state_matches n2 'idle[%~]|none'
+    next_pass
+    state_matches other1 'down[%~]|ClusterRas incident 1: *'
     passed "a marked node of this cluster is released once power saving has shut it down"
+
+    boot n3
+    all_up
+    eventually is_free n3
+    scontrol update NodeName=n3 State=POWER_DOWN
+    eventually state_matches n3 'idle%|none'
+    rasctl --topology cluster/n3/topology.json --node n3 report reboot --message 'systemd: poweroff' &>>report.log
+    stop n3
+    eventually shows '.nodes[0].open_incident != null' nodes n3
+    next_pass
+    state_matches n3 'idle%|none'
+    passed "a node that power saving shuts down is not marked, so Slurm can start it again"
 }

@@ -3,7 +3,6 @@
 set -Eeuo pipefail
 (($$ == 1)) || { echo "start this with ./x e2e schedulers, which gives it private namespaces" >&2 && exit 2; }
 here=$(dirname "${BASH_SOURCE[0]}") scheduler=$1
-handler=$HOME/libexec/clusterras/$scheduler
 declare -A pids
 rasd_options=()
 export CLUSTERRAS_SCHEDULER_CONFIG=$PWD/schedulers.json
@@ -29,28 +28,11 @@ eventually() {
     done
 }
 
-# refused TEXT COMMAND...
-refused() {
-    if "${@:2}" 2>last.log; then echo "succeeded: ${*:2}" >&2 && return 1; fi
-    grep -qF -- "$1" last.log || { cat last.log >&2 && return 1; }
-}
-
 admin() { rasctl --credentials cluster/admin "$@"; }
 shows() { equal "$(admin "${@:2}" --json | jq "$1")" true; }
-timer() { CLUSTERRAS_TOPOLOGY=$PWD/cluster/n1/topology.json "$handler" release; }
-release() { if [[ -n ${controller-} ]]; then next_pass; else timer 2>>release.log; fi; }
 newest() { admin events list --victim "$1" --kind panic --kind silent --count 1 --json | jq -e '(.incidents // [.])[0].id'; }
-handled() {
-    eventually shows '.handler_results[0].outcome == "done" or any(.attachments[]; .name == "scheduler-mark")' events show "$incident"
-}
-notified() { eventually shows "any(.notices[]; .moment == \"$1\" and .stage == \"$2\")" events show "$incident"; }
+handled() { eventually shows 'any(.attachments[]; .name == "scheduler-mark")' events show "$incident"; }
 all_up() { eventually shows 'all(.members[]; .health == "up" and .voter and .open_incident == null)' status --node n1; }
-
-# mark NODE INCIDENT [OPTION]: as rasd calls it.
-mark() {
-    CLUSTERRAS_TOPOLOGY=$PWD/cluster/n1/topology.json CLUSTERRAS_VICTIM=$1 CLUSTERRAS_INCIDENT=$2 CLUSTERRAS_KIND=${kind:-Panic} \
-        "$handler" mark "${@:3}"
-}
 
 settings() { jq -n "${base_settings:-"{}"} + $1" >settings.new && mv settings.new schedulers.json; }
 
@@ -87,10 +69,15 @@ start() {
         rasd --config "cluster/$1/rasd.json" --boot-id-file "cluster/$1/boot-id" "${rasd_options[@]}"
 }
 
-panic() {
+# crash MESSAGE: n3 panics. panic also waits for its mark.
+crash() {
     rasctl --topology cluster/n3/topology.json --node n3 report panic --message "$1" &>>report.log
     stop n3
     incident=$(newest n3)
+}
+
+panic() {
+    crash "$1"
     handled
 }
 
@@ -118,32 +105,19 @@ next_pass() {
     for _ in 1 2; do eventually shows ".planned_unix_ms > $(date +%s%3N)" scheduler status; done
 }
 
-# The manual's JSON blocks are the controller's option, and then the handler and the channel.
-manual() { sed -n '/^```json/,/^```/{/^```/!p}' "$here/../../docs/guides/schedulers.md" | jq -s "$@"; }
-
-# A part may set controller=1, and jq filters: manual_filter for [rasd.json, notifications.json], and node_filter for the file of each $node.
+# A part may set node_filter, a jq filter for the file of each $node.
 start_cluster() {
     local node
     jq -n '{version: 1, cluster: "lab", timing: {profile: "calm"},
         nodes: [range(1; 4) | {name: "n\(.)", addresses: ["127.0.0.1\(.)"]}]}' >topology.json
     rasctl init --topology topology.json >init.log
-    if [[ -n ${controller-} ]]; then
-        manual --arg scheduler "$scheduler" '[map(select(.scheduler))[0] | .scheduler = $scheduler]'
-    else
-        # Plus the optional kind "silent", and time for a busy machine.
-        manual --arg handler "$handler" 'map(select(.handlers or .channels)) |
-            .[1].channels[0].timeout_ms = 80000 | .[0].handlers[0].deadline_ms = 80000 |
-            (.[0].handlers[0], .[1].channels[0]) |= (.command[0] = $handler | .events = (.events + ["silent"] | unique))'
-    fi | jq "${manual_filter:-.}" >manual.json
     for node in n1 n2 n3; do
-        jq '.[1]' manual.json >"cluster/$node/notifications.json"
-        jq -s '.[0] + .[1][0] + {data: "data"} | del(.sources)' "cluster/$node/rasd.json" manual.json |
+        jq --arg scheduler "$scheduler" '. + {scheduler: $scheduler, data: "data"} | del(.sources)' "cluster/$node/rasd.json" |
             jq --arg node "$node" "${node_filter:-.}" >node.json
         mv node.json "cluster/$node/rasd.json"
         boot "$node"
     done
     all_up
-    [[ -n ${controller-} ]] || eventually shows '.handlers | length == 1' status
 }
 
 # shellcheck source=/dev/null

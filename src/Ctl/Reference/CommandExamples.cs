@@ -30,8 +30,6 @@ internal static class CommandExamples
         ("rasctl console tail n03 -f", "watch it boot"),
         ("rasctl console attach n03 --why \"stuck in fsck\"", "open an audited session"),
         ("rasctl scheduler status", "why is that node still drained?"),
-        ("rasctl scheduler mark kubernetes --evict", "what the kubernetes handler runs"),
-        ("rasctl scheduler release slurm --dry-run", "what the timer would do now"),
         ("rasctl power status n03", "ask its BMC"),
         ("rasctl power is-off n03", "before starting its work elsewhere"),
         ("rasctl power vouch n03 bmc --why checked", "if rasd cannot verify it"),

@@ -5,26 +5,32 @@ using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Schedulers;
 
-/// <summary><c>rasctl scheduler status|mark|release</c>.</summary>
+/// <summary><c>rasctl scheduler status</c>.</summary>
 internal sealed class SchedulerCommands(AskingOptions asking, Surroundings surroundings)
 {
     private const int DoneShown = 20;
 
     public Command Create() =>
-        new("scheduler", "Inspect the controller for Slurm and Kubernetes, or run its handlers.")
+        new("scheduler", "Inspect the controller for Slurm and Kubernetes.")
         {
             CreateStatus(),
-            CreateHandler(
-                new("mark", "As a handler: take the failed node out of the scheduler."),
-                new("--evict") { Description = "Also move its pods, once it is proven dead" },
-                static (handler, evicts, stop) => handler.MarkAsync(evicts, stop)
-            ),
-            CreateHandler(
-                new("release", "Without the controller: drain unhealthy nodes and return recovered ones, once."),
-                new("--dry-run") { Description = "Only print what it would do, and what it cannot" },
-                static (handler, isDryRun, stop) => handler.ReleaseAsync(isDryRun, stop)
-            ),
+            CreateRemoved("mark"),
+            CreateRemoved("release"),
         };
+
+    /// <summary>A site's copy of a removed handler's script still calls these.</summary>
+    private static Command CreateRemoved(string name)
+    {
+        var command = new Command(name) { new Argument<string[]>("ARGUMENTS") };
+        command.Hidden = true;
+        command.SetAction(
+            int (_) =>
+                throw RefusedException.Usage(
+                    $"scheduler {name} has been removed. Set \"scheduler\": \"slurm\" or \"kubernetes\" in rasd.json on every server, and remove the handler, channel or timer that runs this command."
+                )
+        );
+        return command;
+    }
 
     private static void Write(Page page, SchedulerStatus status)
     {
@@ -114,7 +120,9 @@ internal sealed class SchedulerCommands(AskingOptions asking, Surroundings surro
         command.SetAction(
             async (parsed, stop) =>
             {
-                using var asked = await ConnectAsync(parsed, stop).ConfigureAwait(false);
+                using var asked = await Reach
+                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
+                    .ConfigureAwait(false);
                 var client = new Scheduler.SchedulerClient(asked.Channel);
                 var status = await asked
                     .CallAsync(
@@ -138,33 +146,4 @@ internal sealed class SchedulerCommands(AskingOptions asking, Surroundings surro
         );
         return command;
     }
-
-    private Command CreateHandler(
-        Command command,
-        Option<bool> flag,
-        Func<SchedulerHandler, bool, CancellationToken, Task<int>> run
-    )
-    {
-        var scheduler = new Argument<string>("SCHEDULER") { Description = "The scheduler" };
-        scheduler.AcceptOnlyFromAmong("slurm", "kubernetes");
-        command.Add(scheduler);
-        command.Add(flag);
-        command.SetAction(
-            (parsed, stop) =>
-            {
-                var (name, isSet) = (parsed.GetRequiredValue(scheduler), parsed.GetValue(flag));
-                if (isSet && (name, flag.Name) == ("slurm", "--evict"))
-                {
-                    throw RefusedException.Usage("--evict is for kubernetes; Slurm always ends a failed node's jobs.");
-                }
-
-                var trigger = new HandlerEvent(Environment.GetEnvironmentVariable);
-                return run(new(name, trigger, limit => ConnectAsync(parsed, limit), surroundings.Error), isSet, stop);
-            }
-        );
-        return command;
-    }
-
-    private Task<ReachedNode> ConnectAsync(ParseResult parsed, CancellationToken stop) =>
-        Reach.AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop);
 }

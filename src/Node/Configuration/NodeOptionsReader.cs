@@ -56,7 +56,7 @@ internal static class NodeOptionsReader
             Etcd = settings.Etcd,
             IsInsecure = values.Get(CoreOptions.Insecure),
             ConsoleHosts = values.Get(CoreOptions.ConsoleHosts),
-            Handlers = [.. values.Get(CoreOptions.Handlers).Select(HandlerOf)],
+            Handlers = [.. settings.Handlers.Select(HandlerOf)],
             Channels = channels,
             Serial = settings.Serial,
             Scheduler = settings.Scheduler,

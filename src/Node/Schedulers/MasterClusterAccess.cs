@@ -17,7 +17,7 @@ internal sealed class MasterClusterAccess(
     StatusView view,
     DeathQuestions deaths,
     SerialConsolesService consoles
-) : IDeathEvidence, IStepJournal
+) : IClusterState
 {
     private static long Now => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 

@@ -21,7 +21,7 @@ internal sealed class SchedulerController : IDisposable
     private readonly IScheduler scheduler;
     private readonly Reconciler reconciler;
     private readonly TimeProvider time = TimeProvider.System;
-    private volatile SchedulerSettings settings = SchedulerSettings.OfController;
+    private volatile SchedulerSettings settings = new();
 
     public SchedulerController(
         SchedulerOptions options,
@@ -146,7 +146,7 @@ internal sealed class SchedulerController : IDisposable
         try
         {
             settings = await BlockingCall
-                .StartAsync(() => SchedulerSettings.OfController.Read(options.SettingsPath))
+                .StartAsync(() => SchedulerSettings.Read(options.SettingsPath))
                 .WaitAsync(stop)
                 .ConfigureAwait(false);
             board.NoteSettings(null);

@@ -1,3 +1,4 @@
+using ClusterRas.Fabric;
 using Grpc.Core;
 
 namespace ClusterRas.Node.Schedulers;
@@ -9,7 +10,7 @@ internal static class SchedulerRegistration
     /// <summary>The API on every server; the controller where it is configured.</summary>
     public static IServiceCollection AddScheduler(this IServiceCollection services, NodeOptions options)
     {
-        services.AddSingleton<SchedulerService>();
+        services.AddSingleton<SchedulerService>().AddProblemSource(_ => _ => RemovedHandlerProblems(options));
         if (options.Scheduler is not { } scheduler)
         {
             return services;
@@ -33,6 +34,19 @@ internal static class SchedulerRegistration
                 (provider, stop) => provider.GetRequiredService<SchedulerController>().MarkFailuresAsync(stop)
             );
     }
+
+    private static IEnumerable<HealthProblem> RemovedHandlerProblems(NodeOptions options) =>
+        options
+            .TopologyWarnings.Where(static warning => warning.Code == TopologyProblemCode.RemovedHandler)
+            .Take(1)
+            .Select(warning =>
+                HealthProblem.Warning(
+                    "scheduler_handler_removed",
+                    options.Node.Name,
+                    $"{options.Node.Name}: {warning.Found}",
+                    $"set {warning.Expected}; {warning.Advice}"
+                )
+            );
 
     // A master without the option does nothing, and cannot know that it should.
     private static async Task CompareWithMasterAsync(IServiceProvider provider, CancellationToken stop)

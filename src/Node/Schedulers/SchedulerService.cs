@@ -27,22 +27,14 @@ internal sealed class SchedulerService(StatusFeed feed, PeerChannels peers, Sche
             throw new RpcException(new(StatusCode.FailedPrecondition, "this node knows of no master"));
         }
 
-        try
-        {
-            return await peers
-                .CallAsync(
-                    master,
-                    static (channel, call) =>
-                        new V1.Scheduler.SchedulerClient(channel).GetSchedulerAsync(new() { Forwarded = true }, call),
-                    Timeout,
-                    stop
-                )
-                .ConfigureAwait(false);
-        }
-        catch (RpcException error) when (error.StatusCode is StatusCode.Unimplemented or StatusCode.PermissionDenied)
-        {
-            // Its release has no controller.
-            return new() { NodeName = status.Nodes.NameOf(master) };
-        }
+        return await peers
+            .CallAsync(
+                master,
+                static (channel, call) =>
+                    new V1.Scheduler.SchedulerClient(channel).GetSchedulerAsync(new() { Forwarded = true }, call),
+                Timeout,
+                stop
+            )
+            .ConfigureAwait(false);
     }
 }

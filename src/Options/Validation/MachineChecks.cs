@@ -38,9 +38,7 @@ internal static class MachineChecks
             values.RefuseHere(CoreOptions.SentryRoot, $"\"{values.Get(CoreOptions.SentryRoot)}\" is not a directory");
         }
 
-        foreach (
-            var (name, program) in values.Get(CoreOptions.Handlers).Select(one => (one.Name.Value, one.Command[0]))
-        )
+        foreach (var (name, program) in settings.Handlers.Select(one => (one.Name.Value, one.Command[0])))
         {
             if (!File.Exists(program.Value))
             {

@@ -28,11 +28,16 @@ internal sealed class RasdSettings
         Serial = SerialConsoleOptions.Read(Values);
         Scheduler = SchedulerOptions.Read(Values);
         Machines = MachineOptions.Read(Values, Topology);
+        Handlers = Values.Get(CoreOptions.Handlers).RemoveAll(one => WarnIfRemoved("handler", one.Name, one.Command));
         Notifications = ReadNamedFile(
             CoreOptions.Notifications,
             (bytes, path) => NotificationFileReader.Read(bytes, path),
             new([])
         );
+        Notifications = Notifications with
+        {
+            Channels = Notifications.Channels.RemoveAll(one => WarnIfRemoved("channel", one.Name, one.Command)),
+        };
         KernelLogs = new(
             ReadNamedFile(KernelLogOptions.KernelLogRules, (bytes, path) => SiteRuleFile.Read(bytes, path), []),
             NetconsoleSettings.Read(Values),
@@ -85,6 +90,8 @@ internal sealed class RasdSettings
 
     public MachineOptions Machines { get; }
 
+    public ImmutableArray<HandlerSetting> Handlers { get; }
+
     public NotificationFile Notifications { get; }
 
     public KernelLogSettings KernelLogs { get; }
@@ -112,6 +119,17 @@ internal sealed class RasdSettings
             { Code: NeedsFlag or CheckOnNode } => $"{problem.Path}:{problem.Line}: {text}",
             _ => problem.ToString(),
         };
+    }
+
+    private bool WarnIfRemoved(string subject, Said<string> name, ImmutableArray<Said<string>> command)
+    {
+        if (RemovedHandlers.Find(subject, name, command) is not { } warning)
+        {
+            return false;
+        }
+
+        Warnings = Warnings.Add(warning);
+        return true;
     }
 
     private Topology? ReadTopology()
@@ -172,7 +190,7 @@ internal sealed class RasdSettings
         {
             Node = Values.TextOf(CoreOptions.Node),
             Listen = Values.Get(CoreOptions.Listen),
-            Handlers = Values.IsFlag(CoreOptions.Handlers) ? [] : Values.Get(CoreOptions.Handlers),
+            Handlers = Values.IsFlag(CoreOptions.Handlers) ? [] : Handlers,
         };
         var found = NodeFileRule.Check(effective, topology, TopologyPath!);
         Warnings = Warnings.AddRange(found.Where(problem => problem.Severity < TopologySeverity.Error));

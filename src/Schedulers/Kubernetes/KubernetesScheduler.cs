@@ -10,20 +10,6 @@ internal sealed class KubernetesScheduler(Client kubectl) : IScheduler
 
     public Task<IReadOnlyList<SchedulerNode>> ListAsync(CancellationToken stop) => GetAsync([], false, stop);
 
-    public async Task<IReadOnlyList<SchedulerNode>> SearchAsync(string node, CancellationToken stop)
-    {
-        var labelled = await GetAsync([$"--selector={KubernetesNode.AliasLabel}={node}"], false, stop)
-            .ConfigureAwait(false);
-        if (labelled.Count > 0)
-        {
-            return labelled;
-        }
-
-        return await ReadAsync(node, stop).ConfigureAwait(false) is { Alias: null } exact
-            ? [exact]
-            : await ListAsync(stop).ConfigureAwait(false);
-    }
-
     public async Task<SchedulerNode?> ReadAsync(string name, CancellationToken stop) =>
         await GetAsync([$"--field-selector=metadata.name={name}"], true, stop).ConfigureAwait(false) is [var node]
             ? node
@@ -117,7 +103,7 @@ internal sealed class KubernetesScheduler(Client kubectl) : IScheduler
         }
         catch (SchedulerException error) when (error.Message.Contains("(Conflict)", StringComparison.Ordinal))
         {
-            throw new SchedulerException(error.Message, Trouble.Conflict);
+            throw new SchedulerException(error.Message) { IsConflict = true };
         }
     }
 

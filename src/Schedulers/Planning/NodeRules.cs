@@ -107,7 +107,7 @@ internal sealed class NodeRules
 
         if (faults.Exists(static fault => fault.IsQuarantine))
         {
-            return settings.Drain || settings.IsController ? Drain() : null;
+            return Drain();
         }
 
         // A node that is off cannot clear its conditions, and would never be started again.
@@ -141,7 +141,7 @@ internal sealed class NodeRules
     private Step? Reboot(Step drain)
     {
         var wouldHelp = faults.TrueForAll(static fault => fault is { ClearsOnReboot: true, IsQuarantine: false });
-        if (!settings.IsController || settings.RebootsPerHour == 0 || !wouldHelp || !target.CanReboot)
+        if (settings.RebootsPerHour == 0 || !wouldHelp || !target.CanReboot)
         {
             return null;
         }
@@ -198,9 +198,7 @@ internal sealed class NodeRules
     }
 
     private Step? Hold() =>
-        settings is { IsController: true, HoldSuspects: true }
-        && node.Crash is { } crash
-        && node.FindSuspect() is { } job
+        settings.HoldSuspects && node.Crash is { } crash && node.FindSuspect() is { } job
             ? Step(StepKind.Hold, crash.Incident, $"job {job.Family()!.Id} is a repeat suspect") with
             {
                 Suspect = job,
@@ -209,7 +207,7 @@ internal sealed class NodeRules
 
     // After the mark, which lists the pods.
     private Step? Announcement() =>
-        settings.IsController && target.Published is not null && node.Crash is { } crash && main?.Kind != StepKind.Mark
+        target.Published is not null && node.Crash is { } crash && main?.Kind != StepKind.Mark
             ? Step(StepKind.Announce, crash.Incident, crash.Text) with
             {
                 Lost = settings.TellJobs ? crash.Lost : null,
@@ -218,7 +216,7 @@ internal sealed class NodeRules
 
     private Step? Publication()
     {
-        if (!settings.IsController || target.Published is not { } published)
+        if (target.Published is not { } published)
         {
             return null;
         }

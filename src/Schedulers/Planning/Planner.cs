@@ -45,8 +45,6 @@ internal static class Planner
         }
 
         var cap = Math.Max(1, joined * settings.DrainMaxPercent / 100);
-
-        // Handlers on several servers share no lock. They keep to the cap because all fill it in the order of the log.
         var capped = steps
             .Where(static step => step.QueuedSince is not null)
             .OrderBy(static step => step.QueuedSince)

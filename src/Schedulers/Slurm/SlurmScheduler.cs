@@ -6,11 +6,6 @@ internal sealed class SlurmScheduler(Client scontrol) : IScheduler
     public async Task<IReadOnlyList<SchedulerNode>> ListAsync(CancellationToken stop) =>
         SlurmNode.Parse(await RunAsync(["--all", "show", "nodes"], stop).ConfigureAwait(false));
 
-    public async Task<IReadOnlyList<SchedulerNode>> SearchAsync(string node, CancellationToken stop) =>
-        await ReadAsync(node, stop).ConfigureAwait(false) is { } exact
-            ? [exact]
-            : await ListAsync(stop).ConfigureAwait(false);
-
     public async Task<SchedulerNode?> ReadAsync(string name, CancellationToken stop)
     {
         try
@@ -73,7 +68,7 @@ internal sealed class SlurmScheduler(Client scontrol) : IScheduler
         }
         catch (SchedulerException error) when (error.Message.Contains("Invalid node state", StringComparison.Ordinal))
         {
-            throw new SchedulerException(error.Message, Trouble.Conflict);
+            throw new SchedulerException(error.Message) { IsConflict = true };
         }
     }
 

@@ -116,14 +116,14 @@ internal sealed class CasualtyFinder
     public void Forget(ulong incident) => unrecorded.TryRemove(incident, out _);
 
     /// <summary>Offers each incident the workloads that its list leaves out, until it knows which one was running.</summary>
-    public async Task NameRunningAsync(IStepJournal journal, CancellationToken stop)
+    public async Task NameRunningAsync(IClusterState cluster, CancellationToken stop)
     {
         Expire(unlisted);
         await Task.WhenAll(unlisted.Select(OfferAsync)).ConfigureAwait(false);
 
         async Task OfferAsync(KeyValuePair<ulong, (Workload[] Workloads, long At)> entry)
         {
-            if (await journal.NameRunningAsync(entry.Key, entry.Value.Workloads, stop).ConfigureAwait(false))
+            if (await cluster.NameRunningAsync(entry.Key, entry.Value.Workloads, stop).ConfigureAwait(false))
             {
                 unlisted.TryRemove(entry);
             }

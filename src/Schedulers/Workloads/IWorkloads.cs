@@ -18,7 +18,7 @@ internal record Tenant(Workload Workload)
     public bool HasUnreadableComment { get; init; }
 }
 
-/// <summary>The jobs or pods of a scheduler. Only the controller touches them. Failures are a <see cref="SchedulerException"/>.</summary>
+/// <summary>The jobs or pods of a scheduler. Failures are a <see cref="SchedulerException"/>.</summary>
 internal interface IWorkloads
 {
     /// <summary>By node. The number of calls to the scheduler does not grow with that of the nodes.</summary>

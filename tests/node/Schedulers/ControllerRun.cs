@@ -1,9 +1,10 @@
 using ClusterRas.Schedulers;
+using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Tests.Schedulers;
 
 /// <summary>One seeded history of faults, orders, failovers and failed commands. Every write is judged as it happens.</summary>
-internal sealed class ControllerRun : IStepJournal, IDisposable
+internal sealed class ControllerRun : IClusterState, IWorkloads, IDisposable
 {
     private const int NodeCount = 6;
     private const int Cap = 2;
@@ -29,8 +30,8 @@ internal sealed class ControllerRun : IStepJournal, IDisposable
         var names = nodes.Select(node => node.Name);
         model = isSlurm ? new ModelSlurm(names) : new ModelKubernetes(names);
         scheduler = model.Adapt((arguments, input, _) => Task.FromResult(RunCommand(arguments, input)));
-        runner = new(scheduler, this);
-        settings = SchedulerSettings.OfController with { DrainMaxPercent = 34, RebootsPerHour = RebootBudget };
+        runner = new(scheduler, this, this);
+        settings = new() { DrainMaxPercent = 34, RebootsPerHour = RebootBudget };
     }
 
     public List<string> History { get; } = [];
@@ -81,6 +82,18 @@ internal sealed class ControllerRun : IStepJournal, IDisposable
         var snapshot = new ClusterSnapshot(index, 0, [.. nodes.Where(one => (node ?? one.Name) == one.Name)]);
         return Task.FromResult(IsUnlucky() ? null : snapshot with { RecentReboots = claims });
     }
+
+    public Task<ILookup<string, Tenant>> ListAsync(IReadOnlySet<string> nodes, CancellationToken stop) =>
+        Task.FromResult(Array.Empty<Tenant>().ToLookup(_ => ""));
+
+    public Task<V1.Incident> ReadIncidentAsync(ulong incident, CancellationToken stop) =>
+        throw new NotSupportedException();
+
+    public Task<V1.ConfirmDeathReply> ConfirmDeathAsync(string node, TimeSpan maxAge, CancellationToken stop) =>
+        throw new NotSupportedException();
+
+    public Task<V1.PowerReading> ReadPowerAsync(string node, CancellationToken stop) =>
+        throw new NotSupportedException();
 
     public Task BeginHoldAsync(Step hold, CancellationToken stop) => throw new NotSupportedException();
 

@@ -9,7 +9,7 @@ public sealed class SchedulerTests : IDisposable
 {
     private static readonly NodeCondition Oops = new(5, "oops", "oops: x", IsCritical: true) { ClearsOnReboot = true };
     private static readonly ClusterNode Healthy = new("n1", Presence.Running);
-    private static readonly SchedulerSettings Settings = SchedulerSettings.OfController with { RebootsPerHour = 1 };
+    private static readonly SchedulerSettings Settings = new() { RebootsPerHour = 1 };
 
     private readonly string file = Path.GetTempFileName();
 
@@ -136,6 +136,23 @@ public sealed class SchedulerTests : IDisposable
     }
 
     [Fact]
+    public void WithoutTheDrainSetting_OnlyAQuarantineDrains()
+    {
+        ClusterNode[] nodes =
+        [
+            Healthy with
+            {
+                Conditions = [Oops],
+            },
+            new("n2", Presence.Running) { Conditions = [new(6, "quarantine", "q", true)] },
+        ];
+
+        var plan = Planner.Make(new(100, 0, nodes), [new("n1"), new("n2")], new() { Drain = false });
+
+        plan.Steps.Select(step => $"{step.Action} {step.Name}").ShouldBe(["drain n2"]);
+    }
+
+    [Fact]
     public void ANodeThatHasBootedSinceItsFailure_IsNotMarked()
     {
         Actions(Failed(FailureKind.Panic), Slurm("MIXED", "", bootTime: 999)).ShouldBe("mark");
@@ -220,7 +237,7 @@ public sealed class SchedulerTests : IDisposable
     [Fact]
     public void TheSettingsOfRelease030_AreAllRead()
     {
-        var read = SchedulerSettings.OfHandlers.Read(
+        var read = SchedulerSettings.Read(
             Path.Combine(Beds.Core.Programs.Root, "tests/fixtures/0.3.0/schedulers.json")
         );
 
@@ -236,12 +253,15 @@ public sealed class SchedulerTests : IDisposable
     [InlineData("{\"chek\": []}", "unknown setting \"chek\"")]
     [InlineData("{\"check\": [\"relative\"]}", "an absolute path")]
     [InlineData("\uFEFF{\"mark\": [\"oom\"]} \r\n", "use panic, reboot or silent")]
+    [InlineData("{\"check\": \"x\"}", "check must be")]
+    [InlineData("{\"drain\": \"no\"}", "drain must be")]
+    [InlineData("{\"drain_max_percent\": 0}", "from 1 to 100")]
     [InlineData("{\"reboots_per_hour\": 1.5}", "a whole number from 0 to 1000")]
     public void BadSettings_AreRefused_WithTheFileAndTheFault(string text, string fault)
     {
         File.WriteAllText(file, text);
 
-        var error = Should.Throw<SchedulerException>(() => Settings.Read(file));
+        var error = Should.Throw<SchedulerException>(() => SchedulerSettings.Read(file));
 
         error.Message.ShouldStartWith(file);
         error.Message.ShouldContain(fault);
