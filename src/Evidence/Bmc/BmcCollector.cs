@@ -24,12 +24,13 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
     private static readonly TimeSpan OffIsCauseWithin = TimeSpan.FromMinutes(10);
 
     private readonly Dictionary<IncidentId, (int Reads, Instant At)> pending = [];
-    private readonly NodeJobs jobs = new(JobsMax);
 
     /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         var book = IncidentBook.Empty;
+        var jobs = new NodeJobs(JobsMax);
+        pending.Clear();
         while (true)
         {
             var view = await sink.ViewAsync(stop).ConfigureAwait(false);
@@ -49,7 +50,7 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
                 var id in pending.OrderBy(static pair => pair.Value.Reads).Select(static pair => pair.Key).ToList()
             )
             {
-                Consider(view, id, stop);
+                Consider(jobs, view, id, stop);
             }
 
             await jobs.NextRoundAsync(stop).ConfigureAwait(false);
@@ -72,7 +73,7 @@ public sealed class BmcCollector(IEvidenceSink sink, BmcMonitor monitor, PowerAg
         };
     }
 
-    private void Consider(ClusterView view, IncidentId id, CancellationToken stop)
+    private void Consider(NodeJobs jobs, ClusterView view, IncidentId id, CancellationToken stop)
     {
         if (
             !view.Book.Incidents.TryGetValue(id, out var incident)

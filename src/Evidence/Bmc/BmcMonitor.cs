@@ -17,7 +17,6 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
     private static readonly TimeSpan IntervalPerBmc = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<NodeId, Watched> watched = new();
-    private readonly NodeJobs jobs = new(JobsMax);
     private volatile string? problem;
     private volatile BmcFindings findings = new([], [], []);
     private volatile SystemUuids uuids = new([]);
@@ -45,6 +44,7 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
     {
         (BmcInventory? Inventory, INodeDirectory? Nodes, Instant At) read = default;
         var reported = 0;
+        var jobs = new NodeJobs(JobsMax);
         while (true)
         {
             var view = await sink.ViewAsync(stop).ConfigureAwait(false);
@@ -63,7 +63,7 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
             var (working, isBusy) = (0, false);
             foreach (var (node, one) in watched)
             {
-                Advance(view, read.Inventory, one, stop);
+                Advance(jobs, view, read.Inventory, one, stop);
                 working += one is { Confirmed.IsOn: true, Error: null } ? 1 : 0;
                 isBusy |= jobs.IsRunning(node);
             }
@@ -199,7 +199,7 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
         }
     }
 
-    private void Advance(ClusterView view, BmcInventory inventory, Watched one, CancellationToken stop)
+    private void Advance(NodeJobs jobs, ClusterView view, BmcInventory inventory, Watched one, CancellationToken stop)
     {
         var node = one.Node.Id;
         if (jobs.IsRunning(node) || view.HealthyBoot(node) is not { } boot)
@@ -240,6 +240,9 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
     private async Task TestAsync(BmcInventory inventory, Watched one, BootId boot, CancellationToken stop)
     {
         var interval = Math.Max(IntervalMin.TotalSeconds, IntervalPerBmc.TotalSeconds * watched.Count);
+
+        // Until the test succeeds. Retries slow down, because BMCs lock accounts after failed logins.
+        one.Wait = TimeSpan.FromSeconds(Math.Min(interval, Math.Pow(30, one.Failures)));
         try
         {
             var bmc = inventory.Get(one.Node);
@@ -259,8 +262,7 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
         }
         catch (IOException error)
         {
-            // One lost packet is no problem. Retries slow down, because BMCs lock accounts after failed logins.
-            one.Wait = TimeSpan.FromSeconds(Math.Min(interval, Math.Pow(30, one.Failures)));
+            // One lost packet is no problem.
             one.Error = ++one.Failures > 1 ? error.Message : null;
         }
     }

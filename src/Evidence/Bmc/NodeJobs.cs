@@ -3,6 +3,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Evidence.Bmc;
 
 /// <summary>Runs a bounded number of jobs, at most one per node, for a loop that polls once a second.</summary>
+/// <remarks>Create one for each run of the loop: the jobs of a failed run are cancelled, and would fail the next.</remarks>
 internal sealed class NodeJobs(int limit)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);

@@ -32,7 +32,6 @@ internal sealed class ConsoleVerifier(
     private static readonly TimeSpan HeartbeatPoll = TimeSpan.FromMilliseconds(200);
 
     private readonly ConcurrentDictionary<NodeId, Watched> watched = new();
-    private readonly NodeJobs jobs = new(JobsMax);
     private volatile NodeFinding[] unverified = [];
 
     /// <summary>The consoles that the hang policy cannot rely on.</summary>
@@ -40,6 +39,7 @@ internal sealed class ConsoleVerifier(
 
     public async Task RunAsync(CancellationToken stop)
     {
+        var jobs = new NodeJobs(JobsMax);
         while (true)
         {
             var view = await sink.ViewAsync(stop).ConfigureAwait(false);
@@ -52,7 +52,7 @@ internal sealed class ConsoleVerifier(
             foreach (var node in view.Nodes.Nodes.Where(node => node.Id != view.Node))
             {
                 var one = watched.GetOrAdd(node.Id, _ => new() { ProbedAt = view.At });
-                Advance(view, node, one, stop);
+                Advance(jobs, view, node, one, stop);
                 if (DoubtToShow(view, node.Id, one) is { } doubt)
                 {
                     findings.Add(new(node.Name, doubt));
@@ -78,7 +78,7 @@ internal sealed class ConsoleVerifier(
             : one.Error ?? $"{port.Location}: {doubt}";
     }
 
-    private void Advance(ClusterView view, TopologyNode node, Watched one, CancellationToken stop)
+    private void Advance(NodeJobs jobs, ClusterView view, TopologyNode node, Watched one, CancellationToken stop)
     {
         if (view.Book.FeatureLevel < FeatureLevels.Inventory || view.HealthyBoot(node.Id) is not { } boot)
         {
@@ -103,6 +103,8 @@ internal sealed class ConsoleVerifier(
 
     private async Task TryAsync(ClusterView view, TopologyNode node, Watched one, BootId boot, CancellationToken stop)
     {
+        // Until the test succeeds. Each retry writes to the node's log, and a failed login counts towards the BMC's lockout.
+        one.Wait = FirstRetry * Math.Pow(3, Math.Min(one.Failures, 6));
         var isDone = false;
         if (ports.TryReserveForTest(node.Id))
         {
@@ -121,9 +123,7 @@ internal sealed class ConsoleVerifier(
             }
         }
 
-        // Each retry writes to the node's log, and a failed login counts towards the BMC's lockout.
-        var retry = FirstRetry * Math.Pow(3, Math.Min(one.Failures, 6));
-        (one.Failures, one.Wait) = isDone ? (0, Interval) : (one.Failures + 1, retry);
+        (one.Failures, one.Wait) = isDone ? (0, Interval) : (one.Failures + 1, one.Wait);
     }
 
     /// <returns>Whether nothing is left to verify.</returns>

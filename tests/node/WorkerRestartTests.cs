@@ -1,0 +1,160 @@
+using System.Net;
+using System.Net.Sockets;
+using ClusterRas.Evidence;
+using ClusterRas.Evidence.Bmc;
+using ClusterRas.Evidence.Consoles;
+using ClusterRas.Evidence.Power;
+using ClusterRas.Evidence.Verification;
+using ClusterRas.Fabric;
+using ClusterRas.Node.Sources.Tests;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Node.Tests;
+
+/// <summary>Workers that fail while a job waits for a device, and are then run again as the supervisor does.</summary>
+public sealed class WorkerRestartTests : IEvidenceSink, IAsyncLifetime
+{
+    private readonly Scratch scratch = new();
+    private readonly KnownSite site = new(1);
+    private readonly PowerAgent agent;
+    private readonly BmcMonitor monitor;
+    private ClusterView? view;
+    private volatile bool isFailing;
+    private int views;
+
+    public WorkerRestartTests()
+    {
+        site.Known.Log(new EntryPayload.FeatureLevelRaised(FeatureLevels.Inventory));
+        agent = new(scratch.Path("fence_hang"), [], scratch.Path(""));
+        monitor = new(this, new([scratch.Path("sol.conf")], ""), agent, readsLogs: false, testsAgent: false);
+    }
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync()
+    {
+        // A stand-in for the fence agent, which contacts nothing and never answers.
+        await Processes.ProcessRunner.RunAsync(
+            new("/bin/sh", ["-c", "cat >$0; chmod +x $0", scratch.Path("fence_hang")])
+            {
+                Input = "#!/bin/sh\n: >$0.$$.started\nexec sleep 600\n",
+            },
+            Eventually.Patience,
+            Stop
+        );
+        await File.WriteAllTextAsync(
+            scratch.Path("sol.conf"),
+            "CONSOLE name=\"cn1\" dev=\"ipmi:cn1.invalid\" ipmiopts=\"U:ops,P:x\"\n",
+            Stop
+        );
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        scratch.Dispose();
+        return ValueTask.CompletedTask;
+    }
+
+    [Fact]
+    public Task BmcMonitor_RepeatsTheInterruptedTest() =>
+        RestartAsync(stop => monitor.RunAsync(_ => { }, stop), AgentsStarted);
+
+    [Fact]
+    public async Task BmcCollector_RepeatsTheInterruptedRead()
+    {
+        site.Panic(1);
+        view = ClusterView.Of(site.Status());
+        using (var end = CancellationTokenSource.CreateLinkedTokenSource(Stop))
+        {
+            var monitoring = monitor.RunAsync(_ => { }, end.Token);
+            Eventually.True(() => monitor.Has(KnownSite.Agent(1)), "the inventory was not read");
+            await end.CancelAsync();
+            await Should.ThrowAsync<OperationCanceledException>(monitoring);
+        }
+
+        await RestartAsync(new BmcCollector(this, monitor, agent).RunAsync, AgentsStarted);
+    }
+
+    [Fact]
+    public async Task ConsoleVerifier_RepeatsTheInterruptedTest()
+    {
+        using var conman = new TcpListener(IPAddress.Loopback, 0);
+        conman.Start();
+        HostPort.TryParse($"{conman.LocalEndpoint}", out var address).ShouldBeTrue();
+        List<Socket> clients = [];
+        var verifier = new ConsoleVerifier(
+            this,
+            ledger: null!,
+            new ConsolePorts([address], [], ""),
+            monitor,
+            (_, _) => throw new NotSupportedException(),
+            testsConsoles: true,
+            (_, _) => { }
+        );
+
+        await RestartAsync(verifier.RunAsync, Connections);
+
+        clients.ForEach(client => client.Dispose());
+
+        int Connections()
+        {
+            clients.AddRange(conman.Pending() ? [conman.AcceptSocket()] : []);
+            return clients.Count;
+        }
+    }
+
+    Task<ClusterView> IEvidenceSink.ViewAsync(CancellationToken stop)
+    {
+        Interlocked.Increment(ref views);
+        return isFailing ? throw new FormatException() : Task.FromResult(view!);
+    }
+
+    Task<NodeStatus> IEvidenceSink.ReadAsync(CancellationToken stop) => throw new NotSupportedException();
+
+    IAsyncEnumerable<NodeStatus> IEvidenceSink.WatchAsync(CancellationToken stop) => throw new NotSupportedException();
+
+    Task<string?> IEvidenceSink.AttachAsync(
+        IncidentId incident,
+        Attachment attachment,
+        string? text,
+        CancellationToken stop
+    ) => throw new NotSupportedException();
+
+    Task<bool> IEvidenceSink.ClaimAsync(IncidentId incident, Attachment attachment, CancellationToken stop) =>
+        throw new NotSupportedException();
+
+    Task<string?> IEvidenceSink.AuditAsync(
+        string action,
+        NodeId node,
+        string detail,
+        Warrant warrant,
+        CancellationToken stop
+    ) => throw new NotSupportedException();
+
+    private int AgentsStarted() => Directory.GetFiles(scratch.Path(""), "*.started").Length;
+
+    private async Task RestartAsync(Func<CancellationToken, Task> run, Func<int> jobsStarted)
+    {
+        view ??= ClusterView.Of(site.Status());
+        using var first = CancellationTokenSource.CreateLinkedTokenSource(Stop);
+        var running = run(first.Token);
+        Eventually.True(() => jobsStarted() == 1, "no job was started");
+        isFailing = true;
+        await Should.ThrowAsync<FormatException>(running);
+        await first.CancelAsync();
+
+        (isFailing, views) = (false, 0);
+        view = view with { At = view.At + TimeSpan.FromSeconds(5) };
+        using var second = CancellationTokenSource.CreateLinkedTokenSource(Stop);
+        running = run(second.Token);
+        Eventually.True(
+            () => running.IsCompleted || (jobsStarted() == 2 && Volatile.Read(ref views) > 2),
+            "the job was not repeated"
+        );
+
+        var hasEnded = running.IsCompleted;
+        await second.CancelAsync();
+        await Should.ThrowAsync<OperationCanceledException>(running);
+        hasEnded.ShouldBeFalse();
+    }
+}
