@@ -21,10 +21,10 @@ public sealed class WorkerRestartTests : IEvidenceSink, IAsyncLifetime
     private ClusterView? view;
     private volatile bool isFailing;
     private int views;
+    private TimeSpan timePerView;
 
     public WorkerRestartTests()
     {
-        site.Known.Log(new EntryPayload.FeatureLevelRaised(FeatureLevels.Inventory));
         agent = new(scratch.Path("fence_hang"), [], scratch.Path(""));
         monitor = new(this, new([scratch.Path("sol.conf")], ""), agent, readsLogs: false, testsAgent: false);
     }
@@ -81,6 +81,7 @@ public sealed class WorkerRestartTests : IEvidenceSink, IAsyncLifetime
         using var conman = new TcpListener(IPAddress.Loopback, 0);
         conman.Start();
         HostPort.TryParse($"{conman.LocalEndpoint}", out var address).ShouldBeTrue();
+        timePerView = TimeSpan.FromSeconds(10);
         List<Socket> clients = [];
         var verifier = new ConsoleVerifier(
             this,
@@ -105,8 +106,8 @@ public sealed class WorkerRestartTests : IEvidenceSink, IAsyncLifetime
 
     Task<ClusterView> IEvidenceSink.ViewAsync(CancellationToken stop)
     {
-        Interlocked.Increment(ref views);
-        return isFailing ? throw new FormatException() : Task.FromResult(view!);
+        var at = view!.At + (timePerView * Interlocked.Increment(ref views));
+        return isFailing ? throw new FormatException() : Task.FromResult(view with { At = at });
     }
 
     Task<NodeStatus> IEvidenceSink.ReadAsync(CancellationToken stop) => throw new NotSupportedException();
@@ -143,12 +144,12 @@ public sealed class WorkerRestartTests : IEvidenceSink, IAsyncLifetime
         await Should.ThrowAsync<FormatException>(running);
         await first.CancelAsync();
 
-        (isFailing, views) = (false, 0);
-        view = view with { At = view.At + TimeSpan.FromSeconds(5) };
+        isFailing = false;
+        var before = Volatile.Read(ref views);
         using var second = CancellationTokenSource.CreateLinkedTokenSource(Stop);
         running = run(second.Token);
         Eventually.True(
-            () => running.IsCompleted || (jobsStarted() == 2 && Volatile.Read(ref views) > 2),
+            () => running.IsCompleted || (jobsStarted() == 2 && Volatile.Read(ref views) > before + 2),
             "the job was not repeated"
         );
 

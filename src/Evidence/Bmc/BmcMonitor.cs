@@ -20,7 +20,7 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
     private volatile string? problem;
     private volatile BmcFindings findings = new([], [], []);
     private volatile SystemUuids uuids = new([]);
-    private (BootIndex?, INodeDirectory?, int Level) uuidInputs;
+    private (BootIndex?, INodeDirectory?) uuidInputs;
 
     /// <summary>What is wrong with the inventory or its BMCs; null: nothing.</summary>
     public string? Problem => problem;
@@ -183,7 +183,7 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
     /// <summary>Tests a BMC again when the UUIDs say something new about it, as when its true owner joins.</summary>
     private void FollowUuids(ClusterView view)
     {
-        var inputs = (view.Book.Boots, view.Nodes, view.Book.FeatureLevel);
+        var inputs = (view.Book.Boots, view.Nodes);
         if (inputs == uuidInputs)
         {
             return;
@@ -218,7 +218,6 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
         if (
             one is { IsJudgementDue: true, Confirmed: { } confirmed }
             && confirmed.Boot == boot
-            && view.Book.FeatureLevel >= FeatureLevels.Inventory
             && SystemUuids.Of(view.Book, node) is { } uuid
         )
         {

@@ -80,7 +80,7 @@ internal sealed class ConsoleVerifier(
 
     private void Advance(NodeJobs jobs, ClusterView view, TopologyNode node, Watched one, CancellationToken stop)
     {
-        if (view.Book.FeatureLevel < FeatureLevels.Inventory || view.HealthyBoot(node.Id) is not { } boot)
+        if (view.HealthyBoot(node.Id) is not { } boot)
         {
             return;
         }
