@@ -1,6 +1,5 @@
 import { h } from "./preact.js";
 import { ClearCondition } from "./actions.js";
-import { incidentTime } from "./store.js";
 import { badge, dateTime, empty, table } from "./words.js";
 
 /**
@@ -19,7 +18,7 @@ export const conditionName = (one) => (one.type === "quarantine" ? "quarantined"
 const standing = (one) =>
   one.active
     ? `active until ${clearing[one.clears] ?? one.clears}`
-    : `cleared ${dateTime(incidentTime(one.clearedUnixMs))}${one.clearedBy && ` by ${one.clearedBy}`}`;
+    : `cleared ${dateTime(one.clearedUnixMs)}${one.clearedBy && ` by ${one.clearedBy}`}`;
 
 /**
  * Two tables on one page need different captions. With `node`, operators can clear the active conditions.
@@ -36,7 +35,7 @@ export function ConditionTable({ conditions, caption = "Conditions", node }) {
         { key: one.incident, class: "stacking" },
         h("td", { class: "short" }, one.incident ? h("a", { href: `#/incidents/${one.incident}` }, conditionName(one)) : conditionName(one)),
         h("td", { class: "short" }, badge(one.level, one.severity)),
-        h("td", { class: "time" }, dateTime(incidentTime(one.sinceUnixMs)) || "–"),
+        h("td", { class: "time" }, dateTime(one.sinceUnixMs) || "–"),
         h("td", { class: "number" }, `${one.count.toLocaleString("en")}×`),
         h("td", { class: "wide" }, one.reason, one.location && h("div", null, h("code", null, one.location))),
         h(

@@ -1,7 +1,6 @@
 // The folded part of an incident: how it was reported, acked, handled and notified.
 import { h } from "./preact.js";
 import { label } from "./labels.js";
-import { incidentTime } from "./store.js";
 import { badge, duration, empty, table, time } from "./words.js";
 
 /**
@@ -24,7 +23,7 @@ export const timeline = (steps) =>
       h(
         "li",
         { key: `${step.index}/${step.what}` },
-        h("span", { class: "when" }, time(incidentTime(step.unixMs)) || "–"),
+        h("span", { class: "when" }, time(step.unixMs) || "–"),
         h("span", { class: "what" }, label(step.what)),
         h("span", null, step.text),
         step.routine && step.index !== null && h("span", { class: "index" }, `entry ${step.index}`),

@@ -2,7 +2,7 @@
 import { h } from "./preact.js";
 import { CloseIncident, NodeActions } from "./actions.js";
 import { bestTrace, bytes, dumpLevels, origin } from "./evidence.js";
-import { changed, get, incidentTime, state } from "./store.js";
+import { changed, get, state } from "./store.js";
 import { badge, dateTime, duration, fact } from "./words.js";
 
 /** @typedef {import("./evidence.js").Findings} Findings */
@@ -85,8 +85,7 @@ const kernel = ({ boot }) =>
   );
 
 /** @param {Summary} summary */
-function downtime({ open, openedUnixMs, downtimeText }) {
-  const opened = incidentTime(openedUnixMs);
+function downtime({ open, openedUnixMs: opened, downtimeText }) {
   if (!downtimeText || !opened) return fact("Time", dateTime(opened) || "not recorded");
   if (!open) return fact("Downtime", downtimeText, `from ${dateTime(opened)}`);
   return fact("Downtime", badge("Bad", `${duration(Math.max(0, Date.now() - state.skewMs - opened))} so far`), `since ${dateTime(opened)}, ${downtimeText}`);

@@ -4,7 +4,7 @@ import { ConditionTable } from "./conditions.js";
 import { delivery, deliveryProblems, timeline } from "./delivery.js";
 import { firstScreen } from "./diagnosis.js";
 import { attachments } from "./evidence.js";
-import { endingOf, levelOf } from "./incidents.js";
+import { levelOf } from "./incidents.js";
 import { label } from "./labels.js";
 import { changed, fetchIncident, state } from "./store.js";
 import { badge, empty, mark, nodeLink } from "./words.js";
@@ -12,7 +12,7 @@ import { badge, empty, mark, nodeLink } from "./words.js";
 /**
  * @typedef {{ id: number, victim: string, kind: string, level: string, open: boolean, drill: boolean, verdict: string, term: number,
  *   openedUnixMs: number, ending: string, sentence: string, message?: string, cause?: string, causeUnauthenticated?: boolean,
- *   downtimeMs?: number | null, downtimeText?: string, endingText?: string, active?: boolean }} Summary
+ *   downtimeMs?: number | null, downtimeText?: string, endingText: string, active: boolean }} Summary
  * @typedef {import("./delivery.js").Delivery & { summary: Summary, findings?: import("./evidence.js").Findings }} Whole
  */
 
@@ -54,7 +54,7 @@ function download(one) {
 /** @param {Whole} one */
 function headline(one) {
   const { summary } = one;
-  const ending = summary.kind === "condition" ? ` The condition is ${endingOf(summary)}.` : ` Closed: ${endingOf(summary)}.`;
+  const ending = summary.kind === "condition" ? ` The condition is ${summary.endingText}.` : ` Closed: ${summary.endingText}.`;
   const standing = summary.open ? " Open." : ending;
   return h(
     "p",

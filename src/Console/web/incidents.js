@@ -2,7 +2,7 @@ import { h } from "./preact.js";
 import { badge, dateTime, duration, empty, nodeLink, table } from "./words.js";
 import { label } from "./labels.js";
 import { filters, setFilters } from "./route.js";
-import { allIncidents, changed, fetchOlder, hostOf, incidentTime, state } from "./store.js";
+import { allIncidents, changed, fetchOlder, hostOf, state } from "./store.js";
 
 const rowsAtOnce = 200;
 const currentFilter = () => filters("search", "kind", "state");
@@ -11,11 +11,8 @@ const older = { asking: false, trouble: "" };
 
 /** @typedef {import("./incident.js").Summary} Summary */
 
-/** @param {Summary} one An open drill is no alarm, and an older release does not say whether a condition is active. */
-export const levelOf = (one) => ((one.drill && one.open) || (one.kind === "condition" && one.active === undefined) ? "Unknown" : one.level);
-
-/** @param {Summary} one */
-export const endingOf = (one) => one.endingText ?? label(one.ending);
+/** @param {Summary} one An open drill is no alarm. */
+export const levelOf = (one) => (one.drill && one.open ? "Unknown" : one.level);
 
 /** @param {Summary} one */
 export function causeExcerpt(one) {
@@ -57,7 +54,7 @@ function fits(filter, one) {
   if (filter.kind && one.kind !== filter.kind) return false;
   if (filter.state && (filter.state === "open") !== Boolean(one.open || one.active)) return false;
   const text = filter.search.trim().toLowerCase();
-  return !text || `${one.id} ${one.victim} ${label(one.kind)} ${one.sentence} ${endingOf(one)} ${one.message ?? ""} ${one.cause ?? ""} ${one.signature ?? ""}`.toLowerCase().includes(text);
+  return !text || `${one.id} ${one.victim} ${label(one.kind)} ${one.sentence} ${one.endingText} ${one.message ?? ""} ${one.cause ?? ""} ${one.signature ?? ""}`.toLowerCase().includes(text);
 }
 
 const choice = (title, name, options) =>
@@ -106,10 +103,10 @@ export function Incidents() {
               "tr",
               { key: one.id, class: "stacking" },
               h("td", { class: "number" }, h("a", { href: `#/incidents/${one.id}` }, one.id)),
-              h("td", { class: "time" }, dateTime(incidentTime(one.openedUnixMs)) || "–"),
+              h("td", { class: "time" }, dateTime(one.openedUnixMs) || "–"),
               h("td", { class: "short" }, nodeLink(one.victim)),
               h("td", { class: "short" }, label(one.kind), one.drill ? " (drill)" : ""),
-              h("td", { class: "short" }, badge(levelOf(one), endingOf(one)), one.verdict === "failed" && h("span", { class: "flag" }, badge("Weak", "handler failed"))),
+              h("td", { class: "short" }, badge(levelOf(one), one.endingText), one.verdict === "failed" && h("span", { class: "flag" }, badge("Weak", "handler failed"))),
               h("td", { class: one.downtimeMs ? "number" : "none" }, one.downtimeMs ? duration(one.downtimeMs) : "–"),
               h("td", { class: "wide" }, causeExcerpt(one)),
             ),

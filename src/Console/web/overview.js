@@ -6,7 +6,7 @@ import { agentSummary } from "./nodes.js";
 import { problems } from "./problems.js";
 import { panicReporting } from "./reporting.js";
 import { Site, nodeCard } from "./site.js";
-import { allIncidents, incidentTime, state } from "./store.js";
+import { allIncidents, state } from "./store.js";
 
 const openShown = 6;
 const recentShown = 3;
@@ -23,7 +23,7 @@ const incidentItem = (one) =>
     " ",
     h("a", { href: `#/incidents/${one.id}` }, one.sentence),
     causeExcerpt(one),
-    h("div", { class: "note" }, [dateTime(incidentTime(one.openedUnixMs)), one.downtimeMs && `back after ${duration(one.downtimeMs)}`].filter(Boolean).join(", ")),
+    h("div", { class: "note" }, [dateTime(one.openedUnixMs), one.downtimeMs && `back after ${duration(one.downtimeMs)}`].filter(Boolean).join(", ")),
   );
 
 function openIncidents() {
@@ -56,8 +56,8 @@ function recentFailures() {
   );
 }
 
-/** @param {{ id: number, subject: string, untilUnixMs: number, by: string, why: string }[]} [all] Absent if the serving node runs an older release. */
-function mutes(all = []) {
+/** @param {{ id: number, subject: string, untilUnixMs: number, by: string, why: string }[]} all */
+function mutes(all) {
   const items = all
     .slice(0, mutesShown)
     .map((one) =>

@@ -8,9 +8,9 @@ const nodeStates = new Set(["open_incident", "agent_down", "degraded", "unreacha
 
 /**
  * The health problems that the headline does not name.
- * @param {Problem[]} [all] Critical ones first; absent if the serving node runs an older release.
+ * @param {Problem[]} all Critical ones first.
  */
-export function problems(all = []) {
+export function problems(all) {
   const shown = all.filter((one, at) => !nodeStates.has(one.code) && (at > 0 || one.severity !== "critical"));
   return (
     shown.length > 0 &&

@@ -52,7 +52,7 @@ async function check() {
   changed();
   try {
     const answer = await get(state.source, "readiness", timeoutMs);
-    if (!answer.ok) throw new Error(answer.status === 404 ? "the serving node runs an older release" : `HTTP ${answer.status}`);
+    if (!answer.ok) throw new Error(`HTTP ${answer.status}`);
     report = await answer.json();
     checkedAt = Date.now();
     failure = "";

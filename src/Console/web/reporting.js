@@ -1,21 +1,18 @@
 import { h } from "./preact.js";
-import { badge, empty, table } from "./words.js";
+import { badge, table } from "./words.js";
 
 /** @typedef {{ state: string, level: string, reason: string, fix: string }} PanicReporting */
 
 /**
  * The panic reporting table. Nodes with the same reason share a row.
- * @param {{ name: string, panicReporting?: PanicReporting }[]} members
+ * @param {{ name: string, panicReporting: PanicReporting }[]} members
  */
 export function panicReporting(members) {
   /** @type {Map<string, PanicReporting & { nodes: string[] }>} */
   const groups = new Map();
   for (const { name, panicReporting: view } of members) {
-    if (!view) continue;
     groups.set(view.reason, { ...view, nodes: [...(groups.get(view.reason)?.nodes ?? []), name] });
   }
-  // The page can fail over to a node that has not been upgraded.
-  if (!groups.size) return empty("Unknown: the serving node runs an older release.");
   return table(
     "Panic reporting by node",
     ["Nodes", "State", "Reason", "Fix"],

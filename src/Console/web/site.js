@@ -10,7 +10,7 @@ import { badge, mark, nodeLink } from "./words.js";
 
 /**
  * @typedef {import("./nodes.js").NodeRow} NodeRow
- * @typedef {{ name: string, level: string, state: string, label?: string, master: boolean, voter: boolean, rails: string[] }} Member
+ * @typedef {{ name: string, level: string, state: string, label: string, master: boolean, voter: boolean, rails: string[] }} Member
  * @typedef {{ by: string, keys: string[], total: number, counts: number[], groups: import("./heatmap.js").Group[], omittedGroups: number,
  *   nodes: NodeRow[], attention: NodeRow[], attentionCount: number }} SiteView
  */
@@ -43,7 +43,7 @@ export function nodeCard(member, row) {
       "a",
       { class: `node ${worst.toLowerCase()}${member?.master ? " master" : ""}`, href: `#/nodes/${name}` },
       h("span", { class: "name" }, name),
-      h("span", { class: `state ${level.toLowerCase()}` }, mark(level), " ", member ? (member.label ?? label(state)) : stateLabel(state)),
+      h("span", { class: `state ${level.toLowerCase()}` }, mark(level), " ", member ? member.label : stateLabel(state)),
       row && nodeFlags(row),
       reporting,
       member && [
@@ -123,7 +123,7 @@ export class Site extends Polled {
   /** @param {string} term */
   narrow = (term) => this.choose({ search: [...new Set([...filter().search.split(" "), term])].join(" ").trim() });
 
-  /** @param {SiteView | null} site Null: still loading, or the serving node runs an older release. */
+  /** @param {SiteView | null} site Null: still loading. */
   map(site) {
     const { members, hasAgents } = this.props;
     if (site && !site.nodes.length) return site.groups.length > 0 && h(HeatMap, { groups: site.groups, by: site.by, onPick: this.narrow });

@@ -231,12 +231,6 @@ export function byMaster(unixMs) {
   return unixMs ? unixMs - (state.age?.aheadOfMasterMs ?? 0) : unixMs;
 }
 
-/**
- * An incident time by the master's clock. Until all nodes are upgraded, a node serves its own readings.
- * @param {number | null} unixMs
- */
-export const incidentTime = (unixMs) => (state.age?.ledgerTimes ? unixMs : byMaster(unixMs));
-
 export function hostOf(origin) {
   return origin.replace(/^https?:\/\//, "");
 }
