@@ -20,6 +20,8 @@ public sealed class EventFilterTests
     [InlineData("--kind|panic|--count|2", "201 101", true)]
     [InlineData("--kind|panic|--count|2|--since|999999999w", "201 101", false)]
     [InlineData("--kind|panic|--kind|reboot|--until|2d|--count|2", "202 201", true)]
+    [InlineData("--signature|ab", "201 101 1", false)]
+    [InlineData("--signature|ab10", "101", false)]
     [InlineData("--kind|oom", "", false)]
     public async Task Filters_ApplyAcrossPages(string options, string ids, bool more)
     {
@@ -45,7 +47,6 @@ public sealed class EventFilterTests
     [InlineData("--job|", 2, "--job is empty")]
     [InlineData("--job|1,2", 2, "--job takes one job")]
     [InlineData("--job|15_[1-3]", 2, "give only its number")]
-    [InlineData("--job|7", 1, "this server cannot search by job")]
     [InlineData("--kind|crash", 2, "'panic'")]
     public async Task SkippedIncidentsAndBadValues_AreExplained(string options, int exitCode, string message)
     {
@@ -71,6 +72,7 @@ public sealed class EventFilterTests
         {
             var incident = Samples.Drill((ulong)id);
             incident.Kind = id % 100 == 1 ? EventKind.Panic : EventKind.KernelReboot;
+            incident.Signature = incident.Kind == EventKind.Panic ? $"ab{id:000}" : "";
             incident.OpenedUnixMs = (ulong)new StoppedClock().GetUtcNow().AddHours(id - 250).ToUnixTimeMilliseconds();
             node.Incidents.Add(incident);
         }

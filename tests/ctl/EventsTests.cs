@@ -31,7 +31,7 @@ public sealed class EventsTests : IAsyncLifetime
     {
         var incident = Samples.Opened();
         var padding = new string('x', 110);
-        incident.Message = $"Oops\e[2J\n{padding}\U0001F525 end";
+        incident.Cause = incident.Message = $"Oops\e[2J\n{padding}\U0001F525 end";
         incident.Reports[0].Door = origin;
         node.Incidents.Add(incident);
 

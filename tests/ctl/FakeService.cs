@@ -23,8 +23,18 @@ internal sealed class FakeService(FakeNode node) : Cluster.ClusterBase
             .Incidents.Where(incident => !request.HasState || incident.State == request.State)
             .Where(incident => request.VictimNodeName is "" || incident.VictimNodeName == request.VictimNodeName)
             .Where(incident => request.Before == 0 || incident.Id < request.Before)
+            .Where(incident => request.Kinds.Count == 0 || request.Kinds.Contains(incident.Kind))
+            .Where(incident => incident.Signature.StartsWith(request.Signature, StringComparison.Ordinal))
             .ToList();
-        var reply = new ListIncidentsReply { More = found.Count > request.Count };
+        var reply = new ListIncidentsReply();
+        if (request.HasSinceUnixMs || request.HasUntilUnixMs)
+        {
+            var until = request.HasUntilUnixMs ? request.UntilUnixMs : ulong.MaxValue;
+            reply.UndatedCount = (uint)found.RemoveAll(incident => !incident.HasOpenedUnixMs);
+            found.RemoveAll(incident => incident.OpenedUnixMs < request.SinceUnixMs || incident.OpenedUnixMs > until);
+        }
+
+        reply.More = found.Count > request.Count;
         reply.Incidents.AddRange(found.Take(request.Count == 0 ? found.Count : (int)request.Count));
         if (node.ListAgeMs is { } age)
         {

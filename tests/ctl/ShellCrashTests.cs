@@ -58,6 +58,7 @@ public sealed class ShellCrashTests : IDisposable
             {
                 Id = status.CommitIndex + 1,
                 VictimNodeName = "n09",
+                Kind = EventKind.Panic,
                 Life = life,
                 CloseReason = CloseReason.Rebooted,
                 Attachments =

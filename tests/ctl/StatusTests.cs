@@ -96,11 +96,6 @@ public sealed class StatusTests
             "rasd     n02 with 0.2.0; n01 (this node) with 0.1.0\n",
             customMessage: "n03 is not heard"
         );
-
-        node.Status.Members[1].Version = "";
-        var old = await Run.OfAsync("status", "--address", $"{node.Address}");
-        old.Out.ShouldContain("rasd     n02 with an unknown older version; n01 (this node) with 0.1.0\n");
-        (await Run.OfAsync("status", "--json", "--address", $"{node.Address}")).Out.ShouldContain("\"version\":\"\",");
     }
 
     [Fact]

@@ -113,13 +113,8 @@ public sealed class VisibilityTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task ReasonForClosing_IsNotSentToAClusterThatWouldDropIt()
+    public async Task ReasonForClosing_IsSent()
     {
-        node.Status.FeatureLevel = new() { Level = 7 };
-        (await AskAsync("events close 17 --why scrapped")).Error.ShouldContain("needs feature level 8");
-        node.Requests.ShouldBeEmpty();
-
-        node.Status.FeatureLevel.Level = 8;
         await AskAsync("events close 17 --why scrapped");
         node.Requests.ShouldHaveSingleItem().ShouldBeOfType<CloseIncidentRequest>().Why.ShouldBe("scrapped");
     }

@@ -16,7 +16,7 @@ internal sealed class BackupDownload(ReachedNode node, TimeSpan timeout, Cancell
     private readonly List<byte[]> history = [];
     private HistorySummary? summary;
 
-    /// <summary>After <see cref="TryHistoryAsync"/>: why the history may lack rows; null: there is no reason to think so.</summary>
+    /// <summary>After <see cref="HistoryAsync"/>: why the history may lack rows; null: there is no reason to think so.</summary>
     public string? HistoryProblem =>
         summary switch
         {
@@ -25,29 +25,17 @@ internal sealed class BackupDownload(ReachedNode node, TimeSpan timeout, Cancell
             _ => null,
         };
 
-    /// <summary>Call it first: after a restore, the history catches up from the ledger. False: the server's release cannot send it.</summary>
-    public async Task<bool> TryHistoryAsync()
-    {
-        try
-        {
-            await ReadAsync(
-                    options => new Statistics.StatisticsClient(node.Channel).GetHistory(new(), options),
-                    part =>
-                    {
-                        summary ??= part.Summary;
-                        history.Add(part.ToByteArray());
-                    },
-                    ExtrasAdvice,
-                    isOptional: true
-                )
-                .ConfigureAwait(false);
-            return true;
-        }
-        catch (RpcException)
-        {
-            return false;
-        }
-    }
+    /// <summary>Call it first: after a restore, the history catches up from the ledger.</summary>
+    public Task HistoryAsync() =>
+        ReadAsync(
+            options => new Statistics.StatisticsClient(node.Channel).GetHistory(new(), options),
+            part =>
+            {
+                summary ??= part.Summary;
+                history.Add(part.ToByteArray());
+            },
+            ExtrasAdvice
+        );
 
     public Task LedgerAsync(Stream output) =>
         ReadAsync(options => node.Client.BackupLedger(new(), options), chunk => output.Write(chunk.Data.Span), Advice);
@@ -73,13 +61,7 @@ internal sealed class BackupDownload(ReachedNode node, TimeSpan timeout, Cancell
         );
     }
 
-    /// <param name="isOptional">Lets the <see cref="RpcException"/> of a server without this RPC through.</param>
-    private async Task ReadAsync<T>(
-        Func<CallOptions, AsyncServerStreamingCall<T>> start,
-        Action<T> take,
-        string advice,
-        bool isOptional = false
-    )
+    private async Task ReadAsync<T>(Func<CallOptions, AsyncServerStreamingCall<T>> start, Action<T> take, string advice)
     {
         using var stalled = CancellationTokenSource.CreateLinkedTokenSource(stop);
         try
@@ -92,8 +74,7 @@ internal sealed class BackupDownload(ReachedNode node, TimeSpan timeout, Cancell
                 stalled.CancelAfter(timeout);
             }
         }
-        catch (RpcException error)
-            when (!stop.IsCancellationRequested && !(isOptional && error.StatusCode == StatusCode.Unimplemented))
+        catch (RpcException error) when (!stop.IsCancellationRequested)
         {
             throw node.Refusal(
                 stalled.IsCancellationRequested ? new(new(StatusCode.DeadlineExceeded, "")) : error,

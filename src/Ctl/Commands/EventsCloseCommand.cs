@@ -26,18 +26,6 @@ internal static class EventsCloseCommand
                 using var asked = await Reach
                     .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
-
-                // An older server would close the incident and drop the reason.
-                if (
-                    request.Why.Length > 0
-                    && (asked.Status.FeatureLevel?.Level ?? 0) < Protocol.FeatureLevels.Inventory
-                )
-                {
-                    throw RefusedException.No(
-                        $"--why: {Protocol.FeatureLevels.Refusal(Protocol.FeatureLevels.Inventory)}, or leave it out."
-                    );
-                }
-
                 var reply = await asked
                     .ChangeAsync(
                         (client, options) => client.CloseIncidentAsync(request, options),

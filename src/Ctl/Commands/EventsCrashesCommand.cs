@@ -19,9 +19,9 @@ internal static class EventsCrashesCommand
                 using var node = await Reach
                     .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
-                var filter = new IncidentFilter([], parsed.GetValue(since), null) { Signature = "" };
+                var request = EventsListCommand.Between(parsed.GetValue(since), null);
                 var reply = await EventsListCommand
-                    .ListAsync(node, new(), filter, EventsListCommand.CountMax, stop)
+                    .ListAsync(node, request, EventsListCommand.CountMax, stop, onlyCrashes: true)
                     .ConfigureAwait(false);
                 var groups = reply
                     .Incidents.Where(incident => !incident.Drill)

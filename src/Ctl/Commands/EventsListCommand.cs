@@ -63,16 +63,11 @@ internal static class EventsListCommand
             async (parsed, stop) =>
             {
                 TimeOption.RequireRange(parsed, since, until, surroundings.Clock);
-                var filter = new IncidentFilter(
-                    [.. KindOption.Read(parsed, kind).Select(EnumNames.Word)],
-                    parsed.GetValue(since),
-                    parsed.GetValue(until)
-                )
-                {
-                    Signature = parsed.GetValue(signature),
-                    Job = parsed.GetValue(job) is { } name ? JobArgument.Parse(name) : null,
-                };
-                var request = new ListIncidentsRequest { VictimNodeName = parsed.GetValue(victim) ?? "" };
+                var request = Between(parsed.GetValue(since), parsed.GetValue(until));
+                request.Kinds.Add(KindOption.Read(parsed, kind));
+                request.VictimNodeName = parsed.GetValue(victim) ?? "";
+                request.Signature = parsed.GetValue(signature) ?? "";
+                request.Job = parsed.GetValue(job) is { } name ? JobArgument.Parse(name) : "";
                 if (parsed.GetValue(open) || parsed.GetValue(closed))
                 {
                     request.State = parsed.GetValue(open) ? IncidentState.Open : IncidentState.Closed;
@@ -82,8 +77,8 @@ internal static class EventsListCommand
                     .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
                 var wanted = parsed.GetValue(count) ?? CountDefault;
-                var reply = await ListAsync(asked, request, filter, wanted, stop).ConfigureAwait(false);
-                if (filter.Undated + reply.UndatedCount is > 0 and var undated)
+                var reply = await ListAsync(asked, request, wanted, stop).ConfigureAwait(false);
+                if (reply.UndatedCount is > 0 and var undated)
                 {
                     surroundings.Note(
                         $"skipped {undated} without a recorded time; omit --since and --until to list them."
@@ -97,7 +92,7 @@ internal static class EventsListCommand
                     );
                 }
 
-                Write(asking.IsJson(parsed), surroundings, asked, reply, filter.Job);
+                Write(asking.IsJson(parsed), surroundings, asked, reply, request.Job.Length > 0 ? request.Job : null);
                 if (parsed.GetValue(open) && !asking.IsJson(parsed))
                 {
                     NoteConditions(surroundings, asked.Status);
@@ -109,23 +104,36 @@ internal static class EventsListCommand
         return command;
     }
 
+    /// <summary>A request for the incidents that opened in a period. Null leaves that end open.</summary>
+    public static ListIncidentsRequest Between(DateTimeOffset? since, DateTimeOffset? until)
+    {
+        var request = new ListIncidentsRequest();
+        if (since is { } from)
+        {
+            request.SinceUnixMs = (ulong)Math.Max(0, from.ToUnixTimeMilliseconds());
+        }
+
+        if (until is { } to)
+        {
+            request.UntilUnixMs = (ulong)Math.Max(0, to.ToUnixTimeMilliseconds());
+        }
+
+        return request;
+    }
+
+    /// <param name="onlyCrashes">Leave out incidents without a crash signature.</param>
     public static async Task<ListIncidentsReply> ListAsync(
         ReachedNode asked,
         ListIncidentsRequest request,
-        IncidentFilter filter,
         int wanted,
-        CancellationToken stop
+        CancellationToken stop,
+        bool onlyCrashes = false
     )
     {
-        filter.AddTo(request);
         var all = new ListIncidentsReply();
-        // With a filter, only an extra match proves that there are more. Clocks can step back, so no time ends the scan.
-        var needed = filter.IsEmpty ? wanted : wanted + 1;
         do
         {
-            request.Count = (uint)(
-                filter.IsEmpty ? Math.Min(wanted - all.Incidents.Count, PageCountMax) : PageCountMax
-            );
+            request.Count = (uint)Math.Min(wanted - all.Incidents.Count, PageCountMax);
             var part = await asked
                 .CallAsync(
                     (client, options) => client.ListIncidentsAsync(request, options),
@@ -134,7 +142,7 @@ internal static class EventsListCommand
                     stop
                 )
                 .ConfigureAwait(false);
-            all.Incidents.AddRange(part.Incidents.Where(filter.Accept));
+            all.Incidents.AddRange(part.Incidents.Where(incident => !onlyCrashes || incident.Signature.Length > 0));
             all.UndatedCount = Math.Max(all.UndatedCount, part.UndatedCount);
             all.PartlyListedCount = Math.Max(all.PartlyListedCount, part.PartlyListedCount);
             all.More = part.More && part.Incidents.Count > 0;
@@ -144,13 +152,7 @@ internal static class EventsListCommand
             }
 
             request.Before = part.Incidents.Count > 0 ? part.Incidents[^1].Id : request.Before;
-        } while (all.More && all.Incidents.Count < needed);
-
-        while (all.Incidents.Count > wanted)
-        {
-            all.Incidents.RemoveAt(all.Incidents.Count - 1);
-            all.More = true;
-        }
+        } while (all.More && all.Incidents.Count < wanted);
 
         return all;
     }

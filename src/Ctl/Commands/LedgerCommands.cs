@@ -95,10 +95,9 @@ internal static class LedgerCommands
 
                 var download = new BackupDownload(node, asking.Within(parsed) + ExtraTime, stop);
                 var isWhole = !parsed.GetValue(ledgerOnly);
-                if (isWhole && !await download.TryHistoryAsync().ConfigureAwait(false))
+                if (isWhole)
                 {
-                    isWhole = false;
-                    surroundings.Note($"{node.Name} runs an older release, so the backup has only the ledger.");
+                    await download.HistoryAsync().ConfigureAwait(false);
                 }
 
                 if (download.HistoryProblem is { } problem)

@@ -43,12 +43,6 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
         CancellationToken stop
     )
     {
-        // A cluster without agents may run a release that has no node list.
-        if (asked.Status.Agents is null && asked.Status.Members.Any(member => member.NodeName == hosts))
-        {
-            return [hosts];
-        }
-
         var reply = await asked
             .ListNodesAsync(new() { Hosts = hosts, Strict = isStrict }, int.MaxValue, stop)
             .ConfigureAwait(false);

@@ -142,10 +142,6 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
             .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
             .ConfigureAwait(false);
         var reply = await ListAsync(asked, request, wanted, parsed.CommandResult.Command, stop).ConfigureAwait(false);
-        if (request.Problem.Length > 0 && reply.Nodes.Any(node => !node.Problems.Contains(request.Problem)))
-        {
-            throw RefusedException.No($"{asked.Title} runs an older release, which does not know --problem.");
-        }
 
         if (parsed.GetValue(hostList))
         {

@@ -43,7 +43,7 @@ internal static class NodesShowCommand
                 }
 
                 var incidents = await EventsListCommand
-                    .ListAsync(asked, new() { VictimNodeName = node.Name }, new([], null, null), IncidentsShown, stop)
+                    .ListAsync(asked, new() { VictimNodeName = node.Name }, IncidentsShown, stop)
                     .ConfigureAwait(false);
                 Write(Page.On(surroundings), new NodeNames(asked.Status), node, incidents);
                 return ExitCode.Done;

@@ -145,7 +145,7 @@ internal static class SentryCommands
         var reply = await node.CallAsync(
                 (_, options) => node.Sentry.GetMonitorStatusAsync(new GetSentryMonitorStatusRequest(), options),
                 TimeSpan.Zero,
-                "if rasd is older than rasctl, restart it",
+                "see docs/guides/sysSentry.md",
                 stop
             )
             .ConfigureAwait(false);

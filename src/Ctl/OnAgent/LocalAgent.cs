@@ -51,7 +51,7 @@ internal sealed class LocalAgent(string configPath)
         }
         catch (SocketException) when (!socket.Connected)
         {
-            throw NoAnswer("it is not running, or has not been restarted since an upgrade");
+            throw NoAnswer("it is not running");
         }
         catch (Exception error) when (error is SocketException or IOException)
         {

@@ -100,7 +100,7 @@ internal sealed record Probe(Topology Map, ImmutableArray<ProbedNode> Nodes, Imm
         }
         catch (RpcException)
         {
-            // An older rasd does not know the call. That its map is another one is known from the digest.
+            // It stopped answering. Its digest has already shown that the topology differs.
             return null;
         }
     }

@@ -11,7 +11,7 @@ internal sealed class PkiCommands(AskingOptions asking, Surroundings surrounding
 
     private const string AgentsInRotation = """
         Running agents learn the new CA by themselves. Their image needs the new ca.crt before step 2, and a new join token before step 3.
-        So do agents that are switched off, or run release 0.3.0. The directory agent.bundle gets both, and rasctl health names agents that lack them.
+        So do agents that are switched off. The directory agent.bundle gets both, and rasctl health names agents that lack them.
         """;
 
     private const string AgentsAfterRotation =

@@ -42,8 +42,7 @@ internal sealed class IncidentBrief(Page page, NodeNames names, Incident inciden
 
     private void WriteCause()
     {
-        // Release 0.1.0 sends no cause.
-        var cause = incident.Cause.Length > 0 ? incident.Cause : incident.Message;
+        var cause = incident.Cause;
         var origin = incident.CauseSource is "" or "report"
             ? ""
             : $" ({IncidentTimeline.Origin(incident.CauseSource, incident.CauseUnauthenticated)})";

@@ -144,8 +144,7 @@ internal static class StatusText
             )
             .GroupBy(member => member.Version)
             .Select(same =>
-                $"{string.Join(", ", same.Select(member => Printable.Of(member.NodeName)))} "
-                + (same.Key.Length > 0 ? $"with {Printable.Of(same.Key)}" : "with an unknown older version")
+                $"{string.Join(", ", same.Select(member => Printable.Of(member.NodeName)))} with {Printable.Of(same.Key)}"
             )
             .ToList();
         if (others.Count > 0)
