@@ -15,13 +15,9 @@ public sealed class Release020FixtureTests() : ReleaseFixtureTests("0.2.0")
     {
         await StartAndCompareAsync();
 
-        var run = await Rasctl.RunAsync(
-            First.TopologyPath,
-            "events cat 12 kernel-log --node n1 --timeout 30000".Split(' ')
+        (await AskAsync("events cat 12 kernel-log")).ShouldContain(
+            File.ReadAllText(Path.Combine(Tests, "evidence/Data/KernelLogs/oops-6.1.txt")).Trim()
         );
-
-        run.Status.ShouldBe(0, run.Error);
-        run.Out.ShouldContain(File.ReadAllText(Path.Combine(Tests, "evidence/Data/KernelLogs/oops-6.1.txt")).Trim());
     }
 }
 
@@ -38,7 +34,8 @@ public abstract class ReleaseFixtureTests : IDisposable
 
     protected ReleaseFixtureTests(string release)
     {
-        foreach (var file in Directory.GetFiles(Path.Combine(Tests, "fixtures", release)))
+        Fixture = Path.Combine(Tests, "fixtures", release);
+        foreach (var file in Directory.GetFiles(Fixture))
         {
             File.Copy(file, At(Path.GetFileName(file)));
         }
@@ -58,6 +55,8 @@ public abstract class ReleaseFixtureTests : IDisposable
         using var archive = new GZipStream(File.OpenRead(At("cluster.tar.gz")), CompressionMode.Decompress);
         TarFile.ExtractToDirectory(archive, folder, overwriteFiles: true);
     }
+
+    protected string Fixture { get; }
 
     private protected RealNode First => nodes[0];
 
@@ -189,14 +188,23 @@ public abstract class ReleaseFixtureTests : IDisposable
         );
     }
 
+    protected async Task<string> AskAsync(string command)
+    {
+        var run = await Rasctl.RunAsync(First.TopologyPath, $"{command} --node n1 --timeout 30000".Split(' '));
+        run.Status.ShouldBe(0, run.Error);
+        return run.Out;
+    }
+
     protected async Task CompareAsync(string file, string command, params string[] members)
     {
-        var run = await Rasctl.RunAsync(First.TopologyPath, $"{command} --node n1 --json --timeout 30000".Split(' '));
-        run.Status.ShouldBe(0, run.Error);
-        var (actual, expected) = (JsonNode.Parse(run.Out)!, JsonNode.Parse(File.ReadAllText(At(file)))!);
+        var (actual, expected) = (
+            JsonNode.Parse(await AskAsync($"{command} --json"))!,
+            JsonNode.Parse(File.ReadAllText(At(file)))!
+        );
         foreach (var member in members)
         {
-            ShouldInclude(actual[member], expected[member].ShouldNotBeNull(member));
+            expected.AsObject().ContainsKey(member).ShouldBeTrue(member);
+            ShouldInclude(actual[member], expected[member]);
         }
     }
 

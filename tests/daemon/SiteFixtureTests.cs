@@ -3,11 +3,11 @@ using System.Text.Json.Nodes;
 
 namespace ClusterRas.Daemon.Tests;
 
-/// <summary>The ledgers are at feature level 7; see tests/fixtures/README.md.</summary>
-public sealed class Release030FixtureTests() : ReleaseFixtureTests("0.3.0")
-{
-    private static readonly string Fixture = Path.Combine(Tests, "fixtures/0.3.0");
+public sealed class Release030FixtureTests() : SiteFixtureTests("0.3.0", "127.4.254.101");
 
+/// <summary>The fixture of a release that has agents and conditions; see tests/fixtures/README.md.</summary>
+public abstract class SiteFixtureTests(string release, string agentHost) : ReleaseFixtureTests(release)
+{
     [Fact]
     public async Task ConditionsAndLabels_AreThoseThatTheReleaseShowed()
     {
@@ -15,20 +15,6 @@ public sealed class Release030FixtureTests() : ReleaseFixtureTests("0.3.0")
 
         await CompareNodesAsync("conditions.json", "nodes conditions");
         await CompareNodesAsync("labels.json", "nodes --label rack=r9");
-
-        Task CompareNodesAsync(string file, string command)
-        {
-            var shown = JsonNode.Parse(File.ReadAllText(At(file)))!;
-            foreach (var node in shown["nodes"]!.AsArray())
-            {
-                // These come from heartbeats.
-                node!.AsObject().Remove("state");
-                node.AsObject().Remove("panic_reporting");
-            }
-
-            File.WriteAllText(At(file), shown.ToJsonString());
-            return CompareAsync(file, command, "nodes");
-        }
     }
 
     [Fact]
@@ -46,11 +32,26 @@ public sealed class Release030FixtureTests() : ReleaseFixtureTests("0.3.0")
         await new Wait(RealCluster.Patience).TryAsync(() => Task.FromResult(agent.HasExited || lines.Any(IsResumed)));
         lines.Any(IsResumed).ShouldBeTrue(string.Join('\n', lines));
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        var metrics = await http.GetStringAsync("http://127.4.254.101:17400/metrics");
+        var metrics = await http.GetStringAsync($"http://{agentHost}:17400/metrics");
         metrics.ShouldContain("\nclusterras_agent_joined 1\n");
         metrics.ShouldContain("\nclusterras_agent_servers 3\n");
         metrics.ShouldContain("\nclusterras_agent_spooled_reports 1\n");
 
         static bool IsResumed(string line) => line.Contains("agent.resumed", StringComparison.Ordinal);
+    }
+
+    protected Task CompareNodesAsync(string file, string command)
+    {
+        var shown = JsonNode.Parse(File.ReadAllText(At(file)))!;
+        foreach (var node in shown["nodes"]!.AsArray())
+        {
+            // These come from heartbeats, and mutes expire.
+            node!.AsObject().Remove("state");
+            node.AsObject().Remove("panic_reporting");
+            node.AsObject().Remove("mutes");
+        }
+
+        File.WriteAllText(At(file), shown.ToJsonString());
+        return CompareAsync(file, command, "nodes");
     }
 }
