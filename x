@@ -25,8 +25,7 @@ usage: ./x build            build everything, Release, warnings are errors
        ./x reach [options]  list the lines of src/Protocol that the simulation never runs
        ./x native           test the C libraries, under sanitizers and on aarch64
        ./x lint             formatting, machine-specific paths, ShellCheck, ESLint and tsc
-       ./x compat           compare the public API and proto/ with the last release (docs/guides/upgrading.md)
-       ./x api              update tests/api, the list of the public API, after a deliberate change
+       ./x compat           compare proto/ with the last release
        ./x check            lint, then test --all
        ./x format           format the C# sources
 USAGE
@@ -501,11 +500,7 @@ case $verb in
         cd "$here" && exec "$root/packaging/$verb" "$@" ;;
     fuzz) build ClusterRas.Fuzz && cd "$here" && exec "$root/tests/fuzz/run" "$@" ;;
     lint) lint; finish ;;
-    compat) build ClusterRas.Node && exec build/compat/run ;;
-    api)
-        managed_only=1
-        build ClusterRas.Node.Tests && CLUSTERRAS_REWRITE_GOLDENS=1 \
-            exec artifacts/bin/ClusterRas.Node.Tests/release/ClusterRas.Node.Tests --no-progress --filter-class '*.PublicApiTests' ;;
+    compat) exec build/compat/run ;;
     check) lint; build_and_test; finish ;;
     format) find_dotnet; formatted format ;;
     e2e)
