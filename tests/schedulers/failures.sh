@@ -39,7 +39,7 @@ passed "a drill changes nothing"
 
 before_panic
 panic $'Oops "x" $(id) State=RESUME\n\e[2J'
-is_marked n3 "$incident" 'panic: Oops  x  $(id) State=RESUME  [2J'
+is_marked n3 "$incident" 'panic: Oops  x  $(id) State=RESUME??[2J'
 is_free n2
 after_panic
 passed "a panic marks its node, with the cause as plain text"
