@@ -81,16 +81,15 @@ internal sealed record KubernetesNode(string Name, string Version) : SchedulerNo
         var cordoners = Items(Json(7))
             .Where(static entry => entry["fieldsV1"]?["f:spec"]?["f:unschedulable"] is not null)
             .Select(static entry => Text(entry, "manager"));
-        var mark = MarkOf(annotations) ?? MarkOf(taints);
-        var isCordoned = (bool?)spec?["unschedulable"] == true;
+        var mark = MarkOf(annotations);
         return new(name, fields[1])
         {
             Alias = Text(labels, AliasLabel),
             ShortName = name.Split('.')[0],
             Mark = mark,
             MarkedFor = Text(labels, Failed) ?? Text(labels, Drained),
-            // A drain of release 0.3.0 has only the cordon.
-            IsOutOfService = taints.Exists(IsOurs) || (mark is not null && isCordoned),
+            IsOutOfService = taints.Exists(IsOurs),
+            WasMarked = mark is null && taints.Exists(IsOurs),
             UpSinceUnixMs = UnixMs(Text(ready, "lastTransitionTime")),
             AwaitsEviction =
                 taints.Exists(static taint => Text(taint, "key") == Failed && Text(taint, "effect") == "NoExecute")
@@ -115,13 +114,6 @@ internal sealed record KubernetesNode(string Name, string Version) : SchedulerNo
             ? new(incident is not null, id, Text(annotations, CauseAnnotation) ?? "")
             : null;
     }
-
-    // During a rolling upgrade, the handler of release 0.3.0 removes a drain's annotations but does not know its taint.
-    private static Mark? MarkOf(List<JsonNode> taints) =>
-        taints.Find(static taint => Text(taint, "key") == Drained) is { } drained
-        && ulong.TryParse(Text(drained, "value"), NumberStyles.None, CultureInfo.InvariantCulture, out var id)
-            ? new(IsFailure: false, id, "")
-            : null;
 
     private static PublishedCondition? PublishedOf(JsonNode condition) =>
         Text(condition, "type") is { } type && type.StartsWith(NodeConditions.Prefix, StringComparison.Ordinal)

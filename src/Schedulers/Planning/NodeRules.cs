@@ -68,13 +68,14 @@ internal sealed class NodeRules
             Obstacle ??= "its reboot will resume it while it is unhealthy, and a job may start; use nextstate=DOWN";
         }
 
+        if (target.WasMarked)
+        {
+            var why = PlainText.Of(target.HeldFor ?? "its clusterras taint has no annotation");
+            return Wait($"it stays out of service until an administrator resumes it: {why}");
+        }
+
         if (target.HeldFor is { } reason)
         {
-            if (target.WasMarked)
-            {
-                return Wait($"it stays out of service until an administrator resumes it: {PlainText.Of(reason)}");
-            }
-
             return faults.Count > 0 || Failure is not null
                 ? Wait($"it is already out of service for another reason: {PlainText.Of(reason)}")
                 : null;

@@ -30,7 +30,7 @@ internal record SchedulerNode(string Name)
     /// <summary>The reason for which somebody else keeps it out of service. It is never replaced.</summary>
     public string? HeldFor { get; init; }
 
-    /// <summary><see cref="HeldFor"/> began as our mark, so an operator may expect us to release it.</summary>
+    /// <summary>What keeps it out of service began as our mark, so an operator may expect us to release it.</summary>
     public bool WasMarked { get; init; }
 
     /// <summary>The scheduler will return it to service after a pending reboot, even if we have drained it.</summary>

@@ -10,38 +10,25 @@ internal static partial class SlurmReason
 {
     private const int ChecksumBytes = 3;
 
-    [GeneratedRegex(@"\AClusterRas (incident|condition) ([0-9]{1,19}): (?:\[([0-9a-f]{6})\] )?(.*)\z")]
+    [GeneratedRegex(@"\AClusterRas (incident|condition) ([0-9]{1,19}): \[([0-9a-f]{6})\] (.*)\z")]
     private static partial Regex Form { get; }
 
+    // Not "reboot complete" or "reboot timed out": Slurm adds those when it leaves a node down, which ends our mark.
     [GeneratedRegex(@"(?: : (?:reboot issued|Not responding))+\z")]
     private static partial Regex AddedBySlurm { get; }
-
-    // The text of 0.3.0 can have such a word too, but only after the fault's type and its colon.
-    [GeneratedRegex(@"\A[^:]*\[[0-9a-f]{6}\]")]
-    private static partial Regex MovedChecksum { get; }
 
     public static string Of(Mark mark) => $"ClusterRas {mark}: [{Checksum(mark)}] {mark.Text}";
 
     /// <returns>Null: somebody else wrote or edited the reason, or Slurm has left the node down.</returns>
     public static Mark? Read(string reason)
     {
-        // Slurm adds these when it leaves a node down after a reboot: for nextstate=DOWN, and when it has given up on the order.
-        var isLeftDown =
-            reason.Contains(" : reboot complete", StringComparison.Ordinal)
-            || reason.Contains(" : reboot timed out", StringComparison.Ordinal);
-        if (isLeftDown || Form.Match(reason) is not { Success: true, Groups: var parts })
+        if (Form.Match(reason) is not { Success: true, Groups: var parts })
         {
             return null;
         }
 
         var incident = ulong.Parse(parts[2].Value, CultureInfo.InvariantCulture);
         var mark = new Mark(parts[1].Value == "incident", incident, parts[4].Value);
-        if (!parts[3].Success)
-        {
-            // Release 0.3.0 wrote no checksum.
-            return MovedChecksum.IsMatch(mark.Text) ? null : mark;
-        }
-
         return parts[3].Value == Checksum(mark with { Text = AddedBySlurm.Replace(mark.Text, "") }) ? mark : null;
     }
 

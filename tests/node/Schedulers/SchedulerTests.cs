@@ -43,32 +43,37 @@ public sealed class SchedulerTests : IDisposable
 
     // The states and reasons are those that the sources of Slurm 22.05 and 26.05 produce.
     [Theory]
-    [InlineData("healthy", "IDLE+DRAIN", "ClusterRas condition 5: oops: x : reboot issued", "release")]
-    [InlineData("healthy", "DOWN+NOT_RESPONDING", "ClusterRas incident 4: panic : Not responding", "release")]
-    [InlineData("healthy", "MIXED+DRAIN+REBOOT_REQUESTED", "ClusterRas condition 5: oops: x", "")]
-    [InlineData("healthy", "DOWN+DRAIN+REBOOT_ISSUED", "ClusterRas condition 5: oops: x : reboot issued", "")]
-    [InlineData("healthy", "DOWN", "ClusterRas condition 5: oops: x : reboot issued : reboot complete", "")]
-    [InlineData("healthy", "DOWN+DRAIN", "ClusterRas condition 5: oops: x : reboot issued : reboot timed out", "")]
-    [InlineData("healthy", "MIXED+DRAIN+POWER_DOWN", "ClusterRas condition 5: oops: x", "")]
-    [InlineData("healthy", "IDLE+DRAIN", "ClusterRas condition 5: oops: x\n          do not touch", "")]
-    [InlineData("healthy", "IDLE+DRAIN", "ClusterRas condition 500: newer than this server's log", "")]
+    [InlineData("healthy", "IDLE+DRAIN", "ClusterRas condition 5: [6864aa] oops: x : reboot issued", "release")]
+    [InlineData("healthy", "DOWN+NOT_RESPONDING", "ClusterRas incident 4: [196754] panic : Not responding", "release")]
+    [InlineData("healthy", "MIXED+DRAIN+REBOOT_REQUESTED", "ClusterRas condition 5: [6864aa] oops: x", "")]
+    [InlineData("healthy", "DOWN+DRAIN+REBOOT_ISSUED", "ClusterRas condition 5: [6864aa] oops: x : reboot issued", "")]
+    [InlineData("healthy", "DOWN", "ClusterRas condition 5: [6864aa] oops: x : reboot issued : reboot complete", "")]
+    [InlineData(
+        "healthy",
+        "DOWN+DRAIN",
+        "ClusterRas condition 5: [6864aa] oops: x : reboot issued : reboot timed out",
+        ""
+    )]
+    [InlineData("healthy", "MIXED+DRAIN+POWER_DOWN", "ClusterRas condition 5: [6864aa] oops: x", "")]
+    [InlineData("healthy", "IDLE+DRAIN", "ClusterRas condition 5: [6864aa] oops: x\n          do not touch", "")]
+    [InlineData("healthy", "IDLE+DRAIN", "ClusterRas condition 500: [7147a2] newer than this server's log", "")]
     [InlineData("critical", "MIXED+REBOOT_REQUESTED", "reboot requested", "drain")]
     [InlineData("critical", "MIXED+DRAIN+REBOOT_REQUESTED", "Reboot ASAP", "")]
     [InlineData("critical", "IDLE+POWERED_DOWN", "", "")]
     [InlineData("critical", "IDLE+FAIL", "failing", "")]
-    [InlineData("critical", "IDLE+DRAIN", "ClusterRas condition 5: oops: x", "reboot")]
-    [InlineData("critical", "IDLE+DRAIN", "ClusterRas condition 5: oops: x : reboot issued", "drain")]
-    [InlineData("critical", "IDLE+BLOCKED+DRAIN", "ClusterRas condition 5: oops: x", "")]
+    [InlineData("critical", "IDLE+DRAIN", "ClusterRas condition 5: [6864aa] oops: x", "reboot")]
+    [InlineData("critical", "IDLE+DRAIN", "ClusterRas condition 5: [6864aa] oops: x : reboot issued", "drain")]
+    [InlineData("critical", "IDLE+BLOCKED+DRAIN", "ClusterRas condition 5: [6864aa] oops: x", "")]
     [InlineData("healthy", "DOWN+DRAIN", "Node unexpectedly rebooted", "")]
-    [InlineData("critical", "IDLE+COMPLETING+DRAIN", "ClusterRas condition 5: oops: x", "")]
-    [InlineData("critical", "IDLE+DRAIN+MAINTENANCE+RESERVED", "ClusterRas condition 5: oops: x", "")]
+    [InlineData("critical", "IDLE+COMPLETING+DRAIN", "ClusterRas condition 5: [6864aa] oops: x", "")]
+    [InlineData("critical", "IDLE+DRAIN+MAINTENANCE+RESERVED", "ClusterRas condition 5: [6864aa] oops: x", "")]
     [InlineData("panic", "MIXED+DRAIN+REBOOT_REQUESTED", "Reboot ASAP", "mark")]
     [InlineData("panic", "ALLOCATED+DRAIN", "bad DIMM", "mark")]
     [InlineData("panic", "IDLE+DRAIN", "bad DIMM", "")]
     [InlineData("panic", "IDLE+POWERING_UP", "", "mark")]
     [InlineData("reboot", "IDLE+POWERING_UP", "", "")]
     [InlineData("reboot", "IDLE+POWERING_DOWN", "", "")]
-    [InlineData("reboot", "DOWN+POWERED_DOWN", "ClusterRas incident 4: reboot", "release")]
+    [InlineData("reboot", "DOWN+POWERED_DOWN", "ClusterRas incident 4: [08d519] reboot", "release")]
     public void ASlurmState_GetsItsStep(string health, string state, string reason, string action)
     {
         var node = health switch
@@ -112,9 +117,9 @@ public sealed class SchedulerTests : IDisposable
     [Theory]
     [InlineData("Reboot ASAP", "RESUME", false, true)]
     [InlineData("try a reboot", "RESUME", false, true)]
-    [InlineData("ClusterRas condition 5: oops: x", "RESUME", false, true)]
-    [InlineData("ClusterRas condition 5: oops: x", "RESUME", true, false)]
-    [InlineData("ClusterRas condition 5: oops: x", "DOWN", false, false)]
+    [InlineData("ClusterRas condition 5: [6864aa] oops: x", "RESUME", false, true)]
+    [InlineData("ClusterRas condition 5: [6864aa] oops: x", "RESUME", true, false)]
+    [InlineData("ClusterRas condition 5: [6864aa] oops: x", "DOWN", false, false)]
     public void ARebootThatWillResumeAnUnhealthyNode_IsShown(string reason, string next, bool clears, bool isShown)
     {
         var node = Healthy with { Conditions = [Oops with { ClearsOnReboot = clears }] };
@@ -128,11 +133,20 @@ public sealed class SchedulerTests : IDisposable
     public void TheLinesOfAKernelMessage_AreJoinedWithASpace() => PlainText.Of(@"one\x0atwo").ShouldBe("one two");
 
     [Fact]
-    public void ADrainTaintThatRelease030LeftBehind_IsRemoved()
+    public void AMarkWithoutItsChecksumOrAnnotation_IsLeftToTheAdministrator_AndShown()
     {
         const string Spec = """{"taints": [{"key": "clusterras/drained", "value": "5", "effect": "NoSchedule"}]}""";
+        SchedulerNode[] targets =
+        [
+            Slurm("IDLE+DRAIN", "ClusterRas condition 5: oops: x"),
+            KubernetesNode.Parse($"n1\t1\t\t\t{Spec}\t\t\t\n").Single(),
+        ];
 
-        Actions(Healthy, KubernetesNode.Parse($"n1\t1\t\t\t{Spec}\t\t\t\n").Single()).ShouldBe("release");
+        foreach (var target in targets)
+        {
+            Actions(Healthy, target).ShouldBe("");
+            Blocked(Healthy, target).ShouldContain("until an administrator resumes it");
+        }
     }
 
     [Fact]
@@ -178,7 +192,7 @@ public sealed class SchedulerTests : IDisposable
         );
 
         Actions(node with { Conditions = [Oops] }, Slurm("IDLE", "")).ShouldBe("");
-        Actions(node, Slurm("IDLE+DRAIN", "ClusterRas condition 5: oops: x")).ShouldBe("");
+        Actions(node, Slurm("IDLE+DRAIN", "ClusterRas condition 5: [6864aa] oops: x")).ShouldBe("");
         Actions(node with { Conditions = [new(6, "quarantine", "q", true)] }, Slurm("IDLE", "")).ShouldBe("drain");
     }
 
