@@ -4,6 +4,8 @@ evaluation_interval: 5s
 tests:
   - interval: 5s
     input_series:
+      - { series: 'clusterras_cluster_info{instance="a",cluster_name="lab"}', values: "1x22" }
+      - { series: 'clusterras_cluster_info{instance="b",cluster_name="lab"}', values: "1x22" }
       - { series: 'clusterras_node_state{instance="a",node="n03",state="told"}', values: "_ _ 1x20" }
       - { series: 'clusterras_node_state{instance="a",node="n02",state="up"}', values: "1x22" }
       - { series: 'clusterras_master_known{instance="a"}', values: "1 1 0 0 0 0 1x16" }
@@ -17,19 +19,19 @@ tests:
       - eval_time: 10s
         alertname: ClusterRasNodeDied
         exp_alerts:
-          - exp_labels: { severity: critical, node: n03, state: told }
+          - exp_labels: { severity: critical, cluster_name: lab, node: n03, state: told }
             exp_annotations: { summary: "n03 reported a panic, reboot or power-off" }
       - { eval_time: 10s, alertname: ClusterRasNoMaster, exp_alerts: [] }
       - eval_time: 20s
         alertname: ClusterRasNoMaster
         exp_alerts:
-          - exp_labels: { severity: critical }
+          - exp_labels: { severity: critical, cluster_name: lab }
             exp_annotations: { summary: "The cluster has no master, so reports are not acked; run rasctl status" }
       - { eval_time: 35s, alertname: ClusterRasNoSpareVoter, exp_alerts: [] }
       - eval_time: 45s
         alertname: ClusterRasNoSpareVoter
         exp_alerts:
-          - exp_labels: { severity: warning }
+          - exp_labels: { severity: warning, cluster_name: lab }
             exp_annotations: { summary: "The cluster cannot tolerate another voter failure; run rasctl status" }
       - eval_time: 60s
         alertname: ClusterRasDiskStalled
@@ -40,10 +42,12 @@ tests:
       - eval_time: 60s
         alertname: ClusterRasLinkLossy
         exp_alerts:
-          - exp_labels: { severity: warning, instance: a, peer: n02, die: "1" }
+          - exp_labels: { severity: warning, cluster_name: lab, instance: a, peer: n02, die: "1" }
             exp_annotations: { summary: "a is losing heartbeats from n02 on rail 1" }
   - interval: 1m
     input_series:
+      - { series: 'clusterras_cluster_info{instance="a",cluster_name="lab"}', values: "1x10" }
+      - { series: 'clusterras_cluster_info{instance="b",cluster_name="lab"}', values: "1x10" }
       - { series: 'clusterras_panic_reporting_state{instance="a",node="n01",state="armed"}', values: "1x10" }
       - { series: 'clusterras_panic_reporting_state{instance="a",node="n02",state="module_missing"}', values: "1x10" }
       - { series: 'clusterras_panic_reporting_state{instance="b",node="n02",state="module_missing"}', values: "1x10" }
@@ -56,13 +60,17 @@ tests:
       - eval_time: 6m
         alertname: ClusterRasPanicReportingNotArmed
         exp_alerts:
-          - exp_labels: { severity: warning, node: n02, state: module_missing }
+          - exp_labels: { severity: warning, cluster_name: lab, node: n02, state: module_missing }
             exp_annotations: { summary: "n02 would not report a panic (module_missing); rasctl status shows the fix" }
   # One cluster never hides the alerts of another, even with the same node names.
   - interval: 1m
     input_series:
       - { series: 'clusterras_cluster_info{instance="a",cluster_name="east"}', values: "1x10" }
       - { series: 'clusterras_cluster_info{instance="b",cluster_name="west"}', values: "1x10" }
+      - { series: 'clusterras_cluster_info{instance="c",cluster="x",cluster_name="lab"}', values: "1x10" }
+      - { series: 'clusterras_cluster_info{instance="c",cluster="y",cluster_name="lab"}', values: "1x10" }
+      - { series: 'clusterras_cluster_info{instance="d",job="x",cluster_name="lab"}', values: "1x10" }
+      - { series: 'clusterras_cluster_info{instance="d",job="y",cluster_name="lab"}', values: "1x10" }
       - { series: 'clusterras_master_known{instance="a"}', values: "0x10" }
       - { series: 'clusterras_master_known{instance="b"}', values: "1x10" }
       - { series: 'clusterras_master_known{instance="c",cluster="x"}', values: "0x10" }
@@ -80,9 +88,9 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, cluster_name: east }
             exp_annotations: { summary: "The cluster has no master, so reports are not acked; run rasctl status" }
-          - exp_labels: { severity: critical, cluster: x }
+          - exp_labels: { severity: critical, cluster: x, cluster_name: lab }
             exp_annotations: { summary: "The cluster has no master, so reports are not acked; run rasctl status" }
-          - exp_labels: { severity: critical, job: x }
+          - exp_labels: { severity: critical, job: x, cluster_name: lab }
             exp_annotations: { summary: "The cluster has no master, so reports are not acked; run rasctl status" }
       - eval_time: 6m
         alertname: ClusterRasNoSpareVoter

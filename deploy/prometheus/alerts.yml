@@ -4,27 +4,17 @@
 groups:
   - name: clusterras
     rules:
-      # These add cluster_name. Series of release 0.1.0, which does not export it, pass unchanged.
+      # These add cluster_name.
       - record: instance:clusterras_master_known:named
-        expr: >-
-          clusterras_master_known * on (job, cluster, instance) group_left (cluster_name) clusterras_cluster_info
-          or on (job, cluster, instance) clusterras_master_known
+        expr: clusterras_master_known * on (job, cluster, instance) group_left (cluster_name) clusterras_cluster_info
       - record: instance:clusterras_quorum_spare:named
-        expr: >-
-          clusterras_quorum_spare * on (job, cluster, instance) group_left (cluster_name) clusterras_cluster_info
-          or on (job, cluster, instance) clusterras_quorum_spare
+        expr: clusterras_quorum_spare * on (job, cluster, instance) group_left (cluster_name) clusterras_cluster_info
       - record: instance:clusterras_node_state:named
-        expr: >-
-          clusterras_node_state * on (job, cluster, instance) group_left (cluster_name) clusterras_cluster_info
-          or on (job, cluster, instance) clusterras_node_state
+        expr: clusterras_node_state * on (job, cluster, instance) group_left (cluster_name) clusterras_cluster_info
       - record: instance:clusterras_link_loss_ratio:named
-        expr: >-
-          clusterras_link_loss_ratio * on (job, cluster, instance) group_left (cluster_name) clusterras_cluster_info
-          or on (job, cluster, instance) clusterras_link_loss_ratio
+        expr: clusterras_link_loss_ratio * on (job, cluster, instance) group_left (cluster_name) clusterras_cluster_info
       - record: instance:clusterras_panic_reporting_state:named
-        expr: >-
-          clusterras_panic_reporting_state * on (job, cluster, instance) group_left (cluster_name) clusterras_cluster_info
-          or on (job, cluster, instance) clusterras_panic_reporting_state
+        expr: clusterras_panic_reporting_state * on (job, cluster, instance) group_left (cluster_name) clusterras_cluster_info
       - record: instance:clusterras_health_problem:named
         expr: clusterras_health_problem * on (job, cluster, instance) group_left (cluster_name) clusterras_cluster_info
       # Agents are counted, not named. These two leave out the agents in maintenance.
