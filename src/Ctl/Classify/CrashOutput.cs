@@ -112,7 +112,6 @@ internal sealed class CrashOutput(
         surroundings.Out.WriteLine(Printable.Of(crash.Cause));
         Field("Host", host);
         Field("Signature", crash.Signature);
-        Field("In release 0.2.0", string.Join(", ", crash.FormerSignatures));
         Field("Frames", string.Join(", ", crash.Frames.DefaultIfEmpty("none")));
         Field("Known issue", crash.Note);
 
@@ -131,7 +130,6 @@ internal sealed class CrashOutput(
             {
                 json.WriteString("cause", crash.Cause);
                 json.WriteString("signature", crash.Signature);
-                WriteList(json, "formerSignatures", crash.FormerSignatures);
                 WriteList(json, "frames", crash.Frames);
                 json.WriteBoolean("panic", crash.IsPanic);
                 json.WriteString("note", crash.Note.Length > 0 ? crash.Note : null);

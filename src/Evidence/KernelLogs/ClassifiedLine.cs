@@ -23,9 +23,6 @@ public readonly record struct ClassifiedLine(
     /// <summary>The kind of the line that journalctl prints between two boots.</summary>
     internal const string JournalBoot = "journal-boot";
 
-    /// <summary>Release 0.2.0 had no rule for this line.</summary>
-    internal bool IsFromAddedRule { get; init; }
-
     /// <summary>A field as text; empty: the line has none of this name.</summary>
     public string this[string field] => Fields.GetValueOrDefault(field)?.ToString() ?? "";
 

@@ -21,7 +21,6 @@ public sealed class CrashAnalyzer(
     private const int ForcedDumpSeconds = 15 * 60;
 
     private readonly LogReader reader = new(classifier, isLive);
-    private readonly FormerSignatures former = new();
     private CrashReport? ofEarlierBoot;
     private CrashBuilder? crash;
     private int rank;
@@ -80,8 +79,6 @@ public sealed class CrashAnalyzer(
             OnKnownLine(line, text, message);
         }
 
-        former.Add(line, message, now);
-
         // Between lines with timestamps, one without is from the firmware or a shell.
         if (
             isInExcerpt
@@ -105,13 +102,11 @@ public sealed class CrashAnalyzer(
     {
         ofEarlierBoot = Fatal ?? ofEarlierBoot;
         Complete();
-        former.EndBoot();
         (now, note, leadIn, hardware) = (default, null, null, null);
         Boots++;
     }
 
     /// <summary>A higher rank displaces a lower one. 0 is a crash only with a panic; null is no failure.</summary>
-    /// <remarks><see cref="FormerSignatures"/> uses these ranks too.</remarks>
     private static int? RankOf(in ClassifiedLine line) =>
         line.Kind switch
         {
@@ -168,12 +163,7 @@ public sealed class CrashAnalyzer(
         }
         else if (RankOf(line) is { } severity)
         {
-            var formerCrash = former.OnFailure(line, severity, now);
             OnFailure(line, severity, message.ToString());
-            if (formerCrash is not null)
-            {
-                crash!.AddFormer(formerCrash);
-            }
         }
 
         if (line.Kind is "trace-begin" or "sysrq")

@@ -8,11 +8,9 @@ internal sealed class CrashBuilder(ClassifiedLine first, string headline)
 {
     private const int MaxLines = 600;
     private const int MaxLength = 64 * 1024;
-    private const int MaxFormerCrashes = 16;
 
     private readonly StringBuilder trace = new();
     private readonly StackFrames firstFrames = new(first.Kind, first.Kind is "rcu-stall", first["cpu"]);
-    private readonly List<FormerSignatures.Crash> former = [];
     private (string Reason, string Cause, StackFrames Frames)? panic;
     private string function = first["function"];
     private bool hasCausedHang;
@@ -86,17 +84,6 @@ internal sealed class CrashBuilder(ClassifiedLine first, string headline)
         firstFrames.Close();
     }
 
-    /// <summary>Notes what release 0.2.0 made of these lines. The first and the last matter most.</summary>
-    public void AddFormer(FormerSignatures.Crash crash)
-    {
-        if (former.Count == MaxFormerCrashes)
-        {
-            former.RemoveAt(MaxFormerCrashes / 2);
-        }
-
-        former.Add(crash);
-    }
-
     public void Add(ReadOnlySpan<char> line, ReadOnlySpan<char> message)
     {
         (panic?.Frames ?? firstFrames).Add(message);
@@ -114,14 +101,7 @@ internal sealed class CrashBuilder(ClassifiedLine first, string headline)
     {
         var (cause, key, frames) = Identify();
         var signature = Signatures.Of(key, frames);
-        string[] formerSignatures =
-        [
-            .. former.Select(static crash => crash.Signature).OfType<string>().Except([signature]),
-        ];
-        var note = formerSignatures
-            .Prepend(signature)
-            .Select(classifier.NoteOf)
-            .FirstOrDefault(text => text is not null);
+        var note = classifier.NoteOf(signature);
         if ((IsHardware || panic?.Cause is "hardware" or "nmi") && Part?.Name is { Length: > 0 } part)
         {
             cause += $" ({part})";
@@ -130,7 +110,6 @@ internal sealed class CrashBuilder(ClassifiedLine first, string headline)
         return new(trace.ToString(), IsForced ? cause + Diagnosis.ForcedDump : cause, signature, note ?? Note ?? "")
         {
             Frames = [.. frames],
-            FormerSignatures = formerSignatures,
             IsPanic = IsPanic,
         };
     }

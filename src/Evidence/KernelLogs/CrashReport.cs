@@ -14,9 +14,6 @@ public sealed record CrashReport(string Trace, string Cause, string Signature, s
     /// <summary>The functions in the signature, innermost first.</summary>
     public IReadOnlyList<string> Frames { get; init; } = [];
 
-    /// <summary>The other signatures that release 0.2.0 gave to this crash or to its parts. Site rules match them too.</summary>
-    public IReadOnlyList<string> FormerSignatures { get; init; } = [];
-
     /// <summary>The log has the panic line. An oops that starts the crash kernel prints none.</summary>
     public bool IsPanic { get; init; }
 

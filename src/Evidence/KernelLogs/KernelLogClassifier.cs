@@ -13,8 +13,7 @@ public sealed class KernelLogClassifier(ImmutableArray<SiteRule> siteRules)
 
     private const int DaemonFacility = 3;
 
-    private static readonly LineRule[] Rules = [.. BuiltInRules.All, .. AddedRules.All];
-    private static readonly KeywordIndex Keywords = new([.. Rules.Select(static rule => rule.Keyword)]);
+    private static readonly KeywordIndex Keywords = new([.. BuiltInRules.All.Select(static rule => rule.Keyword)]);
 
     /// <summary>The classifier without site rules.</summary>
     public static KernelLogClassifier BuiltIn { get; } = new([]);
@@ -63,8 +62,7 @@ public sealed class KernelLogClassifier(ImmutableArray<SiteRule> siteRules)
     {
         for (; rules != 0; rules &= rules - 1)
         {
-            var index = (int)UInt128.TrailingZeroCount(rules);
-            var rule = Rules[index];
+            var rule = BuiltInRules.All[(int)UInt128.TrailingZeroCount(rules)];
             if (rule.Match(message) is { } fields)
             {
                 if (rule.Kind is "panic" or "panic-end")
@@ -72,10 +70,7 @@ public sealed class KernelLogClassifier(ImmutableArray<SiteRule> siteRules)
                     fields["cause"] = PanicCauses.Of((string)fields["reason"]);
                 }
 
-                return new(prefix, rule.Kind, rule.Severity, fields, site)
-                {
-                    IsFromAddedRule = index >= BuiltInRules.All.Length,
-                };
+                return new(prefix, rule.Kind, rule.Severity, fields, site);
             }
         }
 

@@ -21,8 +21,8 @@ internal static class PanicCauses
         ("watchdog", ["watchdog"]),
     ];
 
-    /// <summary>Reasons that release 0.2.0 sorted under "other".</summary>
-    private static readonly (string Cause, string[] Starts)[] Added =
+    /// <summary>Too short to look for anywhere but at the start.</summary>
+    private static readonly (string Cause, string[] Starts)[] Prefixes =
     [
         ("assertion", ["LBUG", "VERIFY", "ASSERT"]),
         ("hardware", ["Failed kernel mode recovery", "Unrecoverable HMI", "UE "]),
@@ -31,12 +31,9 @@ internal static class PanicCauses
     public static string Of(string reason) =>
         Find(reason)
         ?? Array
-            .Find(Added, entry => entry.Starts.Any(start => reason.StartsWith(start, StringComparison.Ordinal)))
+            .Find(Prefixes, entry => entry.Starts.Any(start => reason.StartsWith(start, StringComparison.Ordinal)))
             .Cause
         ?? "other";
-
-    /// <summary>The cause that release 0.2.0 gave.</summary>
-    public static string FormerOf(string reason) => Find(reason) ?? "other";
 
     private static string? Find(string reason) =>
         Array

@@ -10,7 +10,7 @@ public sealed class SyntheticCrashTests
             $"{AppContext.BaseDirectory}/Data/KernelLogs/synthetic-crashes.txt"
         )
         .Split("\n=== ")[1..]
-        .Select(text => text.Split('\n', 7))
+        .Select(text => text.Split('\n', 6))
         .ToDictionary(lines => lines[0], Sample.Parse);
 
     public static TheoryData<string> Names => [.. Samples.Keys];
@@ -25,30 +25,15 @@ public sealed class SyntheticCrashTests
         crashes[^1].Frames.ShouldBe(sample.Frames);
         $"{crashes.Count}".ShouldBe(sample.Crashes);
         KernelLogClassifier.BuiltIn.Analyze(sample.Log).Cause.ShouldBe(sample.Cause);
-        (crashes[^1].Signature == sample.Former.LastOrDefault()).ShouldBe(sample.IsKept);
-    }
-
-    [Theory]
-    [MemberData(nameof(Names))]
-    public void ARuleForASignatureOfRelease020_StillMatches(string name)
-    {
-        var sample = Samples[name];
-        foreach (var signature in sample.Former)
-        {
-            CrashesOf(sample.Log, WithRules(signature)).ShouldContain(crash => crash.Note == signature);
-        }
-
-        CrashesOf(sample.Log, KernelLogClassifier.BuiltIn)
-            .SelectMany(crash => crash.FormerSignatures)
-            .ShouldBeSubsetOf(sample.Former);
+        crashes[^1].Signature.ShouldBe(sample.Signature);
     }
 
     [Fact]
-    public void ARuleForTheCurrentSignature_WinsOverOneForAFormer()
+    public void ARuleForASignature_GivesItsNote()
     {
         var sample = Samples["buddy detector"];
-        var signature = SignatureOf("buddy detector");
-        WithRules(sample.Former[0], signature).Analyze(sample.Log).Note.ShouldBe(signature);
+        var classifier = new KernelLogClassifier([new("rule", null, sample.Signature, "warning", "known")]);
+        classifier.Analyze(sample.Log).Note.ShouldBe("known");
     }
 
     [Theory]
@@ -87,21 +72,11 @@ public sealed class SyntheticCrashTests
 
     private static string SignatureOf(string name) => KernelLogClassifier.BuiltIn.Analyze(Samples[name].Log).Signature;
 
-    private static KernelLogClassifier WithRules(params string[] signatures) =>
-        new([.. signatures.Select(signature => new Options.SiteRule("rule", null, signature, "warning", signature))]);
-
-    private sealed record Sample(
-        string Crashes,
-        string Cause,
-        string[] Frames,
-        string[] Former,
-        bool IsKept,
-        string Log
-    )
+    private sealed record Sample(string Crashes, string Cause, string[] Frames, string Signature, string Log)
     {
         public static Sample Parse(string[] lines)
         {
-            return new(Value(1), Value(2), Words(3), Words(4), Value(5) == "yes", lines[6]);
+            return new(Value(1), Value(2), Words(3), Value(4), lines[5]);
 
             string Value(int line) => lines[line].Split(':', 2)[1].Trim();
 
