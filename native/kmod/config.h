@@ -2,9 +2,8 @@
 /*
  * The interface of /dev/clusterras, in host byte order. One write() of a
  * struct cras_config replaces the configuration; read() returns a struct
- * cras_status. rasd's side is ModuleConfig.cs. The module also takes a
- * configuration of version 1, which ends after the targets. Writing a u32,
- * a bitmap of targets, starts a self-test of these.
+ * cras_status. rasd's side is ModuleConfig.cs. Writing a u32, a bitmap of
+ * targets, starts a self-test of these.
  */
 #ifndef CRAS_CONFIG_H
 #define CRAS_CONFIG_H
@@ -70,8 +69,6 @@ struct cras_config {
 	u8 boot_id[16];
 	u8 key[CRAS_KEY_LEN];
 	struct cras_target targets[CRAS_TARGETS_MAX]; /* best first */
-
-	/* From version 2. */
 	u32 log_bytes; /* of the kernel log to send after a panic */
 	u8 flags; /* CRAS_ALWAYS_WAIT and so on */
 	u8 panic_reason; /* why the window is 0 */
@@ -106,10 +103,8 @@ struct cras_status {
 	u32 target_count;
 	u64 cookie;
 	u8 links[CRAS_TARGETS_MAX]; /* enum cras_link_state, by target */
-	u32 config_abi; /* the newest that the module takes; a status of 32 bytes means 1 */
+	u32 config_abi; /* the version that the module takes */
 	u32 is_testing;
-
-	/* A module without the self-test ends here. */
 	u64 passed_at; /* when a self-test last passed, in seconds since 1970; 0: never */
 	struct cras_test tests[CRAS_TARGETS_MAX];
 };

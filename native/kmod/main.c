@@ -95,9 +95,9 @@ static int on_reboot(struct notifier_block *block, unsigned long event, void *co
 	return NOTIFY_DONE;
 }
 
-static bool is_valid(const struct cras_config *config, u32 abi)
+static bool is_valid(const struct cras_config *config)
 {
-	if (config->abi != abi || config->target_count > CRAS_TARGETS_MAX ||
+	if (config->abi != CRAS_ABI || config->target_count > CRAS_TARGETS_MAX ||
 	    config->panic_window_ms > CRAS_WINDOW_MS_MAX || config->reboot_window_ms > CRAS_WINDOW_MS_MAX ||
 	    config->log_bytes > CRAS_LOG_MAX || config->log_bytes % CRAS_PIECE_LEN ||
 	    config->panic_reason >= CRAS_REASON_COUNT || config->reboot_reason >= CRAS_REASON_COUNT)
@@ -139,12 +139,12 @@ static ssize_t device_write(struct file *file, const char __user *data, size_t l
 
 	if (len == sizeof(u32))
 		return start_self_test(data) ?: (ssize_t)len;
-	if (len != sizeof(*config) && len != offsetofend(struct cras_config, targets))
+	if (len != sizeof(*config))
 		return -EINVAL;
 	config = kzalloc(sizeof(*config), GFP_KERNEL);
 	if (!config)
 		return -ENOMEM;
-	if (copy_from_user(config, data, len) || !is_valid(config, len == sizeof(*config) ? CRAS_ABI : 1)) {
+	if (copy_from_user(config, data, len) || !is_valid(config)) {
 		kfree_sensitive(config);
 		return -EINVAL;
 	}

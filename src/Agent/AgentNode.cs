@@ -130,8 +130,6 @@ internal sealed class AgentNode(
         public string? WhyNoWitness(TopologyNode peer, Die rail) =>
             contact.IsHeard(peer.Id, rail) ? null : $"no heartbeat reply from {peer.Name}";
 
-        public bool AnswersProbes(NodeId peer) => contact.AnswersProbes(peer);
-
         public bool CanAckReboot(bool isStopping) => contact.CanAck;
 
         /// <summary>The address that heartbeats go to, which keeps its next hop in the neighbour cache.</summary>

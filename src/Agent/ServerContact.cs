@@ -18,7 +18,6 @@ internal sealed class ServerContact
 
     private readonly Lock gate = new();
     private readonly long[] heardAt = [.. Enumerable.Repeat(Never, Limits.NodeCountMax * Limits.DieCountMax)];
-    private readonly bool[] answersProbes = new bool[Limits.NodeCountMax];
     private readonly UInt128[] certificates = new UInt128[Limits.NodeCountMax];
     private readonly Dictionary<NodeId, IPEndPoint> announced = [];
     private readonly Channel<(NodeId, long)> readinessRequests = Channel.CreateBounded<(NodeId, long)>(
@@ -112,8 +111,6 @@ internal sealed class ServerContact
     public bool IsHeard(NodeId server, Die rail) =>
         NowMs - Volatile.Read(ref heardAt[IndexOf(server, rail)]) < HeardWithinMs;
 
-    public bool AnswersProbes(NodeId server) => Volatile.Read(ref answersProbes[server.Value]);
-
     /// <summary>A reply is dated by the heartbeat that it answers, so a replayed one says nothing new.</summary>
     public void Note(AgentHeartbeatReply reply)
     {
@@ -125,7 +122,6 @@ internal sealed class ServerContact
                 return;
             }
 
-            answersProbes[reply.Server.Value] = reply.AnswersProbes;
             certificates[reply.Server.Value] = reply.Certificate;
             Volatile.Write(ref heardAt[index], at);
             master = reply.Master is not null && at >= master.At ? (reply.Master, at) : master;

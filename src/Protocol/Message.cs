@@ -70,7 +70,7 @@ public abstract record Message
         /// <summary>The 32-bit ids of up to two cluster keys that the sender accepts; set outside the core. 0: none.</summary>
         public ulong KeyIds { get; init; }
 
-        /// <summary>The sender answers the kernel module's self-test; set outside the core.</summary>
+        /// <summary>The sender answers the kernel module's self-test; set outside the core. Only release 0.4.0 reads it.</summary>
         public bool AnswersProbes { get; init; }
 
         /// <summary>When the sender's own self-test last passed, for display; set outside the core. 0: never.</summary>

@@ -90,7 +90,7 @@ public static class PanicReportingPicture
                 Armed: true,
                 Level.Weak,
                 "no self-test has shown that the ack would arrive",
-                "if this lasts, finish upgrading rasd and reload the module: rmmod clusterras; modprobe clusterras"
+                "if this lasts, run rasctl status on that node"
             ),
             PanicReportingState.SendOnly => new(
                 word,

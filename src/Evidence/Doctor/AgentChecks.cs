@@ -230,13 +230,13 @@ internal static class AgentChecks
         var bytes = machine.Files.Bytes("/dev/clusterras") ?? throw HostFiles.Missing("/dev/clusterras");
         return ModuleStatus.Parse(bytes) is { } status
             ? Targets(status)
-            : Fail("the loaded module is from another release", "rebuild and reload it");
+            : Fail(ModuleStatus.Unsupported, ModuleStatus.Reload);
     }
 
     private static Finding Targets(ModuleStatus status)
     {
         const string fix = "check that rasd runs; rasctl status names the interface or peer at fault";
-        var (links, tests) = (status.Links, status.Tests ?? []);
+        var (links, tests) = (status.Links, status.Tests);
         var ready = links.Count(link => link == ModuleLinkState.Ready);
         var sendOnly = links.Count(link => link == ModuleLinkState.SendOnly);
         var passed = links.Zip(tests).Count(one => one is (ModuleLinkState.Ready, { Outcome: SelfTestOutcome.Passed }));
@@ -250,8 +250,6 @@ internal static class AgentChecks
             return Fail(seen, fix);
         }
 
-        return status.Tests is null
-            ? Warn(seen, "the loaded module is of an older release; run rmmod clusterras, then modprobe clusterras")
-            : WarnIf(ready < links.Length || passed == 0 || failed > 0, seen, fix);
+        return WarnIf(ready < links.Length || passed == 0 || failed > 0, seen, fix);
     }
 }

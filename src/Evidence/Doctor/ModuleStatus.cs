@@ -49,10 +49,20 @@ internal readonly record struct SelfTest(SelfTestOutcome Outcome, int Interface,
 
 /// <summary><c>struct cras_status</c> in native/kmod/config.h.</summary>
 /// <param name="Cookie">Identifies the configuration that the module has.</param>
-/// <param name="Abi">The newest version of the configuration that it takes.</param>
 /// <param name="Links">By target.</param>
-internal sealed record ModuleStatus(ulong Cookie, int Abi, ModuleLinkState[] Links)
+/// <param name="Tests">By target.</param>
+/// <param name="SelfTestUnixMs">When a self-test last passed; 0: never.</param>
+internal sealed record ModuleStatus(
+    ulong Cookie,
+    ModuleLinkState[] Links,
+    SelfTest[] Tests,
+    bool IsTesting,
+    long SelfTestUnixMs
+)
 {
+    public const string Unsupported = "the loaded module is from a release that this one does not support";
+    public const string Reload = "install this release's module and reload it: rmmod clusterras && modprobe clusterras";
+
     /// <summary>The size of the module's target table.</summary>
     public const int TargetsMax = 16;
 
@@ -60,44 +70,25 @@ internal sealed record ModuleStatus(ulong Cookie, int Abi, ModuleLinkState[] Lin
 
     private const int Version = 1;
     private const int LinksOffset = 16;
-    private const int Version1Length = LinksOffset + TargetsMax;
     private const int TestsOffset = 48;
     private const int TestLength = 12;
 
-    /// <summary>By target; null: the module is too old to have a self-test.</summary>
-    public SelfTest[]? Tests { get; private init; }
-
-    public bool IsTesting { get; private init; }
-
-    /// <summary>When a self-test last passed; 0: never.</summary>
-    public long SelfTestUnixMs { get; private init; }
-
-    /// <summary>Null: the format is unknown. Modules of earlier releases write a shorter status.</summary>
+    /// <summary>Null: the format is <see cref="Unsupported"/>. Older modules write a shorter status.</summary>
     public static ModuleStatus? Parse(byte[] bytes)
     {
-        if (bytes.Length < Version1Length || BitConverter.ToInt32(bytes) != Version)
+        if (bytes.Length < Length || BitConverter.ToInt32(bytes) != Version)
         {
             return null;
         }
 
         var count = Math.Clamp(BitConverter.ToInt32(bytes, 4), 0, TargetsMax);
-        var abi = bytes.Length > Version1Length ? BitConverter.ToInt32(bytes, Version1Length) : 1;
-        var status = new ModuleStatus(
+        return new(
             BitConverter.ToUInt64(bytes, 8),
-            Math.Max(abi, 1),
-            [.. bytes.Skip(LinksOffset).Take(count).Select(state => (ModuleLinkState)state)]
+            [.. bytes.Skip(LinksOffset).Take(count).Select(state => (ModuleLinkState)state)],
+            [.. bytes.Skip(TestsOffset).Chunk(TestLength).Take(count).Select(ReadTest)],
+            IsTesting: BitConverter.ToInt32(bytes, 36) != 0,
+            SelfTestUnixMs: 1000 * BitConverter.ToInt64(bytes, 40)
         );
-        if (bytes.Length < Length)
-        {
-            return status;
-        }
-
-        return status with
-        {
-            IsTesting = BitConverter.ToInt32(bytes, 36) != 0,
-            SelfTestUnixMs = 1000 * BitConverter.ToInt64(bytes, 40),
-            Tests = [.. bytes.Skip(TestsOffset).Chunk(TestLength).Take(count).Select(ReadTest)],
-        };
     }
 
     private static SelfTest ReadTest(byte[] bytes) =>

@@ -22,7 +22,7 @@ public readonly record struct AgentHeartbeatReply(
     /// <summary>The server asks the agent to run the doctor and send it the results.</summary>
     public bool WantsReadiness { get; init; }
 
-    /// <summary>The server answers the kernel module's self-test.</summary>
+    /// <summary>The server answers the kernel module's self-test. Only release 0.4.0 reads it.</summary>
     public bool AnswersProbes { get; init; }
 
     /// <summary>The fingerprint of the server's TLS certificate; 0: it does not say.</summary>

@@ -77,14 +77,6 @@ internal static class ArmingScenarios
         return await NicScenarios.OnRail0Async(cluster, "ip link add type veth; ip link set veth2 master rail0");
     }
 
-    public static async Task<Outcome> ReleasedModuleAsync(Cluster cluster)
-    {
-        await ChangeAsync(cluster, "insmod /e2e/clusterras-0.2.0.ko", "unverified");
-        await cluster.Guest.WaitAsync(cluster.Guest.Log, @"module\.state.*release 0\.2\.0");
-        await cluster.MakeMasterAsync("n1");
-        return await (Trigger.Sysrq with { Cause = null }).RunAsync(cluster);
-    }
-
     /// <summary>The reboot must not wait for a writer of the configuration, and its ack is no emergency.</summary>
     public static async Task<Outcome> RtnlStuckAsync(Cluster cluster)
     {

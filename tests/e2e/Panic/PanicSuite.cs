@@ -109,10 +109,6 @@ internal static class PanicSuite
             {
                 Guest = new() { RasdOptions = "--panic-log-kib 4" },
             },
-            new("module-0.2.0", "rasd arms and acks the module of release 0.2.0", ArmingScenarios.ReleasedModuleAsync)
-            {
-                Guest = new() { Module = false, Drivers = ["clusterras-0.2.0"] },
-            },
             new("links-down", "panic with no carrier on either rail", NicScenarios.LinksDownAsync)
             {
                 Guest = new(Cpus: 2),

@@ -274,7 +274,7 @@ public sealed class DoctorTests : IDisposable
     [InlineData("Passed NotPolled", Warn, "1 passed the self-test, 1 failed")]
     [InlineData("Unanswered NotPolled", Fail, "0 passed the self-test, 2 failed")]
     [InlineData("None None", Warn, "unverified")]
-    [InlineData("", Warn, "older release")]
+    [InlineData("", Fail, "rmmod clusterras && modprobe clusterras")]
     public async Task The_module_is_ready_only_after_a_self_test(string outcomes, CheckStatus status, string text)
     {
         _tree.WriteModuleStatus([

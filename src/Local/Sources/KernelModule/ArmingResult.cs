@@ -8,16 +8,10 @@ namespace ClusterRas.Node.Sources.KernelModule;
 /// <param name="Reason">Why it has not passed.</param>
 internal sealed record SelfTestVerdict(PanicReportingState State, string Reason)
 {
-    /// <param name="test">Null: the module has no self-test.</param>
     /// <param name="nameOf">The name of an interface.</param>
-    public static SelfTestVerdict Of(SelfTest? test, string peer, bool answersProbes, Func<int, string> nameOf) =>
+    public static SelfTestVerdict Of(SelfTest test, string peer, Func<int, string> nameOf) =>
         test switch
         {
-            null => new(PanicReportingState.Unverified, "the loaded module has no self-test"),
-            _ when !answersProbes => new(
-                PanicReportingState.Unverified,
-                $"{peer} runs an older release, which does not answer the self-test"
-            ),
             { Outcome: SelfTestOutcome.Passed } => new(PanicReportingState.Armed, ""),
             { Outcome: SelfTestOutcome.None } => new(PanicReportingState.Unverified, "the self-test is running"),
             { Outcome: SelfTestOutcome.NotPolled, Interface: var nic } => new(

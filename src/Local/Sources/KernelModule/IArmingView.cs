@@ -34,9 +34,6 @@ internal interface IArmingView
     /// <summary>Why a peer would not ack a datagram on this rail now; null: it would.</summary>
     string? WhyNoWitness(TopologyNode peer, Die rail);
 
-    /// <summary>The peer is new enough to answer the module's self-test.</summary>
-    bool AnswersProbes(NodeId peer);
-
     /// <param name="isStopping">rasd is stopping.</param>
     bool CanAckReboot(bool isStopping);
 }

@@ -112,10 +112,7 @@ internal sealed partial class ModuleArmer(LocalOptions options, ILocalNode node,
             var (status, isNew) = ModuleDevice.Apply(config);
             selfTestUnixMs = status.SelfTestUnixMs;
             waits = config.Wait.Panic is not { Ms: 0, Reason: NoWaitReason.Watchdog };
-            note =
-                status.Abi < ModuleConfig.Abi
-                    ? "the loaded module is of release 0.2.0, which sends no stack trace and can hang a panic; reload it"
-                    : config.Wait.Summary;
+            note = config.Wait.Summary;
             if (isNew)
             {
                 LogArmed(log, kept.Count, string.Join(", ", kept.Select(target => target.InterfaceName).Distinct()));
@@ -143,18 +140,13 @@ internal sealed partial class ModuleArmer(LocalOptions options, ILocalNode node,
             target.InterfaceName,
             status.Links[index],
             view.WhyNoWitness(target.Peer, target.Rail),
-            SelfTestVerdict.Of(
-                status.Tests?[index],
-                target.Peer.Name,
-                view.AnswersProbes(target.Peer.Id),
-                planner.NameOf
-            )
+            SelfTestVerdict.Of(status.Tests[index], target.Peer.Name, planner.NameOf)
         );
 
     private void TestIfDue(IArmingView view, List<ModuleTarget> targets, ModuleStatus status)
     {
         isTesting = status.IsTesting;
-        if (isTesting || status.Tests is not { } tests)
+        if (isTesting)
         {
             return;
         }
@@ -163,8 +155,7 @@ internal sealed partial class ModuleArmer(LocalOptions options, ILocalNode node,
             from target in targets.Index()
             where status.Links[target.Index] == ModuleLinkState.Ready
             where view.WhyNoWitness(target.Item.Peer, target.Item.Rail) is null
-            where view.AnswersProbes(target.Item.Peer.Id)
-            select (target.Index, tests[target.Index]);
+            select (target.Index, status.Tests[target.Index]);
         if (schedule.Next([.. testable], view.At) is var due and not 0)
         {
             ModuleDevice.StartSelfTest(due);

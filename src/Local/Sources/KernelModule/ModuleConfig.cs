@@ -32,27 +32,24 @@ internal sealed record ModuleConfig(
     IReadOnlyList<ModuleTarget> Targets
 )
 {
-    /// <summary>The newest version of the configuration.</summary>
-    public const int Abi = 2;
-
     /// <summary>The size of the module's target table.</summary>
     public const int TargetsMax = ModuleStatus.TargetsMax;
 
+    private const int Abi = 2;
     private const int HeaderLength = 80;
     private const int TargetLength = 120;
-    private const int Version1Length = HeaderLength + (TargetLength * TargetsMax);
+    private const int TargetsEnd = HeaderLength + (TargetLength * TargetsMax);
 
     /// <summary>How much of the kernel log follows a panic's report.</summary>
     public int LogKib { get; init; }
 
     /// <summary>The bytes to write, and their hash, which the module's status repeats.</summary>
-    /// <param name="abi">The version that the loaded module takes.</param>
-    public (byte[] Bytes, ulong Cookie) Encode(int abi = Abi)
+    public (byte[] Bytes, ulong Cookie) Encode()
     {
-        var result = new byte[Version1Length + (abi == 1 ? 0 : 8)];
+        var result = new byte[TargetsEnd + 8];
         var bytes = result.AsSpan();
         var events = (Kinds.Contains(EventKind.Panic) ? 1 : 0) | (Kinds.Contains(EventKind.KernelReboot) ? 2 : 0);
-        BitConverter.TryWriteBytes(bytes, abi);
+        BitConverter.TryWriteBytes(bytes, Abi);
         BitConverter.TryWriteBytes(bytes[4..], Node.Value);
         BitConverter.TryWriteBytes(bytes[16..], Wait.Panic.Ms);
         BitConverter.TryWriteBytes(bytes[20..], Wait.Reboot.Ms);
@@ -66,15 +63,8 @@ internal sealed record ModuleConfig(
             Encode(target, bytes.Slice(HeaderLength + (TargetLength * index), TargetLength));
         }
 
-        if (abi > 1)
-        {
-            BitConverter.TryWriteBytes(bytes[Version1Length..], LogKib * 1024);
-            (bytes[^4], bytes[^3], bytes[^2]) = (
-                (byte)Wait.Conditions,
-                (byte)Wait.Panic.Reason,
-                (byte)Wait.Reboot.Reason
-            );
-        }
+        BitConverter.TryWriteBytes(bytes[TargetsEnd..], LogKib * 1024);
+        (bytes[^4], bytes[^3], bytes[^2]) = ((byte)Wait.Conditions, (byte)Wait.Panic.Reason, (byte)Wait.Reboot.Reason);
 
         var cookie = BitConverter.ToUInt64(SHA256.HashData(bytes));
         BitConverter.TryWriteBytes(bytes[8..], cookie);

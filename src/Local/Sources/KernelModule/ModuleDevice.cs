@@ -20,9 +20,8 @@ internal static class ModuleDevice
     /// <exception cref="IOException">The module refused it.</exception>
     public static (ModuleStatus Status, bool IsNew) Apply(ModuleConfig config)
     {
-        // A module of an earlier release stays loaded after an upgrade.
         var before = ReadStatus();
-        var (bytes, cookie) = config.Encode(Math.Min(before.Abi, ModuleConfig.Abi));
+        var (bytes, cookie) = config.Encode();
         if (before.Cookie == cookie && !before.Links.Contains(ModuleLinkState.Detached))
         {
             return (before, false);
@@ -54,7 +53,7 @@ internal static class ModuleDevice
         var bytes = new byte[ModuleStatus.Length];
         var length = Math.Max(0, (int)LibC.Read(device, bytes, out _));
         return ModuleStatus.Parse(bytes[..length])
-            ?? throw new IOException("the loaded module is from another release; rebuild and reload it");
+            ?? throw new IOException($"{ModuleStatus.Unsupported}; {ModuleStatus.Reload}");
     }
 
     private static SafeFileHandle Open() =>

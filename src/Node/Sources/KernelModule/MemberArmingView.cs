@@ -50,7 +50,5 @@ internal sealed class MemberArmingView(
             : null;
     }
 
-    public bool AnswersProbes(NodeId peer) => tracker.AnswersProbes(peer);
-
     public bool CanAckReboot(bool isStopping) => shutdown.CanAckKernel(status, isStopping);
 }

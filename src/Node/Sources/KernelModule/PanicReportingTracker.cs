@@ -97,9 +97,6 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
         peers.TryGetValue(node, out var peer)
         && ((uint)peer.KeyIds == (uint)keyIds || peer.KeyIds >> 32 == (uint)keyIds);
 
-    /// <summary>The peer is new enough to answer the module's self-test.</summary>
-    public bool AnswersProbes(NodeId node) => peers.TryGetValue(node, out var peer) && peer.AnswersProbes;
-
     /// <summary>The ids of a node's cluster keys; null: not heard, or too old to say.</summary>
     public ulong? KeyIdsOf(NodeId node) =>
         node == self ? keyIds
@@ -137,7 +134,6 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
             beat.PanicReporting,
             beat.KeyIds,
             beat.Life.Boot,
-            beat.AnswersProbes,
             beat.SelfTestUnixSeconds,
             beat.UsesSentryDrivers
         );
@@ -152,7 +148,6 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
         PanicReportingState State,
         ulong KeyIds,
         BootId Boot,
-        bool AnswersProbes,
         uint SelfTestUnixSeconds,
         bool UsesSentryDrivers
     );

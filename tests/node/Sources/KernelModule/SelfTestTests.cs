@@ -12,8 +12,7 @@ public sealed class SelfTestTests
     [Theory]
     [InlineData("Passed", "Unanswered Passed", PanicReportingState.Armed, "", false)]
     [InlineData("Passed", "None", PanicReportingState.Unverified, "rail 1: the self-test is running", false)]
-    [InlineData("OldModule", "OldModule", PanicReportingState.Unverified, "has no self-test", false)]
-    [InlineData("OldPeer", "Unanswered OldPeer", PanicReportingState.Unverified, "n2 runs an older release", false)]
+    [InlineData("None", "Unanswered None", PanicReportingState.Unverified, "the self-test is running", false)]
     [InlineData(
         "Passed",
         "NotPolled",
@@ -21,7 +20,7 @@ public sealed class SelfTestTests
         "rail 1: the ack from n2 would arrive on eth7",
         false
     )]
-    [InlineData("OldPeer", "Unanswered", PanicReportingState.Degraded, "rail 1: no answer from n2", false)]
+    [InlineData("None", "Unanswered", PanicReportingState.Degraded, "rail 1: no answer from n2", false)]
     [InlineData("NotPolled", "Unanswered", PanicReportingState.Degraded, "rail 0: the ack", true)]
     public void Armed_NeedsAPassedTestOnEveryRail(
         string rail0,
@@ -44,9 +43,8 @@ public sealed class SelfTestTests
 
         static SelfTestVerdict Verdict(string word)
         {
-            var outcome = Enum.TryParse<SelfTestOutcome>(word, out var parsed) ? parsed : SelfTestOutcome.Passed;
-            SelfTest? test = word == "OldModule" ? null : new SelfTest(outcome, 7, TimeSpan.Zero);
-            return SelfTestVerdict.Of(test, "n2", answersProbes: word != "OldPeer", nic => $"eth{nic}");
+            var test = new SelfTest(Enum.Parse<SelfTestOutcome>(word), 7, TimeSpan.Zero);
+            return SelfTestVerdict.Of(test, "n2", nic => $"eth{nic}");
         }
     }
 
@@ -84,23 +82,15 @@ public sealed class SelfTestTests
     }
 
     [Theory]
-    [InlineData(32, 1, false)]
-    [InlineData(40, 2, false)]
-    [InlineData(ModuleStatus.Length, 2, true)]
-    public void StatusOfEachRelease_IsRead(int length, int abi, bool hasSelfTest)
+    [InlineData(32, false)]
+    [InlineData(40, false)]
+    [InlineData(240, true)]
+    public void TheShorterStatusOfAnOlderModule_IsRefused(int length, bool isRead)
     {
         var bytes = new byte[length];
         (bytes[0], bytes[4], bytes[16]) = (1, 1, 1);
-        if (length > 32)
-        {
-            bytes[32] = 2;
-        }
 
-        var status = ModuleStatus.Parse(bytes).ShouldNotBeNull();
-
-        (status.Abi, status.Links.Single(), status.Tests is not null).ShouldBe(
-            (abi, ModuleLinkState.Ready, hasSelfTest)
-        );
+        (ModuleStatus.Parse(bytes)?.Links).ShouldBe(isRead ? [ModuleLinkState.Ready] : null);
     }
 
     private static SelfTest Test(SelfTestOutcome outcome, TimeSpan age) => new(outcome, 2, age);

@@ -78,11 +78,8 @@ public sealed class WaitPolicyTests
         found.ShouldBe(None with { WatchdogFiresAfter = seconds is { } known ? TimeSpan.FromSeconds(known) : null });
     }
 
-    /// <summary>The bytes of module configuration 1 and 2, after the targets and apart from the cookie.</summary>
-    [Theory]
-    [InlineData(1, "")]
-    [InlineData(2, "0080000002070900")]
-    public void Configuration_HasTheLayoutOfEachVersion(int abi, string extension)
+    [Fact]
+    public void Configuration_HasTheLayoutOfVersion2()
     {
         var wait = new WaitPolicy(
             new(1000, NoWaitReason.Watchdog),
@@ -102,13 +99,13 @@ public sealed class WaitPolicyTests
             LogKib = 32,
         };
 
-        var (bytes, cookie) = config.Encode(abi);
+        var (bytes, cookie) = config.Encode();
 
         Convert
             .ToHexStringLower(bytes)
             .ShouldBe(
-                $"0{abi}00000003000000{Convert.ToHexStringLower(BitConverter.GetBytes(cookie))}e803000000000000"
-                    + $"0700010000000000{new string('1', 32)}{new string('0', 2 * (32 + 1920))}{extension}"
+                $"0200000003000000{Convert.ToHexStringLower(BitConverter.GetBytes(cookie))}e803000000000000"
+                    + $"0700010000000000{new string('1', 32)}{new string('0', 2 * (32 + 1920))}0080000002070900"
             );
     }
 }
