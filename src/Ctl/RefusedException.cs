@@ -1,7 +1,8 @@
 namespace ClusterRas.Ctl;
 
 /// <summary>Ends the command: a message for the operator, who was asked, what was found, what to do.</summary>
-internal sealed class RefusedException(int exitCode, string message) : Exception(message)
+internal sealed class RefusedException(int exitCode, string message, Exception? cause = null)
+    : Exception(message, cause)
 {
     /// <summary>Of <see cref="Ctl.ExitCode"/>.</summary>
     public int ExitCode { get; } = exitCode;
@@ -10,5 +11,6 @@ internal sealed class RefusedException(int exitCode, string message) : Exception
     public static RefusedException Usage(string message) => new(Ctl.ExitCode.Usage, message);
 
     /// <summary>The cluster says no, or nothing.</summary>
-    public static RefusedException No(string message) => new(Ctl.ExitCode.Refused, message);
+    public static RefusedException No(string message, Exception? cause = null) =>
+        new(Ctl.ExitCode.Refused, message, cause);
 }

@@ -27,6 +27,9 @@ internal sealed record AskPlan(
             Doors = [.. Doors.Where(door => door != failed), .. Doors.Where(door => door == failed)],
         };
 
+    /// <summary>The same with all addresses of one node last.</summary>
+    public AskPlan Last(string? node) => this with { Doors = [.. Doors.OrderBy(door => door.NodeName == node)] };
+
     /// <summary>Null: plaintext.</summary>
     public ClientCredentials? Credentials { get; init; }
 }

@@ -18,22 +18,13 @@ internal sealed class AskedSurvivors(ImmutableArray<ReachedNode> nodes, Immutabl
     /// <exception cref="RefusedException">There is none; everything that is against it is told.</exception>
     public async Task<PlanRecoveryReply> PlanAsync(CancellationToken stop)
     {
+        var request = new GetSurvivorRequest();
         var said = await Task.WhenAll(
-                nodes.Select(node =>
-                    node.CallAsync(
-                        (client, options) => client.GetSurvivorAsync(new GetSurvivorRequest(), options),
-                        TimeSpan.Zero,
-                        Advice,
-                        stop
-                    )
-                )
-            )
-            .ConfigureAwait(false);
+            nodes.Select(node => node.ReadAsync(node.Cluster.GetSurvivorAsync, request, Advice, stop))
+        );
         Request.Survivors.AddRange(said);
         Request.LostNodeNames.AddRange(lost);
-        var plan = await nodes[0]
-            .CallAsync((client, options) => client.PlanRecoveryAsync(Request, options), TimeSpan.Zero, Advice, stop)
-            .ConfigureAwait(false);
+        var plan = await nodes[0].ReadAsync(nodes[0].Cluster.PlanRecoveryAsync, Request, Advice, stop);
         return plan.Problems.Count == 0
             ? plan
             : throw RefusedException.No(

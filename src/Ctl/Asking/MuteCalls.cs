@@ -16,20 +16,13 @@ internal static class MuteCalls
             AllNodes = mute.NodeName.Length == 0,
             RemainderOf = mute.Id,
         };
-        var reply = await asked
-            .ChangeAsync((client, options) => client.MuteAsync(request, options), TimeSpan.Zero, Advice, stop)
-            .ConfigureAwait(false);
+        var reply = await asked.ChangeAsync(asked.Cluster.MuteAsync, request, Advice, stop);
         return reply.Mute;
     }
 
     public static Task UnmuteAsync(this ReachedNode asked, UnmuteRequest request, CancellationToken stop) =>
-        asked.ChangeAsync((client, options) => client.UnmuteAsync(request, options), TimeSpan.Zero, Advice, stop);
+        asked.ChangeAsync(asked.Cluster.UnmuteAsync, request, Advice, stop);
 
     public static Task<ListMutesReply> ListMutesAsync(this ReachedNode asked, CancellationToken stop) =>
-        asked.CallAsync(
-            (client, options) => client.ListMutesAsync(new(), options),
-            TimeSpan.Zero,
-            "check the cluster: rasctl status",
-            stop
-        );
+        asked.ReadAsync(asked.Cluster.ListMutesAsync, new ListMutesRequest(), ReachedNode.CheckCluster, stop);
 }

@@ -15,19 +15,13 @@ internal static class NodeListing
         CancellationToken stop
     )
     {
-        var (client, request) = (new Nodes.NodesClient(asked.Channel), filter.Clone());
+        var request = filter.Clone();
+        var advice = filter.Strict ? "rasctl nodes lists every node" : ReachedNode.CheckCluster;
         var nodes = new List<NodeView>();
         while (true)
         {
             request.Count = (uint)Math.Min(wanted - nodes.Count, PageCountMax);
-            var page = await asked
-                .CallAsync(
-                    (_, options) => client.ListNodesAsync(request, options),
-                    TimeSpan.Zero,
-                    filter.Strict ? "rasctl nodes lists every node" : "check the cluster: rasctl status",
-                    stop
-                )
-                .ConfigureAwait(false);
+            var page = await asked.ReadAsync(asked.Nodes.ListNodesAsync, request, advice, stop);
             nodes.AddRange(page.Nodes);
             if (!page.More || page.Nodes.Count == 0 || nodes.Count >= wanted)
             {

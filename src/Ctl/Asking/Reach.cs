@@ -1,3 +1,5 @@
+using System.CommandLine;
+
 namespace ClusterRas.Ctl.Asking;
 
 /// <summary>Finds a node that answers.</summary>
@@ -42,10 +44,25 @@ internal static class Reach
         return reached;
     }
 
-    /// <summary>Like <see cref="AnyAsync"/>, and warns if the server's copy of the ledger may be behind.</summary>
-    public static async Task<ReachedNode> ToReadAsync(AskPlan plan, Surroundings surroundings, CancellationToken stop)
+    /// <summary>Connects to a server that the command line allows.</summary>
+    /// <param name="tryLast">A node that may be hung or about to crash.</param>
+    public static Task<ReachedNode> ConnectAsync(
+        this AskingOptions asking,
+        ParseResult parsed,
+        Surroundings surroundings,
+        CancellationToken stop,
+        string? tryLast = null
+    ) => AnyAsync(asking.Plan(parsed, surroundings).Last(tryLast), surroundings, stop);
+
+    /// <summary>Like <see cref="ConnectAsync"/>, and warns if the server's copy of the ledger may be behind.</summary>
+    public static async Task<ReachedNode> ConnectToReadAsync(
+        this AskingOptions asking,
+        ParseResult parsed,
+        Surroundings surroundings,
+        CancellationToken stop
+    )
     {
-        var reached = await AnyAsync(plan, surroundings, stop).ConfigureAwait(false);
+        var reached = await asking.ConnectAsync(parsed, surroundings, stop);
         if (reached.Status is not { HasAgeMs: true, AgeMs: <= StaleAfterMs })
         {
             var cause =

@@ -10,6 +10,9 @@ namespace ClusterRas.Ctl.Asking;
 /// <summary>A node that has answered, with the connection to it.</summary>
 internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status, AskPlan plan) : IDisposable
 {
+    /// <summary>The advice for a call that has none of its own.</summary>
+    public const string CheckCluster = "check the cluster: rasctl status";
+
     // A thousand incidents with all their evidence.
     private const int MessageLengthMaxBytes = 64 * 1024 * 1024;
 
@@ -19,20 +22,27 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
     /// <summary>Its first answer.</summary>
     public Status Status { get; } = status;
 
-    /// <summary>For clients of other services.</summary>
-    public GrpcChannel Channel => channel;
+    public Cluster.ClusterClient Cluster => new(channel);
 
-    /// <summary>The calls.</summary>
-    public Cluster.ClusterClient Client { get; } = new(channel);
+    public Attachments.AttachmentsClient Attachments => new(channel);
 
-    /// <summary>The service that accepts reports.</summary>
-    public Events.EventsClient Events { get; } = new(channel);
+    public Wire.V1.DumpAnalysis.DumpAnalysisClient DumpAnalysis => new(channel);
 
-    /// <summary>The service that tests channels.</summary>
-    public Notifications.NotificationsClient Notifications { get; } = new(channel);
+    public Events.EventsClient Events => new(channel);
 
-    /// <summary>The service for sysSentry driver settings.</summary>
-    public SentryDrivers.SentryDriversClient Sentry { get; } = new(channel);
+    public Nodes.NodesClient Nodes => new(channel);
+
+    public Notifications.NotificationsClient Notifications => new(channel);
+
+    public Readiness.ReadinessClient Readiness => new(channel);
+
+    public Scheduler.SchedulerClient Scheduler => new(channel);
+
+    public SentryDrivers.SentryDriversClient Sentry => new(channel);
+
+    public SerialConsoles.SerialConsolesClient SerialConsoles => new(channel);
+
+    public Statistics.StatisticsClient Statistics => new(channel);
 
     /// <summary>By its own word.</summary>
     public string Name => Status.NodeName.Length > 0 ? Printable.Of(Status.NodeName) : Door.Address.ToString();
@@ -65,45 +75,33 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
     public TimeSpan UnlessTimeoutGiven(TimeSpan longer) => plan.IsTimeoutGiven ? TimeSpan.Zero : longer;
 
     /// <summary>One call that only reads.</summary>
-    /// <param name="call">Makes it with these options.</param>
-    /// <param name="longer">What the node may take beside the usual time.</param>
-    /// <param name="advice">What to do when the node says no.</param>
-    /// <exception cref="RefusedException">The node says no, or nothing.</exception>
-    public Task<T> CallAsync<T>(
-        Func<Cluster.ClusterClient, CallOptions, AsyncUnaryCall<T>> call,
-        TimeSpan longer,
+    /// <param name="rpc">A method of one of this node's clients, such as <c>Cluster.ListActsAsync</c>.</param>
+    /// <param name="advice">What to do when the call fails.</param>
+    /// <param name="longer">Added to the timeout.</param>
+    /// <exception cref="RefusedException">The node refuses or does not answer. The inner exception has the gRPC status.</exception>
+    public Task<TReply> ReadAsync<TRequest, TReply>(
+        Func<TRequest, CallOptions, AsyncUnaryCall<TReply>> rpc,
+        TRequest request,
         string advice,
-        CancellationToken stop
-    ) => SendAsync(call, longer, failure => Refusal(failure, plan.Within + longer, advice), stop);
+        CancellationToken stop,
+        TimeSpan longer = default
+    ) => SendAsync(options => rpc(request, options), Refusal, advice, plan.Within + longer, stop);
 
-    /// <summary>Like <see cref="CallAsync"/>, for a call that changes something: without an answer, its outcome is unknown.</summary>
-    public Task<T> ChangeAsync<T>(
-        Func<Cluster.ClusterClient, CallOptions, AsyncUnaryCall<T>> call,
-        TimeSpan longer,
+    /// <summary>Like <see cref="ReadAsync"/>, for a call that changes something: without an answer, its outcome is unknown.</summary>
+    public Task<TReply> ChangeAsync<TRequest, TReply>(
+        Func<TRequest, CallOptions, AsyncUnaryCall<TReply>> rpc,
+        TRequest request,
         string advice,
-        CancellationToken stop
-    ) =>
-        SendAsync(
-            call,
-            longer,
-            failure =>
-                FailureWords.IsOfConnection(failure) && !FailureWords.IsDenial(failure)
-                    ? Unconfirmed(failure, plan.Within + longer, advice)
-                    : Refusal(failure, plan.Within + longer, advice),
-            stop
-        );
+        CancellationToken stop,
+        TimeSpan longer = default
+    ) => SendAsync(options => rpc(request, options), ChangeFailure, advice, plan.Within + longer, stop);
 
     /// <summary>One incident in full.</summary>
     /// <exception cref="RefusedException">There is none of this number, or no answer.</exception>
     public Task<Incident> IncidentAsync(ulong id, CancellationToken stop)
     {
         var request = new GetIncidentRequest { Id = id };
-        return CallAsync(
-            (client, options) => client.GetIncidentAsync(request, options),
-            TimeSpan.Zero,
-            "list incidents with: rasctl events list",
-            stop
-        );
+        return ReadAsync(Cluster.GetIncidentAsync, request, "list incidents with: rasctl events list", stop);
     }
 
     /// <summary>The text of an attachment, which the node may have to fetch from a peer.</summary>
@@ -111,13 +109,8 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
     public async Task<Google.Protobuf.ByteString> TextAsync(Attachment attachment, CancellationToken stop)
     {
         var request = new GetTextRequest { Sha256 = attachment.Sha256 };
-        var reply = await CallAsync(
-                (_, options) => new Attachments.AttachmentsClient(channel).GetTextAsync(request, options),
-                TimeSpan.FromSeconds(15),
-                "check for nodes that are down: rasctl status",
-                stop
-            )
-            .ConfigureAwait(false);
+        var advice = "check for nodes that are down: rasctl status";
+        var reply = await ReadAsync(Attachments.GetTextAsync, request, advice, stop, TimeSpan.FromSeconds(15));
         return reply.Text;
     }
 
@@ -129,13 +122,19 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
                     CultureInfo.InvariantCulture,
                     $"{Title} did not answer within {waited.TotalMilliseconds} ms.\n  {advice}"
                 )
-                : $"{Title} says: {FailureWords.Of(failure)}\n  {(FailureWords.IsDenial(failure) ? ClientCredentials.Advice : advice)}"
+                : $"{Title} says: {FailureWords.Of(failure)}\n  {(FailureWords.IsDenial(failure) ? ClientCredentials.Advice : advice)}",
+            failure
         );
 
     public void Dispose() => channel.Dispose();
 
-    private RefusedException Unconfirmed(RpcException failure, TimeSpan waited, string advice)
+    private RefusedException ChangeFailure(RpcException failure, TimeSpan waited, string advice)
     {
+        if (!FailureWords.IsOfConnection(failure) || FailureWords.IsDenial(failure))
+        {
+            return Refusal(failure, waited, advice);
+        }
+
         var cause =
             failure.StatusCode == StatusCode.DeadlineExceeded
                 ? $"{Title} did not confirm it within {Spans.OfMs((ulong)waited.TotalMilliseconds)}"
@@ -143,24 +142,27 @@ internal sealed class ReachedNode(Door door, GrpcChannel channel, Status status,
         var master = Status.Master is { HasNode: true }
             ? ""
             : "; it had no master, and the request can be committed when quorum returns";
-        return RefusedException.No($"not confirmed; this may still take effect.\n  {cause}{master}\n  {advice}");
+        return RefusedException.No(
+            $"not confirmed; this may still take effect.\n  {cause}{master}\n  {advice}",
+            failure
+        );
     }
 
-    private async Task<T> SendAsync<T>(
-        Func<Cluster.ClusterClient, CallOptions, AsyncUnaryCall<T>> call,
-        TimeSpan longer,
-        Func<RpcException, RefusedException> explain,
+    private static async Task<T> SendAsync<T>(
+        Func<CallOptions, AsyncUnaryCall<T>> call,
+        Func<RpcException, TimeSpan, string, RefusedException> explain,
+        string advice,
+        TimeSpan timeout,
         CancellationToken stop
     )
     {
-        var options = new CallOptions(deadline: DateTime.UtcNow + plan.Within + longer, cancellationToken: stop);
         try
         {
-            return await call(Client, options).ConfigureAwait(false);
+            return await call(new(deadline: DateTime.UtcNow + timeout, cancellationToken: stop)).ConfigureAwait(false);
         }
         catch (RpcException failure) when (!stop.IsCancellationRequested)
         {
-            throw explain(failure);
+            throw explain(failure, timeout, advice);
         }
     }
 }

@@ -20,17 +20,8 @@ internal static class AuditCommand
             async (parsed, stop) =>
             {
                 var request = new ListActsRequest { Count = (uint)(parsed.GetValue(count) ?? 0) };
-                using var asked = await Reach
-                    .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
-                var reply = await asked
-                    .CallAsync(
-                        (client, options) => client.ListActsAsync(request, options),
-                        TimeSpan.Zero,
-                        "check the cluster: rasctl status",
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
+                var reply = await asked.ReadAsync(asked.Cluster.ListActsAsync, request, ReachedNode.CheckCluster, stop);
                 if (asking.IsJson(parsed))
                 {
                     await surroundings.Out.WriteLineAsync(AuditJson.Of(asked.Name, reply)).ConfigureAwait(false);

@@ -28,7 +28,7 @@ internal sealed class BackupDownload(ReachedNode node, TimeSpan timeout, Cancell
     /// <summary>Call it first: after a restore, the history catches up from the ledger.</summary>
     public Task HistoryAsync() =>
         ReadAsync(
-            options => new Statistics.StatisticsClient(node.Channel).GetHistory(new(), options),
+            options => node.Statistics.GetHistory(new(), options),
             part =>
             {
                 summary ??= part.Summary;
@@ -38,14 +38,14 @@ internal sealed class BackupDownload(ReachedNode node, TimeSpan timeout, Cancell
         );
 
     public Task LedgerAsync(Stream output) =>
-        ReadAsync(options => node.Client.BackupLedger(new(), options), chunk => output.Write(chunk.Data.Span), Advice);
+        ReadAsync(options => node.Cluster.BackupLedger(new(), options), chunk => output.Write(chunk.Data.Span), Advice);
 
     /// <summary>Adds the history and the texts, which are read after the ledger so that they include all that it names.</summary>
     public Task ExtrasAsync(BackupExtras extras)
     {
         history.ForEach(part => extras.AddHistory(part));
         return ReadAsync(
-            options => new Attachments.AttachmentsClient(node.Channel).ExportTexts(new(), options),
+            options => node.Attachments.ExportTexts(new(), options),
             found =>
             {
                 if (found.HasText)

@@ -34,19 +34,12 @@ internal static class ClusterInitCommand
             async (parsed, stop) =>
             {
                 var missing = HostArgument.Servers(parsed.GetValue(without)!);
-                using var asked = await Reach
-                    .AnyAsync(Plan(asking, parsed, surroundings, missing), surroundings, stop)
-                    .ConfigureAwait(false);
+                var plan = Plan(asking, parsed, surroundings, missing);
+                using var asked = await Reach.AnyAsync(plan, surroundings, stop);
                 var request = new InitRequest { By = signing.By(parsed), Why = signing.Why(parsed) };
                 request.WithoutNodeNames.Add(missing);
-                var reply = await asked
-                    .ChangeAsync(
-                        (client, options) => client.InitAsync(request, options),
-                        Longer,
-                        $"check the node: rasctl --node {asked.Name} status",
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                var advice = $"check the node: rasctl --node {asked.Name} status";
+                var reply = await asked.ChangeAsync(asked.Cluster.InitAsync, request, advice, stop, Longer);
                 Write(asking.IsJson(parsed), surroundings, reply);
                 return ExitCode.Done;
             }

@@ -34,17 +34,10 @@ internal static class DrainCommand
                     By = signing.By(parsed),
                     Why = signing.Why(parsed),
                 };
-                using var asked = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
-                var reply = await asked
-                    .ChangeAsync(
-                        (client, options) => client.DrainAsync(request, options),
-                        asked.UnlessTimeoutGiven(Longer),
-                        "check the voters with rasctl status; rasctl audit shows whether the request was recorded",
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
+                var advice = "check the voters with rasctl status; rasctl audit shows whether the request was recorded";
+                var longer = asked.UnlessTimeoutGiven(Longer);
+                var reply = await asked.ChangeAsync(asked.Cluster.DrainAsync, request, advice, stop, longer);
                 Write(asking.IsJson(parsed), surroundings, name, isOff, reply);
                 return ExitCode.Done;
             }

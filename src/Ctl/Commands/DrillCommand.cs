@@ -47,9 +47,7 @@ internal static class DrillCommand
                     request.WindowMs = (ulong)span.TotalMilliseconds;
                 }
 
-                using var asked = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
                 if (victims.Count > 1)
                 {
                     await RequireAllAsync(asked, victims, stop).ConfigureAwait(false);
@@ -58,14 +56,10 @@ internal static class DrillCommand
                 foreach (var node in victims)
                 {
                     request.VictimNodeName = node;
-                    var reply = await asked
-                        .ChangeAsync(
-                            (client, options) => client.DrillAsync(request, options),
-                            TimeSpan.FromMilliseconds(request.WindowMs),
-                            "rasctl events list shows whether the drill was recorded; rasctl status lists the nodes",
-                            stop
-                        )
-                        .ConfigureAwait(false);
+                    var advice =
+                        "rasctl events list shows whether the drill was recorded; rasctl status lists the nodes";
+                    var longer = TimeSpan.FromMilliseconds(request.WindowMs);
+                    var reply = await asked.ChangeAsync(asked.Cluster.DrillAsync, request, advice, stop, longer);
                     Write(asking.IsJson(parsed), surroundings, asked, request, reply);
                 }
 

@@ -34,17 +34,10 @@ internal static class EventsAttachCommand
                     Text = Encoding.UTF8.GetString(AttachmentBounds.Tail(whole)),
                     By = OperatorName.OfThisProcess(),
                 };
-                using var node = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
-                await node.ChangeAsync(
-                        (_, options) =>
-                            new Attachments.AttachmentsClient(node.Channel).AttachLogAsync(request, options),
-                        node.UnlessTimeoutGiven(TimeSpan.FromSeconds(15)),
-                        "check the incident and the cluster: rasctl events list, rasctl status",
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                using var node = await asking.ConnectAsync(parsed, surroundings, stop);
+                var advice = "check the incident and the cluster: rasctl events list, rasctl status";
+                var longer = node.UnlessTimeoutGiven(TimeSpan.FromSeconds(15));
+                await node.ChangeAsync(node.Attachments.AttachLogAsync, request, advice, stop, longer);
                 if (request.Text.Length < whole.Length)
                 {
                     surroundings.Note("only the last 256 KiB were attached.");

@@ -25,9 +25,7 @@ internal static class EventsCatCommand
         command.SetAction(
             async (parsed, stop) =>
             {
-                using var node = await Reach
-                    .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
+                using var node = await asking.ConnectToReadAsync(parsed, surroundings, stop);
                 var incident = await node.IncidentAsync((ulong)parsed.GetValue(id), stop).ConfigureAwait(false);
                 var all = incident.Attachments.Where(one => one.Sha256.Length > 0).ToList();
                 var chosen = all.FindAll(one =>

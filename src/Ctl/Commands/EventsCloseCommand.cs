@@ -23,17 +23,9 @@ internal static class EventsCloseCommand
                     By = signing.By(parsed),
                     Why = signing.Why(parsed),
                 };
-                using var asked = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
-                var reply = await asked
-                    .ChangeAsync(
-                        (client, options) => client.CloseIncidentAsync(request, options),
-                        TimeSpan.Zero,
-                        $"check rasctl events show {request.Id} and rasctl status",
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
+                var advice = $"check rasctl events show {request.Id} and rasctl status";
+                var reply = await asked.ChangeAsync(asked.Cluster.CloseIncidentAsync, request, advice, stop);
                 var incident = reply.Incident ?? new Incident();
                 EventsShowCommand.Write(asking.IsJson(parsed), surroundings, asked, incident);
                 if (WhyUnchanged(incident) is { } why)

@@ -16,9 +16,7 @@ internal static class EventsCrashesCommand
             async (parsed, stop) =>
             {
                 TimeOption.RequireRange(parsed, since, null, surroundings.Clock);
-                using var node = await Reach
-                    .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
+                using var node = await asking.ConnectToReadAsync(parsed, surroundings, stop);
                 var request = EventsListCommand.Between(parsed.GetValue(since), null);
                 var reply = await EventsListCommand
                     .ListAsync(node, request, EventsListCommand.CountMax, stop, onlyCrashes: true)

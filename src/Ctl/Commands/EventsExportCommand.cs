@@ -33,9 +33,7 @@ internal static class EventsExportCommand
             async (parsed, stop) =>
             {
                 var pipe = parsed.GetValue(output) == "-" ? Pipe(asking.IsJson(parsed), surroundings) : null;
-                using var node = await Reach
-                    .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
+                using var node = await asking.ConnectToReadAsync(parsed, surroundings, stop);
                 var incident = await node.IncidentAsync((ulong)parsed.GetValue(id), stop).ConfigureAwait(false);
                 var (files, unavailable) = await CollectAsync(node, incident, surroundings, stop).ConfigureAwait(false);
                 var path = parsed.GetValue(output) ?? $"incident-{incident.Id}.tar.gz";

@@ -73,9 +73,7 @@ internal static class EventsListCommand
                     request.State = parsed.GetValue(open) ? IncidentState.Open : IncidentState.Closed;
                 }
 
-                using var asked = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
                 var wanted = parsed.GetValue(count) ?? CountDefault;
                 var reply = await ListAsync(asked, request, wanted, stop).ConfigureAwait(false);
                 if (reply.UndatedCount is > 0 and var undated)
@@ -134,14 +132,7 @@ internal static class EventsListCommand
         do
         {
             request.Count = (uint)Math.Min(wanted - all.Incidents.Count, PageCountMax);
-            var part = await asked
-                .CallAsync(
-                    (client, options) => client.ListIncidentsAsync(request, options),
-                    TimeSpan.Zero,
-                    "check the cluster: rasctl status",
-                    stop
-                )
-                .ConfigureAwait(false);
+            var part = await asked.ReadAsync(asked.Cluster.ListIncidentsAsync, request, ReachedNode.CheckCluster, stop);
             all.Incidents.AddRange(part.Incidents.Where(incident => !onlyCrashes || incident.Signature.Length > 0));
             all.UndatedCount = Math.Max(all.UndatedCount, part.UndatedCount);
             all.PartlyListedCount = Math.Max(all.PartlyListedCount, part.PartlyListedCount);

@@ -35,17 +35,9 @@ internal static class EventsReleaseCommand
                     throw RefusedException.Usage("give either incident IDs or --all.");
                 }
 
-                using var asked = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
-                var reply = await asked
-                    .ChangeAsync(
-                        (client, options) => client.ReleaseActionsAsync(request, options),
-                        TimeSpan.Zero,
-                        "check rasctl events list and rasctl status",
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
+                var advice = "check rasctl events list and rasctl status";
+                var reply = await asked.ChangeAsync(asked.Cluster.ReleaseActionsAsync, request, advice, stop);
                 Write(asking.IsJson(parsed), surroundings, reply);
                 return ExitCode.Done;
             }

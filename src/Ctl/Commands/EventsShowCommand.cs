@@ -18,9 +18,7 @@ internal static class EventsShowCommand
         command.SetAction(
             async (parsed, stop) =>
             {
-                using var asked = await Reach
-                    .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
                 var incident = await asked.IncidentAsync((ulong)parsed.GetValue(id), stop).ConfigureAwait(false);
                 if (asking.IsJson(parsed))
                 {

@@ -16,17 +16,9 @@ internal static class HandlersDropCommand
             async (parsed, stop) =>
             {
                 var request = new DropHandlerRequest { Name = parsed.GetRequiredValue(name) };
-                using var asked = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
-                await asked
-                    .ChangeAsync(
-                        (client, options) => client.DropHandlerAsync(request, options),
-                        TimeSpan.Zero,
-                        "check the registered handlers: rasctl status",
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
+                var advice = "check the registered handlers: rasctl status";
+                await asked.ChangeAsync(asked.Cluster.DropHandlerAsync, request, advice, stop);
                 Write(asking.IsJson(parsed), surroundings, request.Name);
                 return ExitCode.Done;
             }

@@ -25,9 +25,7 @@ internal static class HealthCommand
                         return WriteAgent(asking.IsJson(parsed), surroundings, reply.Name, reply.Status);
                     }
 
-                    using var node = await Reach
-                        .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                        .ConfigureAwait(false);
+                    using var node = await asking.ConnectAsync(parsed, surroundings, stop);
                     status = node.Status;
                     problems = HealthReport.Of(status);
                 }

@@ -77,9 +77,7 @@ internal static class LedgerCommands
                     throw RefusedException.Usage(Printable.Of($"cannot write \"{path}\": {reason}"));
                 }
 
-                using var node = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
+                using var node = await asking.ConnectAsync(parsed, surroundings, stop);
                 if (node.Status.Cluster.Length == 0)
                 {
                     throw RefusedException.No(
@@ -157,12 +155,8 @@ internal static class LedgerCommands
                     throw RefusedException.Usage("PATH is read on this machine: give either PATH or --node.");
                 }
 
-                using var node = path is null
-                    ? await Reach.AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop).ConfigureAwait(false)
-                    : null;
-                var result = node is null
-                    ? VerifyPath(path)
-                    : await VerifyNodeAsync(node, asking.Within(parsed) + ExtraTime, stop).ConfigureAwait(false);
+                using var node = path is null ? await asking.ConnectAsync(parsed, surroundings, stop) : null;
+                var result = node is null ? VerifyPath(path) : await VerifyNodeAsync(node, stop).ConfigureAwait(false);
                 var advice = File.Exists(path) ? "use another backup" : RebuildAdvice;
                 if (result.Damage is null && Directory.Exists(path) && HistoryDamage(path, surroundings) is { } reason)
                 {
@@ -228,21 +222,13 @@ internal static class LedgerCommands
         }
     }
 
-    private static async Task<LedgerVerification> VerifyNodeAsync(
-        ReachedNode node,
-        TimeSpan timeout,
-        CancellationToken stop
-    )
+    private static async Task<LedgerVerification> VerifyNodeAsync(ReachedNode node, CancellationToken stop)
     {
+        var request = new VerifyLedgerRequest();
+        var advice = "try again, or run rasctl ledger verify DATA_DIRECTORY on that node";
         try
         {
-            var reply = await node
-                .Client.VerifyLedgerAsync(
-                    new VerifyLedgerRequest(),
-                    deadline: DateTime.UtcNow + timeout,
-                    cancellationToken: stop
-                )
-                .ConfigureAwait(false);
+            var reply = await node.ReadAsync(node.Cluster.VerifyLedgerAsync, request, advice, stop, ExtraTime);
             return new(
                 null,
                 Printable.Of(reply.Cluster),
@@ -251,15 +237,10 @@ internal static class LedgerCommands
                 (long)reply.LastIndex
             );
         }
-        catch (RpcException error) when (!stop.IsCancellationRequested)
+        catch (RefusedException refused)
+            when (refused.InnerException is RpcException { StatusCode: StatusCode.DataLoss } error)
         {
-            return error.StatusCode == StatusCode.DataLoss
-                ? new(error.Status.Detail)
-                : throw node.Refusal(
-                    error,
-                    timeout,
-                    "try again, or run rasctl ledger verify DATA_DIRECTORY on that node"
-                );
+            return new(error.Status.Detail);
         }
     }
 

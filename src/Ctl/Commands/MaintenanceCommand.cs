@@ -62,9 +62,7 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
             throw RefusedException.Usage("give either --for with a duration, such as 2h, or --end.");
         }
 
-        using var asked = await Reach
-            .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-            .ConfigureAwait(false);
+        using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
         if (parsed.GetValue(end))
         {
             return await EndAsync(asked, hosts, parsed, stop).ConfigureAwait(false);

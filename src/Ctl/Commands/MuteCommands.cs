@@ -47,9 +47,7 @@ internal static class MuteCommands
                     NodeName = parsed.GetValue(node) is { } hosts ? HostArgument.Checked(hosts) : "",
                 };
                 mute.Kinds.AddRange(KindOption.Read(parsed, kinds));
-                using var asked = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
 
                 // In a cluster of one node there is nothing to choose from.
                 var nodeCount = asked.Status.Members.Count + (asked.Status.Agents?.Count ?? 0);
@@ -81,9 +79,7 @@ internal static class MuteCommands
         command.SetAction(
             async (parsed, stop) =>
             {
-                using var asked = await Reach
-                    .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
                 var reply = await asked.ListMutesAsync(stop).ConfigureAwait(false);
                 if (asking.IsJson(parsed))
                 {
@@ -116,9 +112,7 @@ internal static class MuteCommands
                     By = signing.By(parsed),
                     Why = signing.Why(parsed),
                 };
-                using var asked = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
                 await asked.UnmuteAsync(request, stop).ConfigureAwait(false);
                 if (asking.IsJson(parsed))
                 {

@@ -85,17 +85,9 @@ internal sealed class NodesAddCommand(AskingOptions asking, Surroundings surroun
             By = signing.By(parsed),
             Why = signing.Why(parsed),
         };
-        using var asked = await Reach
-            .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-            .ConfigureAwait(false);
-        var reply = await asked
-            .ChangeAsync(
-                (_, options) => new V1.Nodes.NodesClient(asked.Channel).AddNodesAsync(request, options),
-                asked.UnlessTimeoutGiven(CommitWithin),
-                "repeat the command",
-                stop
-            )
-            .ConfigureAwait(false);
+        using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
+        var longer = asked.UnlessTimeoutGiven(CommitWithin);
+        var reply = await asked.ChangeAsync(asked.Nodes.AddNodesAsync, request, "repeat the command", stop, longer);
         Write(reply.Added ?? new(), reply.Labelled ?? new(), reply.Readdressed ?? new(), asking.IsJson(parsed));
         if (reply.KeptAddresses is { Count: > 0 } kept)
         {

@@ -3,13 +3,14 @@ using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Fabric;
 using ClusterRas.Wire.V1;
-using Grpc.Core;
 
 namespace ClusterRas.Ctl.Commands;
 
 /// <summary><c>rasctl nodes</c> and its subcommands.</summary>
 internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundings)
 {
+    private const string Advice = "check the nodes: rasctl nodes";
+
     // One change may take an entry for each of thousands of nodes.
     private static readonly TimeSpan CommitWithin = TimeSpan.FromSeconds(30);
 
@@ -94,8 +95,9 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                     Why = signing.Why(parsed),
                 };
                 Array.ForEach(parsed.GetRequiredValue(changes), change => AddChange(request, change));
-                var reply = await CallAsync(parsed, (client, options) => client.LabelNodesAsync(request, options), stop)
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
+                var longer = asked.UnlessTimeoutGiven(CommitWithin);
+                var reply = await asked.ChangeAsync(asked.Nodes.LabelNodesAsync, request, Advice, stop, longer);
                 return Write(parsed, "changed the labels of", reply.Hosts, reply.Count);
             }
         );
@@ -120,15 +122,11 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                     By = signing.By(parsed),
                     Why = signing.Why(parsed),
                 };
-                var reply = await CallAsync(
-                        parsed,
-                        (client, options) =>
-                            isRelease
-                                ? client.ReleaseNodesAsync(request, options)
-                                : client.QuarantineNodesAsync(request, options),
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
+                var longer = asked.UnlessTimeoutGiven(CommitWithin);
+                var reply = isRelease
+                    ? await asked.ChangeAsync(asked.Nodes.ReleaseNodesAsync, request, Advice, stop, longer)
+                    : await asked.ChangeAsync(asked.Nodes.QuarantineNodesAsync, request, Advice, stop, longer);
                 return Write(parsed, isRelease ? "released" : "quarantined", reply.Hosts, reply.Count);
             }
         );
@@ -162,12 +160,9 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                     By = signing.By(parsed),
                     Why = signing.Why(parsed),
                 };
-                var reply = await CallAsync(
-                        parsed,
-                        (client, options) => client.ClearConditionsAsync(request, options),
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
+                var longer = asked.UnlessTimeoutGiven(CommitWithin);
+                var reply = await asked.ChangeAsync(asked.Nodes.ClearConditionsAsync, request, Advice, stop, longer);
                 return Write(parsed, "cleared conditions of", reply.Hosts, reply.Count);
             }
         );
@@ -205,12 +200,9 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                     By = signing.By(parsed),
                     Why = signing.Why(parsed),
                 };
-                var reply = await CallAsync(
-                        parsed,
-                        (client, options) => client.ApproveJoinsAsync(request, options),
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
+                var longer = asked.UnlessTimeoutGiven(CommitWithin);
+                var reply = await asked.ChangeAsync(asked.Nodes.ApproveJoinsAsync, request, Advice, stop, longer);
                 return Write(parsed, "approved", reply.Hosts, reply.Count);
             }
         );
@@ -242,12 +234,9 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                     By = signing.By(parsed),
                     Why = signing.Why(parsed),
                 };
-                var reply = await CallAsync(
-                        parsed,
-                        (client, options) => client.RemoveNodesAsync(request, options),
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
+                var longer = asked.UnlessTimeoutGiven(CommitWithin);
+                var reply = await asked.ChangeAsync(asked.Nodes.RemoveNodesAsync, request, Advice, stop, longer);
                 if (reply.QuarantinedHosts.Length > 0)
                 {
                     surroundings.Note($"this ends the quarantine of {Printable.Of(reply.QuarantinedHosts)}.");
@@ -257,25 +246,6 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
             }
         );
         return command;
-    }
-
-    private async Task<T> CallAsync<T>(
-        ParseResult parsed,
-        Func<Nodes.NodesClient, CallOptions, AsyncUnaryCall<T>> call,
-        CancellationToken stop
-    )
-    {
-        using var asked = await Reach
-            .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-            .ConfigureAwait(false);
-        return await asked
-            .ChangeAsync(
-                (_, options) => call(new(asked.Channel), options),
-                asked.UnlessTimeoutGiven(CommitWithin),
-                "check the nodes: rasctl nodes",
-                stop
-            )
-            .ConfigureAwait(false);
     }
 
     private int Write(ParseResult parsed, string done, string hosts, uint count)

@@ -138,9 +138,7 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
             Strict = true,
         };
         var wanted = parsed.GetValue(limit) ?? (parsed.GetValue(hostList) ? LimitMax : LimitDefault);
-        using var asked = await Reach
-            .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-            .ConfigureAwait(false);
+        using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
         var reply = await ListAsync(asked, request, wanted, parsed.CommandResult.Command, stop).ConfigureAwait(false);
 
         if (parsed.GetValue(hostList))

@@ -24,9 +24,7 @@ internal static class NodesShowCommand
                     Hosts = HostArgument.Checked(parsed.GetRequiredValue(name)),
                     Strict = true,
                 };
-                using var asked = await Reach
-                    .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
                 var reply = await asked.ListNodesAsync(request, 1, stop).ConfigureAwait(false);
                 if (reply is not { More: false, Nodes: [var node] })
                 {

@@ -22,16 +22,9 @@ internal static class NotifyCommand
             async (parsed, stop) =>
             {
                 var request = new TestChannelRequest { Channel = parsed.GetRequiredValue(channel) };
-                using var node = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
-                var reply = await node.CallAsync(
-                        (_, options) => node.Notifications.TestAsync(request, options),
-                        DeliveryMax,
-                        "rasd reads its --notifications file at startup; restart it after a change",
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                using var node = await asking.ConnectAsync(parsed, surroundings, stop);
+                var advice = "rasd reads its --notifications file at startup; restart it after a change";
+                var reply = await node.ReadAsync(node.Notifications.TestAsync, request, advice, stop, DeliveryMax);
                 var result = Printable.Of($"a test notification to {request.Channel}: {reply.Detail}");
                 if (asking.IsJson(parsed))
                 {

@@ -86,14 +86,10 @@ internal static class RecoverCommand
                     By = signing.By(parsed),
                     Why = signing.Why(parsed),
                 };
-                var reply = await asked[plan.ChosenNodeName]
-                    .ChangeAsync(
-                        (client, options) => client.RecoverAsync(request, options),
-                        Longer,
-                        $"check rasctl --node {plan.ChosenNodeName} status; rasctl audit shows whether the recovery was applied",
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                var node = asked[plan.ChosenNodeName];
+                var advice =
+                    $"check rasctl --node {plan.ChosenNodeName} status; rasctl audit shows whether the recovery was applied";
+                var reply = await node.ChangeAsync(node.Cluster.RecoverAsync, request, advice, stop, Longer);
                 Write(asking.IsJson(parsed), surroundings, plan, reply);
                 return ExitCode.Done;
             }

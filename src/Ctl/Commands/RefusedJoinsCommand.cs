@@ -67,22 +67,13 @@ internal sealed class RefusedJoinsCommand(AskingOptions asking, Surroundings sur
         {
             Hosts = parsed.GetValue(hosts) is { } text ? HostArgument.Checked(text) : "",
         };
-        using var asked = await Reach
-            .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-            .ConfigureAwait(false);
+        using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
         var joins = new List<RefusedJoin>();
         ListRefusedJoinsReply page;
         do
         {
             request.After = joins.LastOrDefault()?.Name ?? "";
-            page = await asked
-                .CallAsync(
-                    (_, options) => new Nodes.NodesClient(asked.Channel).ListRefusedJoinsAsync(request, options),
-                    AnswerWithin,
-                    "try again",
-                    stop
-                )
-                .ConfigureAwait(false);
+            page = await asked.ReadAsync(asked.Nodes.ListRefusedJoinsAsync, request, "try again", stop, AnswerWithin);
             joins.AddRange(page.Joins);
         } while (page is { More: true, Joins.Count: > 0 });
 

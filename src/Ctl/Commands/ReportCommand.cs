@@ -74,23 +74,10 @@ internal static class ReportCommand
                 var plan = await LocalNode
                     .SelectAsync(asking.Plan(parsed, surroundings), surroundings.HostName, stop)
                     .ConfigureAwait(false);
-                using var node = await Reach
-                    .AnyAsync(
-                        plan with
-                        {
-                            Advice = "nothing was reported; is rasd running on this machine?",
-                        },
-                        surroundings,
-                        stop
-                    )
-                    .ConfigureAwait(false);
-                var reply = await node.CallAsync(
-                        (_, options) => node.Events.ReportAsync(request, options),
-                        wait,
-                        "rasctl events list shows whether the event was recorded",
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                plan = plan with { Advice = "nothing was reported; is rasd running on this machine?" };
+                using var node = await Reach.AnyAsync(plan, surroundings, stop);
+                var advice = "rasctl events list shows whether the event was recorded";
+                var reply = await node.ReadAsync(node.Events.ReportAsync, request, advice, stop, wait);
                 return Write(asking.IsJson(parsed), surroundings, node.Name, request.Kind, reply, KeptByServer);
             }
         );

@@ -10,6 +10,8 @@ namespace ClusterRas.Ctl.Commands;
 /// <summary><c>rasctl set</c> and <c>rasctl get</c>: one node's sysSentry driver settings.</summary>
 internal static class SentryCommands
 {
+    private const string Advice = "see docs/guides/sysSentry.md";
+
     // Loading a driver and building its links can be slow.
     private static readonly TimeSpan Longer = TimeSpan.FromSeconds(60);
 
@@ -54,13 +56,8 @@ internal static class SentryCommands
                 };
                 using var node = await ReachAsync(asking.Plan(parsed, surroundings), surroundings, stop)
                     .ConfigureAwait(false);
-                var reply = await node.ChangeAsync(
-                        (_, options) => node.Sentry.SetSettingsAsync(request, options),
-                        Longer,
-                        "rasctl get shows the current settings",
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                var advice = "rasctl get shows the current settings";
+                var reply = await node.ChangeAsync(node.Sentry.SetSettingsAsync, request, advice, stop, Longer);
                 if (asking.IsJson(parsed))
                 {
                     WriteJson(surroundings, node.Name, reply, reply.Settings);
@@ -110,13 +107,8 @@ internal static class SentryCommands
                         .ConfigureAwait(false);
                 }
 
-                var reply = await node.CallAsync(
-                        (_, options) => node.Sentry.GetSettingsAsync(new GetSentrySettingsRequest(), options),
-                        Longer,
-                        "see docs/guides/sysSentry.md",
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                var request = new GetSentrySettingsRequest();
+                var reply = await node.ReadAsync(node.Sentry.GetSettingsAsync, request, Advice, stop, Longer);
                 var settings = reply
                     .Settings.Where(one => one.Module == (parsed.GetValue(module) ?? one.Module))
                     .OrderBy(one => one.Module, StringComparer.Ordinal);
@@ -142,13 +134,8 @@ internal static class SentryCommands
         CancellationToken stop
     )
     {
-        var reply = await node.CallAsync(
-                (_, options) => node.Sentry.GetMonitorStatusAsync(new GetSentryMonitorStatusRequest(), options),
-                TimeSpan.Zero,
-                "see docs/guides/sysSentry.md",
-                stop
-            )
-            .ConfigureAwait(false);
+        var request = new GetSentryMonitorStatusRequest();
+        var reply = await node.ReadAsync(node.Sentry.GetMonitorStatusAsync, request, Advice, stop);
 
         // The text is sysSentry's, which its users search for RUNNING.
         var text = reply.Running ? "status: RUNNING" : "status: FAILED";

@@ -30,9 +30,7 @@ internal static class StatusCommand
                     return ExitCode.Done;
                 }
 
-                using var asked = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
                 var withLinks = parsed.GetValue(links);
                 if (asking.IsJson(parsed))
                 {

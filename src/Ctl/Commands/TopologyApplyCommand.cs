@@ -82,14 +82,9 @@ internal static class TopologyApplyCommand
                     By = signing.By(parsed),
                     Why = signing.Why(parsed),
                 };
-                var reply = await asked
-                    .ChangeAsync(
-                        (client, options) => client.ApplyTopologyAsync(request, options),
-                        asked.UnlessTimeoutGiven(CommitWithin),
-                        "see rasctl status for the active topology and rasctl audit for its changes",
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                var advice = "see rasctl status for the active topology and rasctl audit for its changes";
+                var longer = asked.UnlessTimeoutGiven(CommitWithin);
+                var reply = await asked.ChangeAsync(asked.Cluster.ApplyTopologyAsync, request, advice, stop, longer);
                 TopologyBase.Forget(path);
                 Tell(isJson, surroundings, change, reply.MapVersion, path);
                 return ExitCode.Done;

@@ -16,9 +16,7 @@ internal static class TopologyGetCommand
         command.SetAction(
             async (parsed, stop) =>
             {
-                using var asked = await Reach
-                    .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
                 var (map, version) = await LiveMap.OfAsync(asked, stop).ConfigureAwait(false);
                 var text = TopologyFile.WriteShort(map);
                 if (parsed.GetValue(output) is { } path and not "-")

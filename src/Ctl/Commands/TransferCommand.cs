@@ -22,9 +22,7 @@ internal static class TransferCommand
             async (parsed, stop) =>
             {
                 var wished = parsed.GetValue(to);
-                using var asked = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
                 var was = new NodeNames(asked.Status).Of(asked.Status.Master);
                 var isJson = asking.IsJson(parsed);
                 if (wished is not null && wished == was)
@@ -39,14 +37,8 @@ internal static class TransferCommand
                     By = signing.By(parsed),
                     Why = signing.Why(parsed),
                 };
-                var reply = await asked
-                    .ChangeAsync(
-                        (client, options) => client.TransferAsync(request, options),
-                        TimeSpan.Zero,
-                        "check the master with rasctl status; rasctl audit shows whether the request was recorded",
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                var advice = "check the master with rasctl status; rasctl audit shows whether the request was recorded";
+                var reply = await asked.ChangeAsync(asked.Cluster.TransferAsync, request, advice, stop);
                 Write(isJson, surroundings, reply.MasterNodeName, reply.Term, was);
                 return wished is null || wished == reply.MasterNodeName
                     ? ExitCode.Done

@@ -193,13 +193,13 @@ internal sealed class DoctorCommand(AskingOptions asking, Surroundings surroundi
         {
             using var node = await Reach.AnyAsync(plan, surroundings, stop).ConfigureAwait(false);
             var request = new CheckClusterRequest { Node = isCluster ? "" : target ?? node.Status.NodeName };
-            var answer = await node.CallAsync(
-                    (_, call) => new Readiness.ReadinessClient(node.Channel).CheckClusterAsync(request, call),
-                    DoctorOptions.DefaultTimeout,
-                    "check its state and version with rasctl status",
-                    stop
-                )
-                .ConfigureAwait(false);
+            var answer = await node.ReadAsync(
+                node.Readiness.CheckClusterAsync,
+                request,
+                "check its state and version with rasctl status",
+                stop,
+                DoctorOptions.DefaultTimeout
+            );
             return
             [
                 .. answer.Nodes.Select(one => new NodeReport(one.Node, [.. one.Checks.Select(Convert)], one.Error)

@@ -32,20 +32,11 @@ internal static class EventsAnalyzeCommand
                     NodeName = parsed.GetValue(on) ?? "",
                     By = OperatorName.OfThisProcess(),
                 };
-                using var node = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
-                var started = await node.CallAsync(
-                        (_, options) =>
-                            new Wire.V1.DumpAnalysis.DumpAnalysisClient(node.Channel).AnalyzeDumpAsync(
-                                request,
-                                options
-                            ),
-                        TimeSpan.FromSeconds(60),
-                        $"check the incident and the cluster: rasctl events show {request.Incident}, rasctl status",
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                using var node = await asking.ConnectAsync(parsed, surroundings, stop);
+                var advice =
+                    $"check the incident and the cluster: rasctl events show {request.Incident}, rasctl status";
+                var longer = TimeSpan.FromSeconds(60);
+                var started = await node.ReadAsync(node.DumpAnalysis.AnalyzeDumpAsync, request, advice, stop, longer);
                 surroundings.Note(Printable.Of($"analyzing on {started.NodeName}; it continues after Ctrl-C."));
                 var (incident, analysis) = await WaitAsync(node, request.Incident, started.Name, stop)
                     .ConfigureAwait(false);

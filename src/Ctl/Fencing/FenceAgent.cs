@@ -220,14 +220,13 @@ internal sealed class FenceAgent
                 NodeName = node,
                 MaxAgeMs = (ulong)(maxAge + surroundings.Clock.GetElapsedTime(startedAt)).TotalMilliseconds,
             };
-            var reply = await asked
-                .CallAsync(
-                    (client, options) => client.ConfirmDeathAsync(request, options),
-                    MasterAnswersWithin,
-                    Advice,
-                    stop
-                )
-                .ConfigureAwait(false);
+            var reply = await asked.ReadAsync(
+                asked.Cluster.ConfirmDeathAsync,
+                request,
+                Advice,
+                stop,
+                MasterAnswersWithin
+            );
             return (reply.Dead, reply.HasIncident ? $"{reply.Reason} (incident {reply.Incident})" : reply.Reason);
         }
         catch (RefusedException refused)

@@ -12,14 +12,9 @@ internal static class LiveMap
     /// <exception cref="RefusedException">The node does not say it, or in a form that this version cannot read.</exception>
     public static async Task<(Topology Map, ulong Version)> OfAsync(ReachedNode asked, CancellationToken stop)
     {
-        var reply = await asked
-            .CallAsync(
-                (client, options) => client.GetTopologyAsync(new GetTopologyRequest(), options),
-                TimeSpan.Zero,
-                "check the nodes and their versions: rasctl status",
-                stop
-            )
-            .ConfigureAwait(false);
+        var request = new GetTopologyRequest();
+        var advice = "check the nodes and their versions: rasctl status";
+        var reply = await asked.ReadAsync(asked.Cluster.GetTopologyAsync, request, advice, stop);
         var options = new TopologyReadOptions { NodeCountMax = Limits.NodeCountMax };
         return TopologyFile.Read(Encoding.UTF8.GetBytes(reply.Text), asked.Name, options) switch
         {

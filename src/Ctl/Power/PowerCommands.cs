@@ -42,19 +42,16 @@ internal static class PowerCommands
             async (parsed, stop) =>
             {
                 var name = parsed.GetRequiredValue(node);
-                using var asked = await SerialCalls
-                    .ReachAsync(asking.Plan(parsed, surroundings), name, surroundings, stop)
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectAsync(parsed, surroundings, stop, tryLast: name);
                 name = (await SerialCalls.FindAsync(asked, name, stop).ConfigureAwait(false)).NodeName;
-                var client = new SerialConsoles.SerialConsolesClient(asked.Channel);
-                var reading = await asked
-                    .CallAsync(
-                        (_, options) => client.ReadPowerAsync(new() { NodeName = name }, options),
-                        Timeout,
-                        "see docs/guides/recovery.md",
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                var request = new ReadPowerRequest { NodeName = name };
+                var reading = await asked.ReadAsync(
+                    asked.SerialConsoles.ReadPowerAsync,
+                    request,
+                    "see docs/guides/recovery.md",
+                    stop,
+                    Timeout
+                );
                 var mark = reading.Unverified ? " (unverified BMC)" : "";
                 surroundings.Out.WriteLine(
                     asking.IsJson(parsed)

@@ -32,9 +32,7 @@ internal static class VouchCommand
             async (parsed, stop) =>
             {
                 var (name, kind) = (parsed.GetRequiredValue(node), parsed.GetRequiredValue(what));
-                using var asked = await SerialCalls
-                    .ReachAsync(asking.Plan(parsed, surroundings), name, surroundings, stop)
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectAsync(parsed, surroundings, stop, tryLast: name);
                 var request = new VouchRequest
                 {
                     NodeName = (await SerialCalls.FindAsync(asked, name, stop).ConfigureAwait(false)).NodeName,
@@ -44,15 +42,8 @@ internal static class VouchCommand
                     By = signing.By(parsed),
                     Why = signing.Why(parsed),
                 };
-                var client = new SerialConsoles.SerialConsolesClient(asked.Channel);
-                var reply = await asked
-                    .ChangeAsync(
-                        (_, options) => client.VouchAsync(request, options),
-                        Timeout,
-                        "see docs/guides/recovery.md",
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                var advice = "see docs/guides/recovery.md";
+                var reply = await asked.ChangeAsync(asked.SerialConsoles.VouchAsync, request, advice, stop, Timeout);
                 var verb = request.Withdraw ? "no longer vouched for" : "vouched for";
                 surroundings.Out.WriteLine(
                     asking.IsJson(parsed)

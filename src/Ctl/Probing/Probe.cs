@@ -92,15 +92,11 @@ internal sealed record Probe(Topology Map, ImmutableArray<ProbedNode> Nodes, Imm
     {
         try
         {
-            var reply = await reached
-                .Client.GetTopologyAsync(new GetTopologyRequest(), new CallOptions(cancellationToken: stop))
-                .ConfigureAwait(false);
-            var options = new TopologyReadOptions { NodeCountMax = Limits.NodeCountMax };
-            return (TopologyFile.Read(reply.Text, reached.Name, options) as TopologyReading.Accepted)?.Topology;
+            return (await Maps.LiveMap.OfAsync(reached, stop)).Map;
         }
-        catch (RpcException)
+        catch (Exception error) when (error is RefusedException or RpcException)
         {
-            // It stopped answering. Its digest has already shown that the topology differs.
+            // Its digest has already shown that the topology differs.
             return null;
         }
     }

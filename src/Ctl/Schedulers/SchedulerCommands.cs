@@ -120,18 +120,13 @@ internal sealed class SchedulerCommands(AskingOptions asking, Surroundings surro
         command.SetAction(
             async (parsed, stop) =>
             {
-                using var asked = await Reach
-                    .AnyAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-                    .ConfigureAwait(false);
-                var client = new Scheduler.SchedulerClient(asked.Channel);
-                var status = await asked
-                    .CallAsync(
-                        (_, options) => client.GetSchedulerAsync(new(), options),
-                        TimeSpan.Zero,
-                        "check the cluster: rasctl status",
-                        stop
-                    )
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
+                var status = await asked.ReadAsync(
+                    asked.Scheduler.GetSchedulerAsync,
+                    new GetSchedulerRequest(),
+                    ReachedNode.CheckCluster,
+                    stop
+                );
                 if (asking.IsJson(parsed))
                 {
                     await surroundings.Out.WriteLineAsync(Json(status)).ConfigureAwait(false);

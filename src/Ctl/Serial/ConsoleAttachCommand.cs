@@ -33,10 +33,8 @@ internal sealed class ConsoleAttachCommand(AskingOptions asking, Surroundings su
     private async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
     {
         var name = parsed.GetRequiredValue(node);
-        using var asked = await SerialCalls
-            .ReachAsync(asking.Plan(parsed, surroundings), name, surroundings, stop)
-            .ConfigureAwait(false);
-        using var call = new SerialConsoles.SerialConsolesClient(asked.Channel).AttachConsole(cancellationToken: stop);
+        using var asked = await asking.ConnectAsync(parsed, surroundings, stop, tryLast: name);
+        using var call = asked.SerialConsoles.AttachConsole(cancellationToken: stop);
         try
         {
             // If the call is refused, the read has the reason.

@@ -27,14 +27,12 @@ internal sealed class ConsoleTailCommand(AskingOptions asking, Surroundings surr
     private async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
     {
         var request = new ReadConsoleRequest { NodeName = parsed.GetRequiredValue(node) };
-        var plan = asking.Plan(parsed, surroundings);
+        var plan = asking.Plan(parsed, surroundings).Last(request.NodeName);
         while (true)
         {
             try
             {
-                using var asked = await SerialCalls
-                    .ReachAsync(plan, request.NodeName, surroundings, stop)
-                    .ConfigureAwait(false);
+                using var asked = await Reach.AnyAsync(plan, surroundings, stop);
                 await ReadAsync(asked, request, parsed, stop).ConfigureAwait(false);
                 return ExitCode.Done;
             }
@@ -53,17 +51,15 @@ internal sealed class ConsoleTailCommand(AskingOptions asking, Surroundings surr
         CancellationToken stop
     )
     {
-        var client = new SerialConsoles.SerialConsolesClient(asked.Channel);
         while (true)
         {
-            var reply = await asked
-                .CallAsync(
-                    (_, options) => client.ReadConsoleAsync(request, options),
-                    TimeSpan.FromSeconds(30),
-                    SerialCalls.Advice,
-                    stop
-                )
-                .ConfigureAwait(false);
+            var reply = await asked.ReadAsync(
+                asked.SerialConsoles.ReadConsoleAsync,
+                request,
+                SerialCalls.Advice,
+                stop,
+                TimeSpan.FromSeconds(30)
+            );
             Report(Printable.Of(reply.Problem));
             if (reply.Gap)
             {

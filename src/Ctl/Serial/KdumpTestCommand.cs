@@ -68,15 +68,10 @@ internal sealed class KdumpTestCommand(AskingOptions asking, Surroundings surrou
             return null;
         }
 
-        var client = new Readiness.ReadinessClient(asked.Channel);
-        var reply = await asked
-            .CallAsync(
-                (_, call) => client.CheckClusterAsync(new() { Node = name }, call),
-                TimeSpan.FromSeconds(20),
-                $"{name} was not crashed",
-                stop
-            )
-            .ConfigureAwait(false);
+        var request = new CheckClusterRequest { Node = name };
+        var advice = $"{name} was not crashed";
+        var longer = TimeSpan.FromSeconds(20);
+        var reply = await asked.ReadAsync(asked.Readiness.CheckClusterAsync, request, advice, stop, longer);
         return reply.Nodes.SelectMany(one => one.Checks).Any(check => check is { Id: "KD05", Status: "fail" })
             ? "it has no crash kernel loaded; run rasctl doctor for the node"
             : null;
@@ -94,9 +89,7 @@ internal sealed class KdumpTestCommand(AskingOptions asking, Surroundings surrou
             throw RefusedException.Usage("give only one of --via, --ssh and --manual");
         }
 
-        using var asked = await SerialCalls
-            .ReachAsync(asking.Plan(parsed, surroundings), name, surroundings, stop)
-            .ConfigureAwait(false);
+        using var asked = await asking.ConnectAsync(parsed, surroundings, stop, tryLast: name);
         var target = await SerialCalls.FindAsync(asked, name, stop).ConfigureAwait(false);
         if (
             (Objection(asked.Status, target) ?? await AskDoctorAsync(asked, name, stop).ConfigureAwait(false)) is
@@ -183,14 +176,9 @@ internal sealed class KdumpTestCommand(AskingOptions asking, Surroundings surrou
             VictimNodeName = target.NodeName,
             Kinds = { EventKind.Panic, EventKind.Silent },
         };
-        var list = await asked
-            .CallAsync(
-                (client, call) => client.ListIncidentsAsync(request, call),
-                TimeSpan.FromSeconds(30),
-                "the node has crashed; follow it with rasctl events watch",
-                stop
-            )
-            .ConfigureAwait(false);
+        var advice = "the node has crashed; follow it with rasctl events watch";
+        var longer = TimeSpan.FromSeconds(30);
+        var list = await asked.ReadAsync(asked.Cluster.ListIncidentsAsync, request, advice, stop, longer);
         return
             list.Incidents.FirstOrDefault(one =>
                 one.Id > asked.Status.CommitIndex && !one.Drill && one.Life?.Boot == target.Life.Boot

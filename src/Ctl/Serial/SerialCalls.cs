@@ -9,22 +9,6 @@ internal static class SerialCalls
 {
     public const string Advice = "see docs/guides/serial-consoles.md";
 
-    /// <summary>Tries the target last, because it may be hung or about to crash.</summary>
-    public static Task<ReachedNode> ReachAsync(
-        AskPlan plan,
-        string target,
-        Surroundings surroundings,
-        CancellationToken stop
-    ) =>
-        Reach.AnyAsync(
-            plan with
-            {
-                Doors = [.. plan.Doors.OrderBy(door => door.NodeName == target)],
-            },
-            surroundings,
-            stop
-        );
-
     public static string[] Lines(string text) => text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>Safe for a terminal, with its tabs.</summary>

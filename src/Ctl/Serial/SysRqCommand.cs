@@ -29,9 +29,7 @@ internal static class SysRqCommand
             {
                 var (name, text) = (parsed.GetRequiredValue(node), parsed.GetRequiredValue(letter));
                 var key = SysRqKey.Parse(text) ?? throw UnknownKey(text);
-                using var asked = await SerialCalls
-                    .ReachAsync(asking.Plan(parsed, surroundings), name, surroundings, stop)
-                    .ConfigureAwait(false);
+                using var asked = await asking.ConnectAsync(parsed, surroundings, stop, tryLast: name);
                 var target = await SerialCalls.FindAsync(asked, name, stop).ConfigureAwait(false);
                 await options.ConfirmAsync(parsed, target.NodeName, key, stop).ConfigureAwait(false);
                 var reply = await options.SendAsync(parsed, asked, name, key, stop).ConfigureAwait(false);

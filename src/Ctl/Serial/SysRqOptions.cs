@@ -51,7 +51,6 @@ internal sealed class SysRqOptions(Surroundings surroundings)
         CancellationToken stop
     )
     {
-        var client = new SerialConsoles.SerialConsolesClient(asked.Channel);
         var request = new SysRqRequest
         {
             NodeName = node,
@@ -60,14 +59,10 @@ internal sealed class SysRqOptions(Surroundings surroundings)
             By = signing.By(parsed),
             Why = signing.Why(parsed),
         };
-        return asked.ChangeAsync(
-            (_, options) =>
-                key.IsDestructive
-                    ? client.SendDestructiveSysRqAsync(request, options)
-                    : client.SendSysRqAsync(request, options),
-            TimeSpan.FromMinutes(key.IsDestructive ? 5 : 15),
-            key.IsDestructive ? "check rasctl audit and rasctl status before you try again" : SerialCalls.Advice,
-            stop
-        );
+        var client = asked.SerialConsoles;
+        var advice = "check rasctl audit and rasctl status before you try again";
+        return key.IsDestructive
+            ? asked.ChangeAsync(client.SendDestructiveSysRqAsync, request, advice, stop, TimeSpan.FromMinutes(5))
+            : asked.ChangeAsync(client.SendSysRqAsync, request, SerialCalls.Advice, stop, TimeSpan.FromMinutes(15));
     }
 }

@@ -61,16 +61,10 @@ internal sealed class StatsCommand(AskingOptions asking, Surroundings surroundin
     private async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
     {
         var request = Request(parsed);
-        using var node = await Reach
-            .ToReadAsync(asking.Plan(parsed, surroundings), surroundings, stop)
-            .ConfigureAwait(false);
-        var report = await node.CallAsync(
-                (_, options) => new Statistics.StatisticsClient(node.Channel).GetStatsAsync(request, options),
-                TimeSpan.FromSeconds(30),
-                "check the arguments, or ask another server with --node",
-                stop
-            )
-            .ConfigureAwait(false);
+        using var node = await asking.ConnectToReadAsync(parsed, surroundings, stop);
+        var advice = "check the arguments, or ask another server with --node";
+        var longer = TimeSpan.FromSeconds(30);
+        var report = await node.ReadAsync(node.Statistics.GetStatsAsync, request, advice, stop, longer);
         foreach (var warning in report.Warnings)
         {
             surroundings.Note(Printable.Of(warning));

@@ -14,9 +14,7 @@ internal sealed class ClusterScene(bool withLinks) : ITopScene
     public async Task WriteAsync(ReachedNode asked, Page page, CancellationToken stop)
     {
         var request = new ListIncidentsRequest { State = IncidentState.Open, Count = IncidentsShown };
-        var open = await asked
-            .CallAsync((client, options) => client.ListIncidentsAsync(request, options), TimeSpan.Zero, "", stop)
-            .ConfigureAwait(false);
+        var open = await asked.ReadAsync(asked.Cluster.ListIncidentsAsync, request, "", stop);
         StatusText.Write(page, asked, withLinks);
         page.Line();
         if (open.Incidents.Count == 0)

@@ -64,7 +64,7 @@ internal sealed class Watch
     {
         var names = new NodeNames(asked.Status);
         var request = new WatchRequest { ClosedIncidents = ClosedIncidents };
-        using var call = asked.Client.Watch(request, new CallOptions(cancellationToken: stop));
+        using var call = asked.Cluster.Watch(request, new CallOptions(cancellationToken: stop));
         try
         {
             while (await call.ResponseStream.MoveNext(stop).ConfigureAwait(false))
