@@ -228,10 +228,12 @@ public sealed class OptionsTests : IDisposable
     [InlineData("/opt/ras/libexec/clusterras/kubernetes mark --evict", true)]
     [InlineData("/usr/bin/rasctl scheduler release slurm", true)]
     [InlineData("FOLDER/copy release", true)]
+    [InlineData("FOLDER/link mark", true)]
     [InlineData("FOLDER/slurm mark", false)]
     public void ARemovedSchedulerHandler_IsIgnored_WithAWarningThatNamesTheOption(string line, bool isRemoved)
     {
         Written("copy", "case $* in\nmark | release) exec rasctl scheduler \"$1\" slurm ;;\nesac\n");
+        File.CreateSymbolicLink(Path.Combine(folder, "link"), "/gone/libexec/clusterras/slurm");
         Written("slurm", "scontrol update NodeName=$CLUSTERRAS_VICTIM State=DOWN Reason=panic\n");
         var command = string.Join(", ", line.Split(' ').Select(word => Quoted(word.Replace("FOLDER", folder))));
         Written("notify.json", $$"""{ "version": 1, "channels": [{ "name": "c", "command": [{{command}}] }] }""");

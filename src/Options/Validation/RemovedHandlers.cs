@@ -29,12 +29,16 @@ internal static class RemovedHandlers
             : null;
     }
 
-    /// <summary>The script that packages installed, or a copy of it.</summary>
+    /// <summary>The script that packages installed, a link to it, or a copy.</summary>
     private static bool IsScript(string program) =>
-        program.EndsWith("/libexec/clusterras/slurm", StringComparison.Ordinal)
-        || program.EndsWith("/libexec/clusterras/kubernetes", StringComparison.Ordinal)
+        IsPackaged(program)
+        || (File.Exists(program) && IsPackaged(new FileInfo(program).LinkTarget ?? ""))
         || (
             InputFile.Refusal(program, out var content) is null
             && content.AsSpan().IndexOf("exec rasctl scheduler \"$1\""u8) >= 0
         );
+
+    private static bool IsPackaged(string path) =>
+        path.EndsWith("/libexec/clusterras/slurm", StringComparison.Ordinal)
+        || path.EndsWith("/libexec/clusterras/kubernetes", StringComparison.Ordinal);
 }
