@@ -140,25 +140,8 @@ public sealed partial class LineSplitter(Action<ReadOnlySpan<char>> onLine)
         LongLines += isCut ? 1 : 0;
         (length, isCut, isAfterReturn) = (0, false, false);
         var isPlain = !bytes.ContainsAnyExcept(Plain);
-        if (!isPlain)
-        {
-            ReplaceLatin1Spaces(bytes);
-        }
-
         var line = decoded.AsSpan(0, Encoding.UTF8.GetChars(bytes, decoded));
         onLine(isPlain ? line : Clean(line));
-    }
-
-    // In UTF-8, the byte of a no-break space never follows an ASCII character.
-    private static void ReplaceLatin1Spaces(Span<byte> bytes)
-    {
-        for (var at = 0; at < bytes.Length; at++)
-        {
-            if (bytes[at] == 0xa0 && (at == 0 || bytes[at - 1] < 0x80))
-            {
-                bytes[at] = (byte)' ';
-            }
-        }
     }
 
     private ReadOnlySpan<char> Clean(ReadOnlySpan<char> line)
