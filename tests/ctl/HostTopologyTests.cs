@@ -107,7 +107,6 @@ public sealed class HostTopologyTests
     [InlineData("Our machines\nrack ip\nr1 10.0.0.1", "t:2:1: error: this header has no column of node names")]
     [InlineData("asset,rack,model\nn1,r1,m650\nn2,r2,m660", "no column of node names")]
     [InlineData("asset;location\nn1;r1\nn2;r2", "no column of node names")]
-    [InlineData("# ours\nnodes:\n  - n1\n  - n2", "this file looks like YAML")]
     [InlineData("clustr=lab\nn1 10.0.0.1", "did you mean cluster=?")]
     [InlineData("n1 10.0.0.1 7401", "ADDRESS:PORT")]
     [InlineData("jetty=5\nn1 10.0.0.1\nn2 10.0.0.2", "an eid is missing for n1, n2")]

@@ -26,16 +26,6 @@ internal static class HostFile
             );
         }
 
-        if (YamlText.IsYaml(source.Bytes) && !HostTable.HasHeader(source))
-        {
-            return Refuse(
-                source.At(0),
-                "this file looks like YAML",
-                Formats,
-                "write one node per line, as NAME or NAME ADDRESS"
-            );
-        }
-
         if (HostLines.Lines(source).FirstOrDefault(IsSlurmNode) is [var first, ..])
         {
             return Refuse(

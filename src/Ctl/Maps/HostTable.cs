@@ -33,9 +33,6 @@ internal static class HostTable
         return [.. ReadPreamble(header.Above, list, problems), .. ReadRows(header.Cells, rows, problems)];
     }
 
-    /// <summary>A line names two known columns, whatever the lines above it look like.</summary>
-    public static bool HasHeader(SourceText source) => FindHeader(Candidates(source)) is { Separator: not ' ' };
-
     private static List<TableHeader> Candidates(SourceText source) => [.. TableHeader.Candidates(source, ",;\t| ")];
 
     // A line with two known headings wins over a first line with only one, which may be a title.
