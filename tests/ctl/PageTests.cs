@@ -8,7 +8,7 @@ public sealed class PageTests
     public void ColourPage_Table_HasColoursAndTheSameWords()
     {
         var output = new StringWriter();
-        var page = new ColourPage(output, 80);
+        var page = new Page(output, hasColour: true, 80);
         var sheet = new Sheet("NODE", "HEALTH");
         sheet.Add("n01", new Cell("up", Tone.Good));
         sheet.Add("[n02]", new Cell("", Tone.Bad));
@@ -28,7 +28,7 @@ public sealed class PageTests
         var sheet = new Sheet("A", "B", "C");
         sheet.Add(new string('x', 300), "", "z");
 
-        new PlainPage(output).Table(sheet);
+        new Page(output).Table(sheet);
 
         output.ToString().ShouldBe($"A{new string(' ', 301)}B  C\n{new string('x', 300)}  -  z\n");
     }

@@ -87,9 +87,7 @@ public sealed partial class OneAccountTests
     private static List<string> Show(SampleIncident sample, V1.Incident reply)
     {
         using var output = new StringWriter();
-        new IncidentText(new PlainPage(output), new(sample.Api.Of(sample.Status))) { IsDetailed = true }.WriteOne(
-            reply
-        );
+        new IncidentText(new Page(output), new(sample.Api.Of(sample.Status))) { IsDetailed = true }.WriteOne(reply);
         return [.. output.ToString().Split('\n')];
     }
 
