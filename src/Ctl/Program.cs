@@ -28,7 +28,9 @@ var surroundings = new Surroundings(
 };
 if (FenceAgent.IsProgramName)
 {
-    return await FenceAgent.RunAsync(args, Console.In, surroundings, stop.Token).ConfigureAwait(false);
+    return await FenceAgent
+        .RunAsync(args, new StreamReader(Console.OpenStandardInput()), surroundings, stop.Token)
+        .ConfigureAwait(false);
 }
 
 if (Sentryctl.IsProgramName)

@@ -50,7 +50,7 @@ public sealed class FenceTests
         var (output, error) = (new StringWriter(), new StringWriter());
         var exitCode = await FenceAgent.RunAsync(
             [],
-            new StringReader(input),
+            new StreamReader(new MemoryStream(System.Text.Encoding.UTF8.GetBytes(input))),
             Run.Around(output, error),
             TestContext.Current.CancellationToken
         );

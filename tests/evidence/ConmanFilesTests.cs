@@ -22,7 +22,7 @@ public sealed class ConmanFilesTests
     [InlineData("\uFEFF", "\r\n")]
     public void Conf_AppliesSettingsInOrder(string start, string newline)
     {
-        var conf = ConmanConf.Parse(start + Site.ReplaceLineEndings(newline));
+        var conf = LoadSaved(start + Site.ReplaceLineEndings(newline), ConmanConf.Load);
 
         conf.Problems.ShouldBeEmpty();
         (conf.Port, conf.IsLoopback).ShouldBe((7001, true));
@@ -85,11 +85,26 @@ public sealed class ConmanFilesTests
     [InlineData("b1", "nobody", null)]
     public void Passwords_FirstMatchOfHostAndUserWins(string host, string? user, string? password)
     {
-        var file = ConmanPasswords.Parse(
-            "\uFEFF # x\r\nb1:root:first \r\nb[0-9] : root : range#1 : key\nb2:root:late\nb1:other:theirs\n(:root:x\nshort\nb\\.lab:root:dotted\n:root:fallback"
+        var file = LoadSaved(
+            "\uFEFF # x\r\nb1:root:first \r\nb[0-9] : root : range#1 : key\nb2:root:late\nb1:other:theirs\n(:root:x\nshort\nb\\.lab:root:dotted\n:root:fallback",
+            ConmanPasswords.Load
         );
 
         (file.Find(host, user)?.Password).ShouldBe(password);
         file.Problems.Select(problem => problem.Line).ShouldBe([6, 7]);
+    }
+
+    private static T LoadSaved<T>(string text, Func<string, T> load)
+    {
+        var path = Path.GetTempFileName();
+        try
+        {
+            File.WriteAllText(path, text);
+            return load(path);
+        }
+        finally
+        {
+            File.Delete(path);
+        }
     }
 }

@@ -136,7 +136,7 @@ public class InventoryTests
         var text = InventoryFile.Write(nodes);
 
         text.ShouldEndWith("\ncn1=10.0.0.1,[fd00::1]:7500 labels=gpu=a100,rack=r1\ncn2\n");
-        InventoryFile.Read("\uFEFF" + text.Replace("\n", " \r\n", StringComparison.Ordinal)).ShouldBe(nodes);
+        InventoryFile.Read(text.Replace("\n", " \r\n", StringComparison.Ordinal)).ShouldBe(nodes);
     }
 
     [Theory]

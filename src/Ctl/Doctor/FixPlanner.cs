@@ -320,11 +320,10 @@ internal sealed class FixPlanner
 
     private static int FirstMember(string text)
     {
-        var start = text.StartsWith('\uFEFF') ? 1 : 0;
-        var bytes = Encoding.UTF8.GetBytes(text[start..]);
+        var bytes = new SourceText(NodeFile.PathDefault, Encoding.UTF8.GetBytes(text)).Bytes;
         var reader = new Utf8JsonReader(bytes, new JsonReaderOptions { CommentHandling = JsonCommentHandling.Skip });
         reader.Read();
-        return start + Encoding.UTF8.GetCharCount(bytes, 0, (int)reader.BytesConsumed);
+        return text.Length - Encoding.UTF8.GetCharCount(bytes[(int)reader.BytesConsumed..]);
     }
 
     private static NodeFile Parse(string text)

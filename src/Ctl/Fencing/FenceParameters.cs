@@ -70,10 +70,7 @@ internal sealed class FenceParameters
         var parameters = new FenceParameters();
         while (input.ReadLine() is { } line)
         {
-            if (
-                line.TrimStart('\uFEFF').Split('=', 2, StringSplitOptions.TrimEntries)
-                is [var name, { Length: > 0 } value]
-            )
+            if (line.Split('=', 2, StringSplitOptions.TrimEntries) is [var name, { Length: > 0 } value])
             {
                 parameters.values[name == "port" ? "plug" : name.Replace('-', '_')] = value.Trim('"');
             }

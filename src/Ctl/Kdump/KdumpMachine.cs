@@ -75,7 +75,7 @@ internal sealed class KdumpMachine(string? image)
         !Exists(path) ? null
         : InputFile.Refusal(Resolve(path), out var bytes) is { } why
             ? throw new IOException($"cannot read {Resolve(path)}: {why}")
-        : Encoding.UTF8.GetString(bytes).TrimStart('\uFEFF');
+        : new StreamReader(new MemoryStream(bytes)).ReadToEnd();
 
     /// <summary>The sorted paths of a directory's files; none if it is missing.</summary>
     public IEnumerable<string> List(string directory, string pattern) =>

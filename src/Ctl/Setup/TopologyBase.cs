@@ -36,9 +36,9 @@ internal static class TopologyBase
     private static string[]? Read(string topologyPath, Topology file) =>
         File.Exists(PathOf(topologyPath))
         && InputFile.Refusal(PathOf(topologyPath), out var bytes) is null
-        && System
-            .Text.Encoding.UTF8.GetString(bytes)
-            .Split(['\n', '\r', '\uFEFF'], StringSplitOptions.RemoveEmptyEntries)
+        && new StreamReader(new MemoryStream(bytes))
+            .ReadToEnd()
+            .Split(['\n', '\r'], StringSplitOptions.RemoveEmptyEntries)
             is [.., var own] digests
         && own == file.Digest.ToString()
             ? digests

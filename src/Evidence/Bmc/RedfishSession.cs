@@ -135,10 +135,10 @@ internal sealed class RedfishSession(BmcTarget bmc, bool verifiesCertificate) : 
     private static async Task<JsonElement?> ParseAsync(HttpResponseMessage reply, CancellationToken stop)
     {
         // Through a string, so that a byte order mark or a byte that is not UTF-8 does no harm.
-        var text = Encoding.UTF8.GetString(await reply.Content.ReadAsByteArrayAsync(stop).ConfigureAwait(false));
+        using var body = new StreamReader(await reply.Content.ReadAsStreamAsync(stop).ConfigureAwait(false));
         try
         {
-            return JsonElement.Parse(text.TrimStart('\uFEFF'));
+            return JsonElement.Parse(await body.ReadToEndAsync(stop).ConfigureAwait(false));
         }
         catch (JsonException)
         {

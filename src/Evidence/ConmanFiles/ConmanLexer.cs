@@ -16,7 +16,7 @@ internal static class ConmanLexer
 {
     public static IEnumerable<Queue<ConmanToken>> Directives(string text)
     {
-        using var reader = new StringReader(text.TrimStart('\uFEFF'));
+        using var reader = new StringReader(text);
         var tokens = new Queue<ConmanToken>();
         for (var number = 1; reader.ReadLine() is { } line; number++)
         {

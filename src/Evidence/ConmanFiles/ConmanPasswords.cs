@@ -26,7 +26,7 @@ public sealed partial class ConmanPasswords
     public static ConmanPasswords Parse(string text)
     {
         var file = new ConmanPasswords();
-        using var reader = new StringReader(text.TrimStart('\uFEFF'));
+        using var reader = new StringReader(text);
         for (var number = 1; reader.ReadLine() is { } line; number++)
         {
             if (line.Trim() is not ([] or ['#', ..]))

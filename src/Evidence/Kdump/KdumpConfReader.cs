@@ -23,7 +23,7 @@ public static partial class KdumpConfReader
         Dictionary<string, int> firstLines = [];
         (KdumpTarget Value, int Line)? target = null;
         var number = 0;
-        foreach (var line in text.TrimStart('\uFEFF').Split('\n'))
+        foreach (var line in text.Split('\n'))
         {
             number++;
             // kdump cuts at # even inside quotes.

@@ -16,7 +16,7 @@ internal sealed partial class ShellAssignments(string text)
 
     public static (List<KdumpSetting> Settings, List<KdumpProblem> Problems) Parse(string text)
     {
-        var parser = new ShellAssignments(text.TrimStart('\uFEFF').Replace("\r\n", "\n", StringComparison.Ordinal));
+        var parser = new ShellAssignments(text.Replace("\r\n", "\n", StringComparison.Ordinal));
         parser.ReadAll();
         return (parser._settings, parser._problems);
     }

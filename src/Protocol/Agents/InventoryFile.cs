@@ -21,7 +21,7 @@ internal static class InventoryFile
     public static List<DeclaredNode> Read(string text)
     {
         var (nodes, names) = (new List<DeclaredNode>(), new HashSet<string>());
-        foreach (var (at, line) in text.TrimStart('\uFEFF').Split('\n').Index())
+        foreach (var (at, line) in text.Split('\n').Index())
         {
             try
             {

@@ -51,7 +51,7 @@ public sealed class ScriptReader
     public static bool IsScript(ReadOnlySpan<byte> utf8)
     {
         // A topology file begins with its brace, or with a comment; a pasted prompt may begin with a bracket.
-        var start = (utf8.StartsWith("\uFEFF"u8) ? utf8[3..] : utf8).TrimStart(" \t\r\n"u8);
+        var start = utf8.TrimStart(" \t\r\n"u8);
         return start is not [(byte)'{', ..] and not [(byte)'/', (byte)'/' or (byte)'*', ..]
             && start.IndexOf("sentryctl"u8) >= 0;
     }

@@ -7,7 +7,7 @@ public sealed class KdumpReaderTests
 {
     [Theory]
     [InlineData("", KdumpTargetKind.Local, null, "/var/crash")]
-    [InlineData("\uFEFFnfs\t[fd00::1]:/srv # x\r\n path \"/d\" \r\n", KdumpTargetKind.Nfs, "fd00::1", "/d")]
+    [InlineData("nfs\t[fd00::1]:/srv # x\r\n path \"/d\" \r\n", KdumpTargetKind.Nfs, "fd00::1", "/d")]
     [InlineData("ssh dump@store\npath /a#b", KdumpTargetKind.Ssh, "store", "/a")]
     [InlineData("dracut_args --mount \"s:/e /mnt nfs defaults\"", KdumpTargetKind.Nfs, "s", "/var/crash")]
     [InlineData("xfs LABEL=dump", KdumpTargetKind.Device, null, "/var/crash")]
@@ -43,7 +43,7 @@ public sealed class KdumpReaderTests
         using var sh = Process.Start(
             new ProcessStartInfo("sh", ["-c", text + "\nprintf %s \"$A\""]) { RedirectStandardOutput = true }
         )!;
-        var config = KdumpToolsReader.Parse("\uFEFF" + text.ReplaceLineEndings("\r\n"));
+        var config = KdumpToolsReader.Parse(text.ReplaceLineEndings("\r\n"));
         Assert.Empty(config.Problems);
         Assert.Equal(sh.StandardOutput.ReadToEnd(), config["A"]);
     }
