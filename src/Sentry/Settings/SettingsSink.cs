@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Numerics;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Sentry.Settings;
@@ -54,7 +56,7 @@ internal sealed class SettingsSink(ProblemList problems, OtherSettings others)
         var called = $"{owner}: --{given.Option.Name}";
         switch (given.Option.Kind)
         {
-            case SettingKind.Number when !PythonInt.TryParse(given.Value.Text, out _):
+            case SettingKind.Number when !BigInteger.TryParse(given.Value.Text, CultureInfo.InvariantCulture, out _):
                 values.Number(called, given.Value, "a whole number", TopologyProblemCode.Setting);
                 break;
             case SettingKind.Switch:

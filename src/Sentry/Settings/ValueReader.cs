@@ -23,9 +23,9 @@ internal sealed class ValueReader(ProblemList problems)
     /// <summary>A whole number; null, with a problem: it is none, or beyond 32 bits.</summary>
     public Said<int>? Number(string owner, ShellWord text, string expected, TopologyProblemCode code)
     {
-        if (PythonInt.TryParse(text.Text, out var value) && value >= int.MinValue && value <= int.MaxValue)
+        if (int.TryParse(text.Text, CultureInfo.InvariantCulture, out var value))
         {
-            return new Said<int>((int)value, text.At);
+            return new Said<int>(value, text.At);
         }
 
         problems.Add(text.At, code, $"{owner} is {Shown(text)}", expected, "write a whole number");
@@ -38,7 +38,7 @@ internal sealed class ValueReader(ProblemList problems)
         return AddressReader.ReadCna(
             owner,
             new Said<string>(Spelling.Shown(text.Text), text.At),
-            PythonInt.TryParse(text.Text, out var value) ? value : null,
+            BigInteger.TryParse(text.Text, CultureInfo.InvariantCulture, out var value) ? value : null,
             problems
         );
     }
@@ -157,7 +157,7 @@ internal sealed class ValueReader(ProblemList problems)
     // sysSentry takes blanks off the whole list, and off nothing else.
     private static ShellWord Stripped(ShellWord text)
     {
-        var kept = Stock.PythonText.Strip(text.Text);
+        var kept = text.Text.Trim();
         var start = kept.Length == 0 ? 0 : text.Text.IndexOf(kept, StringComparison.Ordinal);
         return text.Part(start..(start + kept.Length));
     }

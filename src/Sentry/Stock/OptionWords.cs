@@ -58,7 +58,7 @@ internal sealed class OptionWords(string program, IReadOnlyList<string> options,
         // "-hh" asks twice; "-h=" has a value, if an empty one.
         var isBad = kind.IsShortHelp ? more?.Length > 0 || kind.Value is "" : more is not null;
         return isBad
-            ? Error($"argument -h/--help: ignored explicit argument {PythonText.Quoted(more!)}")
+            ? Error($"argument -h/--help: ignored explicit argument {StockVerdict.Quoted(more!)}")
             : new StockParserException(StockVerdict.ByParser("it shows its help") with { ExitCode = 0 });
     }
 

@@ -209,7 +209,7 @@ internal sealed class StockDrivers(StockMachine machine)
         {
             if (KernelNumber.Read(part, out var cna) != KernelNumber.Outcome.Read)
             {
-                return Refuse($"CNA {PythonText.Quoted(part)} is not an unsigned decimal");
+                return Refuse($"CNA {StockVerdict.Quoted(part)} is not an unsigned decimal");
             }
 
             if (cna > CnaMax)

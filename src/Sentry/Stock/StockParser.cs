@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Numerics;
 using ClusterRas.Sentry.Settings;
 
@@ -104,8 +105,8 @@ internal sealed class StockParser
             return choices.Contains(words[at])
                 ? (words[at], [.. words.Skip(at + 1)])
                 : throw parser.Error(
-                    $"argument {name}: invalid choice: {PythonText.Quoted(words[at])} "
-                        + $"(choose from {string.Join(", ", choices.Select(PythonText.Quoted))})"
+                    $"argument {name}: invalid choice: {StockVerdict.Quoted(words[at])} "
+                        + $"(choose from {string.Join(", ", choices.Select(StockVerdict.Quoted))})"
                 );
         }
 
@@ -176,15 +177,15 @@ internal sealed class StockParser
     {
         if (option.Kind == SettingKind.Number)
         {
-            return PythonInt.TryParse(text, out var number)
-                ? number.ToString(System.Globalization.CultureInfo.InvariantCulture)
-                : throw parser.Error($"argument --{option.Name}: invalid int value: {PythonText.Quoted(text)}");
+            return BigInteger.TryParse(text, CultureInfo.InvariantCulture, out var number)
+                ? number.ToString(CultureInfo.InvariantCulture)
+                : throw parser.Error($"argument --{option.Name}: invalid int value: {StockVerdict.Quoted(text)}");
         }
 
         if (option.Kind == SettingKind.Switch && text is not ("on" or "off"))
         {
             throw parser.Error(
-                $"argument --{option.Name}: invalid choice: {PythonText.Quoted(text)} (choose from 'on', 'off')"
+                $"argument --{option.Name}: invalid choice: {StockVerdict.Quoted(text)} (choose from 'on', 'off')"
             );
         }
 

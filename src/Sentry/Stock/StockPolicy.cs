@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Numerics;
+using System.Text.Json;
 
 namespace ClusterRas.Sentry.Stock;
 
@@ -12,26 +13,27 @@ internal static class StockPolicy
     public static string? Refusal(string text, out string rates)
     {
         rates = "";
-        object? value;
+        var limits = new OrderedDictionary<string, JsonElement>();
         try
         {
-            if (!PythonJson.TryRead(text, out value))
+            var policy = JsonElement.Parse(text);
+            if (policy.ValueKind != JsonValueKind.Object)
             {
-                return "oom_policy must be valid JSON format";
+                return "oom_policy must be a JSON object";
+            }
+
+            foreach (var member in policy.EnumerateObject())
+            {
+                limits[member.Name] = member.Value;
             }
         }
-        catch (OverflowException)
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
-            return "Failed to parse oom_policy: Exceeds the limit (4300 digits) for integer string conversion";
-        }
-
-        if (value is not List<KeyValuePair<string, object>> limits)
-        {
-            return "oom_policy must be a JSON object";
+            return "oom_policy must be valid JSON format";
         }
 
         var parts = new List<string>();
-        foreach (var (name, limit) in limits)
+        foreach (var (name, value) in limits)
         {
             if (!Names.Contains(name))
             {
@@ -39,17 +41,18 @@ internal static class StockPolicy
             }
 
             // A truth is a number to Python; the driver finds out.
-            if (limit is not (BigInteger or bool))
+            var isNumber = BigInteger.TryParse(value.GetRawText(), CultureInfo.InvariantCulture, out var limit);
+            if (!isNumber && value.ValueKind is not (JsonValueKind.True or JsonValueKind.False))
             {
                 return $"Limit value for {name} must be an integer";
             }
 
-            if (limit is BigInteger { Sign: < 0 })
+            if (limit < 0)
             {
                 return $"Limit value for {name} must be >= 0";
             }
 
-            parts.Add(string.Create(CultureInfo.InvariantCulture, $"{name}:{limit}"));
+            parts.Add(string.Create(CultureInfo.InvariantCulture, $"{name}:{(isNumber ? limit : value)}"));
         }
 
         if (parts.Count == 0)

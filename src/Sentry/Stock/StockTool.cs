@@ -82,7 +82,7 @@ public sealed class StockTool
                 return "invalid value for extraneous semicolon.";
             }
 
-            foreach (var length in parts.Select(PythonText.Length).Where(length => length != Fabric.Eid.TextLength))
+            foreach (var length in parts.Select(part => part.Length).Where(length => length != Fabric.Eid.TextLength))
             {
                 return string.Create(
                     CultureInfo.InvariantCulture,
@@ -146,22 +146,17 @@ public sealed class StockTool
 
     private static bool AreLists(string text)
     {
-        var lists = PythonText.Strip(text).Split(';');
+        var lists = text.Trim().Split(';');
         return lists.Length <= Fabric.Limits.DieCountMax
-            && lists.All(list =>
-                list.Split(',').All(eid => PythonText.Length(PythonText.Strip(eid)) == Fabric.Eid.TextLength)
-            );
+            && lists.All(list => list.Split(',').All(eid => eid.Trim().Length == Fabric.Eid.TextLength));
     }
 
     private string? ServeUvb(string text)
     {
         const int lengthMax = 22;
-        var stripped = PythonText.Strip(text);
+        var stripped = text.Trim();
         var parts = stripped.Split(';');
-        if (
-            parts.Length <= Fabric.Limits.NodeCountMax
-            && parts.All(part => PythonText.Length(PythonText.Strip(part)) is > 0 and <= lengthMax)
-        )
+        if (parts.Length <= Fabric.Limits.NodeCountMax && parts.All(part => part.Trim().Length is > 0 and <= lengthMax))
         {
             Write("sentry_uvb_comm/server_cna", stripped);
         }
@@ -237,7 +232,7 @@ public sealed class StockTool
 
         return length;
 
-        static int LengthOfText(string text) => PythonText.LengthAsJson(text);
+        static int LengthOfText(string text) => text.Length + 2;
 
         static int Member(string name, int valueLength) => name.Length + 4 + valueLength;
     }

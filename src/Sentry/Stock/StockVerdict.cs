@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Encodings.Web;
 
 namespace ClusterRas.Sentry.Stock;
 
@@ -52,6 +53,8 @@ public sealed record StockVerdict(
                 "; ",
                 Writes.Where(write => write.Errno != 0).Zip(Reasons, (write, reason) => $"{write.File}: {reason.Text}")
             );
+
+    internal static string Quoted(string value) => $"'{JavaScriptEncoder.UnsafeRelaxedJsonEscaping.Encode(value)}'";
 
     internal static StockVerdict ByParser(string says) => new(2, StockRefusal.Parser, says, [], []);
 
