@@ -21,10 +21,10 @@ public sealed class OtelVariableTests : IDisposable
         [
             "EXPORTER_OTLP_HEADERS=x-k=a%2Cb, s3cret,a b=c,x-n=%0A,x-e=YQ==,",
             "BSP_MAX_QUEUE_SIZE=0",
-            "BSP_MAX_EXPORT_BATCH_SIZE=99999",
             "BSP_SCHEDULE_DELAY=-1",
             "METRIC_EXPORT_TIMEOUT=-5",
             "EXPORTER_OTLP_TIMEOUT=10s",
+            "EXPORTER_OTLP_TRACES_TIMEOUT=0",
             "ATTRIBUTE_VALUE_LENGTH_LIMIT=-1",
             "SDK_DISABLED=yes",
             "TRACES_EXPORTER=otpl",
@@ -35,7 +35,7 @@ public sealed class OtelVariableTests : IDisposable
             $"EXPORTER_OTLP_METRICS_ENDPOINT={Url}/own",
             "EXPORTER_OTLP_METRICS_HEADERS=x-m=1",
             "EXPORTER_OTLP_METRICS_COMPRESSION=gzip",
-            "EXPORTER_OTLP_TRACES_TIMEOUT=0",
+            "BSP_MAX_EXPORT_BATCH_SIZE=99999",
             "SERVICE_NAME=renamed",
         ]);
 
@@ -72,6 +72,16 @@ public sealed class OtelVariableTests : IDisposable
         (await cluster[1].StopAsync()).ShouldBe(0);
         await cluster.SaidAsync(cluster[1], logged);
         collector.Requests.ShouldAllBe(request => request.Head[0] == "POST /v1/traces HTTP/1.1");
+    }
+
+    [Fact]
+    public async Task ValueThatTheSdkRefuses_IsLogged_AndLeavesMetricsAndTheDaemonRunning()
+    {
+        await StartAsync([$"EXPORTER_OTLP_ENDPOINT={Url}/v1/metrics", $"BSP_MAX_QUEUE_SIZE={int.MaxValue}"]);
+
+        await RequestAsync("/v1/metrics");
+        await cluster.SaidAsync(cluster[1], "Not exporting traces: ");
+        (await cluster[1].StopAsync()).ShouldBe(0);
     }
 
     private async Task StartAsync(string[] variables)

@@ -3,51 +3,36 @@ using System.Globalization;
 
 namespace ClusterRas.Node.Telemetry;
 
-/// <summary>The OTEL_* variables. As their specification requires, empty means unset, and an invalid value is logged and ignored.</summary>
-internal sealed class OtelVariables(IDictionary environment, ILogger log)
+/// <summary>The OTEL_* variables that are set and not empty.</summary>
+internal static class OtelVariables
 {
-    private readonly HashSet<string> reported = [];
+    public static IEnumerable<(string Name, string Value)> All =>
+        from variable in Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
+        let name = (string)variable.Key
+        let value = $"{variable.Value}".Trim()
+        where name.StartsWith("OTEL_", StringComparison.Ordinal) && value.Length > 0
+        select (name, value);
 
-    public IEnumerable<string> Names =>
-        environment
-            .Keys.Cast<string>()
-            .Where(name => name.StartsWith("OTEL_", StringComparison.Ordinal) && this[name] is not null);
-
-    public string? this[string name] => (environment[name] as string)?.Trim() is { Length: > 0 } value ? value : null;
-
-    public bool IsTrue(string name) => Choice(name, "true", "false") == "true";
-
-    public string? Choice(string name, params string[] choices)
+    /// <summary>Logs a variable that the SDK would ignore silently. Its value may be a secret and is not logged.</summary>
+    public static bool Check(string name, string value, ILogger log)
     {
-        var choice = Array.Find(choices, one => one.Equals(this[name], StringComparison.OrdinalIgnoreCase));
-        if (choice is null)
+        var number = int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var read) ? read : -1;
+        var expected = (name.Split('_')[^1], value.ToUpperInvariant()) switch
         {
-            Ignore(name, string.Join(" or ", choices));
-        }
-
-        return choice;
-    }
-
-    public int? Number(string name, int min, int max = int.MaxValue)
-    {
-        if (int.TryParse(this[name], CultureInfo.InvariantCulture, out var number) && number >= min && number <= max)
-        {
-            return number;
-        }
-
-        Ignore(name, FormattableString.Invariant($"a whole number from {min} to {max}"));
-        return null;
-    }
-
-    /// <summary>In milliseconds; zero means no limit.</summary>
-    public int? Timeout(string name) => Number(name, 0) is var ms && ms == 0 ? int.MaxValue : ms;
-
-    /// <summary>Warns once if the variable is set. Its value may be a secret and is not logged.</summary>
-    public void Ignore(string name, string expected)
-    {
-        if (this[name] is not null && reported.Add(name))
+            ("TIMEOUT" or "DELAY" or "INTERVAL" or "SIZE", _) when number < 1 => "a whole number from 1",
+            ("LIMIT", _) when number < 0 => "a whole number from 0",
+            ("PROTOCOL", not ("GRPC" or "HTTP/PROTOBUF")) => "grpc or http/protobuf",
+            ("COMPRESSION", not ("GZIP" or "NONE")) => "gzip or none",
+            ("DISABLED" or "INSECURE", not ("TRUE" or "FALSE")) => "true or false",
+            ("EXPORTER", not ("NONE" or "PROMETHEUS") and var list)
+                when !list.Contains("OTLP", StringComparison.Ordinal) => "otlp or none",
+            _ => null,
+        };
+        if (expected is not null)
         {
             log.OtlpIgnored(name, expected);
         }
+
+        return expected is null;
     }
 }

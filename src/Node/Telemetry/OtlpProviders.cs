@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
@@ -10,13 +11,17 @@ internal sealed class OtlpProviders
 {
     private readonly NodeOptions options;
     private readonly ILogger log;
-    private readonly OtelVariables variables;
+    private readonly IConfiguration variables = new ConfigurationBuilder().AddInMemoryCollection().Build();
 
     public OtlpProviders(NodeOptions options, ILoggerFactory logs)
     {
         this.options = options;
         log = logs.CreateLogger("otlp");
-        variables = new OtelVariables(Environment.GetEnvironmentVariables(), log);
+        foreach (var (name, value) in OtelVariables.All.Where(one => OtelVariables.Check(one.Name, one.Value, log)))
+        {
+            variables[name] = value;
+        }
+
         Traces = Build(
             "traces",
             signal =>

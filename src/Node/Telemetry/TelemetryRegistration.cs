@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterRas.Node.Telemetry;
 
@@ -8,7 +7,7 @@ internal static class TelemetryRegistration
     /// <summary>Metrics and traces over OTLP, if the environment enables them.</summary>
     public static IServiceCollection AddOtlpExport(this IServiceCollection services, NodeOptions options)
     {
-        if (!new OtelVariables(Environment.GetEnvironmentVariables(), NullLogger.Instance).Names.Any())
+        if (!OtelVariables.All.Any())
         {
             return services;
         }
