@@ -56,8 +56,7 @@ internal sealed class PrometheusEndpoint : IDisposable
             throw new InvalidOperationException($"The Prometheus exporter answered {context.Response.StatusCode}.");
         }
 
-        // The exporter writes "name{} 1". Prometheus accepts that, but scripts that match "name 1" would break.
-        return System.Text.Encoding.UTF8.GetString(body.ToArray()).Replace("{} ", " ", StringComparison.Ordinal);
+        return System.Text.Encoding.UTF8.GetString(body.ToArray());
     }
 
     public void Dispose()

@@ -23,10 +23,10 @@ public sealed class MetricsTests
         var lines = MetricsText.Of(known.Status(), "1.2").Split('\n');
 
         lines.ShouldContain("clusterras_build_info{version=\"1.2\"} 1");
-        lines.ShouldContain("clusterras_is_master 1");
-        lines.ShouldContain("clusterras_master_heard_age_seconds 0.04");
-        lines.ShouldContain("clusterras_quorum_spare 1");
-        lines.ShouldContain("clusterras_storage_stalled 1");
+        lines.ShouldContain("clusterras_is_master{} 1");
+        lines.ShouldContain("clusterras_master_heard_age_seconds{} 0.04");
+        lines.ShouldContain("clusterras_quorum_spare{} 1");
+        lines.ShouldContain("clusterras_storage_stalled{} 1");
         lines.ShouldContain("clusterras_incidents_open{kind=\"panic\"} 1");
         lines.ShouldContain("clusterras_incidents_open{kind=\"out of memory\"} 0");
         lines.ShouldContain("clusterras_node_state{node=\"n02\",state=\"told\"} 1");
@@ -43,7 +43,7 @@ public sealed class MetricsTests
 
         var lines = MetricsText.Of(known.Status(), "1.2").Split('\n');
 
-        lines.ShouldContain("clusterras_in_maintenance 1");
+        lines.ShouldContain("clusterras_in_maintenance{} 1");
         lines.ShouldContain("clusterras_node_maintenance{node=\"n01\"} 1");
         lines.ShouldContain("clusterras_node_maintenance{node=\"n02\"} 0");
         lines.ShouldContain("clusterras_node_maintenance{node=\"n03\"} 0");
@@ -85,7 +85,7 @@ public sealed class MetricsTests
         var text = MetricsText.Of(new Known { Master = null }.Status(), "a\"b\\c\nd");
 
         text.ShouldNotContain("clusterras_master_heard_age_seconds");
-        text.ShouldContain("clusterras_master_known 0\n");
+        text.ShouldContain("clusterras_master_known{} 0\n");
         text.ShouldContain("version=\"a\\\"b\\\\c\\nd\"");
     }
 

@@ -36,7 +36,7 @@ public sealed class TlsTests : IDisposable
         http.DefaultRequestHeaders.Authorization = new("Bearer", await files.TokenAsync("prometheus", "viewer"));
         var expires = new DateTimeOffset(files.KeyPair("n1/tls/node").NotAfter).ToUnixTimeSeconds();
         (await http.GetStringAsync($"https://{cluster[1].Node.Dies[0].Grpc}/metrics")).ShouldContain(
-            $"clusterras_tls_certificate_expiry_timestamp_seconds {expires}"
+            $"clusterras_tls_certificate_expiry_timestamp_seconds{{}} {expires}"
         );
     }
 

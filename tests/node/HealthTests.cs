@@ -102,7 +102,7 @@ public sealed class HealthTests
         watch.Problems(status).ShouldBeEmpty();
 
         status = status with { InputsShed = gateway.FramesShed };
-        MetricsText.Of(status, "1").ShouldContain("clusterras_inputs_shed_total 3\n");
+        MetricsText.Of(status, "1").ShouldContain("clusterras_inputs_shed_total{} 3\n");
         watch.Problems(status).ShouldHaveSingleItem().Code.ShouldBe("overloaded");
         watch.Problems(status with { At = status.At + TimeSpan.FromMinutes(6) }).ShouldBeEmpty();
     }
@@ -128,7 +128,7 @@ public sealed class HealthTests
         overview.Headline.Level.ShouldBe(level);
         overview.Problems.ShouldHaveSingleItem().Code.ShouldBe("storage_stalled");
         var metrics = MetricsText.Of(status, "1");
-        metrics.ShouldContain($"clusterras_health_level {master}\n");
+        metrics.ShouldContain($"clusterras_health_level{{}} {master}\n");
         metrics.ShouldContain($"{{code=\"storage_stalled\",node=\"n02\",severity=\"{severity}\"}} 1\n");
 
         // A node that is gone no longer speaks for itself.
