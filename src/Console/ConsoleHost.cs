@@ -200,7 +200,7 @@ public sealed class ConsoleHost : IAsyncDisposable
                 ? header
                 : context.Request.Query["last"].ToString();
             await new EventStream(feed, clock)
-                .WriteAsync(context.Response.BodyWriter, last, context.RequestAborted)
+                .WriteAsync(context.Response.Body, last, context.RequestAborted)
                 .ConfigureAwait(false);
         }
         catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException or IOException)

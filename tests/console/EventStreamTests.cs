@@ -178,7 +178,7 @@ public sealed class EventStreamTests
     )
     {
         var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: pauseAt, resumeWriterThreshold: pauseAt / 2));
-        return (pipe.Reader, new EventStream(feed, TimeProvider.System).WriteAsync(pipe.Writer, last, gone));
+        return (pipe.Reader, new EventStream(feed, TimeProvider.System).WriteAsync(pipe.Writer.AsStream(), last, gone));
     }
 
     private void Change()

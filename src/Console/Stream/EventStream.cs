@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Globalization;
-using System.Text;
+using System.Net.ServerSentEvents;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using ClusterRas.Console.View;
 
@@ -17,18 +18,28 @@ public sealed class EventStream(ConsoleFeed feed, TimeProvider clock)
     /// <summary>The age is told this often also when nothing has changed.</summary>
     private static readonly TimeSpan AgeEvery = TimeSpan.FromSeconds(1);
 
-    private static readonly byte[] LineEnd = "\n"u8.ToArray();
+    private static readonly TimeSpan ReconnectAfter = TimeSpan.FromSeconds(1);
 
-    /// <summary>Writes until the reader has gone.</summary>
+    /// <summary>Writes until the reader has gone. A reader that takes nothing holds up nobody but itself.</summary>
     /// <param name="lastEventId">What it saw last; null: nothing.</param>
-    public async Task WriteAsync(System.IO.Pipelines.PipeWriter output, string? lastEventId, CancellationToken gone)
+    public Task WriteAsync(System.IO.Stream output, string? lastEventId, CancellationToken gone) =>
+        SseFormatter.WriteAsync(
+            EventsAsync(lastEventId, gone),
+            output,
+            static (item, data) => data.Write(item.Data.Span),
+            gone
+        );
+
+    private async IAsyncEnumerable<SseItem<ReadOnlyMemory<byte>>> EventsAsync(
+        string? lastEventId,
+        [EnumeratorCancellation] CancellationToken gone
+    )
     {
         using var lease = await feed.WatchAsync(gone).ConfigureAwait(false);
         var seen = Seen(lastEventId);
-        Write(output, "retry: 1000\n\n"u8);
         if (seen == 0)
         {
-            Write(output, "event: reset\ndata: {}\n\n"u8);
+            yield return new("{}"u8.ToArray(), "reset");
         }
 
         while (true)
@@ -36,22 +47,17 @@ public sealed class EventStream(ConsoleFeed feed, TimeProvider clock)
             var next = feed.Latest.Changed;
             foreach (var part in feed.Latest.After(seen))
             {
-                Write(output, part);
                 seen = part.Sequence;
+                yield return new(part.Json, part.Name)
+                {
+                    EventId = FormattableString.Invariant($"{feed.Epoch}:{seen}"),
+                };
             }
 
             if (feed.Age is { } age)
             {
-                Write(output, "event: age\ndata: "u8);
-                output.Write(JsonSerializer.SerializeToUtf8Bytes(age, ConsoleJson.Default.AgeView));
-                Write(output, "\n\n"u8);
-            }
-
-            // A reader that does not take this holds up nobody but itself.
-            var flushed = await output.FlushAsync(gone).ConfigureAwait(false);
-            if (flushed.IsCompleted)
-            {
-                return;
+                var json = JsonSerializer.SerializeToUtf8Bytes(age, ConsoleJson.Default.AgeView);
+                yield return new(json, "age") { ReconnectionInterval = ReconnectAfter };
             }
 
             await Task.WhenAny(next, Task.Delay(AgeEvery, clock, gone)).ConfigureAwait(false);
@@ -70,18 +76,4 @@ public sealed class EventStream(ConsoleFeed feed, TimeProvider clock)
             ? number
             : 0;
     }
-
-    private void Write(IBufferWriter<byte> output, Part part)
-    {
-        var head = string.Create(
-            CultureInfo.InvariantCulture,
-            $"id: {feed.Epoch}:{part.Sequence}\nevent: {part.Name}\ndata: "
-        );
-        output.Write(Encoding.UTF8.GetBytes(head));
-        output.Write(part.Json.Span);
-        output.Write(LineEnd);
-        output.Write(LineEnd);
-    }
-
-    private static void Write(IBufferWriter<byte> output, ReadOnlySpan<byte> text) => output.Write(text);
 }
