@@ -10,21 +10,28 @@ public sealed class LineRatesTests
     [Fact]
     public void Burst_Passes_AndWhatIsOverIsCountedByName()
     {
-        Take("a", LineRates.Burst + 7, 0).ShouldBe(LineRates.Burst);
-        Take("b", 3, 0).ShouldBe(3);
+        var passed = Take("a", 2 * LineRates.Burst);
+        passed.ShouldBeInRange(LineRates.Burst, 2 * LineRates.Burst - 1);
+        Take("b", 3).ShouldBe(3);
 
         rates.IsHolding.ShouldBeTrue();
-        rates.TakeHeld().ShouldBe([("a", 7)]);
+        rates.TakeHeld().ShouldBe([("a", 2 * LineRates.Burst - passed)]);
         rates.IsHolding.ShouldBeFalse();
         rates.TakeHeld().ShouldBeEmpty();
     }
 
     [Fact]
-    public void Time_GivesBackWhatWasUsed_AndNoMoreThanABurst()
+    public void UsedUpBurst_IsRefilledAtTheRate()
     {
-        Take("a", LineRates.Burst, 0).ShouldBe(LineRates.Burst);
-        Take("a", LineRates.Burst, 2).ShouldBe(2 * LineRates.PerSecond);
-        Take("a", 2 * LineRates.Burst, 3600).ShouldBe(LineRates.Burst);
+        var start = Stopwatch.GetTimestamp();
+        var passed = Take("a", 2 * LineRates.Burst);
+
+        SpinWait
+            .SpinUntil(() => (passed += Take("a", 100)) >= LineRates.Burst + 20, TimeSpan.FromSeconds(30))
+            .ShouldBeTrue();
+        passed.ShouldBeLessThanOrEqualTo(
+            LineRates.Burst + (int)(Stopwatch.GetElapsedTime(start).TotalSeconds * LineRates.PerSecond)
+        );
     }
 
     [Fact]
@@ -56,8 +63,7 @@ public sealed class LineRatesTests
     }
 
     /// <returns>How many passed.</returns>
-    private int Take(string name, int count, long second) =>
-        Enumerable.Range(0, count).Count(_ => rates.TryTake(name, second * Stopwatch.Frequency));
+    private int Take(string name, int count) => Enumerable.Range(0, count).Count(_ => rates.TryTake(name));
 
     /// <summary>What the log's own thread writes.</summary>
     private sealed class Lines : StringWriter

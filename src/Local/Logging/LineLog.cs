@@ -94,7 +94,7 @@ internal sealed class LineLog : ILoggerProvider
         lock (gate)
         {
             var wasHolding = rates.IsHolding;
-            var isTaken = rates.TryTake(name, Stopwatch.GetTimestamp());
+            var isTaken = rates.TryTake(name);
             if (rates.IsHolding && !wasHolding)
             {
                 // Somebody has to tell of it, in a while.

@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using System.Threading.RateLimiting;
 
 namespace ClusterRas.Node;
 
@@ -12,68 +12,45 @@ internal sealed class LineRates
     /// <summary>Lines of one name in a second, once the burst is used up.</summary>
     public const int PerSecond = 100;
 
-    private readonly Dictionary<string, Bucket> buckets = new(StringComparer.Ordinal);
+    // Replenished on use, because a timer would wake an idle daemon.
+    private static readonly TokenBucketRateLimiterOptions Rate = new()
+    {
+        TokenLimit = Burst,
+        TokensPerPeriod = 1,
+        ReplenishmentPeriod = TimeSpan.FromSeconds(1) / PerSecond,
+        AutoReplenishment = false,
+    };
+
+    private readonly Dictionary<string, TokenBucketRateLimiter> buckets = [];
+    private readonly Dictionary<string, long> held = [];
 
     /// <summary>Some line was held back and is not told yet.</summary>
-    public bool IsHolding { get; private set; }
+    public bool IsHolding => held.Count > 0;
 
     /// <summary>Takes one line.</summary>
-    /// <param name="now">As <see cref="Stopwatch.GetTimestamp"/>.</param>
     /// <returns>False: it is over the rate, and counted.</returns>
-    public bool TryTake(string name, long now)
+    public bool TryTake(string name)
     {
         if (!buckets.TryGetValue(name, out var bucket))
         {
-            buckets.Add(name, bucket = new Bucket(now));
+            buckets[name] = bucket = new(Rate);
         }
 
-        if (bucket.TryTake(now))
+        bucket.TryReplenish();
+        using var lease = bucket.AttemptAcquire();
+        if (!lease.IsAcquired)
         {
-            return true;
+            held[name] = held.GetValueOrDefault(name) + 1;
         }
 
-        IsHolding = true;
-        return false;
+        return lease.IsAcquired;
     }
 
     /// <summary>The names of which lines were held back, and how many, since this was asked last.</summary>
     public IReadOnlyList<(string Name, long Count)> TakeHeld()
     {
-        if (!IsHolding)
-        {
-            return [];
-        }
-
-        IsHolding = false;
-        return [.. buckets.Where(one => one.Value.Held > 0).Select(one => (one.Key, one.Value.TakeHeld()))];
-    }
-
-    private sealed class Bucket(long start)
-    {
-        private double left = Burst;
-        private long at = start;
-
-        public long Held { get; private set; }
-
-        public bool TryTake(long now)
-        {
-            left = Math.Min(Burst, left + (Stopwatch.GetElapsedTime(at, now).TotalSeconds * PerSecond));
-            at = now;
-            if (left < 1)
-            {
-                Held++;
-                return false;
-            }
-
-            left--;
-            return true;
-        }
-
-        public long TakeHeld()
-        {
-            var held = Held;
-            Held = 0;
-            return held;
-        }
+        List<(string, long)> counts = [.. held.Select(static one => (one.Key, one.Value))];
+        held.Clear();
+        return counts;
     }
 }
