@@ -64,30 +64,17 @@ internal sealed record SchedulerSettings
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
-            throw new SchedulerException($"{path}: {error.Message}");
+            throw new SchedulerException($"{path}: {Fabric.Spelling.Plain(error.Message, 400)}");
         }
     }
 
     private static SchedulerSettings Parse(string text)
     {
-        using var document = string.IsNullOrWhiteSpace(text) ? null : ParseJson(text);
+        using var document = string.IsNullOrWhiteSpace(text) ? null : JsonDocument.Parse(text);
         return document?.RootElement is { ValueKind: JsonValueKind.Object } root
             ? root.EnumerateObject()
                 .Aggregate(new SchedulerSettings(), static (settings, member) => settings.With(member))
             : throw new JsonException("expected one JSON object");
-    }
-
-    private static JsonDocument ParseJson(string text)
-    {
-        try
-        {
-            return JsonDocument.Parse(text);
-        }
-        catch (JsonException error)
-        {
-            var place = $"line {error.LineNumber + 1}, column {error.BytePositionInLine + 1}";
-            throw new JsonException($"invalid JSON at {place}; expected one JSON object");
-        }
     }
 
     private SchedulerSettings With(JsonProperty member) =>

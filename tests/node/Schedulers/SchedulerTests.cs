@@ -263,7 +263,7 @@ public sealed class SchedulerTests : IDisposable
 
     [Theory]
     [InlineData("", "expected one JSON object")]
-    [InlineData("{\r\n\"drain\" true}", "line 2, column 9")]
+    [InlineData("{\r\n\"drain\" true}", "Expected a ':'. LineNumber: 1")]
     [InlineData("{\"chek\": []}", "unknown setting \"chek\"")]
     [InlineData("{\"check\": [\"relative\"]}", "an absolute path")]
     [InlineData("\uFEFF{\"mark\": [\"oom\"]} \r\n", "use panic, reboot or silent")]
