@@ -106,24 +106,6 @@ internal sealed class JsonMembers
         return typed;
     }
 
-    /// <summary>The value as a whole number; null as for <see cref="Get"/>, or with a problem of its own.</summary>
-    public int? GetNumber(JsonMemberForm form, int max, TopologyProblemCode code)
-    {
-        if (Get<JsonTree.Number>(form) is not { } number)
-        {
-            return null;
-        }
-
-        if (number.TryGetInt(out var value) && value >= 0 && value <= max)
-        {
-            return value;
-        }
-
-        var found = $"{Owner}: {form.Name} is {number.Shown}";
-        problems.Add(number.Offset, code, found, form.Expected, $"write {form.Example}");
-        return null;
-    }
-
     /// <summary>The value as any whole number, with its place; null as for <see cref="Get"/>, or with a problem of its own.</summary>
     public Said<int>? GetSaid(JsonMemberForm form, TopologyProblemCode code)
     {

@@ -4,20 +4,27 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Options;
 
 /// <summary>Holds the file of a node against the cluster's map.</summary>
-public static class NodeFileRule
+internal static class NodeFileRule
 {
     /// <summary>An own sender's answer leaves so long before its window ends.</summary>
     public const int MarginMs = 150;
 
     /// <summary>Every problem between the two.</summary>
-    /// <param name="file">As it was read.</param>
+    /// <param name="values">The file and the flags.</param>
+    /// <param name="handlers">Those whose deadlines to check.</param>
     /// <param name="map">Of the cluster.</param>
     /// <param name="mapPath">Its name, for problems.</param>
-    public static ImmutableArray<TopologyProblem> Check(NodeFile file, Topology map, string mapPath)
+    public static ImmutableArray<TopologyProblem> Check(
+        OptionValues values,
+        IEnumerable<HandlerSetting> handlers,
+        Topology map,
+        string mapPath
+    )
     {
         var problems = new ProblemList();
-        var node = file.Node is { } name ? map.FindHost(name.Value) : null;
-        if (file.Node is { } said && node is null)
+        var said = values.TextOf(CoreOptions.Node);
+        var node = said is null ? null : map.FindHost(said.Value);
+        if (said is not null && node is null)
         {
             var guess = Spelling.Closest(said.Value, map.Nodes.Select(known => known.Name));
             problems.Add(
@@ -29,7 +36,7 @@ public static class NodeFileRule
             );
         }
 
-        foreach (var listen in file.Listen.Where(listen => listen.Die.Value >= map.DieCount))
+        foreach (var listen in values.Get(CoreOptions.Listen).Where(listen => listen.Die.Value >= map.DieCount))
         {
             problems.Add(
                 listen.Die.At,
@@ -41,7 +48,7 @@ public static class NodeFileRule
         }
 
         var windows = node is null ? map.Ub.Timeouts : map.TimeoutsOf(node);
-        foreach (var handler in file.Handlers.Where(handler => handler.IsRequired))
+        foreach (var handler in handlers.Where(handler => handler.IsRequired))
         {
             var window = handler.Events.Min(word => WindowOf(word, windows));
             if (handler.DeadlineMs.Value > window - MarginMs)

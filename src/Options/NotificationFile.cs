@@ -7,9 +7,6 @@ namespace ClusterRas.Options;
 /// <param name="Channels">Each name once.</param>
 public sealed record NotificationFile(ImmutableArray<ChannelSetting> Channels)
 {
-    /// <summary>The format's version.</summary>
-    public const int FormatVersion = 1;
-
     /// <summary>Kinds of incidents that a channel may have: those of events, and what nobody says.</summary>
     public static readonly ImmutableArray<string> EventWords = [.. NodeOption.EventWords, "silent", "condition"];
 
@@ -18,15 +15,6 @@ public sealed record NotificationFile(ImmutableArray<ChannelSetting> Channels)
     [
         .. EventWords.Where(word => word is not ("link" or "condition")),
     ];
-
-    /// <summary>The forms of a webhook's body.</summary>
-    public static readonly ImmutableArray<string> Formats = ["plain", "alertmanager", "slack"];
-
-    /// <summary>Most a try may take, and most until it is given up.</summary>
-    public const int MsMax = 86_400_000;
-
-    /// <summary>The longest <c>group_wait_ms</c>.</summary>
-    public const int GroupWaitMsMax = 60_000;
 
     /// <summary>The base of the links in notifications; null: the master's own console.</summary>
     public Uri? ConsoleUrl { get; init; }
@@ -40,7 +28,7 @@ public sealed record NotificationFile(ImmutableArray<ChannelSetting> Channels)
 /// <param name="Events">Words of <see cref="NotificationFile.EventWords"/>, at least one.</param>
 /// <param name="TellsEnd">Also when an incident is over.</param>
 /// <param name="Webhook">An absolute http or https address; null: a program, or a <c>webhook_file</c>.</param>
-/// <param name="Format">One of <see cref="NotificationFile.Formats"/>.</param>
+/// <param name="Format">plain, alertmanager or slack.</param>
 /// <param name="TokenFile">Holds a bearer token for the webhook; null: none is sent.</param>
 /// <param name="Command">A program and its arguments; empty: a webhook.</param>
 /// <param name="TimeoutMs">Of one try.</param>
@@ -58,7 +46,7 @@ public sealed record ChannelSetting(
 )
 {
     /// <summary>Credentials, TLS and proxy of a webhook.</summary>
-    public ChannelHttpSetting Http { get; init; } = new(ImmutableDictionary<string, Said<string>>.Empty, []);
+    public required ChannelHttpSetting Http { get; init; }
 
     /// <summary>How often alerts are resent to Alertmanager; null for the default.</summary>
     public int? ResendMs { get; init; }
@@ -67,7 +55,7 @@ public sealed record ChannelSetting(
     public int? MinFiringMs { get; init; }
 
     /// <summary>Incidents that are less severe are not sent: one of <see cref="ConditionRule.Severities"/>.</summary>
-    public string MinSeverity { get; init; } = ConditionRule.Severities[0];
+    public required string MinSeverity { get; init; }
 
     /// <summary>Sends one message for incidents of one kind that come together.</summary>
     public bool Groups { get; init; }
@@ -83,7 +71,7 @@ public sealed record ChannelSetting(
 }
 
 /// <summary>The HTTP client settings of a webhook.</summary>
-/// <param name="Values">By member name without its section, such as <c>ca_file</c>.</param>
+/// <param name="Values">The strings of the channel and of its sections by member name, such as <c>ca_file</c>.</param>
 /// <param name="Headers">In the file's order.</param>
 public sealed record ChannelHttpSetting(
     ImmutableDictionary<string, Said<string>> Values,

@@ -1,21 +1,44 @@
 using System.Collections.Immutable;
 using ClusterRas.Fabric;
-using static ClusterRas.Options.NotificationForms;
+using static ClusterRas.Options.JsonTypes;
 
 namespace ClusterRas.Options;
 
-/// <summary>Reads the file of notification channels: JSON with comments and trailing commas, every problem at once.</summary>
-public sealed class NotificationFileReader
+/// <summary>Reads the file of notification channels.</summary>
+public static class NotificationFileReader
 {
-    private readonly ProblemList problems;
+    private static readonly JsonMember<ImmutableArray<Said<MemberValues>>> Channels = new(
+        "channels",
+        "webhooks, and programs on the master's machine",
+        ListOf(
+                ChannelMembers.Channel,
+                "a list of objects with name, and webhook or command",
+                """[ { "name": "pager", "webhook": "https://pager.example/hook" } ]"""
+            )
+            .Unique("channel", channel => channel.Value.Find(ChannelMembers.Name)),
+        fallback: [],
+        isRequired: true
+    );
 
-    private NotificationFileReader(ProblemList problems) => this.problems = problems;
+    private static readonly JsonMember<Uri> ConsoleUrl = new(
+        "console_url",
+        "the web console that notifications link to. Default: the master's own",
+        ChannelMembers
+            .WebUrl("an http or https URL without a password, query or fragment", "https://ras.example:7400")
+            .Where(url => url is { UserInfo: "", Query: "", Fragment: "" or "#/" }),
+        isSecret: true
+    );
+
+    private static readonly JsonMember<int> RebootTimeoutMs = new(
+        "reboot_timeout_ms",
+        "a node that is not back from a reboot after this long is critical",
+        ChannelMembers.Milliseconds(900_000)
+    );
+
+    internal static JsonFile Format { get; } = new("version and channels", Channels, ConsoleUrl, RebootTimeoutMs);
 
     /// <summary>True: it looks like such a file.</summary>
-    public static bool IsNotificationFile(ReadOnlySpan<byte> utf8) =>
-        JsonTree.TryParse(new SourceText("", utf8), out var root, out _)
-        && root is JsonTree.Object file
-        && file.Members.Exists(member => member.Name == Channels.Name);
+    public static bool IsNotificationFile(ReadOnlySpan<byte> utf8) => JsonFile.NamesIn(utf8).Contains(Channels.Name);
 
     /// <summary>Reads a file's bytes. Never throws on what they hold.</summary>
     /// <returns>The file without what is wrong with it; and every problem.</returns>
@@ -24,97 +47,13 @@ public sealed class NotificationFileReader
         string path
     )
     {
-        var text = new SourceText(path, utf8);
-        var problems = new ProblemList(text);
-        var file = new NotificationFile([]);
-        if (!JsonTree.TryParse(text, out var root, out var broken))
+        var values = Format.Read(utf8, path);
+        var channels = ValuesOf(values.Get(Channels)).Select(ChannelMembers.Build).OfType<ChannelSetting>();
+        var file = new NotificationFile([.. channels])
         {
-            problems.Add(broken);
-        }
-        else if (root is JsonTree.Object tree)
-        {
-            file = new NotificationFileReader(problems).Read(tree);
-        }
-        else
-        {
-            problems.Add(
-                root.Offset,
-                TopologyProblemCode.WrongType,
-                $"the file is {root.Shown}",
-                "an object with version and channels",
-                "put braces around the members"
-            );
-        }
-
-        return (file, problems.InOrderOfText());
-    }
-
-    private NotificationFile Read(JsonTree.Object tree)
-    {
-        var file = new JsonMembers(
-            JsonMembers.WithoutSchema(tree, problems),
-            "file",
-            [FileVersion, Channels, ConsoleUrl, RebootTimeoutMs],
-            problems
-        );
-        if (
-            file.Get<JsonTree.Number>(FileVersion) is { } number
-            && !(number.TryGetInt(out var version) && version == NotificationFile.FormatVersion)
-        )
-        {
-            problems.Add(
-                number.Offset,
-                TopologyProblemCode.Version,
-                $"version {number.Shown} of the format is unknown",
-                FileVersion.Expected,
-                "write 1"
-            );
-        }
-
-        var reader = new NotificationChannelReader(problems);
-        var channels = ImmutableArray.CreateBuilder<ChannelSetting>();
-        foreach (var item in file.Get<JsonTree.Array>(Channels)?.Items ?? [])
-        {
-            if (
-                file.As<JsonTree.Object>(item, "a member of channels", Channels) is { } one
-                && reader.Read(one) is { } channel
-            )
-            {
-                channels.Add(channel);
-            }
-        }
-
-        return new NotificationFile(channels.ToImmutable())
-        {
-            ConsoleUrl = ReadConsoleUrl(file),
-            RebootTimeoutMs = ReadMilliseconds(file, problems, RebootTimeoutMs, 0) is > 0 and var timeout
-                ? timeout
-                : null,
+            ConsoleUrl = values.Find(ConsoleUrl)?.Value,
+            RebootTimeoutMs = values.Find(RebootTimeoutMs)?.Value,
         };
-    }
-
-    private Uri? ReadConsoleUrl(JsonMembers file)
-    {
-        if (file.Get<JsonTree.Text>(ConsoleUrl) is not { } text)
-        {
-            return null;
-        }
-
-        if (
-            Uri.TryCreate(text.Value, UriKind.Absolute, out var url)
-            && url is { Scheme: "http" or "https", Host.Length: > 0, UserInfo: "", Query: "", Fragment: "" or "#/" }
-        )
-        {
-            return url;
-        }
-
-        problems.Add(
-            text.Offset,
-            TopologyProblemCode.Option,
-            "console_url is not valid",
-            ConsoleUrl.Expected,
-            $"write it like {ConsoleUrl.Example}"
-        );
-        return null;
+        return (file, values.Problems.InOrderOfText());
     }
 }

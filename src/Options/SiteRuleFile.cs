@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using ClusterRas.Fabric;
 using static ClusterRas.Fabric.TopologyProblemCode;
+using static ClusterRas.Options.RuleMembers;
 
 namespace ClusterRas.Options;
 
@@ -9,58 +10,23 @@ namespace ClusterRas.Options;
 public static class SiteRuleFile
 {
     private const int MaxRules = 200;
-    private const int MaxLength = 500;
 
-    private static readonly string[] Severities = ["fatal", "critical", "error", "warning", "notice", "info"];
-    private static readonly JsonMemberForm Version = new("version", "the number 1", "1");
-    private static readonly JsonMemberForm Rules = new(
+    private static readonly JsonMember<ImmutableArray<Said<MemberValues>>> Rules = new(
         "rules",
-        $"a list of up to {MaxRules} objects with name, note, and pattern or signature",
-        "[]"
-    );
-    private static readonly JsonMemberForm Name = new("name", DnsLabel.Form, "\"nic-firmware\"");
-    private static readonly JsonMemberForm Note = new(
-        "note",
-        $"a text of 1 to {MaxLength} characters",
-        "\"Fixed in firmware 2.4\""
-    );
-    private static readonly JsonMemberForm Pattern = new(
-        "pattern",
-        $"a .NET regular expression of up to {MaxLength} characters, without lookarounds or backreferences",
-        "\"firmware hang\"",
-        Required: false
-    );
-    private static readonly JsonMemberForm Signature = new(
-        "signature",
-        "the 16 hex digits of a crash signature",
-        "\"0123456789abcdef\"",
-        Required: false
-    );
-    private static readonly JsonMemberForm Severity = new(
-        "severity",
-        $"one of {string.Join(", ", Severities)}",
-        "\"warning\"",
-        Required: false
-    );
-
-    private static readonly JsonMemberForm Source = new(
-        "source",
-        $"a text of 1 to {MaxLength} characters",
-        "\"The vendor's manual\"",
-        Required: false
-    );
-    private static readonly JsonMemberForm Samples = new(
-        "samples",
-        "a list of messages that the pattern matches, without timestamps",
-        "[\"widget0: firmware hang\"]",
-        Required: false
+        "the rules",
+        JsonTypes
+            .ListOf(
+                Rule,
+                $"a list of up to {MaxRules} objects with name, note, and pattern or signature",
+                max: MaxRules
+            )
+            .Unique("rule", rule => rule.Value.Find(RuleMembers.Name)),
+        fallback: [],
+        isRequired: true
     );
 
     /// <summary>Whether it looks like such a file.</summary>
-    public static bool IsRuleFile(ReadOnlySpan<byte> utf8) =>
-        JsonTree.TryParse(new SourceText("", utf8), out var root, out _)
-        && root is JsonTree.Object file
-        && file.Members.Exists(member => member.Name == Rules.Name);
+    public static bool IsRuleFile(ReadOnlySpan<byte> utf8) => JsonFile.NamesIn(utf8).Contains(Rules.Name);
 
     /// <summary>Reads the file at a path, and adds a line to <paramref name="errors"/> for each error.</summary>
     public static ImmutableArray<SiteRule> Load(string path, List<string> errors) =>
@@ -98,184 +64,53 @@ public static class SiteRuleFile
         bool isBuiltIn
     )
     {
-        var text = new SourceText(path, utf8);
-        var problems = new ProblemList(text);
-        if (!JsonTree.TryParse(text, out var root, out var broken))
-        {
-            return ([], [broken]);
-        }
-
-        if (root is not JsonTree.Object tree)
-        {
-            problems.Add(
-                root.Offset,
-                WrongType,
-                $"the file is {root.Shown}",
-                "an object with version and rules",
-                "put braces around the members"
-            );
-            return ([], problems.InOrderOfText());
-        }
-
-        var file = new JsonMembers(JsonMembers.WithoutSchema(tree, problems), "file", [Version, Rules], problems);
-        if (file.Get<JsonTree.Number>(Version) is { Raw: not "1" } version)
-        {
-            problems.Add(
-                version.Offset,
-                TopologyProblemCode.Version,
-                $"version {version.Shown} of the format is unknown",
-                Version.Expected,
-                "write 1"
-            );
-        }
-
-        var items = file.Get<JsonTree.Array>(Rules)?.Items ?? [];
-        if (items.Count > MaxRules)
-        {
-            problems.Add(
-                items[MaxRules].Offset,
-                Option,
-                $"there are {items.Count} rules",
-                Rules.Expected,
-                "remove or merge some"
-            );
-        }
-
-        var names = new HashSet<string>();
-        var conditions = new ConditionRuleReader(isBuiltIn ? null : ConditionRule.BuiltIn, problems);
-        var trees = items
-            .Take(MaxRules)
-            .Select(item => file.As<JsonTree.Object>(item, "a member of rules", Rules))
-            .OfType<JsonTree.Object>()
-            .ToList();
-        var rules = trees.Select(rule => ReadRule(rule, names, conditions, isBuiltIn, problems)).ToImmutableArray();
+        var file = new JsonFile("version and rules", Rules).Read(utf8, path);
+        var conditions = new ConditionRuleReader(isBuiltIn ? null : ConditionRule.BuiltIn, file.Problems);
+        var written = JsonTypes.ValuesOf(file.Get(Rules));
+        var rules = written.Select(rule => conditions.Read(ReadRule(rule, isBuiltIn), rule)).ToImmutableArray();
         conditions.CheckReferences(rules);
         if (!isBuiltIn)
         {
-            SiteRuleTraps.Check([.. trees.Zip(rules)], problems);
+            SiteRuleTraps.Check([.. written.Zip(rules)], file.Problems);
         }
 
-        return (rules, problems.InOrderOfText());
+        return (rules, file.Problems.InOrderOfText());
     }
 
-    private static SiteRule ReadRule(
-        JsonTree.Object tree,
-        HashSet<string> names,
-        ConditionRuleReader conditions,
-        bool isBuiltIn,
-        ProblemList problems
-    )
+    private static SiteRule ReadRule(MemberValues rule, bool isBuiltIn)
     {
-        var matchesMessages = Has(Pattern) || Has(ConditionRuleReader.Kind.Form);
-        var isRecovery = Has(ConditionRuleReader.Recovers);
-        var isOverride = !matchesMessages && !Has(Signature) && !isRecovery && Has(ConditionRuleReader.Form);
-        var needsNote = !isOverride && !isRecovery && !Has(Source);
-        var rule = new JsonMembers(
-            tree,
-            "a rule",
-            [
-                Name,
-                Pattern,
-                Signature,
-                Severity,
-                Note with
-                {
-                    Required = needsNote,
-                },
-                Source,
-                Samples,
-                .. ConditionRuleReader.Forms,
-            ],
-            problems
-        );
-        var name = rule.GetLabel(Name);
-        if (name is not null && !names.Add(name))
+        var regex = rule.Find(Pattern) is { } pattern ? Compile(pattern, isBuiltIn, rule.Problems) : null;
+        foreach (var sample in rule.Get(Samples).Where(sample => !isBuiltIn && regex?.IsMatch(sample.Value) == false))
         {
-            problems.Add(tree.Offset, Option, $"two rules are named {name}", "distinct names", "rename one");
-        }
-
-        if (matchesMessages == Has(Signature) && !isOverride)
-        {
-            problems.Add(
-                tree.Offset,
+            rule.Problems.Add(
+                sample.At,
                 Option,
-                "a rule has both or neither of pattern and signature",
-                "exactly one",
-                "write one rule for each"
-            );
-        }
-
-        var hasCondition = isRecovery || Has(ConditionRuleReader.Form);
-        if (hasCondition && rule.Get<JsonTree.Text>(isOverride ? Severity : Signature) is { } stray)
-        {
-            problems.Add(
-                stray.Offset,
-                Option,
-                $"{(isOverride ? Severity : Signature).Name} does not apply to the rule's condition",
-                isOverride ? "severity inside condition" : "a pattern",
-                isOverride ? "move it there" : "match the kernel message, or remove condition"
-            );
-        }
-
-        var regex = Text(Pattern, value => value.Length <= MaxLength) is { } pattern
-            ? Compile(pattern, isBuiltIn, problems)
-            : null;
-        var read = new SiteRule(
-            name ?? "",
-            regex,
-            Text(Signature, value => value.Length == 16 && value.All(char.IsAsciiHexDigit))?.Value.ToLowerInvariant(),
-            Text(Severity, value => Severities.Contains(value))?.Value ?? "warning",
-            Text(Note, value => value.Trim().Length is > 0 and <= MaxLength)?.Value.Trim() ?? ""
-        )
-        {
-            Source = Text(Source, value => value.Trim().Length is > 0 and <= MaxLength)?.Value.Trim() ?? "",
-            Samples = ReadSamples(rule, isBuiltIn ? null : regex, problems),
-            IsBuiltIn = isBuiltIn,
-        };
-        return conditions.Read(read, rule, tree.Offset, isOverride);
-
-        bool Has(JsonMemberForm form) => tree.Members.Exists(member => member.Name == form.Name);
-
-        JsonTree.Text? Text(JsonMemberForm form, Func<string, bool> isValid)
-        {
-            var text = rule.Get<JsonTree.Text>(form);
-            if (text is null || isValid(text.Value))
-            {
-                return text;
-            }
-
-            problems.Add(
-                text.Offset,
-                Option,
-                $"{form.Name} is {text.Shown}",
-                form.Expected,
-                $"for example: {form.Example}"
-            );
-            return null;
-        }
-    }
-
-    private static ImmutableArray<string> ReadSamples(JsonMembers rule, Regex? pattern, ProblemList problems)
-    {
-        var samples = (rule.Get<JsonTree.Array>(Samples)?.Items ?? [])
-            .Select(item => rule.As<JsonTree.Text>(item, "a member of samples", Samples))
-            .OfType<JsonTree.Text>()
-            .ToList();
-        foreach (var sample in samples.Where(sample => pattern?.IsMatch(sample.Value) == false))
-        {
-            problems.Add(
-                sample.Offset,
-                Option,
-                $"the pattern does not match the sample {sample.Shown}",
-                Samples.Expected,
+                $"the pattern does not match the sample {Spelling.Shown(sample.Value)}",
+                Samples.Form.Expected,
                 "correct the pattern or the sample"
             );
         }
 
-        return [.. samples.Select(sample => sample.Value)];
+        return new(
+            rule.Get(RuleMembers.Name),
+            regex,
+            rule.Find(Signature)?.Value,
+            rule.Get(LineSeverity),
+            rule.Get(Note)
+        )
+        {
+            Source = rule.Get(Source),
+            Samples = JsonTypes.ValuesOf(rule.Get(Samples)),
+            IsBuiltIn = isBuiltIn,
+            Kind = rule.Find(Kind)?.Value,
+            MaxLevel = rule.Find(MaxLevel)?.Value,
+            Recovers = JsonTypes.ValuesOf(rule.Get(Recovers)),
+            IgnoreSeconds = rule.Get(Ignore),
+            Follows = JsonTypes.ValuesOf(rule.Get(Follows)),
+        };
     }
 
-    private static Regex? Compile(JsonTree.Text pattern, bool isBuiltIn, ProblemList problems)
+    private static Regex? Compile(Said<string> pattern, bool isBuiltIn, ProblemList problems)
     {
         // The built-in patterns are anchored and tested. Automata for all of them would cost every agent megabytes.
         if (isBuiltIn)
@@ -299,10 +134,10 @@ public static class SiteRuleFile
         }
 
         problems.Add(
-            pattern.Offset,
+            pattern.At,
             Option,
             $"pattern is not usable: {fault}",
-            Pattern.Expected,
+            Pattern.Form.Expected,
             pattern.Value.Contains("(?P<", StringComparison.Ordinal)
                 ? "drop the P: write (?<subject> for (?P<subject>"
                 : @"write \\ before a literal ( [ + * or |"

@@ -21,32 +21,33 @@ internal static partial class SiteRuleTraps
     [GeneratedRegex(@"(?<![a-z] ?)kernel:(?: |\\s|\.\*)")]
     private static partial Regex SyslogTag { get; }
 
-    public static void Check(IReadOnlyList<(JsonTree.Object Tree, SiteRule Rule)> rules, ProblemList problems)
+    public static void Check(IReadOnlyList<(MemberValues Written, SiteRule Rule)> rules, ProblemList problems)
     {
-        foreach (var (tree, rule) in rules)
+        foreach (var (written, rule) in rules)
         {
-            var condition = tree
-                .Members.Where(member => member.Name == ConditionRuleReader.Form.Name)
-                .Select(member => member.Value)
-                .OfType<JsonTree.Object>()
-                .FirstOrDefault();
-            var isNew = tree
-                .Members.Concat(condition?.Members ?? [])
+            var condition = written.Get(RuleMembers.Condition);
+            var patternOffset = (written.ValueOf(RuleMembers.Pattern) ?? written.Tree).Offset;
+            var isNew = written
+                .Tree.Members.Concat(condition?.Tree.Members ?? [])
                 .Any(member => !FormerMembers.Contains(member.Name));
             foreach (var (found, expected, advice) in OfPattern(rule))
             {
                 var code = isNew ? TopologyProblemCode.Option : TopologyProblemCode.IneffectiveRule;
-                problems.Add(OffsetOf(tree, "pattern") ?? tree.Offset, code, found, expected, advice);
+                problems.Add(patternOffset, code, found, expected, advice);
             }
 
             // Alone, it also has a proper use: the severity of a known issue's line.
             var isSeverityUnused = condition is null
                 ? ConditionRule.Severities.Contains(rule.Severity)
-                : rule.Condition?.Severity != rule.Severity && OffsetOf(condition, "severity") is null;
-            if (rule.Pattern is not null && isSeverityUnused && OffsetOf(tree, "severity") is { } offset)
+                : rule.Condition?.Severity != rule.Severity && !condition.Has(RuleMembers.Severity);
+            if (
+                rule.Pattern is not null
+                && isSeverityUnused
+                && written.ValueOf(RuleMembers.LineSeverity) is { } severity
+            )
             {
                 problems.Add(
-                    offset,
+                    severity.Offset,
                     TopologyProblemCode.IneffectiveRule,
                     "severity outside condition only labels the line in a log, and has no effect on conditions",
                     "severity inside condition",
@@ -57,7 +58,7 @@ internal static partial class SiteRuleTraps
             foreach (var type in rule.Recovers.Where(type => CannotEnd(rule, type, rules.Select(one => one.Rule))))
             {
                 problems.Add(
-                    OffsetOf(tree, "pattern") ?? tree.Offset,
+                    patternOffset,
                     TopologyProblemCode.Option,
                     $"the recovery can never end {type}, because only {(HasSubject(rule) ? "the recovery" : "the fault")} has a subject",
                     "the group subject in both patterns, or in neither",
@@ -66,9 +67,6 @@ internal static partial class SiteRuleTraps
             }
         }
     }
-
-    private static int? OffsetOf(JsonTree.Object tree, string name) =>
-        tree.Members.Where(member => member.Name == name).Select(member => (int?)member.Value.Offset).FirstOrDefault();
 
     private static IEnumerable<(string Found, string Expected, string Advice)> OfPattern(SiteRule rule)
     {

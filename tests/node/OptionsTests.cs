@@ -336,7 +336,8 @@ public sealed class OptionsTests : IDisposable
         options.Wires.ShouldBe([TransportKind.Urma, TransportKind.Grpc]);
         (options.UrmaLibrary, options.UvbLibrary).ShouldBe((Path.Combine(folder, "a.so"), "/b.so"));
         Read(members, ("--transports", "grpc")).Options!.Wires.ShouldBe([TransportKind.Grpc]);
-        Read(""" "wires": [] """).Problems.ShouldHaveSingleItem().ShouldContain("does not end with grpc");
+        Read(""" "wires": ["urma"] """).Problems.ShouldHaveSingleItem().ShouldContain("does not end with grpc");
+        Read(""" "wires": [] """).Problems.ShouldHaveSingleItem().ShouldContain("wires is empty");
     }
 
     [Fact]

@@ -58,11 +58,11 @@ public class NodeFileTests
               "handlers": [{ "name": "fence", "events": ["link", "panic"], "deadline_ms": 9851, "required": true, "command": ["/f"] },
                            { "name": "slow", "events": ["panic"], "deadline_ms": 99999, "command": ["/f"] }] }
             """;
-        var (file, problems) = NodeFileReader.Read(Encoding.UTF8.GetBytes(text), "rasd.json");
+        var file = ValuesOf(Encoding.UTF8.GetBytes(text));
 
-        problems.ShouldBeEmpty();
+        file.IsFileIntact.ShouldBeTrue();
         NodeFileRule
-            .Check(file, Map, "map.json")
+            .Check(file, file.Get(CoreOptions.Handlers), Map, "map.json")
             .Select(problem => problem.ToString())
             .ShouldBe([
                 "rasd.json:1:25: error: node \"n10\" is not in map.json; expected one of n01, n02; did you mean \"n01\"? [option]",
@@ -94,10 +94,12 @@ public class NodeFileTests
                 }
             }
 
-            var (file, problems) = NodeFileReader.Read([.. bytes], "rasd.json");
+            var file = ValuesOf([.. bytes]);
             var hint = $"CLUSTERRAS_SEED={seed} round {round}";
-            problems.ShouldAllBe(problem => problem.Line >= 1 && !problem.ToString().Any(char.IsControl), hint);
-            NodeFileRule.Check(file, Map, "map.json").ShouldAllBe(problem => problem.Line >= 1, hint);
+            file.Problems.ShouldAllBe(problem => problem.Line >= 1 && !problem.ToString().Any(char.IsControl), hint);
+            NodeFileRule
+                .Check(file, file.Get(CoreOptions.Handlers), Map, "map.json")
+                .ShouldAllBe(problem => problem.Line >= 1, hint);
         }
     }
 
@@ -119,6 +121,9 @@ public class NodeFileTests
         Explanation.Find("timing.beat_ms").ShouldNotBeNull().Name.ShouldBe("beat_ms");
         Explanation.Find("nothing").ShouldBeNull();
     }
+
+    internal static OptionValues ValuesOf(byte[] content) =>
+        new(NodeOption.All, new(IsAgent: false, "rasd.json") { Content = content });
 
     private static Topology Make()
     {

@@ -105,8 +105,8 @@ public sealed class NotificationFileTests
         string.Join('\n', problems.Select(one => $"{one.Line}: {one.Found}"))
             .ShouldBe(
                 """
-                1: version 2 of the format is unknown
-                2: channel "pager" has neither webhook nor command
+                1: file: version 2 of the format is unknown
+                2: channel "pager" has neither webhook nor webhook_file nor command
                 2: channel "pager": unknown member "webhok"
                 2: channel "pager": events has "pannic"
                 2: channel "pager": timeout_ms is 0
@@ -115,12 +115,12 @@ public sealed class NotificationFileTests
                 3: channel "siren": format is "slak"
                 3: channel "siren": end is null
                 4: channel "pager" has both webhook and command
-                4: channel "pager" is defined twice, first on line 2
-                4: channel "pager": webhook is not a valid URL
-                4: channel "pager" has no events
+                4: channel "pager" appears twice, first on line 2
+                4: channel "pager": webhook is invalid
+                4: channel "pager": events is empty
                 5: a channel has no "name"
                 5: a channel: token_file is 7
-                6: a member of channels is 7
+                6: file: an item of channels is 7
                 """
             );
     }
@@ -136,7 +136,7 @@ public sealed class NotificationFileTests
     [Theory]
     [InlineData("'basic_auth': 'ann:73317'", "basic_auth is invalid")]
     [InlineData("'basic_auth': { 'username': 'ann', 'password': 73317 }", "password is invalid")]
-    [InlineData("'basic_auth': { 'password': '73317' }", "basic_auth is set without username")]
+    [InlineData("'basic_auth': { 'password': '73317' }", "basic_auth has neither username nor username_file")]
     [InlineData("'token_file': 't', 'authorization': { 'credentials': '73317' }", "both token_file and authorization")]
     [InlineData("'authorization': { 'credentials': '73317\\nX: y' }", "credentials is invalid")]
     [InlineData("'tls_config': { 'cert_file': 'c' }", "cert_file is set without key_file")]
@@ -144,7 +144,7 @@ public sealed class NotificationFileTests
     [InlineData("'tls_config': { 'insecure_skip_verify': 'false' }", "insecure_skip_verify is invalid")]
     [InlineData("'proxy_url': 'ann:73317@proxy'", "proxy_url is invalid")]
     [InlineData("'http_headers': { 'X-Key': '73317' }", "http_headers is invalid")]
-    [InlineData("'http_headers': { 'host': { 'values': ['a'] } }", "the header host is reserved")]
+    [InlineData("'http_headers': { 'host': { 'values': ['a'] } }", "has the reserved header host")]
     [InlineData("'webhook_file': 'u'", "both webhook and webhook_file")]
     [InlineData("'resend_ms': 1000", "resend_ms applies only to Alertmanager")]
     [InlineData("'format': 'alertmanager', 'group': true", "group does not apply to Alertmanager")]

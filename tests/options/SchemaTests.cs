@@ -62,9 +62,9 @@ public class SchemaTests
         SchemaValidator.FirstFault(NodeSchema, Parsed(node)).ShouldBeNull();
         var taken = TopologyFile.Read(map, "topology.json").ShouldBeOfType<TopologyReading.Accepted>();
         taken.Warnings.ShouldBeEmpty();
-        var (file, problems) = NodeFileReader.Read(Encoding.UTF8.GetBytes(node), "rasd.json");
-        problems.ShouldBeEmpty();
-        NodeFileRule.Check(file, taken.Topology, "topology.json").ShouldBeEmpty();
+        var file = NodeFileTests.ValuesOf(Encoding.UTF8.GetBytes(node));
+        file.Problems.ShouldBeEmpty();
+        NodeFileRule.Check(file, file.Get(CoreOptions.Handlers), taken.Topology, "topology.json").ShouldBeEmpty();
 
         var ordinary = Read("examples", "topology-ip.json");
         SchemaValidator.FirstFault(MapSchema, Parsed(ordinary)).ShouldBeNull();
@@ -171,18 +171,6 @@ public class SchemaTests
     public void Choices_AreListed(string name, string choices) =>
         string.Join(' ', NodeSchema.GetProperty("properties").GetProperty(name).GetProperty("enum").EnumerateArray())
             .ShouldBe(choices);
-
-    [Fact]
-    public void Members_OfANodesFile_AreThoseOfTheReader() =>
-        NodeFileReader
-            .Forms.Select(form => form.Name)
-            .ShouldBe(
-                NodeSchema
-                    .GetProperty("properties")
-                    .EnumerateObject()
-                    .Select(one => one.Name)
-                    .Where(name => name != "$schema")
-            );
 
     private static IEnumerable<(string[] Path, long Min, long Max)> NumbersOf(JsonElement schema, string[] path)
     {

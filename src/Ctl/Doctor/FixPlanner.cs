@@ -287,10 +287,10 @@ internal sealed class FixPlanner
 
         var original = machine.Change(NodeFile.PathDefault, null).Before;
         var text = original is null ? null : WithoutOurDirectory(original);
-        var own = text is null ? [] : Parse(text).Values.GetValueOrDefault(DumpDirs, []);
+        var own = text is null ? [] : Parse(text).TextsOf(CoreOptions.DumpDirs);
         if (text?.Contains($"\"{DumpDirs}\"", StringComparison.Ordinal) == true)
         {
-            if (directory is not null && !own.Any(one => one.Value.TrimEnd('/') == directory.TrimEnd('/')))
+            if (directory is not null && !own.Any(one => one.TrimEnd('/') == directory.TrimEnd('/')))
             {
                 plan.Notes.Add($"dump_dirs in {NodeFile.PathDefault} does not name {directory}; add it there.");
             }

@@ -11,20 +11,20 @@ public sealed record CheckSetting(string Name, ImmutableArray<string> Command)
     public const int CountMax = 16;
 
     /// <summary>From the end of one run to the start of the next.</summary>
-    public int IntervalSeconds { get; init; } = 60;
+    public int IntervalSeconds { get; init; } = CheckMembers.Interval.Default;
 
-    /// <summary>Longer than the 30 s of NHC's own watchdog, which names the test that hung.</summary>
-    public int TimeoutSeconds { get; init; } = 45;
+    /// <summary>The time after which a run is killed.</summary>
+    public int TimeoutSeconds { get; init; } = CheckMembers.Timeout.Default;
 
     /// <summary>How many runs in a row must fail.</summary>
-    public int Attempts { get; init; } = 1;
+    public int Attempts { get; init; } = CheckMembers.Attempts.Default;
 
     /// <summary>nagios, nhc or npd.</summary>
-    public string ExitCodes { get; init; } = "nagios";
+    public string ExitCodes { get; init; } = CheckMembers.ExitCodes.Default;
 
     /// <summary>The severity of a run that gives no result.</summary>
-    public string UnknownSeverity { get; init; } = "warning";
+    public string UnknownSeverity { get; init; } = CheckMembers.UnknownSeverity.Default;
 
     /// <summary>No result is more severe than this.</summary>
-    public string MaxSeverity { get; init; } = "critical";
+    public string MaxSeverity { get; init; } = CheckMembers.MaxSeverity.Default;
 }

@@ -14,7 +14,7 @@ internal sealed class OptionValues
     private readonly Action<string, string, string, string>? onRefused;
     private readonly Place start = CommandLine;
     private readonly string folder = "";
-    private readonly NodeFile file = new();
+    private readonly NodeFile file = new([]);
 
     /// <param name="onRefused">Also gets each problem, as the option's name, its value, the fault and what was expected.</param>
     public OptionValues(
@@ -198,30 +198,37 @@ internal sealed class OptionValues
     /// <summary>The file's values in the form of flags. Those that are objects come parsed.</summary>
     private IEnumerable<(object? Parsed, Said<string> Text)> InFile(NodeOption option)
     {
-        var isPresent = file.Values.TryGetValue(option.Name, out var texts);
-        return option.Kind switch
+        if (!file.Values.TryGetValue(option.Name, out var items))
         {
-            NodeOptionKind.Handlers => file.Handlers.Select(FromFile),
-            _ when !isPresent => [],
-            NodeOptionKind.Checks => file.Checks.Select(FromFile),
-            NodeOptionKind.Listen => file.Listen.Cast<object?>().Zip(texts),
-            NodeOptionKind.Set or NodeOptionKind.Preference =>
-            [
-                (null, new(string.Join(',', texts.Select(text => text.Value)), texts.FirstOrDefault()?.At ?? start)),
-            ],
-            NodeOptionKind.Path or NodeOptionKind.Paths => texts.Select(text => ((object?)null, Resolve(text))),
-            _ => texts.Select(text => ((object?)null, text)),
-        };
+            return [];
+        }
+
+        return option.Kind is NodeOptionKind.Set or NodeOptionKind.Preference
+            ? [(null, new(string.Join(',', file.TextsOf(option)), items.FirstOrDefault()?.At ?? start))]
+            : items.Select(item => FromFile(item, isPath: option.Kind is NodeOptionKind.Path or NodeOptionKind.Paths));
     }
 
-    private (object?, Said<string>) FromFile(HandlerSetting handler) =>
-        (handler with { Command = handler.Command.SetItem(0, Resolve(handler.Command[0])) }, handler.Name);
-
-    private (object?, Said<string>) FromFile(Said<CheckSetting> said)
+    private (object?, Said<string>) FromFile(Said<object> item, bool isPath)
     {
-        var (check, at) = said;
-        var program = Path.GetFullPath(Path.Combine(folder, check.Command[0]));
-        return (check with { Command = check.Command.SetItem(0, program) }, new(check.Name, at));
+        switch (item.Value)
+        {
+            case HandlerSetting handler:
+                return (
+                    handler with
+                    {
+                        Command = handler.Command.SetItem(0, Resolve(handler.Command[0])),
+                    },
+                    handler.Name
+                );
+            case CheckSetting check:
+                var program = Path.GetFullPath(Path.Combine(folder, check.Command[0]));
+                return (check with { Command = check.Command.SetItem(0, program) }, new(check.Name, item.At));
+            case ListenSetting listen:
+                return (listen, new($"{listen.Die.Value}={listen.Address.Value}", listen.Address.At));
+            default:
+                var text = new Said<string>((string)item.Value, item.At);
+                return (null, isPath ? Resolve(text) : text);
+        }
     }
 
     private Said<string> Resolve(Said<string> path) => path with { Value = Path.Combine(folder, path.Value) };

@@ -186,17 +186,16 @@ internal sealed class RasdSettings
 
     private void CheckAgainst(Topology topology)
     {
-        var effective = new NodeFile
-        {
-            Node = Values.TextOf(CoreOptions.Node),
-            Listen = Values.Get(CoreOptions.Listen),
-            Handlers = Values.IsFlag(CoreOptions.Handlers) ? [] : Handlers,
-        };
-        var found = NodeFileRule.Check(effective, topology, TopologyPath!);
+        var found = NodeFileRule.Check(
+            Values,
+            Values.IsFlag(CoreOptions.Handlers) ? [] : Handlers,
+            topology,
+            TopologyPath!
+        );
         Warnings = Warnings.AddRange(found.Where(problem => problem.Severity < TopologySeverity.Error));
         Values.Problems.AddRange(found.Except(Warnings));
 
-        var isForEveryNode = effective.Node is null && HostName is null;
+        var isForEveryNode = Values.TextOf(CoreOptions.Node) is null && HostName is null;
         List<TopologyNode> nodes = [.. topology.Nodes.Where(node => isForEveryNode || node == Node)];
         Listening.Check(Values, nodes, canResolve: HostName is not null);
         var transports = Values.Get(CoreOptions.Wires);

@@ -35,7 +35,8 @@ public sealed class ConditionSettingsTests : IDisposable
     [InlineData($$""" "checks": [{ {{Check}} }, { {{Check}} }] """, "appears twice")]
     [InlineData($$""" "checks": [{ {{Check}}, "interval_seconds": 0 }] """, "1 to 86400")]
     [InlineData($$""" "checks": [{ {{Check}}, "exit_codes": "icinga" }] """, "nagios, nhc, npd")]
-    [InlineData(""" "checks": [{ "name": "a", "command": [] }] """, "no program")]
+    [InlineData(""" "checks": [{ "name": "a", "command": [] }] """, "command is empty")]
+    [InlineData(""" "checks": [{ "name": "a", "command": [""] }] """, "no program")]
     [InlineData(""" "checks": [{ "name": "a", "command": ["/a", 5] }] """, "list of strings")]
     [InlineData(""" "watch_processes": ["/usr/sbin/slurmd"] """, "without a directory")]
     public void AMistakeInTheFile_IsOneProblem(string members, string expected)
