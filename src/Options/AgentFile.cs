@@ -73,20 +73,23 @@ public static class AgentFile
         "if it cannot be written, unsent reports are lost when the agent stops"
     ).As(NodeOptionKind.Path, Declare.NotEmpty);
 
-    private static readonly NodeOption[] Own = [Servers, Ca, TokenFile, Name, Listen, Data];
-
     /// <summary>All of them, in the order of the file.</summary>
     public static ImmutableArray<NodeOption> Options { get; } =
     [
-        .. Own,
+        Servers,
+        Ca,
+        TokenFile,
+        Name,
+        Listen,
+        Data,
         CoreOptions.Sources,
         CoreOptions.Events,
         ModuleOptions.PanicWait,
         ModuleOptions.PanicLogKib,
         KernelLogOptions.KernelLogRules,
         KernelLogOptions.PstoreDirs,
-        ConditionOptions.Checks,
-        ConditionOptions.Processes,
+        ConditionOptions.ChecksOption,
+        ConditionOptions.WatchProcessesOption,
         CoreOptions.KmsgFile,
         MachineOptions.WatchdogSysfsOption,
         CoreOptions.BootIdFile,
@@ -106,17 +109,6 @@ public static class AgentFile
         && (!exists(NodeFile.PathDefault) || exists("/etc/systemd/system/multi-user.target.wants/rasd-agent.service"))
             ? PathDefault
             : NodeFile.PathDefault;
-
-    /// <summary>What is wrong with the agent's own options on any machine.</summary>
-    /// <param name="values">The values of an option, by name.</param>
-    public static IEnumerable<(string Name, string Fault, string Expected)> Problems(
-        Func<string, IReadOnlyList<string>> values
-    )
-    {
-        List<(string, string, string)> problems = [];
-        _ = OptionValues.Of(Own, values, (name, fault, expected) => problems.Add((name, fault, expected)));
-        return problems;
-    }
 
     private static string ParseName(string text) =>
         HostName.Normalize(text) is var name && DnsLabel.IsValid(name) ? name : throw new BadValueException();

@@ -32,12 +32,7 @@ public sealed record EtcdSettings(ImmutableArray<Uri> Endpoints)
     public string? PasswordFile { get; init; }
 
     /// <summary>Validates the values of <see cref="EtcdOptions"/>. Opens no file.</summary>
-    /// <param name="values">An option's values by its name; empty: not set.</param>
-    /// <param name="refuse">Receives an option's name, what is wrong with it, and what was expected.</param>
     /// <returns>Null: no valid endpoint is configured.</returns>
-    public static EtcdSettings? Read(Func<string, IEnumerable<string>> values, Action<string, string, string> refuse) =>
-        Read(OptionValues.Of([.. EtcdOptions.All, CoreOptions.Record], values, refuse));
-
     internal static EtcdSettings? Read(OptionValues values)
     {
         values.Require(EtcdCert, EtcdKey);

@@ -55,20 +55,7 @@ public sealed record MachineOptions(
     /// <summary>Their entries in <see cref="NodeOption.All"/>.</summary>
     public static ImmutableArray<NodeOption> Declarations => [QmpOption, FenceKdumpOption, WatchdogSysfsOption];
 
-    /// <summary>Parses the options.</summary>
-    /// <param name="values">The values of an option, by name.</param>
     /// <param name="topology">Null: node names are not checked.</param>
-    /// <param name="refuse">Gets the option, its bad value, and what was expected.</param>
-    public static MachineOptions Read(
-        Func<string, IEnumerable<string>> values,
-        Topology? topology,
-        Action<string, string, string> refuse
-    ) =>
-        Read(
-            OptionValues.Of(Declarations, values, (name, value, _, expected) => refuse(name, value, expected)),
-            topology
-        );
-
     internal static MachineOptions Read(OptionValues values, Topology? topology)
     {
         var monitors = new List<(TopologyNode Node, string Path)>();

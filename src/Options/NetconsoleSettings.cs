@@ -20,14 +20,7 @@ public sealed record NetconsoleSettings(
     public const int MaxReceivers = 4;
 
     /// <summary>Validates the netconsole values of <see cref="KernelLogOptions"/>.</summary>
-    /// <param name="values">An option's values by its name; empty: not set.</param>
-    /// <param name="refuse">Receives an option's name, what is wrong with it, and what was expected.</param>
     /// <returns>Null: there is no receiver.</returns>
-    public static NetconsoleSettings? Read(
-        Func<string, IEnumerable<string>> values,
-        Action<string, string, string> refuse
-    ) => Read(OptionValues.Of([NetconsoleReceivers, NetconsoleSend, NetconsoleAddresses], values, refuse));
-
     internal static NetconsoleSettings? Read(OptionValues values)
     {
         values.Require(NetconsoleSend, NetconsoleReceivers);

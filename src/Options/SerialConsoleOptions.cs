@@ -94,14 +94,6 @@ public sealed record SerialConsoleOptions(
     /// <summary>What is read from the BMCs, and power recovery.</summary>
     public PowerOptions Power { get; init; } = PowerOptions.None;
 
-    /// <summary>Validates the options.</summary>
-    /// <param name="values">The values of an option.</param>
-    /// <param name="problem">Takes an option that is set, its fault and what was expected.</param>
-    public static SerialConsoleOptions Read(
-        Func<string, IEnumerable<string>> values,
-        Action<string, string, string> problem
-    ) => Read(OptionValues.Of(All, values, problem));
-
     internal static SerialConsoleOptions Read(OptionValues values)
     {
         if (values.Get(HangPolicyOption) != "off" && !values.IsSet(ConmanOption) && !values.IsSet(SolConsolesOption))

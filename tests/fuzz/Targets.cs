@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Text;
 using ClusterRas.Ctl.Maps;
@@ -101,8 +102,11 @@ internal static class Targets
         _ = Eid.TryParse(text, out _);
 
         // A command line cannot hold a NUL.
-        string[] flag = [text.Replace('\0', ' ')];
-        _ = OptionValues.Of(NodeOption.All, _ => flag, (_, _, _) => { });
+        var flags = NodeOption.All.ToImmutableDictionary(
+            option => option.Name,
+            _ => ImmutableArray.Create(text.Replace('\0', ' '))
+        );
+        _ = new OptionValues(NodeOption.All, new(IsAgent: false, FilePath: null) { Flags = flags });
         if (HostPort.TryParse(text, out var address))
         {
             Require(HostPort.TryParse(address.ToString(), out var again) && again == address);

@@ -14,19 +14,19 @@ public sealed class EtcdSettingsTests
     }
 
     [Theory]
-    [InlineData("etcd=a:2379", "etcd has")]
-    [InlineData("etcd=", "etcd has")]
-    [InlineData("etcd=http://a", "etcd has")]
-    [InlineData("etcd=http://a:2379/v3", "etcd has")]
-    [InlineData("etcd=http://me:secret@a:2379", "etcd has credentials")]
-    [InlineData("etcd=http://a:1,https://b:1", "etcd mixes")]
-    [InlineData("etcd=http://a:1;etcd_ca=ca", "etcd uses http")]
-    [InlineData("etcd=https://a:1;etcd_cert=c", "etcd_cert is set without etcd_key")]
-    [InlineData("etcd=http://a:1;etcd_user=me", "etcd_user is set without etcd_password_file")]
-    [InlineData("etcd=http://a:1;etcd_user=me:secret;etcd_password_file=p", "etcd_user is empty or contains")]
-    [InlineData("etcd=http://a:1;etcd_prefix=a b", "etcd_prefix is")]
-    [InlineData("etcd=http://a:1;record=r", "record is set together with etcd")]
-    [InlineData("etcd_prefix=/a", "etcd_prefix is set without etcd")]
+    [InlineData("etcd=a:2379", "--etcd has")]
+    [InlineData("etcd=", "--etcd has")]
+    [InlineData("etcd=http://a", "--etcd has")]
+    [InlineData("etcd=http://a:2379/v3", "--etcd has")]
+    [InlineData("etcd=http://me:secret@a:2379", "--etcd has credentials")]
+    [InlineData("etcd=http://a:1,https://b:1", "--etcd mixes")]
+    [InlineData("etcd=http://a:1;etcd_ca=ca", "--etcd uses http")]
+    [InlineData("etcd=https://a:1;etcd_cert=c", "--etcd-cert is set without etcd_key")]
+    [InlineData("etcd=http://a:1;etcd_user=me", "--etcd-user is set without etcd_password_file")]
+    [InlineData("etcd=http://a:1;etcd_user=me:secret;etcd_password_file=p", "--etcd-user is empty or contains")]
+    [InlineData("etcd=http://a:1;etcd_prefix=a b", "--etcd-prefix is")]
+    [InlineData("etcd=http://a:1;record=r", "--record is set together with etcd")]
+    [InlineData("etcd_prefix=/a", "--etcd-prefix is set without etcd")]
     public void BadOptions_AreNamed_WithoutSecrets(string options, string expected)
     {
         var problem = Read(options).Problems.ShouldHaveSingleItem();
@@ -36,8 +36,10 @@ public sealed class EtcdSettingsTests
 
     private static (EtcdSettings? Settings, List<string> Problems) Read(string options)
     {
-        var values = options.Split(';').Select(option => option.Split('=')).ToLookup(pair => pair[0], pair => pair[1]);
-        var problems = new List<string>();
-        return (EtcdSettings.Read(name => values[name], (name, fault, _) => problems.Add($"{name} {fault}")), problems);
+        var values = Flags.Parse(
+            [.. EtcdOptions.All, CoreOptions.Record],
+            options.Split(';').Select(option => option.Split('='))
+        );
+        return (EtcdSettings.Read(values), values.Problems.ConvertAll(RasdSettings.Describe));
     }
 }

@@ -22,10 +22,4 @@ public static class ConditionOptions
         """["slurmd", "kubelet"]""",
         "crashes of other processes and users are ignored"
     ).AsList(NodeOptionKind.Texts, text => WatchedProcess.Parse(text) ?? throw new BadValueException());
-
-    /// <summary>See <see cref="CheckSetting"/>.</summary>
-    public static NodeOption Checks => ChecksOption;
-
-    /// <summary>See <see cref="WatchedProcess"/>.</summary>
-    public static NodeOption Processes => WatchProcessesOption;
 }

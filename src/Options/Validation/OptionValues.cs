@@ -11,19 +11,12 @@ internal sealed class OptionValues
     private static readonly Place CommandLine = new SourceText("", []).At(0);
 
     private readonly Dictionary<NodeOption, Entry> entries = new(ReferenceEqualityComparer.Instance);
-    private readonly Action<string, string, string, string>? onRefused;
     private readonly Place start = CommandLine;
     private readonly string folder = "";
     private readonly NodeFile file = new([]);
 
-    /// <param name="onRefused">Also gets each problem, as the option's name, its value, the fault and what was expected.</param>
-    public OptionValues(
-        IEnumerable<NodeOption> declared,
-        OptionInput input,
-        Action<string, string, string, string>? onRefused = null
-    )
+    public OptionValues(IEnumerable<NodeOption> declared, OptionInput input)
     {
-        this.onRefused = onRefused;
         if (input.FilePath is { } path)
         {
             var bytes = input.Content;
@@ -61,26 +54,6 @@ internal sealed class OptionValues
     public List<TopologyProblem> Problems { get; } = [];
 
     public static Said<T> FromFlag<T>(T value) => new(value, CommandLine);
-
-    /// <summary>For the public methods that take values by option name.</summary>
-    public static OptionValues Of(
-        IReadOnlyList<NodeOption> declared,
-        Func<string, IEnumerable<string>> values,
-        Action<string, string, string, string> refuse
-    )
-    {
-        var flags = declared.ToImmutableDictionary(
-            option => option.Name,
-            option => values(option.Name).ToImmutableArray()
-        );
-        return new(declared, new(IsAgent: false, FilePath: null) { Flags = flags }, refuse);
-    }
-
-    public static OptionValues Of(
-        IReadOnlyList<NodeOption> declared,
-        Func<string, IEnumerable<string>> values,
-        Action<string, string, string> refuse
-    ) => Of(declared, values, (name, _, fault, expected) => refuse(name, fault, expected));
 
     public T Get<T>(ValueOption<T> option) =>
         entries.GetValueOrDefault(option.Declaration)?.Valid is [.., var last] ? (T)last.Value : option.Default;
@@ -135,7 +108,6 @@ internal sealed class OptionValues
             expected ?? option.Expected,
             advice
         );
-        onRefused?.Invoke(option.Name, value?.Value ?? "", fault, expected ?? option.Expected);
     }
 
     /// <summary>Refuses for a reason that may not hold on another machine.</summary>

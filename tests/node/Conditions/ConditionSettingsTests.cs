@@ -105,7 +105,7 @@ public sealed class ConditionSettingsTests : IDisposable
         File.WriteAllText(scratch.Path("config"), $$"""{ "version": 1, {{members}} }""");
         var flags = ImmutableDictionary<string, ImmutableArray<string>>.Empty.Add("checks", [.. checkFlags]);
         var values = new OptionValues(
-            [ConditionOptions.Checks, ConditionOptions.Processes],
+            [ConditionOptions.ChecksOption, ConditionOptions.WatchProcessesOption],
             new(isAgent, scratch.Path("config")) { Flags = flags }
         );
         problems.AddRange(values.Problems.Select(RasdSettings.Describe));

@@ -1,6 +1,4 @@
-using ClusterRas.Options;
-
-namespace ClusterRas.Ctl.Tests;
+namespace ClusterRas.Options.Tests;
 
 public sealed class MachineOptionsTests
 {
@@ -16,14 +14,16 @@ public sealed class MachineOptionsTests
     [InlineData("qmp", "/run/qmp", "refused")]
     public void Value_IsParsedOrRefused(string option, string value, string expected)
     {
-        var refusal = "";
-
-        var options = MachineOptions.Read(
-            name => name == option ? [value] : [],
-            null,
-            (_, _, _) => refusal = "refused"
+        var values = Flags.Parse(
+            MachineOptions.Declarations,
+            [
+                [option, value],
+            ]
         );
 
+        var options = MachineOptions.Read(values, topology: null);
+
+        var refusal = values.Problems is [] ? "" : "refused";
         (string.Concat(options.FenceKdump) + refusal).ShouldBe(expected);
     }
 }
