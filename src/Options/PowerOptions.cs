@@ -48,15 +48,13 @@ public sealed record PowerOptions(
         )
         .CheckedAfterFlags();
 
-    private static readonly ValueOption<TimeSpan> PowerDelayOption = new NodeOption(
+    private static readonly ValueOption<TimeSpan> PowerDelayOption = Declare.Delay(
         "power_delay",
         "--power-delay SPAN",
         "how long to wait after the hang policy, a panic or the end of a dump before a power cycle",
-        "a whole number followed by s or m, from 1s to 1440m",
         "15m",
-        "\"15m\"",
         "a short delay interrupts reboots, and dumps that nobody sees"
-    ).As(NodeOptionKind.Text, Declare.ParseDelay);
+    );
 
     private static readonly ValueOption<int> PowerCyclesPerHourOption = Declare.Number(
         "power_cycles_per_hour",

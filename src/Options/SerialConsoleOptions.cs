@@ -66,15 +66,13 @@ public sealed record SerialConsoleOptions(
         )
         .CheckedAfterFlags();
 
-    internal static readonly ValueOption<TimeSpan> HangDelayOption = new NodeOption(
+    internal static readonly ValueOption<TimeSpan> HangDelayOption = Declare.Delay(
         "hang_delay",
         "--hang-delay SPAN",
         "how long a node must be unresponsive before the hang policy starts",
-        "a whole number followed by s or m, from 1s to 1440m",
         "2m",
-        "\"2m\"",
         "a short delay acts on stalls that would have ended"
-    ).As(NodeOptionKind.Text, Declare.ParseDelay);
+    );
 
     /// <summary>The declarations.</summary>
     public static ImmutableArray<NodeOption> All { get; } =

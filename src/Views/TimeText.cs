@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using ClusterRas.Fabric;
 
 namespace ClusterRas.Views;
 
@@ -9,21 +10,10 @@ internal static partial class TimeText
     /// <summary>A timestamp, in UTC by default, or an age. Null: it is neither.</summary>
     public static DateTimeOffset? Parse(string text, DateTimeOffset now)
     {
-        if (SpanText.Parse(text) is { } span)
+        // As journalctl and date take them: "-2h", "3 days ago".
+        if (SpanText.Parse(Age().Match(text).Groups["span"].Value) is { } span)
         {
             return now - TimeSpan.FromMilliseconds(Math.Min(span.TotalMilliseconds, now.ToUnixTimeMilliseconds()));
-        }
-
-        // As journalctl and date take them: "-2h", "3 days ago".
-        if (Age().Match(text) is { Success: true } age)
-        {
-            var seconds = age.Groups["count"]
-                .Captures.Zip(
-                    age.Groups["unit"].Captures,
-                    (count, unit) => long.Parse(count.Value, CultureInfo.InvariantCulture) * SecondsOf(unit.Value[0])
-                )
-                .Sum();
-            return now.AddSeconds(-Math.Min(seconds, now.ToUnixTimeSeconds()));
         }
 
         var today = new DateTimeOffset(now.UtcDateTime.Date);
@@ -44,19 +34,7 @@ internal static partial class TimeText
         };
     }
 
-    private static int SecondsOf(char unit) =>
-        unit switch
-        {
-            's' => 1,
-            'm' => 60,
-            'h' => 3600,
-            'd' => 86_400,
-            _ => 7 * 86_400,
-        };
-
-    [GeneratedRegex(
-        "^-?(?:(?<count>[0-9]{1,9}) ?(?<unit>[smhdw]|(?:sec|second|min|minute|hour|day|week)s?) ?){1,5}(?:ago)?$"
-    )]
+    [GeneratedRegex("^-?(?<span>.+?) ?(?:ago)?$")]
     private static partial Regex Age();
 
     [GeneratedRegex("^[0-9]{4}-[0-9]{2}-[0-9]{2}")]

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using ClusterRas.Fabric;
-using ClusterRas.Views;
 
 namespace ClusterRas.Ctl.Asking;
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Options;
@@ -118,11 +117,20 @@ internal static class Declare
 
     public static string NotEmpty(string text) => text.Length > 0 ? text : throw new BadValueException("is empty");
 
-    /// <summary>A number of seconds or minutes between one second and one day.</summary>
-    public static TimeSpan ParseDelay(string text) =>
-        text is [.. var digits, ('s' or 'm') and var unit]
-        && int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-        && number * (unit == 'm' ? 60L : 1) is >= 1 and <= TimeSpan.SecondsPerDay and var seconds
-            ? TimeSpan.FromSeconds(seconds)
-            : throw new BadValueException();
+    public static ValueOption<TimeSpan> Delay(string name, string flag, string what, string fallback, string outside) =>
+        new NodeOption(
+            name,
+            flag,
+            what,
+            "a duration from 1s to 24h, such as 90s or 1h30m",
+            fallback,
+            $"\"{fallback}\"",
+            outside
+        ).As(
+            NodeOptionKind.Text,
+            text =>
+                SpanText.Parse(text) is { TotalSeconds: >= 1, TotalDays: <= 1 } span
+                    ? span
+                    : throw new BadValueException()
+        );
 }

@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace ClusterRas.Views;
+namespace ClusterRas.Fabric;
 
-/// <summary>Durations as rasctl and the HTTP API take them.</summary>
-internal static partial class SpanText
+/// <summary>Durations as options, rasctl and the HTTP API take them: <c>90s</c>, <c>1h30m</c>, <c>3 days</c>.</summary>
+public static partial class SpanText
 {
     private const long CenturyMs = 100L * 366 * 86_400_000;
 
@@ -26,9 +26,14 @@ internal static partial class SpanText
             )
             : null;
 
-    private static long Ms(Capture count, Capture unit) =>
-        long.Parse(count.Value, CultureInfo.InvariantCulture) * Array.Find(Units, known => known.Name == unit.Value).Ms;
+    private static long Ms(Capture count, Capture unit)
+    {
+        var name = unit.Value == "ms" ? "ms" : unit.Value[..1];
+        return long.Parse(count.Value, CultureInfo.InvariantCulture)
+            * Array.Find(Units, known => known.Name == name).Ms;
+    }
 
+    /// <summary>The duration in the largest unit, up to days, that divides it.</summary>
     public static string Shown(TimeSpan span)
     {
         var ms = (long)span.TotalMilliseconds;
@@ -36,6 +41,8 @@ internal static partial class SpanText
         return string.Create(CultureInfo.InvariantCulture, $"{ms / unit.Ms}{unit.Name}");
     }
 
-    [GeneratedRegex(@"\A(?:(?<count>[0-9]{1,9})(?<unit>ms|[smhdw])){1,5}\z")]
+    [GeneratedRegex(
+        @"\A(?:(?>0*(?<count>[0-9]{1,9})) ?(?<unit>ms|[smhdw]|(?:sec|second|min|minute|hour|day|week)s?)(?: (?=[0-9]))?){1,5}\z"
+    )]
     private static partial Regex Duration();
 }
