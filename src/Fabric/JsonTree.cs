@@ -52,12 +52,13 @@ internal abstract record JsonTree(int Offset)
     {
         root = null;
         problem = null;
-        if (text.FindBadUtf8() is { } bad)
+        // A replaced byte would silently change a path or a password.
+        if (!text.WasUtf8 && text.Bytes.IndexOf("\uFFFD"u8) is >= 0 and var bad)
         {
             problem = text.Problem(
                 bad,
                 TopologyProblemCode.Syntax,
-                $"byte 0x{text.Bytes[bad]:x2} is not UTF-8",
+                "this byte is not UTF-8",
                 "JSON text in UTF-8",
                 "save the file as UTF-8"
             );
@@ -72,18 +73,6 @@ internal abstract record JsonTree(int Offset)
                 text.Bytes.IsEmpty ? "the file is empty" : "the file contains only white space",
                 "JSON (comments and trailing commas are allowed)",
                 "check that this is the right file, and that it was copied whole"
-            );
-            return false;
-        }
-
-        if (YamlText.IsYaml(text.Bytes))
-        {
-            problem = text.Problem(
-                0,
-                TopologyProblemCode.Syntax,
-                "this file looks like YAML",
-                "JSON (comments and trailing commas are allowed)",
-                "convert it to JSON; the names of the members stay the same"
             );
             return false;
         }

@@ -2,13 +2,12 @@ using System.Text;
 
 namespace ClusterRas.Fabric;
 
-/// <summary>A file's bytes, and what line and column a place in them has.</summary>
+/// <summary>A file's text in UTF-8, and what line and column a place in it has.</summary>
 /// <param name="path">The file's name, or what stands for it, for problems; it is not opened.</param>
-/// <param name="utf8">Its content, with or without byte order mark.</param>
-public sealed class SourceText(string path, ReadOnlySpan<byte> utf8)
+/// <param name="content">UTF-8, or UTF-16 with a byte order mark. Bytes of legacy code pages become U+FFFD.</param>
+public sealed class SourceText(string path, ReadOnlySpan<byte> content)
 {
-    // Editors do not show a byte order mark, so it takes no column.
-    private readonly byte[] bytes = (utf8.StartsWith("\uFEFF"u8) ? utf8[3..] : utf8).ToArray();
+    private readonly byte[] bytes = Encoding.UTF8.GetBytes(TextOf(content));
 
     /// <summary>The file's name as it was given.</summary>
     public string Path { get; } = path;
@@ -16,12 +15,13 @@ public sealed class SourceText(string path, ReadOnlySpan<byte> utf8)
     /// <summary>The content without byte order mark.</summary>
     public ReadOnlySpan<byte> Bytes => bytes;
 
-    /// <summary>Text as editors and spreadsheets save it: UTF-8, or UTF-16 with a byte order mark, and any line endings.</summary>
-    /// <remarks>Bytes of legacy code pages become U+FFFD, which matters only where a value contains them.</remarks>
+    /// <summary>The content was valid UTF-8, so nothing in it was replaced.</summary>
+    internal bool WasUtf8 { get; } = System.Text.Unicode.Utf8.IsValid(content);
+
+    /// <summary>Also turns CRLF and CR line endings into LF.</summary>
     public static SourceText Decode(string path, byte[] content)
     {
-        using var reader = new StreamReader(new MemoryStream(content), Encoding.UTF8);
-        var text = reader.ReadToEnd().Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
+        var text = TextOf(content).Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
         return new SourceText(path, Encoding.UTF8.GetBytes(text));
     }
 
@@ -67,20 +67,9 @@ public sealed class SourceText(string path, ReadOnlySpan<byte> utf8)
         return (int)Math.Min(offset + byteInLine, bytes.Length);
     }
 
-    /// <summary>The offset of the first byte that is not UTF-8; null: all is.</summary>
-    public int? FindBadUtf8()
+    private static string TextOf(ReadOnlySpan<byte> content)
     {
-        if (System.Text.Unicode.Utf8.IsValid(Bytes))
-        {
-            return null;
-        }
-
-        var offset = 0;
-        while (Rune.DecodeFromUtf8(Bytes[offset..], out _, out var taken) == System.Buffers.OperationStatus.Done)
-        {
-            offset += taken;
-        }
-
-        return offset;
+        using var reader = new StreamReader(new MemoryStream(content.ToArray()), Encoding.UTF8);
+        return reader.ReadToEnd();
     }
 }

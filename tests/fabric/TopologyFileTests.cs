@@ -191,7 +191,7 @@ public class TopologyFileTests
             .Problems.ShouldHaveSingleItem()
             .ToString()
             .ShouldBe(
-                "t.json:2:15: unusable: byte 0xe4 is not UTF-8; expected JSON text in UTF-8; save the file as UTF-8 [syntax]"
+                "t.json:2:15: unusable: this byte is not UTF-8; expected JSON text in UTF-8; save the file as UTF-8 [syntax]"
             );
     }
 

@@ -66,10 +66,30 @@ public sealed class NotificationFileTests
     }
 
     [Theory]
-    [InlineData("version: 1\nchannels:\n  - name: a")]
-    [InlineData("# ours\n\n---\nversion: 1")]
-    public void Yaml_IsCalledYaml(string text) =>
-        Read(text).Problems.ShouldHaveSingleItem().ToString().ShouldContain("this file looks like YAML");
+    [InlineData("utf-8")]
+    [InlineData("utf-16")]
+    [InlineData("utf-16BE")]
+    public void File_WithAByteOrderMark_ReadsLikeAPlainOne(string name)
+    {
+        const string text = "{ \"version\": 1,\r\n\"channels\": [{ \"name\": \"a\", \"command\": [\"ü\"] }] }";
+        var encoding = Encoding.GetEncoding(name);
+
+        var (file, problems) = NotificationFileReader.Read(
+            [.. encoding.Preamble, .. encoding.GetBytes(text)],
+            "n.json"
+        );
+
+        problems.ShouldBeEmpty();
+        var program = file.Channels[0].Command[0];
+        (program.Value, program.At.Line).ShouldBe(("ü", 2));
+    }
+
+    [Fact]
+    public void SyntaxError_DoesNotQuoteTheRestOfTheFile() =>
+        Read("""{ "end": flase, "basic_auth": { "password": "73317" } }""")
+            .Problems.ShouldHaveSingleItem()
+            .ToString()
+            .ShouldNotContain("73317");
 
     [Theory]
     [InlineData("https://ras.example/lab/", true)]
