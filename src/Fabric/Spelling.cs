@@ -1,4 +1,5 @@
 using System.Text;
+using F23.StringSimilarity;
 
 namespace ClusterRas.Fabric;
 
@@ -6,6 +7,9 @@ namespace ClusterRas.Fabric;
 public static class Spelling
 {
     private const int ShownLengthMax = 64;
+
+    // Counts letters added, lost, changed, or swapped with their neighbour.
+    private static readonly OptimalStringAlignment Edits = new();
 
     /// <summary>The text in quotes, cut where it is long; what a terminal would obey is escaped.</summary>
     public static string Shown(string text) => $"\"{Plain(text, ShownLengthMax)}\"";
@@ -34,42 +38,12 @@ public static class Spelling
     public static string? Closest(string word, IEnumerable<string> known)
     {
         var near = known
-            .Select(k => (Word: k, Edits: Edits(word.ToLowerInvariant(), k)))
+            .Where(k => Math.Abs(k.Length - word.Length) <= 2)
+            .Select(k => (Word: k, Edits: Edits.Distance(word.ToLowerInvariant(), k)))
             .Where(k => k.Edits <= (k.Word.Length <= 3 ? 1 : 2))
             .OrderBy(k => k.Edits)
             .Take(2)
             .ToList();
         return near.Count == 1 || (near.Count == 2 && near[0].Edits < near[1].Edits) ? near[0].Word : null;
-    }
-
-    // Letters added, lost, changed, or swapped with their neighbour.
-    private static int Edits(string a, string b)
-    {
-        if (Math.Abs(a.Length - b.Length) > 2)
-        {
-            return int.MaxValue;
-        }
-
-        var d = new int[a.Length + 1, b.Length + 1];
-        for (var i = 0; i <= a.Length; i++)
-        {
-            for (var j = 0; j <= b.Length; j++)
-            {
-                if (i == 0 || j == 0)
-                {
-                    d[i, j] = i + j;
-                    continue;
-                }
-
-                var change = d[i - 1, j - 1] + (a[i - 1] == b[j - 1] ? 0 : 1);
-                d[i, j] = Math.Min(change, Math.Min(d[i - 1, j], d[i, j - 1]) + 1);
-                if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1])
-                {
-                    d[i, j] = Math.Min(d[i, j], d[i - 2, j - 2] + 1);
-                }
-            }
-        }
-
-        return d[a.Length, b.Length];
     }
 }
