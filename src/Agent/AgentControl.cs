@@ -25,6 +25,8 @@ internal sealed class AgentControl(
     FeatureSupervisor supervisor
 )
 {
+    public const string Feature = "rasctl socket";
+
     private const int ConnectionsMax = 32;
     private const int RequestBytesMax = 8192;
 
@@ -40,7 +42,7 @@ internal sealed class AgentControl(
         listener.Listen();
         while (true)
         {
-            _ = ServeAsync(await listener.AcceptAsync(stop).ConfigureAwait(false), stop);
+            supervisor.Observe(Feature, ServeAsync(await listener.AcceptAsync(stop).ConfigureAwait(false), stop));
         }
     }
 

@@ -97,7 +97,7 @@ internal static class AgentDaemon
             )
             .AddWorker("host name", (_, stop) => FollowHostNameAsync(stop))
             .AddWorker("self-check", (_, stop) => check.RunAsync(stop))
-            .AddWorker("rasctl socket", (_, stop) => control.RunAsync(stop))
+            .AddWorker(AgentControl.Feature, (_, stop) => control.RunAsync(stop))
             .AddWorker("console marker", (_, stop) => PrintMarkersAsync(new(options), contact, stop))
             .AddSystemdWatchdog(_ => WhenRunningAsync(heartbeats))
             .AddLocalSources(

@@ -2,16 +2,22 @@ using System.Net;
 using System.Net.Sockets;
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.Bmc;
+using ClusterRas.Evidence.Conditions;
 using ClusterRas.Evidence.Consoles;
 using ClusterRas.Evidence.Power;
 using ClusterRas.Evidence.Verification;
 using ClusterRas.Fabric;
+using ClusterRas.Node.Collectors.Boots;
+using ClusterRas.Node.Conditions;
 using ClusterRas.Node.Sources.Tests;
+using ClusterRas.Node.Stats;
 using ClusterRas.Protocol;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterRas.Node.Tests;
 
-/// <summary>Workers that fail while a job waits for a device, and are then run again as the supervisor does.</summary>
+/// <summary>A worker shows its failure to the supervisor, and works when the supervisor runs it again.</summary>
 public sealed class WorkerRestartTests : IEvidenceSink, IAsyncLifetime
 {
     private readonly Scratch scratch = new();
@@ -21,6 +27,7 @@ public sealed class WorkerRestartTests : IEvidenceSink, IAsyncLifetime
     private ClusterView? view;
     private volatile bool isFailing;
     private int views;
+    private Action? onWatch;
     private TimeSpan timePerView;
 
     public WorkerRestartTests()
@@ -104,6 +111,70 @@ public sealed class WorkerRestartTests : IEvidenceSink, IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task HistoryKeeper_FailsWithItsSave_AndKeepsItsHistory()
+    {
+        using var keeper = new HistoryKeeper(scratch.Path("no\0folder"), NullLogger.Instance);
+        using var first = CancellationTokenSource.CreateLinkedTokenSource(Stop);
+        var running = keeper.RunAsync(first.Token);
+        var entries = new Beds.History.SyntheticSite(10).Log.Entries;
+        keeper.Follow(new Effect.Committed([.. entries], entries[^1].Index));
+
+        await Should.ThrowAsync<ArgumentException>(running.WaitAsync(Eventually.Patience, Stop));
+        await first.CancelAsync();
+        var before = await keeper.UseAsync(all => all, Stop);
+        using var second = CancellationTokenSource.CreateLinkedTokenSource(Stop);
+        running = keeper.RunAsync(second.Token);
+
+        // The last save is tried, because the rows of the failed one are still unsaved.
+        await second.CancelAsync();
+        await Should.ThrowAsync<ArgumentException>(running);
+        (await keeper.UseAsync(all => all, Stop)).ShouldBeSameAs(before);
+        before.Extent.Index.ShouldBe(entries[^1].Index.Value);
+    }
+
+    [Fact]
+    public async Task ConditionTracker_FailsWithItsSave()
+    {
+        using var tracker = new ConditionTracker(new([], []), scratch.Path("no/folder"), new(1), new ThrowingLogger());
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(Stop);
+        tracker.Report(new Fault("hung-task", "", "blocked"), position: 1);
+
+        var running = tracker.RunAsync(new SilentServers(), end.Token);
+
+        await Should.ThrowAsync<FormatException>(running.WaitAsync(Eventually.Patience, Stop));
+        await end.CancelAsync();
+    }
+
+    [Fact]
+    public async Task UncleanBoots_RunsAgainAfterItHasRecorded()
+    {
+        site.Known.Join(1);
+        view = ClusterView.Of(site.Status());
+        var boots = new UncleanBoots(
+            scratch.Path("boots"),
+            _ => Task.FromResult(view.Life),
+            lostPrevious: true,
+            new MemberEvidenceSink(this),
+            (_, _) => throw new NotSupportedException(),
+            NullLogger.Instance
+        );
+
+        for (var run = 0; run < 2; run++)
+        {
+            using var end = CancellationTokenSource.CreateLinkedTokenSource(Stop);
+            onWatch = end.Cancel;
+            await boots.RunAsync(end.Token);
+            boots.Recorded.IsCompletedSuccessfully.ShouldBeTrue();
+        }
+    }
+
+    IAsyncEnumerable<ClusterView> IEvidenceSink.WatchViewAsync(CancellationToken stop)
+    {
+        onWatch?.Invoke();
+        return new[] { view! }.ToAsyncEnumerable();
+    }
+
     Task<ClusterView> IEvidenceSink.ViewAsync(CancellationToken stop)
     {
         var at = view!.At + (timePerView * Interlocked.Increment(ref views));
@@ -157,5 +228,34 @@ public sealed class WorkerRestartTests : IEvidenceSink, IAsyncLifetime
         await second.CancelAsync();
         await Should.ThrowAsync<OperationCanceledException>(running);
         hasEnded.ShouldBeFalse();
+    }
+
+    /// <summary>Turns an error that a worker handles into one that it does not expect.</summary>
+    private sealed class ThrowingLogger : ILogger
+    {
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => throw new FormatException();
+
+        public void Log<TState>(
+            LogLevel logLevel,
+            EventId eventId,
+            TState state,
+            Exception? exception,
+            Func<TState, Exception?, string> formatter
+        ) => throw new FormatException();
+    }
+
+    private sealed class SilentServers : IConditionSink
+    {
+        public Task<(BootId Boot, IReadOnlyList<Condition> Active)> ReadAsync(CancellationToken stop) =>
+            new TaskCompletionSource<(BootId, IReadOnlyList<Condition>)>().Task.WaitAsync(stop);
+
+        public Task<string> SetAsync(Condition condition, string? trace, CancellationToken stop) =>
+            throw new NotSupportedException();
+
+        public Task<string> ClearAsync(string type, string subject, CancellationToken stop) =>
+            throw new NotSupportedException();
     }
 }

@@ -29,10 +29,10 @@ public sealed class DumpAnalyzer(
     /// <summary>Runs until cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        while (await due.Reader.ReadAsync(stop).ConfigureAwait(false))
+        do
         {
             await DrainAsync(stop).ConfigureAwait(false);
-        }
+        } while (await due.Reader.ReadAsync(stop).ConfigureAwait(false));
     }
 
     /// <summary>Marks analyses that ended with their rasd or node as stalled, until cancelled.</summary>
@@ -96,18 +96,25 @@ public sealed class DumpAnalyzer(
     {
         while ((queue.First ?? await ClaimAsync(stop).ConfigureAwait(false)) is { } job)
         {
-            var started = clock.GetTimestamp();
-            var result = await BlockingCall
-                .StartAsync(() => Analyze(job.Dump.Core!, settings!, stop))
-                .WaitAsync(stop)
-                .ConfigureAwait(false);
-            log(job.Incident, result.IsComplete, result.Summary, clock.GetElapsedTime(started));
-            if (await AttachAsync(job, result, stop).ConfigureAwait(false) is { } refusal)
+            try
             {
-                await AttachAsync(job, new(false, $"Cannot attach the report: {refusal}"), stop).ConfigureAwait(false);
+                var started = clock.GetTimestamp();
+                var result = await BlockingCall
+                    .StartAsync(() => Analyze(job.Dump.Core!, settings!, stop))
+                    .WaitAsync(stop)
+                    .ConfigureAwait(false);
+                log(job.Incident, result.IsComplete, result.Summary, clock.GetElapsedTime(started));
+                if (await AttachAsync(job, result, stop).ConfigureAwait(false) is { } refusal)
+                {
+                    await AttachAsync(job, new(false, $"Cannot attach the report: {refusal}"), stop)
+                        .ConfigureAwait(false);
+                }
             }
-
-            queue.Remove(job);
+            finally
+            {
+                // A job that throws is then marked as interrupted, and does not hold up the others.
+                queue.Remove(job);
+            }
         }
     }
 

@@ -72,17 +72,7 @@ internal sealed class ConditionTracker : IFaultSink, IDisposable
         var saver = SaveAsync(stop);
         try
         {
-            while (true)
-            {
-                stop.ThrowIfCancellationRequested();
-                ConditionStep step;
-                lock (gate)
-                {
-                    step = table.Next(Now);
-                }
-
-                await TakeAsync(step, sink, stop).ConfigureAwait(false);
-            }
+            await Loops.AllAsync(saver, PublishAsync(sink, stop)).ConfigureAwait(false);
         }
         finally
         {
@@ -103,6 +93,21 @@ internal sealed class ConditionTracker : IFaultSink, IDisposable
         if (loop.CurrentCount == 0)
         {
             loop.Release();
+        }
+    }
+
+    private async Task PublishAsync(IConditionSink sink, CancellationToken stop)
+    {
+        while (true)
+        {
+            stop.ThrowIfCancellationRequested();
+            ConditionStep step;
+            lock (gate)
+            {
+                step = table.Next(Now);
+            }
+
+            await TakeAsync(step, sink, stop).ConfigureAwait(false);
         }
     }
 

@@ -87,6 +87,15 @@ internal sealed partial class FeatureSupervisor(TimeProvider time, ILoggerFactor
         return true;
     }
 
+    /// <summary>Records the failure of a task that nobody awaits, such as one delivery. The feature keeps running.</summary>
+    public void Observe(string feature, Task task) =>
+        task.ContinueWith(
+            failed => Contain(feature, failed.Exception!.InnerException!),
+            CancellationToken.None,
+            TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously,
+            TaskScheduler.Default
+        );
+
     public IEnumerable<HealthProblem> Problems(NodeStatus status) =>
         Recent.Select(failure =>
             HealthProblem.Warning(

@@ -30,6 +30,9 @@ public sealed record NotificationDoors
 
     /// <summary>Whether kernels' reports are waiting for room in the log.</summary>
     public Func<bool> HasReportBacklog { get; init; } = static () => false;
+
+    /// <summary>Gets each delivery and declaration, to report its exception. The other channels keep working.</summary>
+    public Action<Task> Observe { get; init; } = static _ => { };
 }
 
 /// <summary>Tells people, on the master: each notification is started by an entry of the log before it is sent, so that the
@@ -137,6 +140,7 @@ public sealed class NotificationDesk(
         masterSince = null;
         Wake();
         var declaring = channels.Select(channel => recorded.DeclareAsync(channel.Name, stop)).ToList();
+        declaring.ForEach(doors.Observe);
         try
         {
             var next = Timeout.InfiniteTimeSpan;
@@ -284,9 +288,15 @@ public sealed class NotificationDesk(
         foreach (var (name, tracker) in trackers)
         {
             bool IsResolving(IncidentId id) => queues[name].RunningOf(id) == NoticeMoment.Closed;
+            var earlier = tracker.Posting;
             if (tracker.Resend(status, IsResolving, doors.Failed, Wake, stop) is { } wait)
             {
                 soonest = Sooner(soonest, wait);
+            }
+
+            if (tracker.Posting != earlier)
+            {
+                doors.Observe(tracker.Posting);
             }
         }
 
@@ -394,7 +404,7 @@ public sealed class NotificationDesk(
     /// <summary>It is looked at again when it has ended.</summary>
     private void Run(NotificationBatch batch, Func<Task> work, CancellationToken stop)
     {
-        running[batch] = Task.Run(WorkAsync, CancellationToken.None);
+        doors.Observe(running[batch] = Task.Run(WorkAsync, CancellationToken.None));
 
         async Task WorkAsync()
         {

@@ -1,3 +1,4 @@
+using ClusterRas.Evidence;
 using ClusterRas.Master.Handlers;
 using ClusterRas.Protocol;
 
@@ -19,7 +20,7 @@ internal static class HandlersRegistration
             .AddWorker(
                 "declaration of handlers",
                 (provider, stop) =>
-                    Task.WhenAll(options.Handlers.Select(handler => ConnectAsync(provider, handler, stop)))
+                    Loops.AllAsync(options.Handlers.Select(handler => ConnectAsync(provider, handler, stop)))
             );
 
     /// <summary>Declares a program in the ledger, however long it takes until there is a master, and then offers it.</summary>

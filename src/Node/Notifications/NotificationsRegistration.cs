@@ -2,11 +2,14 @@ using System.Text;
 using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Node.Attachments;
 using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Protocol;
 
 namespace ClusterRas.Node;
 
 internal static class NotificationsRegistration
 {
+    private const string Feature = "notifier";
+
     /// <summary>Webhooks and notification programs. Scoped, because each core derives what is owed from the log.</summary>
     public static IServiceCollection AddNotifications(this IServiceCollection services, NodeOptions options) =>
         services
@@ -17,16 +20,17 @@ internal static class NotificationsRegistration
                 var texts = provider.GetRequiredService<AttachmentTexts>();
                 var classifier = provider.GetRequiredService<KernelLogClassifier>();
                 var evidence = provider.GetRequiredService<KernelEvidence>();
+                var supervisor = provider.GetRequiredService<FeatureSupervisor>();
                 return new Notifier(
                     ChannelsOf(options),
                     provider.GetRequiredService<StatusFeed>().ReadAsync,
-                    async (entry, stop) =>
-                        (await cluster.CommitAsync(entry, CommitPolicy.Once, stop).ConfigureAwait(false)).Reason,
+                    (entry, stop) => RecordAsync(cluster, entry, stop),
                     async (digest, stop) =>
                         await texts.ReadAsync(digest, stop).ConfigureAwait(false) is { } trace
                             ? classifier.Analyze(Encoding.UTF8.GetString(trace)).Frames
                             : null,
                     () => evidence.IsPaused,
+                    task => supervisor.Observe(Feature, task),
                     provider.Logger("notify"),
                     TimeProvider.System,
                     awaitsCasualties: options.Scheduler is { IsDryRun: false }
@@ -35,7 +39,7 @@ internal static class NotificationsRegistration
             .AddScoped(provider =>
             {
                 var notifier = provider.GetRequiredService<Notifier>();
-                return new CoreObserver("notifier", notifier.Note, notifier.RunAsync);
+                return new CoreObserver(Feature, notifier.Note, notifier.RunAsync);
             });
 
     /// <summary>The channels with the defaults that depend on this node: its console, and whether the cluster uses TLS.</summary>
@@ -59,4 +63,18 @@ internal static class NotificationsRegistration
                         },
             }
         );
+
+    /// <returns>Why the entry is not known to be committed; empty: it is.</returns>
+    private static async Task<string> RecordAsync(ClusterClient cluster, EntryPayload entry, CancellationToken stop)
+    {
+        try
+        {
+            return (await cluster.CommitAsync(entry, CommitPolicy.Once, stop).ConfigureAwait(false)).Reason;
+        }
+        catch (CoreRestartedException error)
+        {
+            // Not a failure: the next core's notifier continues from the log.
+            return error.Message;
+        }
+    }
 }

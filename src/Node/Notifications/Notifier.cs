@@ -15,6 +15,7 @@ internal sealed class Notifier : IDisposable
         Func<EntryPayload, CancellationToken, Task<string>> record,
         Func<string, CancellationToken, Task<IReadOnlyList<string>?>> readFrames,
         Func<bool> hasReportBacklog,
+        Action<Task> observe,
         ILogger log,
         TimeProvider time,
         bool awaitsCasualties = false
@@ -37,6 +38,7 @@ internal sealed class Notifier : IDisposable
                 RecordAsync = record,
                 ReadFramesAsync = readFrames,
                 HasReportBacklog = hasReportBacklog,
+                Observe = observe,
                 Failed = tried =>
                     log.NoticeRetried(
                         tried.Notification.Incident.Index.Value,

@@ -45,7 +45,7 @@ internal sealed class SchedulerController : IDisposable
         {
             var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
             var inputs = status.IsReady ? Inputs.Of(status, reconciler.Plan) : null;
-            if (inputs is null && seen is not null)
+            if (inputs is null)
             {
                 reconciler.Forget();
             }

@@ -134,14 +134,25 @@ internal sealed partial class HistoryKeeper(string folder, ILogger log) : IDispo
 
     public async Task RunAsync(CancellationToken stop)
     {
-        await BlockingCall.StartAsync(Load).WaitAsync(stop).ConfigureAwait(false);
-        recorder = new(history);
-        gate.Release();
+        // After a restart of the worker, the file lacks what has been applied since the last save.
+        if (recorder is null)
+        {
+            await BlockingCall.StartAsync(Load).WaitAsync(stop).ConfigureAwait(false);
+            recorder = new(history);
+            gate.Release();
+        }
+
         var saving = KeepSavingAsync(stop);
-        await KeepApplyingAsync(stop).WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await saving
-            .WaitAsync(LastSaveWithin, CancellationToken.None)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        try
+        {
+            await Loops.AllAsync(saving, KeepApplyingAsync(stop)).WaitAsync(stop).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            await Task.WhenAny(saving, Task.Delay(LastSaveWithin, CancellationToken.None))
+                .Unwrap()
+                .ConfigureAwait(false);
+        }
     }
 
     public void Dispose() => gate.Dispose();
@@ -219,12 +230,19 @@ internal sealed partial class HistoryKeeper(string folder, ILogger log) : IDispo
         {
             await Task.Delay(delay, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             delay = SaveEvery;
-            if (
-                await UseAsync(TakeUnsaved, CancellationToken.None).ConfigureAwait(false) is var (rows, isAll)
-                && !await BlockingCall.StartAsync(() => TrySave(rows, isAll)).ConfigureAwait(false)
-            )
+            var isSaved = false;
+            try
             {
-                await UseAsync(static all => all.NeedsRewrite = true, CancellationToken.None).ConfigureAwait(false);
+                isSaved =
+                    await UseAsync(TakeUnsaved, CancellationToken.None).ConfigureAwait(false) is not var (rows, isAll)
+                    || await BlockingCall.StartAsync(() => TrySave(rows, isAll)).ConfigureAwait(false);
+            }
+            finally
+            {
+                if (!isSaved)
+                {
+                    await UseAsync(static all => all.NeedsRewrite = true, CancellationToken.None).ConfigureAwait(false);
+                }
             }
         } while (!stop.IsCancellationRequested);
     }

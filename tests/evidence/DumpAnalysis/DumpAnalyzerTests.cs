@@ -11,6 +11,8 @@ public sealed class DumpAnalyzerTests : IDisposable
     private readonly DumpFixture site = new();
     private readonly List<string> analyzed = [];
     private AnalysisResult result = new(true, "Panicked in f", "report");
+    private string? throwsFor;
+    private Action? onAnalyzed;
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -94,6 +96,26 @@ public sealed class DumpAnalyzerTests : IDisposable
         analyzed.ShouldBeEmpty();
     }
 
+    [Fact]
+    public async Task AnAnalysisThatThrows_IsMarked_AndTheRestartedWorkerTakesTheNext()
+    {
+        site.Crash(1);
+        site.Crash(2);
+        var older = site.Write($"{OfN1}/vmcore", new byte[100], at: -5);
+        var newer = throwsFor = site.Write($"{OfN2}/vmcore", new byte[100]);
+        using var analyzer = await StartAsync();
+        await Should.ThrowAsync<FormatException>(analyzer.RunAsync(Stop));
+        await analyzer.MarkInterruptedAsync(Stop);
+        States.ShouldBe(["running", "stalled"]);
+
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(Stop);
+        end.CancelAfter(TimeSpan.FromSeconds(20));
+        onAnalyzed = end.Cancel;
+        await Should.ThrowAsync<OperationCanceledException>(analyzer.RunAsync(end.Token));
+
+        analyzed.ShouldBe([newer, older]);
+    }
+
     private async Task<DumpAnalyzer> StartAsync()
     {
         var analyzer = new DumpAnalyzer(new("/python", "nobody", [], 1, 256), site, (_, _, _, _) => { }, site)
@@ -101,7 +123,8 @@ public sealed class DumpAnalyzerTests : IDisposable
             Analyze = (core, _, _) =>
             {
                 analyzed.Add(core);
-                return result;
+                onAnalyzed?.Invoke();
+                return core == throwsFor ? throw new FormatException() : result;
             },
         };
         await site.PollAsync(site.Watch(analyzer: analyzer));

@@ -172,6 +172,42 @@ public sealed class NotificationDeskTests
         await running;
     }
 
+    [Fact]
+    public async Task DeliveryThatThrows_IsObserved()
+    {
+        var known = new Known();
+        known.Join(Victim);
+        known.Log(new EntryPayload.ChannelDeclared("pager"));
+        known.Open(Victim, EventKind.Panic, Known.Word(3, Victim, EventKind.Panic));
+        var observed = System.Threading.Channels.Channel.CreateUnbounded<Task>();
+        var doors = new NotificationDoors
+        {
+            ReadAsync = () => Task.FromResult(known.Status()),
+            RecordAsync = (entry, _) =>
+                entry is EntryPayload.Notified ? throw new FormatException() : Task.FromResult(""),
+            Observe = task => observed.Writer.TryWrite(task),
+        };
+        var desk = new NotificationDesk(
+            [new NotificationChannel("pager", [EventKind.Panic], false, new NoDelivery())],
+            doors,
+            TimeProvider.System
+        );
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
+        stop.CancelAfter(TimeSpan.FromSeconds(30));
+        var running = desk.RunAsync(stop.Token);
+
+        var (declaration, delivery) = (
+            await observed.Reader.ReadAsync(stop.Token),
+            await observed.Reader.ReadAsync(stop.Token)
+        );
+
+        await declaration;
+        await Should.ThrowAsync<FormatException>(delivery);
+        running.IsCompleted.ShouldBeFalse();
+        await stop.CancelAsync();
+        await Task.WhenAny(running);
+    }
+
     private sealed class NoDelivery : INotificationDelivery
     {
         public bool IsAtMostOnce => false;

@@ -4,12 +4,14 @@ using ClusterRas.Evidence.Conditions;
 using ClusterRas.Node.Sources.Kmsg;
 using ClusterRas.Protocol;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterRas.Node.Sources.Tests;
 
 public sealed class KmsgTests : IDisposable
 {
     private readonly Scratch scratch = new();
+    private readonly FeatureSupervisor supervisor = new(TimeProvider.System, NullLoggerFactory.Instance);
 
     public void Dispose() => scratch.Dispose();
 
@@ -145,6 +147,14 @@ public sealed class KmsgTests : IDisposable
         host.Warnings.ShouldHaveSingleItem().ShouldContain("may be reported again");
     }
 
+    [Fact]
+    public async Task ReportThatThrows_IsAFailureOfTheFeature()
+    {
+        await RunAsync(new Host(Kill(0)) { Throws = true });
+
+        supervisor.Recent.ShouldHaveSingleItem().Feature.ShouldBe("kmsg source");
+    }
+
     private static string Kill(int sequence, long seconds = 0) =>
         $"3,{sequence},{seconds * 1_000_000},-;Out of memory: Killed process {sequence} (awk)\n";
 
@@ -160,6 +170,7 @@ public sealed class KmsgTests : IDisposable
             cursor,
             host,
             faults,
+            supervisor,
             host
         ).RunAsync(stop.Token);
         return host;
@@ -172,6 +183,7 @@ public sealed class KmsgTests : IDisposable
 
         public bool Acks { get; init; } = true;
         public int Level { get; init; } = FeatureLevels.HostOrigins;
+        public bool Throws { get; init; }
         public Action? CaughtUp { get; set; }
         public List<HostReport> Reports { get; } = [];
         public List<string> Warnings { get; } = [];
@@ -192,7 +204,7 @@ public sealed class KmsgTests : IDisposable
         public Task<bool> ReportAsync(HostReport report, CancellationToken stop)
         {
             Reports.Add(report);
-            return Task.FromResult(Acks);
+            return Throws ? throw new FormatException() : Task.FromResult(Acks);
         }
 
         public IDisposable? BeginScope<TState>(TState state)

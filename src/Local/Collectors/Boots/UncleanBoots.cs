@@ -131,7 +131,7 @@ internal sealed partial class UncleanBoots(
             }
         }
 
-        recorded.SetResult();
+        recorded.TrySetResult();
     }
 
     private async Task RecordAsync(Fabric.NodeId node, UnfinishedBoot boot, Life ended, CancellationToken stop)

@@ -8,7 +8,7 @@ internal static class KmsgRegistration
     /// <summary>The OOM kills, memory errors and faults in the kernel log, if enabled.</summary>
     public static IServiceCollection AddKmsg(this IServiceCollection services, LocalOptions options) =>
         options.Sources.Contains(HostSource.Kmsg)
-            ? services.AddWorker("kmsg source", (provider, stop) => RunAsync(options, provider, stop))
+            ? services.AddWorker(KmsgSource.Feature, (provider, stop) => RunAsync(options, provider, stop))
             : services;
 
     private static Task RunAsync(LocalOptions options, IServiceProvider provider, CancellationToken stop)
@@ -23,6 +23,7 @@ internal static class KmsgRegistration
             cursor,
             reporter,
             new KernelFaultWatch(options.KernelLogs.Rules, provider.GetRequiredService<ConditionTracker>(), isDevice),
+            provider.GetRequiredService<FeatureSupervisor>(),
             log
         ).RunAsync(stop);
     }

@@ -13,11 +13,14 @@ internal sealed class KmsgSource(
     KmsgCursor cursor,
     IHostReporter reporter,
     KernelFaultWatch faults,
+    FeatureSupervisor supervisor,
     ILogger log
 )
 {
     /// <summary>With this many reports unacknowledged, further records wait in the kernel's ring buffer.</summary>
     public const int PendingMax = 128;
+
+    public const string Feature = "kmsg source";
 
     /// <summary>"kmsg": keeps these ids apart from those of API callers while both have the same origin.</summary>
     private const ulong NoncePrefix = 0x6b6d7367;
@@ -30,7 +33,11 @@ internal sealed class KmsgSource(
     /// <summary>Reads on a thread of its own until cancelled.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        deliveries.AddRange(cursor.Pending.Select(report => DeliverAsync(report, stop)));
+        foreach (var report in cursor.Pending.ToList())
+        {
+            Deliver(report, stop);
+        }
+
         await Task
             .Factory.StartNew(
                 () => Run(stop),
@@ -132,7 +139,13 @@ internal sealed class KmsgSource(
             WindowMs: null
         );
         cursor.Advance(record.Sequence, report);
+        Deliver(report, stop);
+    }
+
+    private void Deliver(HostReport report, CancellationToken stop)
+    {
         deliveries.Add(DeliverAsync(report, stop));
+        supervisor.Observe(Feature, deliveries[^1]);
     }
 
     private async Task DeliverAsync(HostReport report, CancellationToken stop)

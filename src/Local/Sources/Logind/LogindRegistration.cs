@@ -8,7 +8,7 @@ internal static class LogindRegistration
     /// <summary>The shutdowns that logind announces, if enabled.</summary>
     public static IServiceCollection AddLogind(this IServiceCollection services, LocalOptions options) =>
         options.Sources.Contains(HostSource.Logind) && options.HostEvents.Contains(EventKind.KernelReboot)
-            ? services.AddWorker("logind source", RunAsync)
+            ? services.AddWorker(LogindSource.Feature, RunAsync)
             : services;
 
     private static Task RunAsync(IServiceProvider provider, CancellationToken stop) =>
@@ -17,6 +17,7 @@ internal static class LogindRegistration
             provider.GetRequiredService<ILocalNode>(),
             provider.GetRequiredService<IHostReporter>(),
             provider.GetRequiredService<ShutdownWait>(),
+            provider.GetRequiredService<FeatureSupervisor>(),
             provider.Logger("source")
         ).RunAsync(stop);
 }

@@ -12,9 +12,12 @@ internal sealed class LogindSource(
     ILocalNode node,
     IHostReporter reporter,
     ShutdownWait shutdown,
+    FeatureSupervisor supervisor,
     ILogger log
 )
 {
+    public const string Feature = "logind source";
+
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(25);
     private static readonly TimeSpan DetailTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(2);
@@ -98,6 +101,7 @@ internal sealed class LogindSource(
         {
             reporting.RemoveAll(task => task.IsCompleted);
             reporting.Add(ReportAsync(logind, inhibitor, type, limitMs, stop));
+            supervisor.Observe(Feature, reporting[^1]);
             inhibitor = null;
         }
     }
@@ -143,6 +147,7 @@ internal sealed class LogindSource(
         );
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var ack = reporter.ReportAsync(report, stop);
+        supervisor.Observe(Feature, ack);
         var isAlone = node.WhenNobodyCanAckAsync(ended.Token);
         await Task.WhenAny(ack, isAlone).ConfigureAwait(false);
         await ended.CancelAsync().ConfigureAwait(false);

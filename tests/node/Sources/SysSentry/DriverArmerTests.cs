@@ -133,6 +133,23 @@ public sealed class DriverArmerTests : IDisposable
     }
 
     [Fact]
+    public async Task RestartedArmer_TurnsTheSwitchesOnAgain()
+    {
+        for (var run = 0; run < 2; run++)
+        {
+            using var end = new CancellationTokenSource();
+            var running = armer.RunAsync(end.Token);
+            Set("sentry_reporter --oom=on");
+            Shown(DriverFile.Oom).ShouldBe("on");
+            await end.CancelAsync();
+            await running.ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
+            );
+            Shown(DriverFile.Oom).ShouldBe("off");
+        }
+    }
+
+    [Fact]
     public void EndOfRasd_LeavesTheSwitchesOfXalarmd()
     {
         sharesSwitches = true;

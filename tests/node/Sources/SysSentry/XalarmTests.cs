@@ -267,6 +267,22 @@ public sealed class XalarmTests : IAsyncDisposable
         await forwarding.WaitAsync(stop.Token);
     }
 
+    [Fact]
+    public async Task HandlerLoopThatThrows_EndsTheWorker_WhileAnotherWaits()
+    {
+        using var subscriber = Subscribe();
+        var roster = new Master.Handlers.HandlerRoster(_ => { }, TimeProvider.System);
+        var cluster = new ClusterClient(new(), _ => throw new FormatException());
+
+        var handlers = new AlarmHandlers(hub, roster, cluster, NullLogger.Instance).RunAsync(
+            new(new(new(1), "n1", null, []), new(1), hub),
+            [new(EventKind.Panic, default!, null!, hub, null!, _ => { })],
+            stop.Token
+        );
+
+        await Should.ThrowAsync<FormatException>(handlers.WaitAsync(Eventually.Patience, stop.Token));
+    }
+
     public async ValueTask DisposeAsync()
     {
         await stop.CancelAsync();

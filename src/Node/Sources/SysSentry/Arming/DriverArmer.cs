@@ -60,6 +60,7 @@ internal sealed class DriverArmer(
 
     public async Task RunAsync(CancellationToken stop)
     {
+        isStopped = false;
         try
         {
             await OwnThread.RunAsync(() => Run(stop), stop).ConfigureAwait(false);

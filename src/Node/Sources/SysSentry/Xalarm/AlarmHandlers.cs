@@ -1,3 +1,4 @@
+using ClusterRas.Evidence;
 using ClusterRas.Fabric;
 using ClusterRas.Master.Handlers;
 using ClusterRas.Protocol;
@@ -39,7 +40,8 @@ internal sealed class AlarmHandlers(AlarmHub hub, HandlerRoster roster, ClusterC
     {
         // Connected even without subscribers, because an absent handler would veto a power-off.
         using var presence = roster.Add(local);
-        await Task.WhenAll([DeclareLocalAsync(local, stop), .. remote.Select(handler => OfferAsync(handler, stop))])
+        await Loops
+            .AllAsync([DeclareLocalAsync(local, stop), .. remote.Select(handler => OfferAsync(handler, stop))])
             .ConfigureAwait(false);
     }
 
