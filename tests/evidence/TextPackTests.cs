@@ -101,6 +101,46 @@ public sealed class TextPackTests : IDisposable
             ]);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void UnreadablePack_CostsOnlyItsOwnTexts_AndIsShownUntilItCanBeRead(int place)
+    {
+        new TextStore(directory).WriteAll(Texts[..2]);
+        new TextStore(directory).WriteAll(Texts[2..]);
+        var (pack, warnings) = (Directory.GetFiles(directory)[place], new List<string>());
+        var store = new TextStore(directory, unreadable: warnings.Add);
+
+        using (File.OpenHandle(pack, share: FileShare.None))
+        {
+            Digests.Count(store.Has).ShouldBe(2);
+            store.Expire(Digests.ToHashSet(), Later);
+            store.Unreadable.ShouldNotBeNull().ShouldStartWith(pack);
+            warnings.ShouldBe([store.Unreadable]);
+        }
+
+        store.Expire(Digests.ToHashSet(), Later);
+        store.Unreadable.ShouldBeNull();
+        Digests.Select(store.Read).ShouldBe(Texts);
+    }
+
+    [Fact]
+    public void PackThatBecomesUnreadable_IsShown_AndKept()
+    {
+        var store = new TextStore(directory);
+        store.WriteAll(Texts);
+
+        using (File.OpenHandle(OnlyFile, share: FileShare.None))
+        {
+            store.Read(Digests[0]).ShouldBeNull();
+            store.Has(Digests[0]).ShouldBeFalse();
+            store.Unreadable.ShouldNotBeNull().ShouldStartWith(OnlyFile);
+        }
+
+        store.Expire(Digests.ToHashSet(), Later);
+        Digests.Select(store.Read).ShouldBe(Texts);
+    }
+
     [Fact]
     public void PackThatAnOperatorDeleted_IsMissed()
     {

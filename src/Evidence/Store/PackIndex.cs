@@ -3,12 +3,23 @@ using ClusterRas.Files;
 namespace ClusterRas.Evidence.Store;
 
 /// <summary>The packs of a <see cref="TextStore"/>, and which one holds each text. Thread-safe; every call may block on the disk.</summary>
-internal sealed class PackIndex(string directory)
+/// <param name="warn">Called once with each problem that <see cref="Problem"/> counts.</param>
+internal sealed class PackIndex(string directory, Action<string> warn)
 {
     private readonly Lock gate = new();
     private readonly Dictionary<string, (string Pack, PackedText Place)> texts = [];
     private readonly HashSet<string> packs = [];
     private bool isLoaded;
+    private volatile string[] problems = [];
+
+    /// <summary>Why packs cannot be read; null: all can. Never blocks.</summary>
+    public string? Problem =>
+        problems switch
+        {
+            [] => null,
+            [var only] => only,
+            [var first, .. var rest] => $"{first} (and {rest.Length} more)",
+        };
 
     /// <summary>The path of the pack that lists a text; null: none.</summary>
     public string? PackOf(string digest) => Find(digest)?.Pack;
@@ -23,7 +34,14 @@ internal sealed class PackIndex(string directory)
                 return null;
             }
 
-            var text = File.Exists(pack) ? TextPack.Read(pack, place) : null;
+            byte[]? text = null;
+            if (File.Exists(pack) && Try(pack, () => text = TextPack.Read(pack, place)) is { } problem)
+            {
+                // The next load tries it again.
+                packs.Remove(pack);
+                Show([.. problems.Union([problem])]);
+            }
+
             if (text is null)
             {
                 texts.Remove(digest);
@@ -90,6 +108,20 @@ internal sealed class PackIndex(string directory)
     private static bool IsMostlyLive(FileInfo pack, IEnumerable<PackedText> live) =>
         2 * live.Sum(static place => (long)place.Length) >= pack.Length;
 
+    /// <returns>Why it failed; null: it did not.</returns>
+    private static string? Try(string path, Action read)
+    {
+        try
+        {
+            read();
+            return null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return $"{path}: {error.Message}";
+        }
+    }
+
     private (string Pack, PackedText Place)? Find(string digest)
     {
         lock (gate)
@@ -107,26 +139,37 @@ internal sealed class PackIndex(string directory)
     private void Load()
     {
         isLoaded = true;
-        try
+        string[] present = [];
+        if (
+            Directory.Exists(directory)
+            && Try(directory, () => present = Directory.GetFiles(directory, TextPack.Prefix + "*")) is { } unlisted
+        )
         {
-            var present = Directory.Exists(directory) ? Directory.GetFiles(directory, TextPack.Prefix + "*") : [];
-            packs.IntersectWith(present);
-            foreach (var (digest, _) in texts.Where(text => !packs.Contains(text.Value.Pack)).ToList())
-            {
-                texts.Remove(digest);
-            }
+            Show([unlisted]);
+            return;
+        }
 
-            foreach (var pack in present.Where(pack => IsPack(pack) && !packs.Contains(pack)))
-            {
-                Add(pack, TextPack.ReadIndex(pack));
-            }
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        packs.IntersectWith(present);
+        foreach (var (digest, _) in texts.Where(text => !packs.Contains(text.Value.Pack)).ToList())
         {
-            // Its texts count as missing, and are fetched from a peer.
+            texts.Remove(digest);
         }
+
+        // The texts of an unreadable pack count as missing, and are fetched from a peer.
+        var added = present.Where(pack => IsPack(pack) && !packs.Contains(pack));
+        Show([.. added.Select(pack => Try(pack, () => Add(pack, TextPack.ReadIndex(pack)))).OfType<string>()]);
 
         static bool IsPack(string path) => TextStore.IsDigest(Path.GetFileName(path)[TextPack.Prefix.Length..]);
+    }
+
+    private void Show(string[] current)
+    {
+        foreach (var problem in current.Except(problems))
+        {
+            warn(problem);
+        }
+
+        problems = current;
     }
 
     private void Add(string pack, IEnumerable<PackedText> places)

@@ -6,14 +6,22 @@ namespace ClusterRas.Evidence.Store;
 
 /// <summary>A directory of attachment texts, each in a file that is named by its SHA-256, or in a pack. Thread-safe; every call may block on the disk.</summary>
 /// <param name="reserveBytes">Free space that is left to the ledger.</param>
-public sealed class TextStore(string directory, long reserveBytes = TextStore.ReserveBytes)
+/// <param name="unreadable">Called when a pack has become unreadable, with its path and the reason.</param>
+public sealed class TextStore(
+    string directory,
+    long reserveBytes = TextStore.ReserveBytes,
+    Action<string>? unreadable = null
+)
 {
     internal const long ReserveBytes = 32 << 20;
 
     /// <summary>How long a text that no incident refers to is kept, because its attachment may be about to commit.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromMinutes(10);
 
-    private readonly PackIndex packs = new(directory);
+    private readonly PackIndex packs = new(directory, problem => unreadable?.Invoke(problem));
+
+    /// <summary>Why packs cannot be read; null: all can. <see cref="Expire"/> tries them again. Never blocks.</summary>
+    public string? Unreadable => packs.Problem;
 
     /// <summary>The name of a text.</summary>
     public static string DigestOf(ReadOnlySpan<byte> text) => Convert.ToHexStringLower(SHA256.HashData(text));

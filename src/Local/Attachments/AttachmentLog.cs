@@ -44,6 +44,16 @@ internal static partial class AttachmentLog
     )]
     public static partial void AttachmentStoreFailed(this ILogger log, string reason);
 
+    /// <summary group="Attachments">This server cannot read a file of attachment texts. It copies those texts from other
+    /// servers, and tries the file again every minute.</summary>
+    /// <remarks>Check the disk and the file's permissions. If the file is lost, delete it.</remarks>
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        EventName = "attachment.unreadable",
+        Message = "Cannot read attachment texts in {Reason}"
+    )]
+    public static partial void AttachmentsUnreadable(this ILogger log, string reason);
+
     /// <summary group="Attachments">An action on a node, such as a SysRq key, was recorded in the audit.</summary>
     [LoggerMessage(
         Level = LogLevel.Warning,

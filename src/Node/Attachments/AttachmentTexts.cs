@@ -29,7 +29,10 @@ internal sealed class AttachmentTexts(
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(3);
 
-    private readonly TextStore store = new(Path.Combine(options.DataFolder, Directory));
+    private readonly TextStore store = new(
+        Path.Combine(options.DataFolder, Directory),
+        unreadable: logs.CreateLogger("evidence").AttachmentsUnreadable
+    );
     private readonly ILogger log = logs.CreateLogger("evidence");
 
     // One disk operation at a time: a slow disk must not occupy the threads that carry acks.
@@ -45,6 +48,16 @@ internal sealed class AttachmentTexts(
 
     public IEnumerable<HealthProblem> Problems(NodeStatus status)
     {
+        if (store.Unreadable is { } reason)
+        {
+            yield return HealthProblem.Warning(
+                "attachments_unreadable",
+                status.OwnName(),
+                $"{status.OwnName()} cannot read attachment texts in {reason}",
+                "check the disk and the file's permissions; if the file is lost, delete it, and its texts are copied from other servers"
+            );
+        }
+
         if (storeError is { } error)
         {
             yield return DiskSpaceRegistration.StoreFailed(status.OwnName(), "attachment texts", error.Message);
