@@ -74,10 +74,9 @@ internal sealed class AgentNode(
         return refusal;
     }
 
-    /// <summary>Null also if the log could have this program's version and does not.</summary>
+    /// <summary>Null also if the log has another version than this program's.</summary>
     private static BootDetails? RecordedIn(V1.AgentHistory? history) =>
-        history?.Details is { } wire
-        && (wire.AgentVersion == RasdHost.Version || history.FeatureLevel < FeatureLevels.Inventory)
+        history?.Details is { } wire && wire.AgentVersion == RasdHost.Version
             ? new(wire.Kernel, wire.Taint, wire.Model, wire.Firmware) { SystemUuid = wire.SystemUuid }
             : null;
 

@@ -170,7 +170,6 @@ internal sealed class ServerClient(
         cause is SocketException { SocketErrorCode: SocketError.AddressNotAvailable }
             ? $"{source} is not an address of this machine"
         : cause is TimeoutException || error.StatusCode == StatusCode.DeadlineExceeded ? "no answer"
-        : error.StatusCode == StatusCode.Unimplemented ? "its release takes no agents"
         : (cause?.Message ?? error.Status.Detail).TrimEnd('.');
 
     private async Task<T> SendAsync<T>(

@@ -7,17 +7,10 @@ namespace ClusterRas.Evidence;
 public interface IEvidenceSink
 {
     /// <summary>The cluster as this node knows it now.</summary>
-    async Task<ClusterView> ViewAsync(CancellationToken stop) =>
-        ClusterView.Of(await ReadAsync(stop).ConfigureAwait(false));
+    Task<ClusterView> ViewAsync(CancellationToken stop);
 
     /// <summary>The cluster now and after each change, at most 20 times a second.</summary>
-    IAsyncEnumerable<ClusterView> WatchViewAsync(CancellationToken stop) => WatchAsync(stop).Select(ClusterView.Of);
-
-    /// <summary>The whole status of a cluster member. Kept for programs written against 0.2.0; use <see cref="ViewAsync"/>.</summary>
-    Task<NodeStatus> ReadAsync(CancellationToken stop);
-
-    /// <summary>Kept for programs written against 0.2.0; use <see cref="WatchViewAsync"/>.</summary>
-    IAsyncEnumerable<NodeStatus> WatchAsync(CancellationToken stop);
+    IAsyncEnumerable<ClusterView> WatchViewAsync(CancellationToken stop);
 
     /// <summary>Stores the text and commits the attachment, waiting through elections for as long as it takes.</summary>
     /// <remarks>

@@ -181,10 +181,6 @@ public sealed class WorkerRestartTests : IEvidenceSink, IAsyncLifetime
         return isFailing ? throw new FormatException() : Task.FromResult(view with { At = at });
     }
 
-    Task<NodeStatus> IEvidenceSink.ReadAsync(CancellationToken stop) => throw new NotSupportedException();
-
-    IAsyncEnumerable<NodeStatus> IEvidenceSink.WatchAsync(CancellationToken stop) => throw new NotSupportedException();
-
     Task<string?> IEvidenceSink.AttachAsync(
         IncidentId incident,
         Attachment attachment,

@@ -18,9 +18,11 @@ internal sealed class EvidenceSink(
 
     private readonly ILogger log = logs.CreateLogger("evidence");
 
-    public Task<NodeStatus> ReadAsync(CancellationToken stop) => feed.ReadSharedAsync().WaitAsync(stop);
+    public async Task<ClusterView> ViewAsync(CancellationToken stop) =>
+        ClusterView.Of(await ReadAsync(stop).ConfigureAwait(false));
 
-    public IAsyncEnumerable<NodeStatus> WatchAsync(CancellationToken stop) => feed.WatchAsync(stop);
+    public IAsyncEnumerable<ClusterView> WatchViewAsync(CancellationToken stop) =>
+        feed.WatchAsync(stop).Select(ClusterView.Of);
 
     public async Task<string?> AttachAsync(
         IncidentId incident,
@@ -85,6 +87,8 @@ internal sealed class EvidenceSink(
         var result = await cluster.CommitAsync(entry, CommitPolicy.Repeatable, stop).ConfigureAwait(false);
         return result.IsCommitted ? null : result.Reason;
     }
+
+    private Task<NodeStatus> ReadAsync(CancellationToken stop) => feed.ReadSharedAsync().WaitAsync(stop);
 
     private async Task<string?> CommitAsync(IncidentId id, Attachment attachment, byte[]? text, CancellationToken stop)
     {

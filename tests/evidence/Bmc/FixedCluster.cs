@@ -45,9 +45,7 @@ internal sealed class FixedCluster : INodeDirectory, IEvidenceSink
 
     public TopologyNode? FindHost(string hostName) => throw new NotSupportedException();
 
-    public Task<NodeStatus> ReadAsync(CancellationToken stop) => throw new NotSupportedException();
-
-    public IAsyncEnumerable<NodeStatus> WatchAsync(CancellationToken stop) => throw new NotSupportedException();
+    public IAsyncEnumerable<ClusterView> WatchViewAsync(CancellationToken stop) => throw new NotSupportedException();
 
     public Task<string?> AttachAsync(
         IncidentId incident,

@@ -103,32 +103,34 @@ internal sealed class DumpFixture : TimeProvider, IEvidenceSink, IDisposable
         return path;
     }
 
-    public Task<NodeStatus> ReadAsync(CancellationToken stop) =>
+    public Task<ClusterView> ViewAsync(CancellationToken stop) =>
         Task.FromResult(
-            new NodeStatus(
-                default,
-                default,
-                default,
-                default,
-                default,
-                default,
-                default,
-                null,
-                null,
-                true,
-                default,
-                default,
-                [],
-                book,
-                [],
-                [],
-                [],
-                [],
-                0,
-                null,
-                null,
-                new MapStatus(Topology, 0, [], []),
-                FileStanding.InForce
+            ClusterView.Of(
+                new NodeStatus(
+                    default,
+                    default,
+                    default,
+                    default,
+                    default,
+                    default,
+                    default,
+                    null,
+                    null,
+                    true,
+                    default,
+                    default,
+                    [],
+                    book,
+                    [],
+                    [],
+                    [],
+                    [],
+                    0,
+                    null,
+                    null,
+                    new MapStatus(Topology, 0, [], []),
+                    FileStanding.InForce
+                )
             )
         );
 
@@ -150,7 +152,7 @@ internal sealed class DumpFixture : TimeProvider, IEvidenceSink, IDisposable
         return Task.FromResult<string?>(null);
     }
 
-    public IAsyncEnumerable<NodeStatus> WatchAsync(CancellationToken stop) => throw new NotSupportedException();
+    public IAsyncEnumerable<ClusterView> WatchViewAsync(CancellationToken stop) => throw new NotSupportedException();
 
     public async Task<bool> ClaimAsync(IncidentId incident, Attachment attachment, CancellationToken stop) =>
         AttachmentRules.Current(book.Incidents[incident], attachment) is null

@@ -67,9 +67,9 @@ internal sealed class RecordingSink : TimeProvider, IEvidenceSink
         return Task.FromResult<string?>(null);
     }
 
-    public Task<NodeStatus> ReadAsync(CancellationToken stop) => throw new NotSupportedException();
+    public Task<ClusterView> ViewAsync(CancellationToken stop) => throw new NotSupportedException();
 
-    public IAsyncEnumerable<NodeStatus> WatchAsync(CancellationToken stop) => throw new NotSupportedException();
+    public IAsyncEnumerable<ClusterView> WatchViewAsync(CancellationToken stop) => throw new NotSupportedException();
 
     public Task<bool> ClaimAsync(IncidentId incident, Attachment attachment, CancellationToken stop) =>
         throw new NotSupportedException();

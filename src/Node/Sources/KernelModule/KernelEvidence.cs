@@ -8,6 +8,7 @@ namespace ClusterRas.Node.Sources.KernelModule;
 
 /// <summary>Attaches what a kernel sends beside its report: its log, and why it does not wait. Reports and acks never wait for this.</summary>
 internal sealed class KernelEvidence(
+    Func<Task<NodeStatus>> readStatus,
     IEvidenceSink sink,
     KernelLogClassifier classifier,
     PanicReportingTracker tracker,
@@ -74,7 +75,7 @@ internal sealed class KernelEvidence(
         {
             while (spool.ChangedAt is { } changedAt)
             {
-                var status = await sink.ReadAsync(stop).ConfigureAwait(false);
+                var status = await readStatus().WaitAsync(stop).ConfigureAwait(false);
                 var due = TakeDue(status);
                 var isRecent = MonotonicClock.Now - changedAt < 2 * LostAfter;
                 await (

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ClusterRas.Evidence;
+using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
@@ -34,7 +35,15 @@ internal static class KernelModuleRegistration
                 provider.GetRequiredService<PanicReportingTracker>().Status
             )
             .AddSingleton(provider => new PanicLogSpool(provider.GetRequiredService<EvidenceCounters>()))
-            .AddSingleton<KernelEvidence>()
+            .AddSingleton(provider => new KernelEvidence(
+                provider.GetRequiredService<StatusFeed>().ReadSharedAsync,
+                provider.GetRequiredService<IEvidenceSink>(),
+                provider.GetRequiredService<KernelLogClassifier>(),
+                provider.GetRequiredService<PanicReportingTracker>(),
+                provider.GetRequiredService<EvidenceCounters>(),
+                provider.GetRequiredService<FeatureSupervisor>(),
+                provider.GetRequiredService<PanicLogSpool>()
+            ))
             .AddWorker(
                 KernelEvidence.Feature,
                 (provider, stop) => provider.GetRequiredService<KernelEvidence>().RunAsync(stop)

@@ -65,7 +65,7 @@ public sealed class KernelEvidenceTests : IEvidenceSink
         problem.Code.ShouldBe("feature_failed");
     }
 
-    Task<NodeStatus> IEvidenceSink.ReadAsync(CancellationToken stop) => Task.FromResult(site.Status());
+    Task<ClusterView> IEvidenceSink.ViewAsync(CancellationToken stop) => throw new NotSupportedException();
 
     Task<string?> IEvidenceSink.AttachAsync(
         IncidentId incident,
@@ -79,7 +79,8 @@ public sealed class KernelEvidenceTests : IEvidenceSink
         return Task.FromResult<string?>(null);
     }
 
-    IAsyncEnumerable<NodeStatus> IEvidenceSink.WatchAsync(CancellationToken stop) => throw new NotSupportedException();
+    IAsyncEnumerable<ClusterView> IEvidenceSink.WatchViewAsync(CancellationToken stop) =>
+        throw new NotSupportedException();
 
     Task<bool> IEvidenceSink.ClaimAsync(IncidentId incident, Attachment attachment, CancellationToken stop) =>
         throw new NotSupportedException();
@@ -106,6 +107,7 @@ public sealed class KernelEvidenceTests : IEvidenceSink
         var counters = new EvidenceCounters();
         var tracker = new PanicReportingTracker(Known.Node(1), [], () => { });
         var evidence = new KernelEvidence(
+            () => Task.FromResult(site.Status()),
             this,
             KernelLogClassifier.BuiltIn,
             tracker,
