@@ -10,6 +10,7 @@ RUN ./x install --prefix /out
 
 FROM $BASE_IMAGE
 COPY --from=build /out/bin/ /usr/bin/
+COPY --from=build /out/libexec/clusterras/agent/ /usr/libexec/clusterras/agent/
 VOLUME /var/lib/clusterras
 EXPOSE 7400/tcp 7400/udp
 ENTRYPOINT ["rasd"]

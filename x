@@ -208,10 +208,24 @@ build_native() {
 # they cannot be had, its machine code is made ahead and it needs .NET; else it runs as it was built, only slower. What is compiled on
 # the way has a folder of its own: in the build's, each would make the other begin anew, and nothing has changed mostly.
 compile_ahead() {
-    local machine how room=${1:-Node} program=${2:-rasd}
+    local room=${1:-Node} program=${2:-rasd} agent=artifacts/libexec/clusterras/agent/rasd
     local variable=CLUSTERRAS_${program^^}
     [ -z "${!variable:-}" ] || return 0
-    case $(uname -m) in x86_64) machine=x64 ;; aarch64) machine=arm64 ;; *) return 0 ;; esac
+    publish "$room" "$program" || return 0
+    export "$variable=$root/artifacts/$program/$program"
+    [ "$program" = rasd ] || return 0
+    # `rasd agent` executes this file. It must not be left from an older build.
+    rm -f "$agent"
+    [ -z "$without_agent" ] && publish Agent rasd-agent || return 0
+    mkdir -p "${agent%/*}"
+    ln -sr artifacts/rasd-agent/rasd-agent "$agent"
+}
+without_agent=''
+
+# publish PROJECT PROGRAM: into artifacts/PROGRAM; fails if it cannot be compiled ahead in either way.
+publish() {
+    local machine how room=$1 program=$2 status=1
+    case $(uname -m) in x86_64) machine=x64 ;; aarch64) machine=arm64 ;; *) return 1 ;; esac
     [ -e "/usr/lib/$(uname -m)-linux-gnu/libsqlite3.a" ] || apt_install "libsqlite3.a is missing" libsqlite3-dev
     lock
     : >"artifacts/ahead-$program.log"
@@ -220,7 +234,7 @@ compile_ahead() {
         # shellcheck disable=SC2086 # two arguments
         if run 1200 "${unprofiled[@]}" "$DOTNET" publish "src/$room" -c Release -r "linux-$machine" -p:$how \
             "-p:ArtifactsPath=$root/artifacts/ahead" -o "artifacts/$program" -nologo -v q -tl:off -nodeReuse:false >>"artifacts/ahead-$program.log" 2>&1; then
-            export "$variable=$root/artifacts/$program/$program"
+            status=0
             break
         fi
         say "$program could not be built with ${how%%=*}; using a slower build (see artifacts/ahead-$program.log)"
@@ -228,11 +242,12 @@ compile_ahead() {
     # A machine may lack the tools; but code that cannot be compiled ahead is our fault.
     ! grep 'error IL[0-9]' "artifacts/ahead-$program.log" || fault "$program is not NativeAOT-compatible"
     unlock
+    return "$status"
 }
 
 compile_programs() { compile_ahead && compile_ahead Ctl rasctl; }
 
-# Builds only what the guest tests run: their driver, rasctl and the NativeAOT rasd.
+# Builds only what the guest tests run: their driver, rasctl and the NativeAOT rasd with its agent.
 build_e2e() {
     find_sqlite
     run 900 tests/e2e/prepare tools && build ClusterRas.E2e ClusterRas.Ctl && compile_ahead
@@ -533,6 +548,7 @@ case $verb in
         [[ $1 != install && $1 != kdump ]] || { find_dotnet; compile_ahead Ctl rasctl; }
         build_e2e && exec tests/e2e/run "$@" ;;
     demo)
+        without_agent=1
         if [[ " $* " == *" --kernel "* ]]; then
             build_kernel_demo && exec demo/run "$@"
             exit
@@ -542,6 +558,7 @@ case $verb in
         [ -n "${CLUSTERRAS_RASD:-}" ] || build ClusterRas.Node || exit
         exec demo/run "$@" ;;
     chaos)
+        without_agent=1
         find_sqlite
         build && compile_ahead && exec tests/chaos/run "$@" ;;
     containers)

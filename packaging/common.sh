@@ -62,11 +62,12 @@ prepare_link() {
     link_options+=("-p:SqliteArchive=$archive" "-p:SysRoot=$sysroot")
 }
 
-# native_program NAME PROJECT: prints the path of its NativeAOT build.
+# native_program NAME PROJECT: prints the path of its NativeAOT build. A prebuilt rasd brings its own agent.
 native_program() {
-    local name=${1//-/_} variable file
+    local name=${1%-agent} variable file
     variable=CLUSTERRAS_${name^^}
     file=${!variable:-}
+    [[ -z $file || $1 != rasd-agent ]] || file=$(agent_of "$file")
     if [[ -z $file ]]; then
         file=$root/artifacts/$runtime/$1/$1
         require cc build-essential
@@ -89,10 +90,13 @@ find_programs() {
     local file reported
     rasd=$(native_program rasd Node)
     rasctl=$(native_program rasctl Ctl)
-    # Without this program rasd is the agent itself, so a prebuilt rasd needs no compiler.
-    agent=''
-    [[ -n ${CLUSTERRAS_RASD-} && -z ${CLUSTERRAS_RASD_AGENT-} ]] || agent=$(native_program rasd-agent Agent.Program)
-    for file in "$rasd" "$rasctl"; do
+    agent=$(native_program rasd-agent Agent)
+    if [[ -z ${CLUSTERRAS_RASD-} ]]; then
+        file=$(agent_of "$rasd")
+        mkdir -p "${file%/*}"
+        ln -sfr "$agent" "$file"
+    fi
+    for file in "$rasd" "$rasctl" "$agent"; do
         reported=$("${emulator[@]}" "$file" --version)
         [[ $reported == *"$version"* ]] || echo "$me: warning: this checkout is $version, but $file is $reported" >&2
     done
@@ -123,7 +127,7 @@ stage_programs() {
     local share=$1/share
     install -D "$rasd" "$1/bin/rasd"
     install -D "$rasctl" "$1/bin/rasctl"
-    [[ -z $agent ]] || install -D "$agent" "$1/libexec/clusterras/agent/rasd"
+    install -D "$agent" "$1/libexec/clusterras/agent/rasd"
     mkdir -p "$1/sbin"
     ln -s ../bin/rasctl "$1/sbin/fence_clusterras"
     # Not in bin, where sysSentry owns this name.

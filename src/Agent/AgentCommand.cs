@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 
 namespace ClusterRas.Node.AgentMode;
 
@@ -8,21 +7,14 @@ internal static class AgentCommand
 {
     public static Command Create()
     {
-        var command = new Command(
-            "agent",
-            "Run as an agent: report to the cluster's servers, without a ledger or a vote."
-        );
+        var command = new Command("agent", NodeCommandLine.AgentDescription);
         var commandLine = new NodeCommandLine(command, isAgent: true);
         var check = new Option<bool>("--check") { Description = "Check the options, and exit." };
         command.Add(check);
         command.SetAction(async parsed =>
         {
-            var problems = parsed
-                .RootCommandResult.Children.OfType<OptionResult>()
-                .Where(given => !given.Implicit)
-                .Select(given => $"{given.Option.Name} comes before \"agent\"; expected rasd agent [options]")
-                .ToList();
-            if (problems.Count == 0 && AgentOptions.Read(commandLine.Read(parsed), problems) is { } options)
+            List<string> problems = [];
+            if (AgentOptions.Read(commandLine.Read(parsed), problems) is { } options)
             {
                 return parsed.GetValue(check) ? 0 : await AgentDaemon.RunAsync(options).ConfigureAwait(false);
             }

@@ -1,11 +1,10 @@
 using System.CommandLine;
 using ClusterRas.Master;
 using ClusterRas.Node;
-using ClusterRas.Node.AgentMode;
 
 if (args is ["agent", ..])
 {
-    AgentProgram.TryExec(args);
+    return AgentProgram.Run(args);
 }
 
 var root = new RootCommand(
@@ -20,7 +19,7 @@ var restore = new Option<string?>("--restore")
 var check = new Option<bool>("--check") { Description = "Check the options and the topology, and exit." };
 root.Add(restore);
 root.Add(check);
-root.Add(AgentCommand.Create());
+root.Add(AgentProgram.Describe());
 root.SetAction(async parsed =>
 {
     var (options, problems) = NodeOptionsReader.Read(commandLine.Read(parsed), parsed.GetValue(check));

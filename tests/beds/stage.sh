@@ -9,6 +9,9 @@ refuse() {
     exit 2
 }
 
+# agent_of RASD: prints where that rasd looks for the agent's program.
+agent_of() { realpath -ms "$(dirname "$(realpath -m "$1")")/../libexec/clusterras/agent/rasd"; }
+
 # The programs look for the runtime in the usual places; an SDK in a home folder is only known by its command.
 find_runtime() {
     local dotnet

@@ -181,6 +181,36 @@ public sealed class AgentModeTests
             .ShouldContain("--verbose comes before");
     }
 
+    [Fact]
+    public async Task Help_ListsTheAgent_AndItsOptions()
+    {
+        (await Rasd.RunAsync("--help")).Said.ShouldContain(line => line.Contains("rasd agent [options]"));
+        (await Rasd.RunAsync("agent", "--help")).Said.ShouldContain(line => line.Contains("--token-file"));
+    }
+
+    [Fact]
+    public async Task RasdWithoutTheAgentsProgram_SaysWhereItBelongs()
+    {
+        var folder = Directory.CreateTempSubdirectory();
+        var bin = folder.CreateSubdirectory("bin").FullName;
+        var files = File.Exists(Programs.Rasd + ".dll")
+            ? Directory.GetFiles(Path.GetDirectoryName(Programs.Rasd)!)
+            : [Programs.Rasd];
+
+        // The shell copies: a child of this process could inherit a file that is open for writing.
+        var result = await Processes.ProcessRunner.RunAsync(
+            new("/bin/sh", ["-c", "cp \"$@\" \"$0\" && exec \"$0/rasd\" agent --check", bin, .. files]),
+            TimeSpan.FromMinutes(1),
+            TestContext.Current.CancellationToken
+        );
+        folder.Delete(recursive: true);
+
+        result.ExitCode.ShouldBe(2);
+        result.Error.ShouldContain(
+            $"{folder.FullName}/libexec/clusterras/agent/rasd: No such file or directory; install"
+        );
+    }
+
     private static RealCluster NewCluster(int servers, int rails) =>
         new(servers, rails, tuning: new Tuning([new(ClusterOption.AgentPort, Ports.Next())]));
 

@@ -36,8 +36,7 @@ public partial class HouseTests
         ["Ctl"] = 4,
         ["Local"] = 4,
         ["Agent"] = 5,
-        ["Agent.Program"] = 6,
-        ["Node"] = 6,
+        ["Node"] = 5,
     };
 
     [Fact]

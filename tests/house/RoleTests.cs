@@ -8,7 +8,6 @@ public class RoleTests
     [Theory]
     [InlineData("Local")]
     [InlineData("Agent")]
-    [InlineData("Agent.Program")]
     public void Project_ReachesNeitherServerNorConsoleNorLedger(string name)
     {
         var reached = Reachable(name);

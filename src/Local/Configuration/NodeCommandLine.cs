@@ -8,6 +8,9 @@ namespace ClusterRas.Node;
 /// <summary>The flags of <c>rasd</c> and their help, generated from <see cref="NodeOption.All"/> or <see cref="AgentFile.Options"/>.</summary>
 internal sealed class NodeCommandLine
 {
+    public const string AgentDescription =
+        "Run as an agent: report to the cluster's servers, without a ledger or a vote.";
+
     private readonly Dictionary<string, Option> flags = [];
     private readonly Option<string?> config = new("--config") { HelpName = "FILE" };
     private readonly bool isAgent;

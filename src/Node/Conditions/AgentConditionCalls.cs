@@ -7,7 +7,7 @@ using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Conditions;
 
-/// <summary>The servers' side of <see cref="AgentConditionSink"/>.</summary>
+/// <summary>The servers' side of <c>AgentConditionSink</c>.</summary>
 internal sealed class AgentConditionCalls(CurrentMap map, StatusFeed feed, ConditionWriter writer) : IDisposable
 {
     private readonly ConcurrencyLimiter calls = AgentCall.Limiter(running: 16, waiting: 256);

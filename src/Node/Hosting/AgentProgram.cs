@@ -1,22 +1,46 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Runtime.InteropServices;
 
 namespace ClusterRas.Node;
 
-/// <summary>The agent linked without the server, which the packages install beside rasd.</summary>
+/// <summary><c>rasd agent</c>, which is a program of its own: the server's code would double an agent's resident memory.</summary>
 internal static partial class AgentProgram
 {
     // It is also called rasd, so that the process keeps its name.
     private const string RelativePath = "../libexec/clusterras/agent/rasd";
 
-    /// <summary>Replaces this process. If that program is missing or cannot run, this returns, and rasd is the agent itself.</summary>
-    public static void TryExec(string[] arguments)
+    /// <summary>Replaces this process with the agent.</summary>
+    /// <returns>The exit code, if that fails.</returns>
+    public static int Run(string[] arguments)
     {
-        if (Environment.ProcessPath is { } own)
-        {
-            _ = Exec(Path.Join(Path.GetDirectoryName(own), RelativePath), [own, .. arguments, null]);
-        }
+        var path = Path.GetFullPath(RelativePath, AppContext.BaseDirectory);
+        _ = Exec(path, [Environment.ProcessPath, .. arguments, null]);
+        var reason = Marshal.GetLastPInvokeErrorMessage();
+        System.Console.Error.WriteLine(
+            $"rasd: cannot run the agent's program {path}: {reason}; install the whole package, or copy libexec/clusterras/agent with rasd"
+        );
+        return 2;
     }
 
-    [LibraryImport("libc", EntryPoint = "execv", StringMarshalling = StringMarshalling.Utf8)]
+    /// <summary>For the help. It runs only if "agent" is not the first argument.</summary>
+    public static Command Describe()
+    {
+        var command = new Command("agent", NodeCommandLine.AgentDescription) { TreatUnmatchedTokensAsErrors = false };
+        command.SetAction(parsed =>
+        {
+            foreach (var given in parsed.RootCommandResult.Children.OfType<OptionResult>().Where(one => !one.Implicit))
+            {
+                System.Console.Error.WriteLine(
+                    $"rasd: {given.Option.Name} comes before \"agent\"; expected rasd agent [options]"
+                );
+            }
+
+            return 2;
+        });
+        return command;
+    }
+
+    [LibraryImport("libc", EntryPoint = "execv", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Exec(string path, string?[] arguments);
 }

@@ -62,6 +62,7 @@ internal sealed record GuestSpec(string Kernel = "6.1", string Nic = "virtio-net
             Kernel,
             .. IsArm64 ? ["package:qemu-system-arm"] : Array.Empty<string>(),
             .. Systemd ? [Disk] : Array.Empty<string>(),
+            .. Diskless ? ["agent:program"] : Array.Empty<string>(),
             .. Drivers.Select(name => $"driver:{name}"),
             .. HostPackages.Select(name => $"package:{name}"),
             .. NeedsKubernetes ? ["tool:kubernetes"] : Array.Empty<string>(),
