@@ -125,6 +125,20 @@ public sealed class TextPackTests : IDisposable
     }
 
     [Fact]
+    public void PackWithADamagedIndex_IsShown_AndExpires()
+    {
+        File.WriteAllText(Path.Combine(directory, "pack-" + new string('0', 64)), "not a pack");
+        var store = new TextStore(directory);
+
+        store.Has(Digests[0]).ShouldBeFalse();
+        store.Unreadable.ShouldBe($"{OnlyFile}: it is damaged");
+        store.Expire(Digests.ToHashSet(), Later);
+
+        store.Unreadable.ShouldBeNull();
+        Directory.GetFiles(directory).ShouldBeEmpty();
+    }
+
+    [Fact]
     public void PackThatBecomesUnreadable_IsShown_AndKept()
     {
         var store = new TextStore(directory);

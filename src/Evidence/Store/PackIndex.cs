@@ -157,9 +157,21 @@ internal sealed class PackIndex(string directory, Action<string> warn)
 
         // The texts of an unreadable pack count as missing, and are fetched from a peer.
         var added = present.Where(pack => IsPack(pack) && !packs.Contains(pack));
-        Show([.. added.Select(pack => Try(pack, () => Add(pack, TextPack.ReadIndex(pack)))).OfType<string>()]);
+        Show([.. added.Select(pack => Try(pack, () => Index(pack))).OfType<string>()]);
 
         static bool IsPack(string path) => TextStore.IsDigest(Path.GetFileName(path)[TextPack.Prefix.Length..]);
+    }
+
+    private void Index(string pack)
+    {
+        var places = TextPack.ReadIndex(pack);
+
+        // A damaged pack is listed too, so that it expires.
+        Add(pack, places);
+        if (places.Count == 0)
+        {
+            throw new IOException("it is damaged");
+        }
     }
 
     private void Show(string[] current)
