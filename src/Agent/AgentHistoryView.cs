@@ -33,7 +33,6 @@ internal static class AgentHistoryView
         );
         var book = IncidentBook.Empty with
         {
-            FeatureLevel = (int)history.FeatureLevel,
             Lives = IncidentBook.Empty.Lives.Add(session.Node, lives),
             Incidents = history
                 .Outages.Select(outage => IncidentOf(outage, session.Node))

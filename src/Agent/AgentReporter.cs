@@ -24,9 +24,6 @@ internal sealed class AgentReporter(
         TaskCompletionSource<bool>
     > waiting = [];
 
-    /// <summary>A cluster that takes agents knows every origin.</summary>
-    public Task<ReportDoor> OriginAsync(ReportDoor source, CancellationToken stop) => Task.FromResult(source);
-
     /// <summary>True also for a report without a window that the servers refuse, which must not be submitted again.</summary>
     public async Task<bool> ReportAsync(HostReport report, CancellationToken stop) =>
         await SubmitAsync(report, stop).ConfigureAwait(false) is { Acked: true };

@@ -5,7 +5,7 @@ namespace ClusterRas.Protocol;
 /// <summary>One entry of the replicated log. It is the same bytes on every disk.</summary>
 public sealed record Entry(LogIndex Index, Term Term, EntryPayload Payload)
 {
-    /// <summary>The master's wall clock at the append, for display only; null below <see cref="FeatureLevels.EntryTimes"/>.</summary>
+    /// <summary>The master's wall clock at the append, for display only; null in the logs of release 0.1.0, or without a clock.</summary>
     public long? UnixMs { get; init; }
 }
 
@@ -54,17 +54,17 @@ public abstract record EntryPayload
         EquatableArray<HandlerDeclaration> Handlers
     ) : EntryPayload
     {
-        /// <summary>The boot is over, so this entry also closes the incident (F6). From <see cref="FeatureLevels.Safeguards"/>.</summary>
+        /// <summary>The boot is over, so this entry also closes the incident (F6).</summary>
         public bool IsFoundAtBoot { get; init; }
 
-        /// <summary>Its automatic actions wait for a <see cref="HoldDecided"/>. From <see cref="FeatureLevels.Safeguards"/>.</summary>
+        /// <summary>Its automatic actions wait for a <see cref="HoldDecided"/>.</summary>
         public bool AwaitsHoldDecision { get; init; }
 
         /// <summary>The condition that it sets, if its kind is <see cref="EventKind.Condition"/>.</summary>
         public Condition? Condition { get; init; }
     }
 
-    /// <summary>The automatic actions of these incidents are held, or may start. From <see cref="FeatureLevels.Safeguards"/>.</summary>
+    /// <summary>The automatic actions of these incidents are held, or may start.</summary>
     /// <param name="Warrant">The operator who released them; null: the master decided.</param>
     public sealed record HoldDecided(EquatableArray<IncidentId> Incidents, bool IsHeld, Warrant? Warrant) : EntryPayload
     {
@@ -109,7 +109,7 @@ public abstract record EntryPayload
     /// <param name="By">Who said so, for the audit; empty: the protocol.</param>
     public sealed record Closed(IncidentId Incident, CloseReason Reason, string By) : EntryPayload
     {
-        /// <summary>The operator's reason, for the audit log. Needs <see cref="FeatureLevels.Inventory"/>.</summary>
+        /// <summary>The operator's reason, for the audit log.</summary>
         public string Why { get; init; } = "";
     }
 
@@ -212,7 +212,7 @@ public abstract record EntryPayload
         Warrant Warrant
     ) : EntryPayload
     {
-        /// <summary>Further nodes, ascending and above <see cref="Node"/>. Needs <see cref="FeatureLevels.Agents"/>.</summary>
+        /// <summary>Further nodes, ascending and above <see cref="Node"/>.</summary>
         public EquatableArray<NodeId> MoreNodes { get; init; }
 
         /// <summary>The nodes that it names, ascending; empty: it covers every node.</summary>
@@ -233,28 +233,28 @@ public abstract record EntryPayload
     /// <summary>Every node supports this feature level; once this is committed, its formats may be written.</summary>
     public sealed record FeatureLevelRaised(int Level) : EntryPayload;
 
-    /// <summary>Evidence is added to an incident, open or closed. From <see cref="FeatureLevels.Attachments"/>.</summary>
+    /// <summary>Evidence is added to an incident, open or closed.</summary>
     /// <param name="Replaces">The entry of the current version, or zero. The master checks it, so a late copy cannot undo an update.</param>
     public sealed record Attached(IncidentId Incident, Attachment Attachment, LogIndex Replaces) : EntryPayload;
 
-    /// <summary>An action on a node, for the audit only. From <see cref="FeatureLevels.Attachments"/>.</summary>
+    /// <summary>An action on a node, for the audit only.</summary>
     public sealed record Audited(string Action, NodeId Node, string Detail, Warrant Warrant) : EntryPayload
     {
-        /// <summary>Further nodes. Needs <see cref="FeatureLevels.Conditions"/>.</summary>
+        /// <summary>Further nodes.</summary>
         public EquatableArray<NodeId> MoreNodes { get; init; }
     }
 
-    /// <summary>These certificates and tokens are refused by every node. From <see cref="FeatureLevels.Safeguards"/>.</summary>
+    /// <summary>These certificates and tokens are refused by every node.</summary>
     public sealed record Revoked(EquatableArray<string> Serials) : EntryPayload;
 
-    /// <summary>What a node runs in a boot; it replaces an earlier description. From <see cref="FeatureLevels.Safeguards"/>.</summary>
+    /// <summary>What a node runs in a boot; it replaces an earlier description.</summary>
     public sealed record BootDescribed(NodeId Node, BootId Boot, BootDetails Details, long UptimeMs) : EntryPayload;
 
-    /// <summary>A node's BMC or console was tested. From <see cref="FeatureLevels.Inventory"/>.</summary>
+    /// <summary>A node's BMC or console was tested.</summary>
     /// <param name="Replaces">The entry of the current proof, or zero. The master checks it, so a late copy cannot undo a change.</param>
     public sealed record AccessChecked(NodeId Node, AccessProof Proof, LogIndex Replaces) : EntryPayload;
 
-    /// <summary>An agent is new, or has new addresses. From <see cref="FeatureLevels.Agents"/>, like the next three.</summary>
+    /// <summary>An agent is new, or has new addresses.</summary>
     /// <param name="Token">The serial of its join token.</param>
     public sealed record AgentRegistered(NodeId Node, string Name, EquatableArray<HostPort> Addresses, string Token)
         : EntryPayload
@@ -281,11 +281,11 @@ public abstract record EntryPayload
         /// <summary>What that token allows.</summary>
         public AgentTerms Terms { get; init; }
 
-        /// <summary>An operator lets this refused machine in at its next attempt. Needs <see cref="FeatureLevels.Inventory"/>.</summary>
+        /// <summary>An operator lets this refused machine in at its next attempt.</summary>
         public bool IsApproved { get; init; }
     }
 
-    /// <summary>A machine asks to join and is refused. From <see cref="FeatureLevels.Inventory"/>.</summary>
+    /// <summary>A machine asks to join and is refused.</summary>
     /// <param name="SinceUnixMs">When this name was first refused from this address; 0: not known.</param>
     public sealed record JoinRefused(AgentJoinRequested Request, JoinRefusal Refusal, long SinceUnixMs) : EntryPayload
     {
@@ -296,7 +296,7 @@ public abstract record EntryPayload
     /// <summary>These agents are no longer monitored, and their names are free.</summary>
     public sealed record AgentsRemoved(EquatableArray<NodeId> Nodes, Warrant Warrant) : EntryPayload
     {
-        /// <summary>The master removed them, so it is not in the audit log. Needs <see cref="FeatureLevels.Inventory"/>.</summary>
+        /// <summary>The master removed them, so it is not in the audit log.</summary>
         public bool IsExpiry { get; init; }
     }
 
@@ -305,7 +305,7 @@ public abstract record EntryPayload
     public sealed record NodesLabelled(EquatableArray<NodeId> Nodes, EquatableArray<NodeLabel> Labels, Warrant Warrant)
         : EntryPayload;
 
-    /// <summary>These agents are expected, and have not joined yet. From <see cref="FeatureLevels.Inventory"/>.</summary>
+    /// <summary>These agents are expected, and have not joined yet.</summary>
     /// <param name="First">The id of the first; the others follow. Zero in a request for new nodes, since the master assigns the ids. Those of expected agents correct their addresses.</param>
     public sealed record NodesDeclared(NodeId First, EquatableArray<DeclaredNode> Nodes, Warrant Warrant) : EntryPayload
     {
@@ -320,7 +320,7 @@ public abstract record EntryPayload
             Enumerable.Range(First.Value, Nodes.Count).Select(static id => new NodeId(id));
     }
 
-    /// <summary>A condition has a new count or reason, or is cleared. From <see cref="FeatureLevels.Conditions"/>.</summary>
+    /// <summary>A condition has a new count or reason, or is cleared.</summary>
     /// <param name="Condition">Whole, so that a snapshot needs only the latest change.</param>
     /// <param name="By">The operator who cleared it; empty: none did.</param>
     public sealed record ConditionChanged(IncidentId Incident, Condition Condition, bool IsCleared, string By)

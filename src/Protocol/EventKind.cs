@@ -27,7 +27,7 @@ public enum EventKind
     /// <summary>A UnifiedBus port went up or down. Alarm 1016.</summary>
     LinkChange = 7,
 
-    /// <summary>A <see cref="Protocol.Condition"/> was set. From <see cref="FeatureLevels.Conditions"/>; never reported.</summary>
+    /// <summary>A <see cref="Protocol.Condition"/> was set. Never reported.</summary>
     Condition = 8,
 }
 

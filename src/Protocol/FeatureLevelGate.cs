@@ -38,19 +38,12 @@ internal sealed class FeatureLevelGate(NodeIdentity self, MapInForce map, Backen
     /// <param name="appended">The state including uncommitted entries.</param>
     public void RaiseIfSupported(IncidentBook appended)
     {
-        // An uncommitted topology change may add a node.
-        if (
-            !backend.Log.IsReady
-            || appended.FeatureLevel >= self.SupportedFeatureLevel
-            || appended.Map.Version != map.Version
-        )
+        if (!backend.Log.IsLeader || appended.FeatureLevel >= self.SupportedFeatureLevel)
         {
             return;
         }
 
-        // A node that is down can only join with a release that reads the topology.
-        var least = FeatureLevels.NeededBy(map.Topology.Tuning);
-        var common = Status().Nodes.Min(node => node.Level ?? least);
+        var common = CommonLevel(appended);
         if (common > appended.FeatureLevel)
         {
             backend.Log.Propose(new EntryPayload.FeatureLevelRaised(common));
@@ -58,10 +51,32 @@ internal sealed class FeatureLevelGate(NodeIdentity self, MapInForce map, Backen
     }
 
     /// <summary>Why a peer cannot join a cluster at this level; null: it can.</summary>
-    public string? RefusalOf(Message.Hello hello, int level) =>
-        hello.SupportedFeatureLevel < level
-            ? $"the cluster is at feature level {level}, but {map.Name(hello.Node)} supports only level {hello.SupportedFeatureLevel}: upgrade rasd on that node"
+    public string? RefusalOf(Message.Hello hello, int level)
+    {
+        var (name, supported) = (map.Name(hello.Node), hello.SupportedFeatureLevel);
+        if (supported < FeatureLevels.LastRelease)
+        {
+            return $"{name} runs a release before 0.4.0, which cannot share a cluster with this one: stop all servers and upgrade them together";
+        }
+
+        return supported < level
+            ? $"the cluster is at feature level {level}, but {name} supports only level {supported}: upgrade rasd on that node"
             : null;
+    }
+
+    private int CommonLevel(IncidentBook appended)
+    {
+        // No node has joined a new cluster yet, so an absent one has no older release to return with.
+        if (appended is { FeatureLevel: FeatureLevels.Initial, Lives.Count: 0 })
+        {
+            return Status().Nodes.Min(node => node.Level ?? peers.LevelOf(node.Node) ?? self.SupportedFeatureLevel);
+        }
+
+        // An uncommitted topology change may add a node.
+        return backend.Log.IsReady && appended.Map.Version == map.Version
+            ? Status().Nodes.Min(static node => node.Level ?? FeatureLevels.LastRelease)
+            : FeatureLevels.LastRelease;
+    }
 
     // A peer that is not connected may have been rolled back since its hello.
     private int? Advertised(NodeId node) => peers.IsLinked(node) && peers.IsHeard(node) ? peers.LevelOf(node) : null;

@@ -43,7 +43,7 @@ public abstract record Message
         public Rhythm Rhythm { get; init; }
 
         /// <summary>The highest feature level that the sender supports.</summary>
-        public int SupportedFeatureLevel { get; init; } = FeatureLevels.Initial;
+        public int SupportedFeatureLevel { get; init; } = FeatureLevels.Supported;
 
         /// <summary>Whether the sender is willing to vote.</summary>
         public VotePreference VotePreference { get; init; }
@@ -157,7 +157,7 @@ public abstract record Message
         public TimeSpan Held { get; init; }
     }
 
-    /// <summary>A server tells the master which agents it misses. From <see cref="FeatureLevels.Agents"/>.</summary>
+    /// <summary>A server tells the master which agents it misses.</summary>
     public sealed record AgentsObserved(AgentObservation Seen) : Message
     {
         /// <summary>By the sender's clock. The codec adds the time since then to <see cref="Held"/>.</summary>
@@ -170,7 +170,7 @@ public abstract record Message
     /// <summary>A wish of an operator or program, on its way to the master. Repeated by the asker, so it must be idempotent.</summary>
     public sealed record Asking(ulong Nonce, EntryPayload Wish) : Message
     {
-        /// <summary>Of the master that is meant: in another term nobody looks at it; 0: not said, by an older version.</summary>
+        /// <summary>Of the master that is meant: in another term nobody looks at it.</summary>
         public Term Term { get; init; }
 
         /// <summary>How many revocations the sender had committed when it admitted the request.</summary>
@@ -180,7 +180,7 @@ public abstract record Message
     /// <summary>The master's word on a wish: empty text means it is committed.</summary>
     public sealed record Granting(ulong Nonce, string Refusal) : Message
     {
-        /// <summary>In which it was judged; 0: not said, by an older version.</summary>
+        /// <summary>In which it was judged.</summary>
         public Term Term { get; init; }
     }
 
@@ -192,7 +192,7 @@ public abstract record Message
     /// <summary>A handler's answer, on its way to the master.</summary>
     public sealed record HandlerAnswer(IncidentId Incident, HandlerResult Result) : Message
     {
-        /// <summary>Of the call that it answers: each master makes its own; 0: not said, by an older version.</summary>
+        /// <summary>Of the call that it answers: each master makes its own; 0: it has no call.</summary>
         public Term Term { get; init; }
     }
 

@@ -13,12 +13,15 @@ public sealed partial class NodeMachine
     private readonly CallsHere calls = new();
     private Instant? incidentOpenedAt;
 
-    long? ILogListener.EntryTime() =>
-        Book.FeatureLevel >= FeatureLevels.EntryTimes ? entryClock.UnixMs(outlet.Now) : null;
+    long? ILogListener.EntryTime() => entryClock.UnixMs(outlet.Now);
 
     void ILogListener.OnAppended(Entry entry) => master.OnAppended(entry);
 
-    void ILogListener.OnLeadership(bool leads) => master.OnLeadership(leads);
+    void ILogListener.OnLeadership(bool leads)
+    {
+        master.OnLeadership(leads);
+        features.RaiseIfSupported(state.Appended);
+    }
 
     void ILogListener.OnCommitted(EquatableArray<Entry> entries)
     {
@@ -27,10 +30,7 @@ public sealed partial class NodeMachine
         {
             var before = Book;
             dropped.AddRange(RetentionRule.DroppedBy(entry, before, options.ClosedIncidentsMax));
-            state.Committed = Book.Apply(
-                entryClock.WithEstimate(entry, raft.Term, raft.IsLeader, outlet.Now),
-                outlet.Now
-            );
+            state.Committed = Book.Apply(entry, outlet.Now);
             outlet.Note(new Fact.EntryCommitted(entry));
             foreach (var over in Book.ClosedBy(entry, before))
             {

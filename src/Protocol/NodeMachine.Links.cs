@@ -300,7 +300,6 @@ public sealed partial class NodeMachine
                 backend.OnMessage(from, message);
                 if (append.Term == raft.Term)
                 {
-                    entryClock.NoteMasterCommit(append.CommitIndex, outlet.Now - append.Held);
                     copyLag.NoteMasterCommit(append.CommitIndex, raft.CommitIndex, outlet.Now);
                 }
 

@@ -63,7 +63,7 @@ public sealed partial class NodeMachine
             expiry.Review();
         }
 
-        if (raft.Leader is { } leader && leader != self && Book.FeatureLevel >= FeatureLevels.Agents)
+        if (raft.Leader is { } leader && leader != self)
         {
             // An observation that waited in this node's queue is as old as one that waited in the network.
             if (outlet.Now - observed.At < PauseTold)

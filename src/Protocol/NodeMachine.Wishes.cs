@@ -68,11 +68,6 @@ public sealed partial class NodeMachine
             return $"the master of term {pending.OnlyIn} has stepped down";
         }
 
-        if (Book.FeatureLevel < FeatureLevels.Conditions && FeatureLevels.NeedsConditions(pending.Wish))
-        {
-            return FeatureLevels.Refusal(FeatureLevels.Conditions);
-        }
-
         if (raft.IsReady)
         {
             pending.AskedIn = raft.Term;
@@ -111,7 +106,7 @@ public sealed partial class NodeMachine
     {
         // A node that is not ready says nothing: the asker repeats, and by then it may be, or know who is.
         // And a copy for another term may be one of a wish that was refused there.
-        if (!raft.IsReady || (asking.Term != raft.Term && asking.Term != default))
+        if (!raft.IsReady || asking.Term != raft.Term)
         {
             return;
         }
@@ -133,10 +128,7 @@ public sealed partial class NodeMachine
         // A master that was asked since may do what an earlier one has refused; and one that was followed may not know what there is to take back.
         if (
             wishes.TryGetValue(granting.Nonce, out var pending)
-            && (
-                granting.Term == default
-                || granting.Term == (granting.Refusal.Length == 0 ? raft.Term : pending.AskedIn)
-            )
+            && granting.Term == (granting.Refusal.Length == 0 ? raft.Term : pending.AskedIn)
         )
         {
             Grant(granting.Nonce, granting.Refusal);

@@ -12,7 +12,7 @@ public sealed record NodeIdentity(NodeId Node, Life Life, ulong Seed)
     public string Version { get; init; } = "";
 
     /// <summary>The highest feature level that this node advertises and, as master, raises the cluster to.</summary>
-    public int SupportedFeatureLevel { get; init; } = FeatureLevels.Initial;
+    public int SupportedFeatureLevel { get; init; } = FeatureLevels.Supported;
 
     /// <summary>The election and the log are in an external store (etcd), not in the embedded Raft.</summary>
     public bool UsesStore { get; init; }

@@ -105,6 +105,13 @@ public sealed record NodeStatus(
     /// <summary>The handlers that have calls waiting for a slot, and how many. Only the master knows.</summary>
     public EquatableArray<(string Handler, int Calls)> QueuedCalls { get; init; } = [];
 
+    /// <summary>There is a master, and its log has this boot of this node.</summary>
+    /// <remarks>A master of release 0.4.0 refuses facts about a boot while an absent member keeps its level low.</remarks>
+    public bool IsBootRegistered =>
+        Master is not null
+        && Book.FeatureLevel >= FeatureLevels.LastRelease
+        && Book.Lives.GetValueOrDefault(Node)?.Current.Boot == Life.Boot;
+
     /// <summary>Which feature levels the nodes support.</summary>
     public FeatureLevelStatus Features { get; init; } = new(FeatureLevels.Initial, []);
 

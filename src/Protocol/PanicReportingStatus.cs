@@ -6,7 +6,7 @@ namespace ClusterRas.Protocol;
 /// <summary>Whether a node's kernel module would report a panic, and if not, why.</summary>
 public enum PanicReportingState
 {
-    /// <summary>No heartbeat has carried a state: the node is down or runs an older release.</summary>
+    /// <summary>No heartbeat has carried a state: the node is down.</summary>
     Unknown = 0,
 
     /// <summary>The kernel reports on every rail and waits for the ack.</summary>

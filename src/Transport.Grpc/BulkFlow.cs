@@ -3,15 +3,12 @@ using System.Threading.Channels;
 namespace ClusterRas.Transport.Grpc;
 
 /// <summary>Whether bulk is under way on one connection, and whether it moves. Its pump, its reader and who would replace it share this.</summary>
-/// <param name="hasReceipts">Both ends answer each piece; an earlier version does not.</param>
-internal sealed class BulkFlow(bool hasReceipts)
+internal sealed class BulkFlow
 {
     private readonly Channel<bool> receipts = Channel.CreateBounded<bool>(1);
     private long moves;
     private volatile bool isSending;
     private volatile bool isReceiving;
-
-    public bool HasReceipts => hasReceipts;
 
     /// <summary>A transfer of this end has begun, and is not over.</summary>
     public bool IsSending

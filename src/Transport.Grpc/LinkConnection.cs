@@ -31,7 +31,7 @@ internal abstract class LinkConnection(bool isDialled, LinkOpening peers, IAsync
 
     public ulong Number { get; } = peers.Connection;
 
-    public BulkFlow Bulk { get; } = new(peers.KnowsReceipts);
+    public BulkFlow Bulk { get; } = new();
 
     /// <summary>Nothing more is written to it.</summary>
     public bool IsOver => isOver;
@@ -196,7 +196,7 @@ internal abstract class LinkConnection(bool isDialled, LinkOpening peers, IAsync
         var assembly = new BulkAssembly();
         while (await NextAsync(reader, isFrames: false, stop).ConfigureAwait(false))
         {
-            if (reader.Current.ContentCase == BulkChunk.ContentOneofCase.Receipt && Bulk.HasReceipts)
+            if (reader.Current.ContentCase == BulkChunk.ContentOneofCase.Receipt)
             {
                 Bulk.NoteReceipt();
                 continue;
@@ -210,10 +210,7 @@ internal abstract class LinkConnection(bool isDialled, LinkOpening peers, IAsync
 
             assembly.Add(reader.Current.Piece, out var whole, out var refusal);
             Bulk.NotePiece(isMore: whole is null && refusal is null);
-            if (Bulk.HasReceipts)
-            {
-                await WriteBulkAsync(new BulkChunk { Receipt = new BulkReceipt() }).ConfigureAwait(false);
-            }
+            await WriteBulkAsync(new BulkChunk { Receipt = new BulkReceipt() }).ConfigureAwait(false);
 
             if (whole is { } bytes)
             {

@@ -77,10 +77,10 @@ internal sealed class LinkPump(GrpcLink link, LinkSession session)
     private async ValueTask<bool> WriteAsync(LinkConnection connection, ReadOnlyMemory<byte> bytes)
     {
         var transfer = ++transfers;
-        var pace = connection.Bulk.HasReceipts ? new BulkPace() : null;
+        var pace = new BulkPace();
         for (int offset = 0, length; offset < bytes.Length; offset += length)
         {
-            length = Math.Min(pace?.PieceBytes ?? BulkAssembly.PieceBytesMax, bytes.Length - offset);
+            length = Math.Min(pace.PieceBytes, bytes.Length - offset);
             var piece = new V1.BulkPiece
             {
                 Transfer = transfer,
@@ -91,13 +91,13 @@ internal sealed class LinkPump(GrpcLink link, LinkSession session)
             var left = link.Now;
             if (
                 !await connection.WriteBulkAsync(new V1.BulkChunk { Piece = piece }).ConfigureAwait(false)
-                || (pace is not null && !await connection.Bulk.TakeReceiptAsync().ConfigureAwait(false))
+                || !await connection.Bulk.TakeReceiptAsync().ConfigureAwait(false)
             )
             {
                 return false;
             }
 
-            pace?.Note(link.Now - left);
+            pace.Note(link.Now - left);
         }
 
         return true;

@@ -24,13 +24,12 @@ internal sealed class IncidentAccount(Incident incident, Func<uint, string, stri
             _ => TitleOf(incident.Kind, Victim, incident.Drill),
         };
 
-    /// <summary><c>open</c>, or how it ended: <c>rebooted</c>. A condition is <c>active</c> or <c>cleared</c>; an older server only says <c>recorded</c>.</summary>
+    /// <summary><c>open</c>, or how it ended: <c>rebooted</c>. A condition is <c>active</c> or <c>cleared</c>.</summary>
     public string Ending =>
         incident switch
         {
             { State: not IncidentState.Closed } => EnumNames.Text(incident.State),
             { HasConditionActive: true } => incident.ConditionActive ? "active" : "cleared",
-            { Kind: EventKind.Condition } => "recorded",
             { CloseReason: CloseReason.Contradicted, Drill: true } => "drill finished",
             _ => EnumNames.Text(incident.CloseReason),
         };

@@ -25,8 +25,7 @@ internal static class IncidentTimeline
         var incident = account.Incident;
         var steps = Entries(account).OrderBy(step => step.LogIndex).ToList();
 
-        // Releases before 0.4.0 do not send the flag.
-        if (incident.Answered || incident.Verdict > Verdict.Recorded)
+        if (incident.Answered)
         {
             // Its entry is not remembered; it came before the first answer that says more than "recorded".
             var before = steps.FindIndex(step => step.Label is "ack" or "closed");

@@ -102,12 +102,7 @@ internal static class NodeMessages
 
         var book = status.Book;
         var boot = book.Lives.TryGetValue(node, out var lives) ? book.Boots.Of(node, lives.Current.Boot) : null;
-        return boot?.Details.AgentVersion switch
-        {
-            // The only release whose agents do not say.
-            "" when book.FeatureLevel >= FeatureLevels.Inventory => "0.3.0",
-            var version => version ?? "",
-        };
+        return boot?.Details.AgentVersion ?? "";
     }
 
     private static NodeQuery Query(V1.ListNodesRequest request, HostList? hosts) =>

@@ -145,7 +145,7 @@ public static class PanicReportingPicture
                 EnumNames.Word(PanicReportingState.Unknown),
                 Armed: false,
                 Level.Unknown,
-                "no state received: the node is down or runs an older release",
+                "no state received: the node is down",
                 ""
             ),
         };

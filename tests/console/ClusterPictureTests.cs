@@ -26,14 +26,13 @@ public sealed class ClusterPictureTests
         known.Programs.AddRange([
             new(Known.Node(2), "0.2.0"),
             new(Known.Node(3), "0.1.0"),
-            new(Known.Node(4), ""),
             new(Known.Node(5), "0.2.0"),
         ]);
 
         ClusterPicture
             .Overview(known.Status(), "0.1.0")
             .OtherVersions.ShouldBe(
-                "Not all nodes run the same rasd: n02 and n05 with 0.2.0; n04 with an unknown older version; n01, which serves this page, with 0.1.0"
+                "Not all nodes run the same rasd: n02 and n05 with 0.2.0; n01, which serves this page, with 0.1.0"
             );
         foreach (var gone in (int[])[2, 4, 5])
         {

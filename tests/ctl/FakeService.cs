@@ -13,7 +13,7 @@ internal sealed class FakeService(FakeNode node) : Cluster.ClusterBase
             await Task.Delay(Timeout.Infinite, context.CancellationToken);
         }
 
-        return node.Status;
+        return FakeHealth.Judged(node.Status);
     }
 
     public override Task<ListIncidentsReply> ListIncidents(ListIncidentsRequest request, ServerCallContext context)

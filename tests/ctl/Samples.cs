@@ -128,6 +128,7 @@ internal static class Samples
     public static Incident Acked()
     {
         var incident = Opened();
+        incident.Answered = true;
         incident.Verdict = Verdict.Handled;
         incident.ReportCount = 2;
         incident.Reports.Add(

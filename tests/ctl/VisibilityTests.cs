@@ -63,11 +63,19 @@ public sealed class VisibilityTests : IAsyncLifetime
         notes.ShouldBe(["conditions are active in east; see rasctl fleet events --kind condition."]);
     }
 
+    [Fact]
+    public async Task ServerBeforeTheLastRelease_IsNotAsked()
+    {
+        node.Status.FeatureLevel = new() { Level = 7, Supported = 7 };
+
+        (await AskAsync("events close 17 --why scrapped")).Error.ShouldContain("use that release's rasctl");
+        node.Requests.ShouldBeEmpty();
+    }
+
     [Theory]
     [InlineData(true, "active")]
     [InlineData(false, "cleared")]
-    [InlineData(null, "recorded")]
-    public async Task Condition_IsListedWithItsOwnState(bool? isActive, string state)
+    public async Task Condition_IsListedWithItsOwnState(bool isActive, string state)
     {
         var incident = new Incident
         {
@@ -75,12 +83,8 @@ public sealed class VisibilityTests : IAsyncLifetime
             VictimNodeName = "n02",
             Kind = EventKind.Condition,
             State = IncidentState.Closed,
+            ConditionActive = isActive,
         };
-        if (isActive is { } known)
-        {
-            incident.ConditionActive = known;
-        }
-
         node.Incidents.Add(incident);
 
         (await AskAsync("incidents")).Out.ShouldMatch($"7 +n02 +condition +{state} ");

@@ -4,7 +4,7 @@ using Microsoft.Data.Sqlite;
 
 namespace ClusterRas.Daemon.Tests;
 
-/// <summary>A site of release 0.3.0 is upgraded: first the servers, then the agent.</summary>
+/// <summary>A site of the last release is upgraded: first the servers, then the agent.</summary>
 public sealed class AgentUpgradeTests : IDisposable
 {
     private const string MarkedKernel = "only-in-the-old-history";
@@ -22,7 +22,7 @@ public sealed class AgentUpgradeTests : IDisposable
     [Fact(Explicit = true)]
     public async Task Site_KeepsItsAgentConditionsSpoolAndHistory()
     {
-        old = await Release.GetAsync("0.3.0");
+        old = await Release.GetAsync(Release.Last);
         await OldRasctlAsync("init", "--out", files.In(""));
         foreach (var node in cluster.Nodes)
         {
@@ -51,7 +51,7 @@ public sealed class AgentUpgradeTests : IDisposable
         await UpgradeServersAsync(agent);
         await cluster.UntilAsync(
             "the old agent's release is shown",
-            async () => (string?)(await AgentAsync())["version"] == "0.3.0"
+            async () => (string?)(await AgentAsync())["version"] == Release.Last
         );
 
         // The upgraded agent records its boot again, with its version, and that replaces the mark.
@@ -61,7 +61,7 @@ public sealed class AgentUpgradeTests : IDisposable
         await UpgradeAgentAsync(agent, logind);
         await cluster.UntilAsync(
             "the upgraded agent's release is shown",
-            async () => (string?)(await AgentAsync())["version"] is not (null or "0.3.0")
+            async () => (string?)(await AgentAsync())["version"] is not (null or Release.Last)
         );
 
         // The upgraded agent ends what the old one had set for its boot.

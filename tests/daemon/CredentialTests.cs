@@ -15,7 +15,7 @@ public sealed class CredentialTests : IDisposable
         await files.PkiAsync("issue", "leaver", "--role", "admin", "--out", files.In("leaver"));
         await cluster.UntilAsync(
             "level 5",
-            async () => (await cluster[1].StatusAsync())?.FeatureLevel.Level >= Protocol.FeatureLevels.Safeguards
+            async () => (await cluster[1].StatusAsync())?.FeatureLevel.Level >= Protocol.FeatureLevels.Supported
         );
         cluster[3].Kill();
         var old = await File.ReadAllTextAsync(files.In("n3/tls/ca.crl"));

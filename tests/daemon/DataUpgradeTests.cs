@@ -4,7 +4,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Daemon.Tests;
 
-/// <summary>Rolling upgrades of clusters whose credentials and data were written by the programs of release 0.2.0.</summary>
+/// <summary>Upgrades of clusters whose credentials and data were written by the programs of a release: rolling from the last one, else all at once.</summary>
 public sealed class DataUpgradeTests : IDisposable
 {
     private const string KnownIssue = "Update the example driver";
@@ -21,10 +21,12 @@ public sealed class DataUpgradeTests : IDisposable
 
     public void Dispose() => cluster.Dispose();
 
-    [Fact(Explicit = true)]
-    public async Task TlsCluster_KeepsItsCredentialsAttachmentsAndBackup()
+    [Theory(Explicit = true)]
+    [InlineData("0.2.0")]
+    [InlineData(Release.Last)]
+    public async Task TlsCluster_KeepsItsCredentialsAttachmentsAndBackup(string version)
     {
-        old = await Release.GetAsync("0.2.0");
+        old = await Release.GetAsync(version);
         var files = new TlsFiles(cluster, Path.Combine(cluster.Folder, "bundles"));
         await OldRasctlAsync("init", "--out", files.In(""));
         var token = await OldRasctlAsync("token", "create", "prometheus", "--role", "viewer", "--ca", files.In("ca"));
@@ -37,6 +39,7 @@ public sealed class DataUpgradeTests : IDisposable
         await OldRasctlAsync("ledger", "backup", backup, "--node", "n1");
 
         await UpgradeAsync(
+            version,
             crash,
             async node =>
             {
@@ -81,11 +84,13 @@ public sealed class DataUpgradeTests : IDisposable
         }
     }
 
-    [Fact(Explicit = true)]
-    public async Task EtcdCluster_KeepsItsLogSnapshotAndFleetSummary()
+    [Theory(Explicit = true)]
+    [InlineData("0.2.0")]
+    [InlineData(Release.Last)]
+    public async Task EtcdCluster_KeepsItsLogSnapshotAndFleetSummary(string version)
     {
         Assert.SkipUnless(EtcdCluster.IsInstalled, "needs etcd and etcdctl");
-        old = await Release.GetAsync("0.2.0");
+        old = await Release.GetAsync(version);
         using var etcd = new EtcdCluster(Path.Combine(cluster.Folder, "etcd"), size: 1);
         await etcd.StartAsync();
         cluster.Nodes.ToList().ForEach(node => node.Options.AddRange(["--etcd", etcd.Endpoints]));
@@ -98,9 +103,9 @@ public sealed class DataUpgradeTests : IDisposable
                 return (await etcd.CtlAsync("get", "--prefix", "--keys-only", "/clusterras/")).Contains("/snapshot/");
             }
         );
-        await FleetShowsAsync("0.2.0");
+        await FleetShowsAsync(version);
 
-        await UpgradeAsync(crash, _ => Task.CompletedTask);
+        await UpgradeAsync(version, crash, _ => Task.CompletedTask);
 
         await FleetShowsAsync((await cluster[1].StatusAsync())!.Members[0].Version);
 
@@ -149,18 +154,24 @@ public sealed class DataUpgradeTests : IDisposable
         return new Crash(all[^1], text);
     }
 
-    private async Task UpgradeAsync(Crash crash, Func<RealNode, Task> checkUpgraded)
+    private async Task UpgradeAsync(string version, Crash crash, Func<RealNode, Task> checkUpgraded)
     {
-        foreach (var node in cluster.Nodes)
+        foreach (var batch in cluster.Nodes.Chunk(version == Release.Last ? 1 : cluster.Nodes.Count))
         {
-            (await node.StopAsync()).ShouldBe(0);
-            node.Around = [];
-            await cluster.StartAsync(node);
+            foreach (var node in batch)
+            {
+                (await node.StopAsync()).ShouldBe(0);
+                node.Around = [];
+            }
+
+            await cluster.StartAsync(batch);
             await Task.WhenAll(cluster.Nodes.Select(ReportAsync));
-            (await RasctlAsync("events", "cat", $"{crash.Incident.Id}", "kernel-log", "--node", node.Name)).ShouldBe(
-                crash.KernelLog
-            );
-            await checkUpgraded(node);
+            foreach (var node in batch)
+            {
+                var log = await RasctlAsync("events", "cat", $"{crash.Incident.Id}", "kernel-log", "--node", node.Name);
+                log.ShouldBe(crash.KernelLog);
+                await checkUpgraded(node);
+            }
         }
 
         await Task.WhenAll(

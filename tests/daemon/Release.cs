@@ -3,6 +3,9 @@ namespace ClusterRas.Daemon.Tests;
 /// <summary>The programs of an earlier release, which <c>build/release</c> builds once from git history.</summary>
 internal sealed class Release(string folder)
 {
+    /// <summary>The one from which a cluster upgrades node by node.</summary>
+    public const string Last = "0.4.0";
+
     /// <summary>As <see cref="RealNode.Around"/>, runs this release's rasd in place of the current one.</summary>
     public string[] Rasd => ["sh", "-c", "shift; exec \"$0\" \"$@\"", RasdPath];
 

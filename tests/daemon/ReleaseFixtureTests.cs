@@ -70,13 +70,20 @@ public abstract class ReleaseFixtureTests : IDisposable
     }
 
     [Fact]
-    public async Task Cluster_ShowsWhatTheReleaseShowed_AndDeliversItsOutbox()
+    public async Task Cluster_ShowsWhatTheReleaseShowed_RaisesItsLevelWithAMemberAbsent_AndDeliversItsOutbox()
     {
         await StartAndCompareAsync();
-        var known = (await First.IncidentsAsync()).ShouldNotBeNull()[^1].Id;
+        var before = (await First.IncidentsAsync()).ShouldNotBeNull();
+        var known = before[^1].Id;
 
         nodes[1].Start();
+        await LevelIsAsync(Protocol.FeatureLevels.LastRelease);
+        await UntilAsync("a master", async () => await First.StatusAsync() is { Master.HasNode: true });
+        await AskAsync("nodes quarantine n2");
+        await CompareIdsAsync();
+
         nodes[2].Start();
+        await LevelIsAsync(Protocol.FeatureLevels.Supported);
 
         foreach (var node in nodes)
         {
@@ -86,6 +93,15 @@ public abstract class ReleaseFixtureTests : IDisposable
                     (await node.IncidentsAsync())?.Count(one => one.Id > known && one.Kind == EventKind.MemoryFault)
                     == 1
             );
+        }
+
+        Task LevelIsAsync(int level) =>
+            UntilAsync($"level {level}", async () => (await First.StatusAsync())?.FeatureLevel.Level == level);
+
+        async Task CompareIdsAsync()
+        {
+            var now = (await First.IncidentsAsync()).ShouldNotBeNull();
+            now.Where(one => one.Id <= known).Select(one => one.Id).ShouldBe(before.Select(one => one.Id));
         }
     }
 

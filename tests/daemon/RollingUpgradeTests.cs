@@ -1,40 +1,28 @@
 namespace ClusterRas.Daemon.Tests;
 
-/// <summary>A rolling upgrade from the real rasd of each release. Explicit, because the first run builds the releases.</summary>
+/// <summary>A rolling upgrade from the real rasd of the last release. Explicit, because the first run builds it.</summary>
 public sealed class RollingUpgradeTests : IDisposable
 {
     private const int Current = Protocol.FeatureLevels.Supported;
+    private const int Last = Protocol.FeatureLevels.LastRelease;
 
     private readonly RealCluster cluster = new(nodeCount: 3);
     private int reported;
 
     public void Dispose() => cluster.Dispose();
 
-    [Theory(Explicit = true)]
-    [InlineData("0.1.0", 1, "cannot be read by this version")]
-    [InlineData("0.2.0", 4, "this build supports only level 4")]
-    public async Task MixedCluster_AcksThroughFailovers_ThenRaisesTheLevelAndRefusesTheOldRelease(
-        string version,
-        int level,
-        string refusal
-    )
+    [Fact(Explicit = true)]
+    public async Task MixedWithTheLastRelease_AcksThroughFailovers_ThenRaisesTheLevelAndRefusesIt()
     {
-        var previous = (await Release.GetAsync(version)).Rasd;
-        foreach (var node in cluster.Nodes)
-        {
-            node.Around = previous;
-        }
-
+        var previous = (await Release.GetAsync(Release.Last)).Rasd;
+        cluster.Nodes.ToList().ForEach(node => node.Around = previous);
         await cluster.StartAsync();
-        await cluster.UntilAsync(
-            $"the cluster is at level {level}",
-            async () => await cluster[1].StatusAsync() is { } status && (status.FeatureLevel?.Level ?? 1) == level
-        );
+        await StatusShowsAsync($"features level {Last}\n");
         await ReportEverywhereAsync();
 
         // A new master fails over to an old one.
         await UpgradeAsync(cluster[1]);
-        await StatusShowsAsync($"features level {level}; level {Current} is held back by n2, n3 (upgrade rasd)\n");
+        await StatusShowsAsync($"features level {Last}; level {Current} is held back by n2, n3 (upgrade rasd)\n");
         await FailOverFromAsync(cluster[1]);
 
         // An old master fails over to a new one.
@@ -42,7 +30,7 @@ public sealed class RollingUpgradeTests : IDisposable
         await UpgradeAsync(cluster[2]);
         await FailOverFromAsync(last);
         await StatusShowsAsync(
-            $"\"feature_level\":{level},\"supported_feature_level\":{Current},\"feature_level_held_back_by\":[\"n3\"]",
+            $"\"feature_level\":{Last},\"supported_feature_level\":{Current},\"feature_level_held_back_by\":[\"n3\"]",
             "--json"
         );
         (await last.StopAsync()).ShouldBe(0);
@@ -58,13 +46,13 @@ public sealed class RollingUpgradeTests : IDisposable
         last.Around = previous;
         last.Start();
         (await last.EndAsync()).ShouldBe(1);
-        await cluster.SaidAsync(last, refusal);
+        await cluster.SaidAsync(last, $"this build supports only level {Last}");
 
         // With an empty data directory the old release starts, and its peers refuse it.
         var data = last.Data;
         last.Data = Path.Combine(cluster.Folder, "empty");
         last.Start();
-        var reason = $"the cluster is at feature level {Current}, but n3 supports only level {level}: upgrade rasd";
+        var reason = $"the cluster is at feature level {Current}, but n3 supports only level {Last}: upgrade rasd";
         await cluster.SaidAsync(last, reason);
         await StatusShowsAsync(reason, "--links");
         (await last.StatusAsync())!.Master.HasNode.ShouldBeFalse();
@@ -76,20 +64,47 @@ public sealed class RollingUpgradeTests : IDisposable
     }
 
     [Fact(Explicit = true)]
-    public async Task MixedWithTheLastRelease_AcksThroughFailoversInBothDirections()
+    public async Task LastRelease_HeldAtTheFirstLevelByAnAbsentMember_GetsItsFeaturesByTheUpgrade()
+    {
+        using var four = new RealCluster(nodeCount: 4, control: 3);
+        var (previous, present) = ((await Release.GetAsync(Release.Last)).Rasd, four.Nodes.Take(3).ToArray());
+        Array.ForEach(present, node => node.Around = previous);
+        await four.StartAsync(present);
+        (await four[1].StatusAsync())!.FeatureLevel.Level.ShouldBe(1u);
+
+        foreach (var node in present)
+        {
+            (await node.StopAsync()).ShouldBe(0);
+            node.Around = [];
+            await four.StartAsync(node);
+            var report = new ReportRequest { Kind = EventKind.MemoryFault, WindowMs = 60_000 };
+            (await node.Programs.ReportAsync(report)).Ending.ShouldBe(ReportEnding.Acked);
+        }
+
+        await Task.WhenAll(present.Select(node => four.SaidAsync(node, "boot.recorded")));
+        (await four[1].StatusAsync())!.FeatureLevel.Level.ShouldBe((uint)Last);
+        var quarantine = await Rasctl.RunAsync(four.TopologyPath, "nodes", "quarantine", "n2");
+        quarantine.Status.ShouldBe(0, quarantine.Error);
+    }
+
+    [Fact(Explicit = true)]
+    public async Task EarlierRelease_IsRefusedWithAdvice_AndJoinsOnceItIsUpgraded()
     {
         var previous = (await Release.GetAsync("0.3.0")).Rasd;
         cluster.Nodes.ToList().ForEach(node => node.Around = previous);
         await cluster.StartAsync();
-        await StatusShowsAsync("features level 7\n");
         await ReportEverywhereAsync();
 
-        await UpgradeAsync(cluster[1]);
-        await FailOverFromAsync(cluster[1]);
-        await UpgradeAsync(cluster[2]);
-        await FailOverFromAsync(cluster[3]);
-        await UpgradeAsync(cluster[3]);
+        foreach (var node in cluster.Nodes.Take(2))
+        {
+            (await node.StopAsync()).ShouldBe(0);
+            node.Around = [];
+            node.Start();
+        }
 
+        await StatusShowsAsync($"features level {Last}; level {Current} is held back by n3");
+        await StatusShowsAsync("n3 runs a release before 0.4.0", "--links");
+        await UpgradeAsync(cluster[3]);
         await StatusShowsAsync($"features level {Current}\n");
         await ReportEverywhereAsync();
     }

@@ -2,7 +2,7 @@ using Grpc.Core;
 
 namespace ClusterRas.Daemon.Tests;
 
-/// <summary><c>./x e2e upgrade</c>: five nodes go from release 0.1.0 to this build and then to TLS, while each reports events.</summary>
+/// <summary><c>./x e2e upgrade</c>: five nodes go from the last release to this build and then to TLS, while each reports events.</summary>
 public sealed class TlsUpgradeTests : IDisposable
 {
     private readonly RealCluster cluster = new(nodeCount: 5);
@@ -13,7 +13,7 @@ public sealed class TlsUpgradeTests : IDisposable
     [Fact(Explicit = true)]
     public async Task FiveNodes_MoveToThisBuildAndThenToTls_WithNoEventLostOrDoubled()
     {
-        var previous = (await Release.GetAsync("0.1.0")).Rasd;
+        var previous = (await Release.GetAsync(Release.Last)).Rasd;
         var files = await TlsFiles.InitAsync(cluster);
         foreach (var node in cluster.Nodes)
         {

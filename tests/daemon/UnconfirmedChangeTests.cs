@@ -16,7 +16,7 @@ public sealed class UnconfirmedChangeTests : IDisposable
         await cluster.UntilAsync(
             "all vote, at a feature level with conditions",
             async () =>
-                await cluster[1].StatusAsync() is { FeatureLevel.Level: >= Protocol.FeatureLevels.Conditions } status
+                await cluster[1].StatusAsync() is { FeatureLevel.Level: >= Protocol.FeatureLevels.Supported } status
                 && status.Members.All(member => member.Voter)
         );
         var master = await cluster.MasterAsync();

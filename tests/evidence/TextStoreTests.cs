@@ -78,7 +78,7 @@ public sealed class TextStoreTests : IDisposable
     [Fact]
     public void Retention_TakesFromTheNodeWithMostText()
     {
-        var book = IncidentBook.Empty with { FeatureLevel = FeatureLevels.Inventory };
+        var book = IncidentBook.Empty;
         foreach (var (id, node, size) in new[] { (1, 1, 4), (3, 1, 4), (5, 2, 10), (7, 2, 10), (9, 2, 10) })
         {
             var opened = new EntryPayload.Opened(new(node), default, 0, EventKind.Silent, null, 0, null, []);

@@ -34,16 +34,13 @@ public sealed class HealthTests
     }
 
     [Fact]
-    public void Channels_AreComparedAmongNodesThatTellThem()
+    public void Channels_AreComparedAmongTheNodes()
     {
-        var status = known.Status() with
-        {
-            Features = new(5, [new(Known.Node(1), 5), new(Known.Node(2), 5), new(Known.Node(3), 4)]),
-        };
+        var status = known.Status();
 
         ClusterProblems.Channels(status, (_, _) => 0).ShouldBeEmpty();
         ClusterProblems
-            .Channels(status, (_, node) => node == Known.Node(2) ? 7u : 0)
+            .Channels(status, (_, node) => node == Known.Node(1) ? 0 : 7u)
             .ShouldHaveSingleItem()
             .Node.ShouldBe("n01");
     }

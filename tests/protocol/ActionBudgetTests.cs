@@ -128,14 +128,6 @@ public class ActionBudgetTests
     }
 
     [Fact]
-    public void Limits_CannotBeApplied_WhileAnOlderReleaseRuns()
-    {
-        cluster.Run(10);
-        Ask(new EntryPayload.MapChanged(0, [cluster.Topology.Digest.ToString()], TopologyFile.Write(Map(1)), [], Anna))
-            .ShouldContain("feature level 5");
-    }
-
-    [Fact]
     public void Burst_IsQueuedInOrder_APanicOvertakesIt_AndNoCallIsLost()
     {
         Start();
@@ -212,10 +204,7 @@ public class ActionBudgetTests
         cluster.Run(0.1);
         foreach (var node in Enumerable.Range(0, 8).Where(node => node != down))
         {
-            (cluster.Files[node], cluster.SupportedLevels[node]) = (
-                Map(silentNodesMax, callsMax),
-                FeatureLevels.Supported
-            );
+            cluster.Files[node] = Map(silentNodesMax, callsMax);
             cluster.Start(node);
         }
 

@@ -11,9 +11,6 @@ public class AgentIdentityTests
 
     private readonly AgentSite site = new();
 
-    public AgentIdentityTests() =>
-        site.Cluster.RunUntil(() => site.Book.FeatureLevel >= FeatureLevels.Inventory).ShouldBeTrue();
-
     private RefusedJoins Refused => site.Cluster.Machines[site.Follower].Book.RefusedJoins;
 
     [Fact]

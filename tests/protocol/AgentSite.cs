@@ -19,16 +19,12 @@ internal sealed class AgentSite
         var topology = Topology.Create("mini", Cluster.Topology.Nodes, tuning: tuning);
         foreach (var node in Enumerable.Range(0, 3))
         {
-            (Cluster.Files[node], Cluster.SupportedLevels[node]) = (topology, FeatureLevels.Supported);
+            Cluster.Files[node] = topology;
             Cluster.Start(node);
         }
 
         Cluster
-            .RunUntil(() =>
-                Cluster.Running.All(node =>
-                    Cluster.Machines[node].Book is { Lives.Count: 3, FeatureLevel: >= FeatureLevels.Agents }
-                )
-            )
+            .RunUntil(() => Cluster.Running.All(node => Cluster.Machines[node].Book.Lives.Count == 3))
             .ShouldBeTrue();
     }
 

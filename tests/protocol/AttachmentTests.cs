@@ -58,17 +58,6 @@ public sealed class AttachmentTests
     }
 
     [Fact]
-    public void BelowTheFeatureLevel_NothingIsWritten()
-    {
-        Start(FeatureLevels.EntryTimes);
-
-        Attach(Dump).ShouldBe(AttachmentRules.NeedsUpgrade);
-        Ask(new EntryPayload.Audited("sysrq", new NodeId(4), "c", new("root", "", 1)))
-            .ShouldBe(AttachmentRules.NeedsUpgrade);
-        ReportDoor.CrashKernel.AtLevel(FeatureLevels.EntryTimes).ShouldBe(ReportDoor.Said);
-    }
-
-    [Fact]
     public void TheDiagnosis_FollowsTheMostReliableEvidence_AlsoAfterTheIncidentHasClosed()
     {
         Start();
@@ -129,7 +118,7 @@ public sealed class AttachmentTests
     [Fact]
     public void ABootsNewestDescription_SurvivesSnapshots_UntilNothingRefersToTheBoot()
     {
-        Start(FeatureLevels.Safeguards);
+        Start();
         cluster.Stop(3, LinkLoss.Refused);
         var described = new EntryPayload.BootDescribed(new(4), Panic().Life.Boot, new("6.1", 0, "box", "1.2"), 5000);
         Ask(described with { Boot = new(7) }).ShouldBe("the boot is not registered");
@@ -156,7 +145,7 @@ public sealed class AttachmentTests
     [Fact]
     public void AProof_SurvivesSnapshots_AndALateRequestCannotReplaceIt()
     {
-        Start(FeatureLevels.Inventory);
+        Start();
         cluster.Stop(3, LinkLoss.Refused);
         var wrong = new AccessProof(AccessKind.Bmc, "BMC a:623", ProofState.Wrong, "");
         for (var count = 0; count <= 40; count++)
@@ -174,24 +163,6 @@ public sealed class AttachmentTests
         Find(3)!.Proof.ShouldBe(wrong with { Reason = "40" });
 
         ProofRecord? Find(int node) => cluster.Status(node).Book.Proofs.Find(new(4), wrong.Kind, wrong.Target);
-    }
-
-    [Fact]
-    public void BelowItsFeatureLevel_NoProofIsRecorded()
-    {
-        Start(FeatureLevels.Inventory - 1);
-
-        Ask(new EntryPayload.AccessChecked(new(4), new(AccessKind.Bmc, "a", ProofState.Wrong, ""), default))
-            .ShouldStartWith("this needs feature level 8");
-    }
-
-    [Fact]
-    public void BelowItsFeatureLevel_NoBootIsDescribed()
-    {
-        Start();
-
-        Ask(new EntryPayload.BootDescribed(new(4), Panic().Life.Boot, new("6.1", 0, "", ""), 1))
-            .ShouldBe("this needs feature level 5");
     }
 
     private Incident Panic(int node = 1) =>
@@ -213,11 +184,10 @@ public sealed class AttachmentTests
         return cluster.Of<Effect.Granted>(1).Single(granted => granted.Nonce == nonce).Refusal;
     }
 
-    private void Start(int level = FeatureLevels.Attachments)
+    private void Start()
     {
         for (var node = 0; node < 5; node++)
         {
-            cluster.SupportedLevels[node] = level;
             cluster.Start(node);
         }
 

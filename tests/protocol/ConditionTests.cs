@@ -287,22 +287,6 @@ public sealed class ConditionTests
         }
     }
 
-    [Fact]
-    public void BelowTheirFeatureLevel_NothingOfConditionsIsSent()
-    {
-        var old = new MiniCluster(3);
-        Array.ForEach([0, 1, 2], old.Start);
-        old.Run(4);
-        var handler = new HandlerDeclaration("h", [EventKind.Condition], TimeSpan.FromSeconds(1), false, false, false);
-
-        old.Give(1, new Input.Asked(1, new EntryPayload.ConditionRequested(new(1), Hung, false, default, "")));
-        old.Give(1, new Input.Asked(2, new EntryPayload.HandlerDeclared(handler)));
-        old.Give(1, new Input.Asked(3, new EntryPayload.Muted(null, [EventKind.Condition], 1, false, Anna)));
-        old.Run(1);
-
-        old.Of<Effect.Granted>(1).Select(one => one.Refusal).ShouldBe(Enumerable.Repeat(FeatureLevels.Refusal(7), 3));
-    }
-
     private string Set(Condition condition) =>
         site.Ask(new EntryPayload.ConditionRequested(node, condition, false, Commit, ""));
 

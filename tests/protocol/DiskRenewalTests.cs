@@ -29,23 +29,16 @@ public sealed class DiskRenewalTests
         }
     }
 
-    [Theory]
-    [InlineData(FeatureLevels.HostOrigins, false)]
-    [InlineData(FeatureLevels.DiskRenewal, true)]
-    public void RolledBackNonVoter_IsDeclaredLost_OnlyIfEveryNodeCanRenew(int level, bool renews)
+    [Fact]
+    public void RolledBackNonVoter_IsDeclaredLost()
     {
         var cluster = Joined(4, 3);
-        for (var node = 0; node < 4; node++)
-        {
-            cluster.SupportedLevels[node] = level;
-            Restart(cluster, node, cluster.Disks[node].Id);
-            cluster.Run(3);
-        }
+        cluster.Run(3);
 
         cluster.Disks[3].Forget(2);
         Restart(cluster, 3, cluster.Disks[3].Id);
 
-        cluster.RunUntil(() => cluster.Machines[3].NeedsNewDiskId, 5).ShouldBe(renews);
+        cluster.RunUntil(() => cluster.Machines[3].NeedsNewDiskId, 5).ShouldBeTrue();
     }
 
     private static void Restart(MiniCluster cluster, int node, DiskId disk)

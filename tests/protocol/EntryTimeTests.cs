@@ -9,7 +9,7 @@ public sealed class EntryTimeTests
     [Fact]
     public void Times_AreTheMasters_OnEveryNode_AfterCatchUpSnapshotAndRestart()
     {
-        Restart(FeatureLevels.EntryTimes, 0, 1, 2, 3, 4);
+        Restart(0, 1, 2, 3, 4);
         cluster.Stop(3, LinkLoss.Refused);
         var happened = ClockOf(cluster.Master);
         var report = cluster.Panic(4, 0);
@@ -18,7 +18,7 @@ public sealed class EntryTimeTests
         cluster.Run(1);
         var rebooted = ClockOf(cluster.Master);
         cluster.Boot[4]++;
-        Restart(FeatureLevels.EntryTimes, 4);
+        Restart(4);
         var times = Times(0);
         times.Opened!.Value.ShouldBeInRange(happened, happened + 1);
         times.Acked!.Value.ShouldBeInRange(happened + 1000, happened + 1200);
@@ -30,34 +30,11 @@ public sealed class EntryTimeTests
             cluster.Run(0.05);
         }
 
-        Restart(FeatureLevels.EntryTimes, 3);
+        Restart(3);
         cluster.Of<Effect.Restored>(3).ShouldNotBeEmpty();
         cluster.Running.Select(Times).Distinct().ShouldBe([times]);
-        Restart(FeatureLevels.EntryTimes, 0, 1, 2, 3, 4);
+        Restart(0, 1, 2, 3, 4);
         cluster.Running.Select(Times).Distinct().ShouldBe([times]);
-    }
-
-    [Fact]
-    public void BelowTheLevel_NoTimeIsStored_AndOnlyNodesThatSawTheCommitShowOne()
-    {
-        Restart(FeatureLevels.HostOrigins, 0, 1, 2, 3, 4);
-        cluster.Stop(3, LinkLoss.Refused);
-        var happened = cluster.Running.ToDictionary(node => node, ClockOf);
-        cluster.Give(0, new Input.Raised(cluster.Panic(4, 0), null));
-        cluster.Run(5);
-        foreach (var (node, time) in happened)
-        {
-            Times(node).Opened!.Value.ShouldBeInRange(time, time + 400);
-        }
-
-        Restart(FeatureLevels.HostOrigins, 1, 3);
-
-        Times(1).Opened.ShouldBeNull();
-        Times(3).Opened.ShouldBeNull();
-        cluster
-            .Of<Effect.Persist>()
-            .SelectMany(persist => persist.Write.Append)
-            .ShouldAllBe(entry => entry.UnixMs == null);
     }
 
     [Theory]
@@ -65,7 +42,7 @@ public sealed class EntryTimeTests
     [InlineData(300_000_000_000_000)]
     public void ClockOutOfRange_CostsOnlyTheTime(long offsetMs)
     {
-        Restart(FeatureLevels.EntryTimes, 0, 1, 2, 3, 4);
+        Restart(0, 1, 2, 3, 4);
         cluster.Give(cluster.Master, new Input.WallClockSet(offsetMs));
         cluster.Give(0, new Input.Raised(cluster.Panic(4, 0), null));
         cluster.Run(1);
@@ -88,7 +65,7 @@ public sealed class EntryTimeTests
         return (incident.OpenedUnixMs, incident.TimeOf(incident.Releases[0].Index), incident.ClosedUnixMs);
     }
 
-    private void Restart(int level, params int[] nodes)
+    private void Restart(params int[] nodes)
     {
         foreach (var node in nodes.Intersect(cluster.Running).ToArray())
         {
@@ -98,7 +75,6 @@ public sealed class EntryTimeTests
         cluster.Run(0.01);
         foreach (var node in nodes)
         {
-            cluster.SupportedLevels[node] = level;
             cluster.Start(node);
             cluster.Give(node, new Input.WallClockSet(OffsetOf(node)));
         }

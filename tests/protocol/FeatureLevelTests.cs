@@ -6,78 +6,137 @@ namespace ClusterRas.Protocol.Tests;
 
 public sealed class FeatureLevelTests : MapChangeBed
 {
+    private const int Current = FeatureLevels.Supported;
+    private const int Next = Current + 1;
+    private const int Later = Current + 2;
+
+    [Fact]
+    public void NewCluster_WithAMemberAbsent_StartsAtTheNewestLevel()
+    {
+        var cluster = new MiniCluster(4);
+        cluster.Stop(3);
+
+        cluster.RunUntil(() => cluster.Status(0).Book.Lives.Count > 0).ShouldBeTrue();
+
+        cluster.Status(0).Book.FeatureLevel.ShouldBe(Current);
+    }
+
+    [Fact]
+    public void NewCluster_WithAMemberOfTheLastRelease_WaitsForItsUpgrade()
+    {
+        var cluster = new MiniCluster(3);
+        Install(cluster, FeatureLevels.LastRelease, 2);
+        ShouldBeAt(cluster, FeatureLevels.LastRelease);
+
+        Install(cluster, Current, 2);
+        ShouldBeAt(cluster, Current);
+    }
+
+    [Fact]
+    public void OlderData_WithAMemberAbsent_RisesToTheLastReleasesLevel_UntilTheMemberReturns()
+    {
+        var cluster = Joined(4, 3);
+        for (var node = 0; node < 4; node++)
+        {
+            cluster.Stop(node);
+            cluster.Disks[node].DropLevels();
+        }
+
+        Install(cluster, Current, 0, 1, 2);
+        ShouldBeAt(cluster, FeatureLevels.LastRelease);
+
+        Install(cluster, FeatureLevels.LastRelease, 3);
+        cluster.Status(3).Master.ShouldNotBeNull();
+        Install(cluster, Current, 3);
+        ShouldBeAt(cluster, Current);
+    }
+
+    [Fact]
+    public void PeerBeforeTheLastRelease_IsRefused_EvenByANodeWithoutData()
+    {
+        var cluster = new MiniCluster(3);
+
+        Install(cluster, FeatureLevels.LastRelease - 1, 2);
+
+        cluster.Status(2).Master.ShouldBeNull();
+        cluster
+            .Status(0)
+            .Links.Where(link => link.Link.Peer.Value == 2)
+            .ShouldAllBe(link => link.Refusal.Contains("stop all servers and upgrade them together"));
+    }
+
     [Fact]
     public void Level_RisesOnceToTheLowestSupported_NonVotersIncluded()
     {
         var cluster = Joined(4, 3);
-        Install(cluster, 3, 0, 1, 2);
-        ShouldBeAt(cluster, 1);
-        cluster.Status(0).Features.HeldBackBy(1).ShouldBe([new NodeId(3)]);
+        Install(cluster, Later, 0, 1, 2);
+        ShouldBeAt(cluster, Current);
+        cluster.Status(0).Features.HeldBackBy(Current).ShouldBe([new NodeId(3)]);
 
-        Install(cluster, 2, 3);
-        ShouldBeAt(cluster, 2);
-        Install(cluster, 3, 3, cluster.Master);
-        ShouldBeAt(cluster, 3);
+        Install(cluster, Next, 3);
+        ShouldBeAt(cluster, Next);
+        Install(cluster, Later, 3, cluster.Master);
+        ShouldBeAt(cluster, Later);
 
-        cluster.Status(0).Features.HeldBackBy(3).ShouldBeEmpty();
+        cluster.Status(0).Features.HeldBackBy(Later).ShouldBeEmpty();
         cluster
             .Disks[0]
             .Entries.Select(entry => entry.Payload)
             .OfType<EntryPayload.FeatureLevelRaised>()
             .Select(raised => raised.Level)
-            .ShouldBe([2, 3]);
+            .ShouldBe([Current, Next, Later]);
     }
 
     [Fact]
     public void UpgradedNode_ThatIsDown_HoldsTheLevelBackUntilItIsRemoved()
     {
         var cluster = Joined(5, 3);
-        Install(cluster, 2, 0, 1, 2, 4);
+        Install(cluster, Next, 0, 1, 2, 4);
         cluster.Stop(4);
-        Install(cluster, 2, 3);
-        ShouldBeAt(cluster, 1);
-        cluster.Status(0).Features.HeldBackBy(1).ShouldBe([new NodeId(4)]);
+        Install(cluster, Next, 3);
+        ShouldBeAt(cluster, Current);
+        cluster.Status(0).Features.HeldBackBy(Current).ShouldBe([new NodeId(4)]);
 
         Apply(cluster, 0, cluster.Topology, cluster.MapOf([0, 1, 2, 3], [0, 1, 2])).ShouldBe("");
         cluster.Run(2);
-        ShouldBeAt(cluster, 2);
+        ShouldBeAt(cluster, Next);
     }
 
     [Fact]
     public void OldNode_AfterTheRaise_IsRefusedUntilItIsUpgraded()
     {
         var cluster = Joined(4, 3);
-        Install(cluster, 2, 0, 1, 2, 3);
+        Install(cluster, Next, 0, 1, 2, 3);
         cluster.Stop(3);
         cluster.Wipe(3);
-        Install(cluster, 1, 3);
+        Install(cluster, Current, 3);
 
         cluster.Status(3).Master.ShouldBeNull();
-        cluster.Status(3).Links.ShouldAllBe(link => link.Refusal.Contains("feature level 2"));
+        cluster.Status(3).Links.ShouldAllBe(link => link.Refusal.Contains($"feature level {Next}"));
 
-        Install(cluster, 2, 3);
-        ShouldBeAt(cluster, 2);
+        Install(cluster, Next, 3);
+        ShouldBeAt(cluster, Next);
     }
 
     [Fact]
     public void Node_RolledBackBeforeTheRaiseCommits_IsRefusedAtTheCommit()
     {
         var cluster = Joined(4, 3);
-        Install(cluster, 2, 0, 1, 2);
+        Install(cluster, Next, 0, 1, 2);
         var master = cluster.Master;
         var before = cluster.Status(master).LastIndex;
         cluster.SlowFsync = TimeSpan.FromMilliseconds(300);
-        Restart(cluster, 2, 3);
+        Restart(cluster, Next, 3);
         cluster.RunUntil(() => cluster.Status(master).LastIndex != before).ShouldBeTrue();
-        Restart(cluster, 1, 3);
-        cluster.RunUntil(() => cluster.Status(master).Features.Nodes[3].Level == 1).ShouldBeTrue();
-        cluster.Status(master).Book.FeatureLevel.ShouldBe(1);
+        Restart(cluster, Current, 3);
+        cluster.RunUntil(() => cluster.Status(master).Features.Nodes[3].Level == Current).ShouldBeTrue();
+        cluster.Status(master).Book.FeatureLevel.ShouldBe(Current);
 
-        cluster.RunUntil(() => cluster.Status(master).Book.FeatureLevel == 2).ShouldBeTrue();
+        cluster.RunUntil(() => cluster.Status(master).Book.FeatureLevel == Next).ShouldBeTrue();
         cluster
             .Status(master)
             .Links.Where(link => link.Link.Peer.Value == 3)
-            .ShouldAllBe(link => link.Refusal.Contains("feature level 2"));
+            .ShouldAllBe(link => link.Refusal.Contains($"feature level {Next}"));
     }
 
     [Fact]
@@ -85,7 +144,7 @@ public sealed class FeatureLevelTests : MapChangeBed
     {
         var cluster = new MiniCluster(5, options: new ProtocolOptions { LogEntriesMax = 8 });
         cluster.Run(4);
-        Install(cluster, 2, 0, 1, 2, 3, 4);
+        Install(cluster, Next, 0, 1, 2, 3, 4);
         var raisedBy = cluster.Status(0).CommitIndex.Value;
 
         // With a node down, a lost level could not be raised again.
@@ -97,23 +156,23 @@ public sealed class FeatureLevelTests : MapChangeBed
             PanicIsAcked(cluster, 4, 0, msgid);
         }
 
-        Install(cluster, 2, 0, 1, 2, 3);
+        Install(cluster, Next, 0, 1, 2, 3);
         cluster.Disks[0].State.Snapshot.ShouldNotBeNull().LastIndex.Value.ShouldBeGreaterThan(raisedBy);
         cluster.Of<Effect.Restored>(3).ShouldNotBeEmpty();
-        ShouldBeAt(cluster, 2);
+        ShouldBeAt(cluster, Next);
     }
 
     [Fact]
     public void Level_SurvivesRecoveryFromALostMajority()
     {
         var cluster = Joined();
-        Install(cluster, 2, 0, 1, 2, 3, 4);
+        Install(cluster, Next, 0, 1, 2, 3, 4);
         Lose(cluster, 0, 1, 2);
 
         Recover(cluster, [3, 4], [0, 1, 2]);
         cluster.Run(3);
 
-        ShouldBeAt(cluster, 2);
+        ShouldBeAt(cluster, Next);
     }
 
     private static void Install(MiniCluster cluster, int level, params int[] nodes)

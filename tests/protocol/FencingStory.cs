@@ -7,21 +7,14 @@ internal sealed class FencingStory
 {
     private ulong nonce;
 
-    public FencingStory(bool victimIsMaster = false, params int[] older)
+    public FencingStory(bool victimIsMaster = false)
     {
         foreach (var node in Enumerable.Range(0, 5))
         {
-            Cluster.SupportedLevels[node] = older.Contains(node) ? FeatureLevels.Attachments : FeatureLevels.Supported;
             Cluster.Start(node);
         }
 
-        Cluster
-            .RunUntil(() =>
-                Cluster.Running.All(node =>
-                    Cluster.Status(node).Book is { Lives.Count: 5, FeatureLevel: >= FeatureLevels.Attachments }
-                )
-            )
-            .ShouldBeTrue();
+        Cluster.RunUntil(() => Cluster.Running.All(node => Cluster.Status(node).Book.Lives.Count == 5)).ShouldBeTrue();
         Cluster.Run(1);
         Victim = victimIsMaster ? Cluster.Master : 4;
         Crashed = Cluster.LifeOf(Victim);

@@ -177,21 +177,6 @@ public sealed class FencingTests
     }
 
     [Fact]
-    public void NodesOfAnOlderRelease_AreNotAsked_AndCannotConfirm()
-    {
-        var story = new FencingStory(older: 3);
-        story.Panic();
-        story.Ask(1).ShouldBe("");
-        story
-            .Cluster.Of<Effect.Send>()
-            .ShouldNotContain(send => send.Link.Peer.Value == 3 && send.Frame.Message is Message.SignsQuery);
-
-        story = new FencingStory(older: [0, 1, 2]);
-        story.Panic();
-        story.Ask().ShouldContain("older release");
-    }
-
-    [Fact]
     public void ANodeThatRejectsConnections_IsNotSilent_UntilItStopsAnswering()
     {
         var story = new FencingStory();

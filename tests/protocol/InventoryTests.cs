@@ -9,7 +9,7 @@ public class InventoryTests
     [Fact]
     public void DeclaredAgent_JoinsWithItsIdLabelsMaintenanceAndQuarantine()
     {
-        var site = Site();
+        var site = new AgentSite();
         site.Ask(Declare("cn1 labels=rack=r1\ncn2")).ShouldBe("");
         var node = site.Book.Agents.IdOf("cn1")!.Value;
         site.Ask(new EntryPayload.Muted(node, [], long.MaxValue, true, Anna)).ShouldBe("");
@@ -31,7 +31,7 @@ public class InventoryTests
     [Fact]
     public void Declaration_LeavesOutKnownNames_AndAnImportRemovedOnesToo()
     {
-        var site = Site();
+        var site = new AgentSite();
         var (joined, server) = (site.Join("cn1", "10.9.0.1"), site.Cluster.Topology.Nodes[0].Name);
         site.Ask(new EntryPayload.AgentsRemoved([site.Join("cn2", "10.9.0.2")], Anna)).ShouldBe("");
         var request = Declare($"cn1\ncn2\ncn3\n{server}");
@@ -48,7 +48,7 @@ public class InventoryTests
     [Fact]
     public void DeclaredAddress_BindsTheFirstJoin_UntilItIsApproved()
     {
-        var site = Site();
+        var site = new AgentSite();
         site.Ask(Declare("cn1=10.9.0.1\ncn2=10.9.0.2\ncn3=10.9.0.3\ncn4=cn4.lab.test")).ShouldBe("");
         var stray = site.Request("cn1", "10.9.0.9");
 
@@ -65,7 +65,7 @@ public class InventoryTests
     [Fact]
     public void Correction_RebindsANodeThatHasNeverJoined_AlsoAfterASnapshot()
     {
-        var site = Site();
+        var site = new AgentSite();
         site.Ask(Declare("cn1=10.9.0.1\ncn2=10.9.0.2 labels=rack=r1")).ShouldBe("");
         var node = site.Book.Agents.IdOf("cn2")!.Value;
 
@@ -84,7 +84,7 @@ public class InventoryTests
     [Fact]
     public void FullInventory_TakesOnlyItsOwnAgents()
     {
-        var site = Site();
+        var site = new AgentSite();
         foreach (var numbers in Enumerable.Range(1, Limits.AgentCountMax).Chunk(4000))
         {
             site.Ask(Declare(string.Join('\n', numbers.Select(number => $"cn{number}")))).ShouldBe("");
@@ -149,13 +149,6 @@ public class InventoryTests
     [InlineData("cn1 labels=a=1,a=2", "line 1: cn1 has the label a twice")]
     public void File_WithABadLine_SaysWhich(string text, string error) =>
         Should.Throw<FormatException>(() => InventoryFile.Read(text)).Message.ShouldStartWith(error);
-
-    private static AgentSite Site()
-    {
-        var site = new AgentSite();
-        site.Cluster.RunUntil(() => site.Book.FeatureLevel >= FeatureLevels.Inventory).ShouldBeTrue();
-        return site;
-    }
 
     private static EntryPayload.NodesDeclared Declare(string lines) =>
         new(default, [.. InventoryFile.Read(lines)], Anna);

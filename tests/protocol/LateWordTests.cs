@@ -233,7 +233,7 @@ public class LateWordTests
         var word = cluster.Disks[Node].State.Outbox.ShouldHaveSingleItem().Report.Id;
         for (var other = 2ul; other < 20; other++)
         {
-            Raise(Other, other);
+            Raise(other % 2 == 0 ? Other : 0, other);
             cluster.Run(0.1);
         }
 

@@ -93,7 +93,7 @@ internal sealed class MiniCluster
                 (ulong)((node * 977) + Boot[node] + (starts[node]++ * 101))
             )
             {
-                SupportedFeatureLevel = SupportedLevels.GetValueOrDefault(node, FeatureLevels.Initial),
+                SupportedFeatureLevel = SupportedLevels.GetValueOrDefault(node, FeatureLevels.Supported),
                 VotePreference = VotePreferences.GetValueOrDefault(node),
             },
             Files[node],
@@ -441,6 +441,15 @@ internal sealed class MiniDisk(DiskId id)
 
     public IReadOnlyList<Entry> Entries => entries;
 
+    /// <summary>Makes it the disk of a release that never raised the feature level.</summary>
+    public void DropLevels()
+    {
+        foreach (var (at, entry) in entries.Index().Where(one => one.Item.Payload is EntryPayload.FeatureLevelRaised))
+        {
+            entries = entries.SetItem(at, entry with { Payload = new EntryPayload.NoOp() });
+        }
+    }
+
     /// <summary>What the ledger's tables show, written on the way.</summary>
     public LogIndex CommitIndex { get; set; }
 
@@ -455,13 +464,13 @@ internal sealed class MiniDisk(DiskId id)
             entries = entries.RemoveAll(entry => entry.Index.CompareTo(from) >= 0);
         }
 
+        entries = entries.AddRange(write.Append);
         if (write.Snapshot is { } whole)
         {
             snapshot = whole;
             entries = entries.RemoveAll(entry => entry.Index.CompareTo(whole.LastIndex) <= 0);
         }
 
-        entries = entries.AddRange(write.Append);
         outbox = outbox.AddRange(write.OutboxPut).RemoveAll(kept => write.OutboxDrop.Contains(kept.Report.Id));
     }
 }

@@ -75,9 +75,9 @@ public class NodeTests
         bed.Said<Message.Asking>().ShouldBeEmpty();
         bed.Runs(3);
         bed.Said<Message.Asking>().Length.ShouldBe(1);
-        bed.Comes(1, new Message.Granting(9, "no"));
+        bed.Comes(1, new Message.Granting(9, "no") { Term = new Term(2) });
         bed.Done<Effect.Granted>().ShouldBe([new Effect.Granted(9, "no")]);
-        bed.Comes(1, new Message.Granting(9, "no"));
+        bed.Comes(1, new Message.Granting(9, "no") { Term = new Term(2) });
         bed.Done<Effect.Granted>().ShouldBeEmpty();
 
         bed.Does(new Input.Asked(10, wish));

@@ -2,7 +2,7 @@ using ClusterRas.Fabric;
 
 namespace ClusterRas.Protocol.Tests;
 
-/// <summary>G9. In a layout each letter is a node: d has a disk, m keeps its data in memory, n never votes, o is an older release.</summary>
+/// <summary>G9. In a layout each letter is a node: d has a disk, m keeps its data in memory, n never votes, o does not say.</summary>
 public class NonVoterTests
 {
     [Theory]
@@ -102,7 +102,6 @@ public class NonVoterTests
         foreach (var (node, letter) in layout.Index())
         {
             cluster.Stop(node);
-            cluster.SupportedLevels[node] = letter == 'o' ? FeatureLevels.Attachments : FeatureLevels.Supported;
             cluster.VotePreferences[node] = (VotePreference)"odmn".IndexOf(letter, StringComparison.Ordinal);
         }
 

@@ -10,7 +10,7 @@ public class RetentionRuleTests
 
     private static readonly EventKind[] Kinds = [EventKind.OutOfMemory, EventKind.KernelReboot, EventKind.Panic];
 
-    private IncidentBook book = IncidentBook.Empty with { FeatureLevel = FeatureLevels.Inventory };
+    private IncidentBook book = IncidentBook.Empty with { FeatureLevel = FeatureLevels.Supported };
     private long index;
 
     [Theory]
@@ -49,7 +49,7 @@ public class RetentionRuleTests
     [Fact]
     public void BelowItsFeatureLevel_TheOldestGo_AsOnOlderReplicas()
     {
-        book = book with { FeatureLevel = FeatureLevels.Conditions };
+        book = book with { FeatureLevel = 7 };
         Add(Quiet, EventKind.OutOfMemory);
         Repeat(Limit, () => Add(Noisy, EventKind.OutOfMemory));
         book = book.Retain(Limit).Book;
@@ -60,10 +60,10 @@ public class RetentionRuleTests
     [Fact]
     public void TheEntryThatRaisesTheLevel_DropsWhatAnotherReplicaMayHaveDropped()
     {
-        book = book with { FeatureLevel = FeatureLevels.Conditions };
+        book = book with { FeatureLevel = 7 };
         Add(Quiet, EventKind.OutOfMemory);
         Repeat(Limit, () => Add(Noisy, EventKind.OutOfMemory));
-        var raise = Next(new EntryPayload.FeatureLevelRaised(FeatureLevels.Inventory));
+        var raise = Next(new EntryPayload.FeatureLevelRaised(FeatureLevels.Supported));
 
         RetentionRule.DroppedBy(raise, book, Limit).ShouldBe(Of(Quiet));
         RetentionRule.DroppedBy(raise, Apply(book, raise), Limit).ShouldBeEmpty();
@@ -86,7 +86,7 @@ public class RetentionRuleTests
         {
             var random = new Random(seed);
             var (nodes, limit) = (random.Next(1, 80), random.Next(10, 70));
-            var often = book = IncidentBook.Empty with { FeatureLevel = FeatureLevels.Inventory };
+            var often = book = IncidentBook.Empty with { FeatureLevel = FeatureLevels.Supported };
             Repeat(
                 300,
                 () =>

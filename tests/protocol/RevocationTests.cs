@@ -5,7 +5,7 @@ public class RevocationTests
     private static readonly EntryPayload.Revoked Leaver = new(["4a", "4b"]);
 
     [Fact]
-    public void Revocation_IsAppendedOnce_OnlyFromLevel5_AndWithinTheLimit()
+    public void Revocation_IsAppendedOnce_AndWithinTheLimit()
     {
         var appended = new List<EntryPayload>();
         var full = new RevocationRecord(
@@ -13,7 +13,6 @@ public class RevocationTests
             []
         );
 
-        Decide(RevocationRecord.Empty, Leaver, level: 4).ShouldContain("feature level 5");
         Decide(RevocationRecord.Empty, new(["4A"])).ShouldContain("malformed");
         Decide(full, Leaver).ShouldContain("at most 4096");
         Decide(RevocationRecord.Empty.Apply(new LogIndex(2), Leaver), Leaver).ShouldBe("");
@@ -21,10 +20,9 @@ public class RevocationTests
         Decide(RevocationRecord.Empty, Leaver).ShouldBe("");
         appended.ShouldBe([Leaver]);
 
-        string Decide(RevocationRecord record, EntryPayload.Revoked request, int level = 5) =>
+        string Decide(RevocationRecord record, EntryPayload.Revoked request) =>
             record.Decide(
                 request,
-                level,
                 entry =>
                 {
                     appended.Add(entry);
@@ -37,18 +35,8 @@ public class RevocationTests
     public void Change_AdmittedByANodeThatMissedARevocation_IsRefused()
     {
         var cluster = new MiniCluster(3);
-        for (var node = 0; node < 3; node++)
-        {
-            cluster.SupportedLevels[node] = FeatureLevels.Safeguards;
-            cluster.Stop(node);
-            cluster.Start(node);
-        }
-
         cluster
-            .RunUntil(
-                () => cluster.Running.All(node => cluster.Status(node).Book.FeatureLevel == FeatureLevels.Safeguards),
-                20
-            )
+            .RunUntil(() => cluster.Running.All(node => cluster.Status(node).Book.Lives.Count == 3), 20)
             .ShouldBeTrue();
         var (master, away) = (cluster.Master, (cluster.Master + 1) % 3);
         cluster.Stop(away);

@@ -103,16 +103,6 @@ public class UncleanEndTests
         Incidents.ShouldBeEmpty();
     }
 
-    [Fact]
-    public void ClusterWithAnOlderNode_IsRefused()
-    {
-        RebootAll(FeatureLevels.Attachments);
-        var ended = cluster.LifeOf(Victim);
-        RebootAll(FeatureLevels.Attachments);
-        Record(ended).ShouldContain("feature level 5");
-        Incidents.ShouldBeEmpty();
-    }
-
     private string Record(Life ended) => Ask(UncleanEnd.Request(new NodeId(Victim), ended, 0));
 
     private string Ask(EntryPayload request)
@@ -122,7 +112,7 @@ public class UncleanEndTests
         return cluster.Of<Effect.Granted>(Victim).Single(granted => granted.Nonce == requests).Refusal;
     }
 
-    private void RebootAll(int level = FeatureLevels.Supported)
+    private void RebootAll()
     {
         int[] nodes = [0, 1, 2];
         Array.ForEach(nodes, node => cluster.Stop(node));
@@ -130,7 +120,6 @@ public class UncleanEndTests
         foreach (var node in nodes)
         {
             cluster.Boot[node]++;
-            cluster.SupportedLevels[node] = level;
             cluster.Start(node);
         }
 

@@ -14,8 +14,8 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
 {
     public const string Usage =
         "usage: ./x sim [seed] [--count N] [--for 30s|5m|8h [--at-least N]] [--nodes 2..32] [--dies 1|2] [--from S] "
-        + "[--with FAULT]... [--first] [--cores N] [--coverage] [--report] [--succession | --store] [--own-timing] [--level N]\n"
-        + "       ./x sim SEED --minimise [--nodes 2..32] [--dies 1|2] [--succession | --store] [--own-timing] [--level N]\n"
+        + "[--with FAULT]... [--first] [--cores N] [--coverage] [--report] [--succession | --store] [--own-timing]\n"
+        + "       ./x sim SEED --minimise [--nodes 2..32] [--dies 1|2] [--succession | --store] [--own-timing]\n"
         + "       ./x sim --detection [--count N] [--nodes 3|5|16] [--from S]\n"
         + "       ./x sim --scenario NAME|FILE\n"
         + "tests/simulator/README.md describes the options.";
@@ -63,9 +63,6 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
     /// <summary>Seeds stand for clusters on a model of etcd.</summary>
     public bool UsesStore { get; init; }
 
-    /// <summary>Null: drawn by seed.</summary>
-    public int? FeatureLevel { get; init; }
-
     /// <summary>Each life has rhythms of its own, and not those of a profile.</summary>
     public bool HasOwnTiming { get; init; }
 
@@ -76,7 +73,6 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
             Succession ? SuccessionPlanner.Draw(seed, NodeCount, DieCount)
             : UsesStore ? StorePlanner.Draw(seed, NodeCount, DieCount)
             : FaultPlanner.Draw(seed, NodeCount, DieCount);
-        plan = plan with { FeatureLevel = FeatureLevel ?? plan.FeatureLevel };
         return HasOwnTiming ? OwnTiming.Retime(plan) : plan;
     }
 
@@ -85,10 +81,7 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
         life.Report(
             NodeCount,
             DieCount,
-            (Succession ? " --succession" : "")
-                + (UsesStore ? " --store" : "")
-                + (HasOwnTiming ? " --own-timing" : "")
-                + (FeatureLevel is null ? "" : $" --level {FeatureLevel}")
+            (Succession ? " --succession" : "") + (UsesStore ? " --store" : "") + (HasOwnTiming ? " --own-timing" : "")
         );
 
     /// <summary>Null: this is no command line of ours.</summary>
@@ -115,9 +108,6 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
                     break;
                 case "--store":
                     next = parsed with { UsesStore = true };
-                    break;
-                case "--level" when TryCount(value, out var level) && level <= FeatureLevels.Supported:
-                    (next, i) = (parsed with { FeatureLevel = level }, i + 1);
                     break;
                 case "--own-timing":
                     next = parsed with { HasOwnTiming = true };
@@ -178,7 +168,7 @@ internal sealed record Arguments(ulong? Seed, ulong? From, int Count, int? NodeC
                 or { Detection: true, NodeCount: not (null or 3 or 5 or 16) }
                 or { UsesStore: true, Succession: true }
                 or { UsesStore: true, Coverage: true }
-                or ({ UsesStore: true } or { FeatureLevel: not null })
+                or { UsesStore: true }
                 and ({ Detection: true } or { Scenario: not null })
                 or { HasOwnTiming: true, Detection: true }
                 or { HasOwnTiming: true, Scenario: not null }

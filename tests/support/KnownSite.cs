@@ -11,7 +11,7 @@ public sealed class KnownSite
     public KnownSite(int agentCount)
     {
         this.agentCount = agentCount;
-        Known.Log(new EntryPayload.FeatureLevelRaised(FeatureLevels.Agents));
+        Known.Log(new EntryPayload.FeatureLevelRaised(FeatureLevels.Supported));
         foreach (var number in Enumerable.Range(1, agentCount))
         {
             HostPort.TryParse($"10.1.{number / 256}.{number % 256}:7400", out var address).ShouldBeTrue();

@@ -48,18 +48,6 @@ public sealed partial class OneAccountTests
     }
 
     [Fact]
-    public void ReplyOfAnOlderRelease_HasTheSameSteps()
-    {
-        var sample = new SampleIncident("panic-rebooted");
-        var older = sample.Message;
-        older.Answered = false;
-        older.EntryUnixMs.Clear();
-        older.AttachmentLogIndexes.Clear();
-
-        Timeline(Show(sample, older)).ShouldBe(sample.Page.Story.Select(step => step.Text), ignoreOrder: true);
-    }
-
-    [Fact]
     public void DrillWithARealReport_IsNoDrillAnywhere()
     {
         // Masters of older releases added real reports to a drill.

@@ -137,10 +137,7 @@ public static class ClusterPicture
             status.Master is { } master ? status.Of(master) : null,
             status.MasterHeardAgo is { } ago ? (long)ago.TotalMilliseconds : null,
             ClockPicture.AheadOfMasterMs(status, aheadOfMs)
-        )
-        {
-            LedgerTimes = status.Book.FeatureLevel >= FeatureLevels.EntryTimes,
-        };
+        );
 
     /// <summary>How the control group stands.</summary>
     public static QuorumView Quorum(NodeStatus status)
@@ -328,10 +325,7 @@ public static class ClusterPicture
         var others = status
             .Programs.Where(program => program.Version != version && status.IsHeard(program.Node))
             .GroupBy(program => program.Version)
-            .Select(same =>
-                $"{List([.. same.Select(program => status.Of(program.Node))])} with "
-                + (same.Key.Length > 0 ? same.Key : "an unknown older version")
-            )
+            .Select(same => $"{List([.. same.Select(program => status.Of(program.Node))])} with {same.Key}")
             .ToList();
         return others.Count == 0
             ? ""

@@ -149,7 +149,7 @@ public sealed record LinksView(
 );
 
 /// <summary>One incident in a list.</summary>
-/// <param name="OpenedUnixMs">0: not recorded. <see cref="AgeView.LedgerTimes"/> says whose clock it is.</param>
+/// <param name="OpenedUnixMs">0: not recorded. By the master's clock.</param>
 /// <param name="Revision">Counts what the ledger has added to it: another number, another story.</param>
 public sealed record IncidentSummary(
     long Id,
@@ -315,11 +315,7 @@ public sealed record AuditView(IReadOnlyList<ActView> Acts);
 /// <param name="UnixMs">When the serving node read it, by its clock.</param>
 /// <param name="MasterHeardMs">Since the master's last beat reached that node; null: it knows no master.</param>
 /// <param name="AheadOfMasterMs">Taken from times of the serving node it gives the master's, to the second; null: not known.</param>
-public sealed record AgeView(string Node, long UnixMs, string? Master, long? MasterHeardMs, long? AheadOfMasterMs)
-{
-    /// <summary>Incident times are stored by the master, so <see cref="AheadOfMasterMs"/> does not apply to them.</summary>
-    public bool LedgerTimes { get; init; }
-}
+public sealed record AgeView(string Node, long UnixMs, string? Master, long? MasterHeardMs, long? AheadOfMasterMs);
 
 /// <summary>JSON of the console, made by the compiler.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true)]

@@ -20,6 +20,13 @@ internal sealed record Attempt(Door Door, ReachedNode? Reached, string Found)
             var options = new CallOptions(cancellationToken: stop);
             var client = new Cluster.ClusterClient(channel);
             var status = await client.GetStatusAsync(new GetStatusRequest(), options).ConfigureAwait(false);
+            if (status is { Health: null } or { FeatureLevel.Supported: < Protocol.FeatureLevels.LastRelease })
+            {
+                // It would ignore filters and reasons that it does not know.
+                channel.Dispose();
+                return new Attempt(door, null, "it runs a release before 0.4.0; use that release's rasctl");
+            }
+
             return new Attempt(door, new ReachedNode(door, channel, status, plan), "");
         }
         catch (RpcException failure)

@@ -22,10 +22,7 @@ public static class TextPlacement
                 static incident => incident.Attachments,
                 static (incident, record) => (incident.Victim, record.Attachment)
             );
-        if (book.FeatureLevel >= FeatureLevels.Inventory)
-        {
-            texts = FairShare.Order(texts, static text => text.Victim, static text => text.Attachment.Size);
-        }
+        texts = FairShare.Order(texts, static text => text.Victim, static text => text.Attachment.Size);
 
         var retained = new HashSet<string>();
         foreach (var (_, attachment) in texts)

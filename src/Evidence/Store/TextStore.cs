@@ -49,7 +49,7 @@ public sealed class TextStore(
     /// <exception cref="IOException">The disk is nearly full, or the write failed.</exception>
     public void Write(byte[] text) => WriteAll([text]);
 
-    /// <summary>Stores several texts in one pack, which releases before feature level 8 cannot read.</summary>
+    /// <summary>Stores several texts in one pack.</summary>
     /// <exception cref="IOException">The disk is nearly full, or the write failed.</exception>
     internal void WriteAll(IReadOnlyList<byte[]> texts)
     {

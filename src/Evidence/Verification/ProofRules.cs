@@ -132,7 +132,5 @@ internal static class ProofRules
     }
 
     private static string? Doubt(IncidentBook book, NodeId node, AccessProof? proof) =>
-        book.FeatureLevel < FeatureLevels.Inventory
-            ? $"tests are recorded from feature level {FeatureLevels.Inventory}; upgrade the nodes that rasctl status names"
-            : Doubt(proof, book.Lives.GetValueOrDefault(node)?.Current.Boot ?? default, SystemUuids.Of(book, node));
+        Doubt(proof, book.Lives.GetValueOrDefault(node)?.Current.Boot ?? default, SystemUuids.Of(book, node));
 }

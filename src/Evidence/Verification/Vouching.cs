@@ -17,11 +17,6 @@ internal sealed class Vouching(IEvidenceSink sink, IAccessLedger ledger, Console
     public async Task<string> RunAsync(TopologyNode node, VouchOrder order, CancellationToken stop)
     {
         var view = await sink.ViewAsync(stop).ConfigureAwait(false);
-        if (view.Book.FeatureLevel < FeatureLevels.Inventory)
-        {
-            throw new IOException(FeatureLevels.Refusal(FeatureLevels.Inventory));
-        }
-
         var (target, guid) = await LocateAsync(view, node, order, stop).ConfigureAwait(false);
         view = await sink.ViewAsync(stop).ConfigureAwait(false);
         var current = view.Book.Proofs.Find(node.Id, order.Kind, target);

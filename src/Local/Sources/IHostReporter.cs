@@ -17,9 +17,6 @@ internal sealed record HostReport(
 /// <summary>What a host source needs from the daemon.</summary>
 internal interface IHostReporter
 {
-    /// <summary>The origin to record for a source at the cluster's current feature level.</summary>
-    Task<ReportDoor> OriginAsync(ReportDoor source, CancellationToken stop);
-
     /// <summary>Submits a report and waits for the ack: until its window ends, or for a minute if it has none.</summary>
     /// <returns>False: not acknowledged in that time. The daemon keeps trying to deliver it.</returns>
     Task<bool> ReportAsync(HostReport report, CancellationToken stop);

@@ -199,11 +199,7 @@ internal sealed class AlertTracker(
 
         if (incident.FindNotice(channel.Name, NoticeMoment.Closed) is { } closed)
         {
-            // A 0.1.0 master resolves only the labels that it knows.
-            var isMissed =
-                closed.Stage == NoticeStage.Failed
-                || (closed.IsFinal && HadKind(NoticeMoment.Opened) && !HadKind(NoticeMoment.Closed));
-            return isMissed ? NoticeMoment.Closed : null;
+            return closed.Stage == NoticeStage.Failed ? NoticeMoment.Closed : null;
         }
 
         if ((incident.IsOngoing && !alert.IsEvicted) || (alert.IsRecent && HoldLeft(alert) > TimeSpan.Zero))
@@ -214,8 +210,6 @@ internal sealed class AlertTracker(
         return alert.IsEvicted && channel.TellsEnd && (!incident.Kind.IsOnlyNoted() || incident.Condition is not null)
             ? NoticeMoment.Closed
             : null;
-
-        bool HadKind(NoticeMoment moment) => AlertLabels.SentKinds(incident, channel.Name, moment).Max() is not null;
     }
 
     private Notification UpdateFor(NotificationText text, Alert alert, NoticeMoment moment)

@@ -114,7 +114,6 @@ public sealed class NotificationDesk(
                     or EntryPayload.Muted
                     or EntryPayload.Unmuted
                     or EntryPayload.ChannelDeclared
-                    or EntryPayload.FeatureLevelRaised
             }:
             case Fact.HealthChanged:
                 Wake();
@@ -389,7 +388,7 @@ public sealed class NotificationDesk(
             {
                 Attempt = ((NotificationStep.Send)due.Step).Attempt,
             };
-            var detail = SentContent.StartDetail(due.Incident, channel, status.Book.FeatureLevel);
+            var detail = SentContent.StartDetail(due.Incident, channel);
             return (
                 tracker?.Prepare(what, due.Incident) ?? what,
                 Entry(due, NoticeStage.Started, what.Attempt, detail)

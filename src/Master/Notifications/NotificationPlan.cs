@@ -135,9 +135,7 @@ public sealed class NotificationPlan(NodeStatus status, long nowUnixMs, TimeSpan
 
         var left = channel.Policy.RebootTimeout - (status.At - incident.ClaimedAt);
         return left > TimeSpan.Zero ? new NotificationStep.Wait(left)
-            : status.Book.FeatureLevel < FeatureLevels.Safeguards
-            || HealthOf(incident.Victim) is null or NodeHealth.Up or NodeHealth.Degraded
-                ? UntilChanged
+            : HealthOf(incident.Victim) is null or NodeHealth.Up or NodeHealth.Degraded ? UntilChanged
             : Muted(incident) ?? new NotificationStep.Send(1);
     }
 

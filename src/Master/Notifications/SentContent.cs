@@ -17,14 +17,11 @@ internal enum Findings
 /// <param name="Awaited">What it lacked, on a channel that sends updates.</param>
 internal readonly record struct SentContent(EventKind Kind, Findings Awaited)
 {
-    public static string StartDetail(Incident incident, NotificationChannel channel, int featureLevel)
+    public static string StartDetail(Incident incident, NotificationChannel channel)
     {
         var kind = AlertLabels.StartDetail(incident.Kind);
         var awaited = channel.Policy.SendsUpdates ? Possible(incident.Kind) & ~FindingsOf(incident) : Findings.None;
-        return channel.IsAlertmanager ? kind
-            : featureLevel < FeatureLevels.Safeguards ? ""
-            : awaited == Findings.None ? kind
-            : $"{kind}; awaits={awaited}";
+        return channel.IsAlertmanager || awaited == Findings.None ? kind : $"{kind}; awaits={awaited}";
     }
 
     /// <summary>Of the first attempt: a receiver may have dropped later ones, which have the same key. Null: not recorded.</summary>

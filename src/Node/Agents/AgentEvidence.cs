@@ -64,7 +64,7 @@ internal sealed class AgentEvidence(CurrentMap map, IEvidenceSink sink, ClusterC
         {
             AgentVersion = Field(wire.AgentVersion),
             SystemUuid = Field(wire.SystemUuid),
-        }.AtLevel(book.FeatureLevel);
+        };
         if (book.Boots.Of(agent.Node, lives.Current.Boot)?.Details != details)
         {
             var uptimeMs = (long)AgentCall.Age(wire.UptimeMs).TotalMilliseconds;

@@ -105,7 +105,7 @@ internal sealed class AgentJoins(
         }
 
         var token = caller.Agent is null ? caller.Credential : null;
-        var scope = map.Book.FeatureLevel >= FeatureLevels.Inventory ? token?.Scope : null;
+        var scope = token?.Scope;
         return new(
             wire.Name,
             addresses,
@@ -158,10 +158,9 @@ internal sealed class AgentJoins(
     private async Task<JoinRefusal?> RefusalAsync(EntryPayload.AgentJoinRequested request, CancellationToken stop)
     {
         var book = map.Book;
-        if (book.FeatureLevel < FeatureLevels.Agents)
+        if (book.Founding is null)
         {
-            // A new cluster raises its level shortly after it has elected a master.
-            throw AgentCall.Unavailable($"agents need feature level {FeatureLevels.Agents}; see rasctl status");
+            throw AgentCall.Unavailable("this server is catching up with the master");
         }
 
         var refusal = AgentRules.Refusal(book, map.Topology, request);

@@ -65,11 +65,6 @@ internal sealed class JoinApprovals(CurrentMap map, ClusterClient cluster)
     /// <exception cref="RpcException">The selection is empty or ambiguous, or one of the refusals cannot be approved.</exception>
     internal static List<EntryPayload.AgentJoinRequested> Approvable(IncidentBook book, V1.ApproveJoinsRequest request)
     {
-        if (book.FeatureLevel < FeatureLevels.Inventory)
-        {
-            throw AgentCall.Refused(FeatureLevels.Refusal(FeatureLevels.Inventory));
-        }
-
         var (hosts, source) = (NodeResolver.Parse(request.Hosts), SourceOf(request.Address));
         var waiting = book
             .RefusedJoins.All.Where(join => hosts.Contains(join.Request.Name))

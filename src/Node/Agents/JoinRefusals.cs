@@ -16,7 +16,7 @@ internal sealed class JoinRefusals(CurrentMap map, ClusterClient cluster) : IDis
     /// <summary>Best effort: the agent asks again within a minute.</summary>
     public async Task RecordAsync(EntryPayload.AgentJoinRequested request, JoinRefusal refusal, CancellationToken stop)
     {
-        if (map.Master is null || map.Book.FeatureLevel < FeatureLevels.Inventory)
+        if (map.Master is null)
         {
             return;
         }

@@ -14,7 +14,6 @@ namespace ClusterRas.Node.Attachments;
 internal sealed class AttachmentTexts(
     NodeOptions options,
     StatusFeed feed,
-    CurrentMap map,
     PeerChannels peers,
     EvidenceCounters counters,
     ProblemBoard board,
@@ -43,8 +42,6 @@ internal sealed class AttachmentTexts(
 
     private volatile int textsToCopy;
     private volatile Exception? storeError;
-
-    private bool HasPacks => map.Book.FeatureLevel >= FeatureLevels.Inventory;
 
     public IEnumerable<HealthProblem> Problems(NodeStatus status)
     {
@@ -114,7 +111,7 @@ internal sealed class AttachmentTexts(
     public async Task RepairAsync(CancellationToken stop)
     {
         var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-        if (status.CopyAge is null || status.Book.FeatureLevel < FeatureLevels.Attachments)
+        if (status.CopyAge is null || !status.IsBootRegistered)
         {
             return;
         }
@@ -157,12 +154,10 @@ internal sealed class AttachmentTexts(
 
     private Task<bool> WriteToAsync(NodeId node, byte[] text, CancellationToken stop)
     {
-        return HasPacks
-            ? batchers.GetOrAdd(node, _ => new(texts => WriteNowAsync(texts, default))).WriteAsync(text).WaitAsync(stop)
-            : WriteNowAsync([text], stop);
+        return batchers.GetOrAdd(node, _ => new(WriteBatchAsync)).WriteAsync(text).WaitAsync(stop);
 
-        Task<bool> WriteNowAsync(IReadOnlyList<byte[]> texts, CancellationToken limit) =>
-            node == options.Node.Id ? WriteLocalAsync(texts, limit) : PushAsync(node, texts, limit);
+        Task<bool> WriteBatchAsync(IReadOnlyList<byte[]> texts) =>
+            node == options.Node.Id ? WriteLocalAsync(texts, default) : PushAsync(node, texts, default);
     }
 
     private async Task<bool> PushAsync(NodeId peer, IReadOnlyList<byte[]> texts, CancellationToken stop)

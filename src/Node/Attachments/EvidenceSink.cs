@@ -78,12 +78,6 @@ internal sealed class EvidenceSink(
                 Why = AttachmentBounds.Head(warrant.Why),
             }
         );
-        var status = await ReadAsync(stop).ConfigureAwait(false);
-        if (status.Book.FeatureLevel < FeatureLevels.Attachments)
-        {
-            return AttachmentRules.NeedsUpgrade;
-        }
-
         var result = await cluster.CommitAsync(entry, CommitPolicy.Repeatable, stop).ConfigureAwait(false);
         return result.IsCommitted ? null : result.Reason;
     }
@@ -110,11 +104,6 @@ internal sealed class EvidenceSink(
         async Task<Proposal> PrepareAsync(CancellationToken limit)
         {
             var status = await ReadAsync(limit).ConfigureAwait(false);
-            if (status.Book.FeatureLevel < FeatureLevels.Attachments)
-            {
-                return Proposal.Refused(AttachmentRules.NeedsUpgrade);
-            }
-
             if (!status.Book.Incidents.TryGetValue(id, out var incident))
             {
                 return Proposal.Refused($"no incident {id}");
@@ -122,11 +111,6 @@ internal sealed class EvidenceSink(
 
             var collector = attachment.Collector.IsAgent ? attachment.Collector : status.Node;
             attachment = AttachmentBounds.Fit(attachment) with { Collector = collector };
-            if (status.Book.FeatureLevel < FeatureLevels.Inventory)
-            {
-                attachment = attachment with { Task = null, Casualties = null };
-            }
-
             var current = AttachmentRules.Current(incident, attachment);
             if (current is not null && attachment.Claim != 0)
             {

@@ -22,11 +22,6 @@ internal sealed class AgentConditionCalls(CurrentMap map, StatusFeed feed, Condi
     )
     {
         AgentCall.RequireMaster(map);
-        if (map.Book.FeatureLevel < FeatureLevels.Conditions)
-        {
-            throw AgentCall.Refused(FeatureLevels.Refusal(FeatureLevels.Conditions));
-        }
-
         if (map.Book.Lives[agent.Node].CurrentIndex.Value > agent.Joined.Value)
         {
             throw AgentCall.Refused("the credential is from an earlier boot; join first");

@@ -72,10 +72,7 @@ internal sealed class ConditionActions(
     private static RpcException Refused(string why) => new(new(StatusCode.FailedPrecondition, why));
 
     private EquatableArray<NodeId> Nodes(string hosts) =>
-        map.Master is null ? throw Refused("this node knows of no master; see rasctl status")
-        : map.Book.FeatureLevel < FeatureLevels.Conditions
-            ? throw Refused(FeatureLevels.Refusal(FeatureLevels.Conditions))
-        : map.Nodes.All(hosts);
+        map.Master is null ? throw Refused("this node knows of no master; see rasctl status") : map.Nodes.All(hosts);
 
     private List<NodeChange> Clearing(string hosts, Func<Condition, bool> matches, Warrant warrant) =>
         [

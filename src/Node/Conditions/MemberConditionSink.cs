@@ -29,11 +29,5 @@ internal sealed class MemberConditionSink(StatusFeed feed, ConditionWriter write
 
     // A log that has this boot also has everything that earlier boots set.
     private ValueTask<NodeStatus> WhenReadyAsync(CancellationToken stop) =>
-        feed.WatchAsync(stop)
-            .FirstAsync(
-                static status =>
-                    status is { Master: not null, Book.FeatureLevel: >= FeatureLevels.Conditions }
-                    && status.Book.Lives.GetValueOrDefault(status.Node)?.Current.Boot == status.Life.Boot,
-                stop
-            );
+        feed.WatchAsync(stop).FirstAsync(static status => status.IsBootRegistered, stop);
 }

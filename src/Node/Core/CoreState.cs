@@ -45,7 +45,6 @@ internal sealed record CoreState(
         var life = BootTag.Take(options.Boot, options.TagPath, opening.Ledger, log);
         var identity = new NodeIdentity(options.Node.Id, life, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)))
         {
-            SupportedFeatureLevel = FeatureLevels.Supported,
             UsesStore = options.Etcd is not null,
             VotePreference = options.VotePreference,
         };

@@ -120,7 +120,6 @@ internal sealed class ReadinessService(
         {
             error = failure switch
             {
-                RpcException { StatusCode: StatusCode.Unimplemented } => "its rasd is too old to have a doctor",
                 RpcException
                 {
                     StatusCode: not (StatusCode.DeadlineExceeded or StatusCode.Cancelled),

@@ -30,33 +30,10 @@ internal static class HandlersRegistration
         CancellationToken stop
     )
     {
-        var (map, wanted) = (provider.GetRequiredService<CurrentMap>(), handler.Declaration);
-        var updates = provider.GetRequiredService<StatusFeed>().WatchAsync(stop);
-
-        // A feature level that is held back must not keep the handler from its other kinds.
-        var reduced = wanted with
-        {
-            Kinds = [.. wanted.Kinds.Where(static kind => kind != EventKind.Condition)],
-        };
-        var first =
-            reduced == wanted || HasConditions(await updates.FirstAsync(CanDeclare, stop).ConfigureAwait(false))
-                ? wanted
-                : reduced;
-        await DeclareAsync(first).ConfigureAwait(false);
-        provider.GetRequiredService<HandlerRoster>().Add(new ExecutableHandler(wanted, handler.Command, map.Name));
-        if (first != wanted)
-        {
-            await updates.FirstAsync(HasConditions, stop).ConfigureAwait(false);
-            await DeclareAsync(wanted).ConfigureAwait(false);
-        }
-
-        static bool HasConditions(NodeStatus status) => status.Book.FeatureLevel >= FeatureLevels.Conditions;
-
-        bool CanDeclare(NodeStatus status) =>
-            HasConditions(status)
-            || (reduced.Kinds.Count > 0 && status.Book.Lives.GetValueOrDefault(status.Node)?.Current == status.Life);
-
-        Task DeclareAsync(HandlerDeclaration declaration) =>
-            provider.GetRequiredService<ClusterClient>().DeclareAsync(declaration, provider.Logger("rasd"), stop);
+        var (map, cluster) = (provider.GetRequiredService<CurrentMap>(), provider.GetRequiredService<ClusterClient>());
+        await cluster.DeclareAsync(handler.Declaration, provider.Logger("rasd"), stop).ConfigureAwait(false);
+        provider
+            .GetRequiredService<HandlerRoster>()
+            .Add(new ExecutableHandler(handler.Declaration, handler.Command, map.Name));
     }
 }

@@ -55,8 +55,6 @@ internal static class ClusterProblems
         var nodes = (
             from node in status.Reachable()
             where status.Store is not null || status.Voters.Any(voter => voter.Node == node.Id)
-            // Older releases do not say.
-            where status.Features.Nodes.Any(one => one.Node == node.Id && one.Level >= FeatureLevels.Safeguards)
             select (node.Name, Digest: digestOf(status, node.Id))
         ).ToList();
         var usual = MostCommon(nodes.Select(node => node.Digest).Where(digest => digest != 0));

@@ -7,7 +7,6 @@ namespace ClusterRas.Node.Inventory;
 /// <summary>Brings this server's inventory file into the log, once for each start. A bad file never keeps a server down.</summary>
 internal sealed class InventoryImport(string path, StatusFeed feed, InventoryWriter writer)
 {
-    private static readonly TimeSpan PollEvery = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(2);
 
     private volatile List<DeclaredNode> pending = [];
@@ -53,7 +52,9 @@ internal sealed class InventoryImport(string path, StatusFeed feed, InventoryWri
         {
             var nodes = pending = Read();
             failure = null;
-            var status = await UntilWritableAsync(stop).ConfigureAwait(false);
+            var status = await feed.WatchAsync(stop)
+                .FirstAsync(static one => one.IsBootRegistered, stop)
+                .ConfigureAwait(false);
             var warrant = new Warrant(
                 status.OwnName(),
                 "inventory file",
@@ -79,18 +80,4 @@ internal sealed class InventoryImport(string path, StatusFeed feed, InventoryWri
         new FileInfo(path).Length <= InventoryFile.BytesMax
             ? InventoryFile.Read(File.ReadAllText(path))
             : throw new FormatException($"it has more than {InventoryFile.BytesMax} bytes");
-
-    private async Task<NodeStatus> UntilWritableAsync(CancellationToken stop)
-    {
-        while (true)
-        {
-            var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-            if (status.Master is not null && status.Book.FeatureLevel >= FeatureLevels.Inventory)
-            {
-                return status;
-            }
-
-            await Task.Delay(PollEvery, stop).ConfigureAwait(false);
-        }
-    }
 }

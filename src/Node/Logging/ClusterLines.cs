@@ -77,7 +77,7 @@ internal static partial class ClusterLines
     /// <summary group="Master and control group">A node lost log entries that it had confirmed, so it no longer counts
     /// towards a quorum.</summary>
     /// <remarks>Check whether its data directory was restored or its disk loses writes. The node takes a new disk id
-    /// and votes again by itself; on release 0.1.0, empty its data directory.</remarks>
+    /// and votes again by itself.</remarks>
     [LoggerMessage(
         Level = LogLevel.Error,
         EventName = "disk.went_back",

@@ -63,8 +63,6 @@ internal sealed class RevocationPublisher(
         Missing(status).Take(RevocationRecord.CountMax + 1).Count() switch
         {
             0 => null,
-            _ when status.Book.FeatureLevel < FeatureLevels.Safeguards =>
-                $"the cluster is below feature level {FeatureLevels.Safeguards}",
             var missing when missing + status.Book.Revocations.Serials.Count > RevocationRecord.CountMax =>
                 $"the ledger holds at most {RevocationRecord.CountMax} revocations",
             _ => null,

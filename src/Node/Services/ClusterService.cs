@@ -116,12 +116,6 @@ internal sealed class ClusterService(
     )
     {
         var incident = await FindAsync(request.Id).ConfigureAwait(false);
-        if (request.Why.Length > 0 && map.Book.FeatureLevel < FeatureLevels.Inventory)
-        {
-            var refusal = $"cannot record the reason: {FeatureLevels.Refusal(FeatureLevels.Inventory)}";
-            throw new RpcException(new Status(StatusCode.FailedPrecondition, refusal));
-        }
-
         var entry = new EntryPayload.Closed(incident.Id, CloseReason.Operator, By(request.By))
         {
             Why = FreeText.Clip(request.Why),

@@ -44,14 +44,6 @@ internal sealed class MapDoor(NodeOptions options, StatusFeed feed, ClusterClien
             throw Refused(why);
         }
 
-        if (
-            next.Ub.RasdJetty is not null
-            && (await feed.ReadAsync().ConfigureAwait(false)).Book.FeatureLevel == FeatureLevels.Initial
-        )
-        {
-            throw Refused("version 0.1.0 cannot read rasd_jetty; upgrade every node first (see rasctl status)");
-        }
-
         var result = await cluster.CommitAsync(wish, CommitPolicy.Once.Within(Within), stop).ConfigureAwait(false);
         if (result.IsTimedOut)
         {

@@ -16,14 +16,6 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
     {
         var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
         var nodes = wish.NodeName.Length == 0 ? [] : status.Nodes.All(wish.NodeName);
-        if (nodes.Count > 1 && status.Book.FeatureLevel < FeatureLevels.Agents)
-        {
-            throw Refused(
-                StatusCode.FailedPrecondition,
-                $"a mute of several nodes needs feature level {FeatureLevels.Agents}; mute them one by one, or upgrade the nodes that rasctl status names"
-            );
-        }
-
         var now = DateTimeOffset.UtcNow;
         var until = (long)Math.Min(wish.UntilUnixMs, long.MaxValue);
         if (until <= now.ToUnixTimeMilliseconds() || until > (now + LongestMute).ToUnixTimeMilliseconds())

@@ -5,12 +5,8 @@ using ClusterRas.Views;
 namespace ClusterRas.Node.Sources;
 
 /// <summary>Passes the reports of host sources to the core.</summary>
-internal sealed class HostReporter(NodeOptions options, StatusFeed feed, WordDesk reports) : IHostReporter
+internal sealed class HostReporter(NodeOptions options, WordDesk reports) : IHostReporter
 {
-    /// <inheritdoc />
-    public async Task<ReportDoor> OriginAsync(ReportDoor source, CancellationToken stop) =>
-        source.AtLevel((await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false)).Book.FeatureLevel);
-
     /// <inheritdoc />
     public async Task<bool> ReportAsync(HostReport report, CancellationToken stop)
     {

@@ -51,27 +51,17 @@ internal sealed class MemberNode(
 
     public async Task<(NodeId Node, BootId Boot, BootDetails? Recorded)> ReadBootAsync(CancellationToken stop)
     {
-        var status = await feed.WatchAsync(stop).FirstAsync(CanDescribe, stop).ConfigureAwait(false);
+        var status = await feed.WatchAsync(stop)
+            .FirstAsync(static status => status.IsBootRegistered, stop)
+            .ConfigureAwait(false);
         return (status.Node, status.Life.Boot, status.Book.Boots.Of(status.Node, status.Life.Boot)?.Details);
     }
 
     public async Task<string> RequestAsync(Func<EntryPayload> create, CancellationToken stop)
     {
         var result = await cluster
-            .CommitAsync(_ => Task.FromResult(Proposal.Of(AtLevel(create()))), Refreshed, stop)
+            .CommitAsync(_ => Task.FromResult(Proposal.Of(create())), Refreshed, stop)
             .ConfigureAwait(false);
         return result.Reason;
     }
-
-    private EntryPayload AtLevel(EntryPayload request) =>
-        request is EntryPayload.BootDescribed boot
-            ? boot with
-            {
-                Details = boot.Details.AtLevel(map.Book.FeatureLevel),
-            }
-            : request;
-
-    private static bool CanDescribe(NodeStatus status) =>
-        status is { Master: not null, Book.FeatureLevel: >= FeatureLevels.Safeguards }
-        && status.Book.Lives.GetValueOrDefault(status.Node)?.Current.Boot == status.Life.Boot;
 }

@@ -37,9 +37,9 @@ internal sealed partial class HistoryCopier(HistoryKeeper keeper, StatusFeed fee
     {
         var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
         var left = status.Map.Topology.Nodes.Select(static node => node.Id).Except([status.Node, .. compared]).ToList();
-        if (status.Master is null || status.Book.FeatureLevel < FeatureLevels.Inventory)
+        if (status.Master is null)
         {
-            keeper.AwaitsCopy &= status.Master is null && left.Count > 0;
+            keeper.AwaitsCopy &= left.Count > 0;
             return left.Count == 0;
         }
 

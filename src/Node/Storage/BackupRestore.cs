@@ -28,7 +28,7 @@ internal static class BackupRestore
             {
                 contents = extras.Count();
                 var history = contents.HasHistory ? ReadHistory(extras) : null;
-                RestoreTexts(extras, state, new(Path.Combine(folder, Attachments.AttachmentTexts.Directory)));
+                RestoreTexts(extras, new(Path.Combine(folder, Attachments.AttachmentTexts.Directory)));
                 if (history is not null)
                 {
                     RestoreHistory(history, new(folder));
@@ -75,15 +75,9 @@ internal static class BackupRestore
         }
     }
 
-    private static void RestoreTexts(BackupExtras extras, StoredState state, TextStore store)
+    private static void RestoreTexts(BackupExtras extras, TextStore store)
     {
-        // Below this level a downgrade is still allowed, and older releases cannot read packs.
-        var hasPacks = (state.Snapshot?.Entries ?? [])
-            .Concat(state.Entries.Where(entry => entry.Index.Value <= state.CommitIndex.Value))
-            .Any(static entry =>
-                entry.Payload is EntryPayload.FeatureLevelRaised { Level: >= FeatureLevels.Inventory }
-            );
-        foreach (var texts in extras.Texts().Chunk(hasPacks ? PackTextsMax : 1))
+        foreach (var texts in extras.Texts().Chunk(PackTextsMax))
         {
             store.WriteAll(texts);
         }

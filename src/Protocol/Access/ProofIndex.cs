@@ -32,16 +32,10 @@ internal sealed class ProofIndex
     /// <returns>Why the master refuses the request; empty: it is in the log.</returns>
     internal static string Decide(
         IncidentBook appended,
-        int level,
         EntryPayload.AccessChecked request,
         Func<EntryPayload, bool> propose
     )
     {
-        if (level < FeatureLevels.Inventory)
-        {
-            return FeatureLevels.Refusal(FeatureLevels.Inventory);
-        }
-
         if (!appended.Lives.ContainsKey(request.Node))
         {
             return "the node has never joined";

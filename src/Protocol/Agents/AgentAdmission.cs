@@ -180,11 +180,6 @@ internal sealed class AgentAdmission(
 
     private string Record(EntryPayload.JoinRefused refused)
     {
-        if (state.Committed.FeatureLevel < FeatureLevels.Inventory)
-        {
-            return FeatureLevels.Refusal(FeatureLevels.Inventory);
-        }
-
         var all = state.Appended.RefusedJoins;
         var known = all.Find(refused.Request);
         var isFull =

@@ -47,8 +47,6 @@ public static class AgentRules
     internal static string Decide(ClusterState state, Topology members, IReplicatedLog log, EntryPayload request) =>
         request switch
         {
-            _ when state.Committed.FeatureLevel < FeatureLevels.Agents =>
-                $"this needs feature level {FeatureLevels.Agents}; upgrade the nodes that rasctl status names",
             _ when Holds(state.Appended, request) => "",
             EntryPayload.AgentJoinRequested join => WhyNot(state.Appended, members, join) ?? Join(state, log, join),
             EntryPayload.AgentsRemoved removal => log.Propose(removal) ? "" : Retry,
@@ -66,7 +64,7 @@ public static class AgentRules
     )
     {
         var name = request.Name;
-        if (book.FeatureLevel < FeatureLevels.Agents || members.Tuning[ClusterOption.AgentPort] == 0)
+        if (members.Tuning[ClusterOption.AgentPort] == 0)
         {
             return "this cluster takes no agents: set limits.agent_port in its topology";
         }
@@ -105,8 +103,7 @@ public static class AgentRules
         }
 
         var token = request.Holder is null ? request.Token : known!.Token;
-        var hasTerms = state.Committed.FeatureLevel >= FeatureLevels.Inventory;
-        var terms = hasTerms ? IdentityRules.TermsOf(request, known) : default;
+        var terms = IdentityRules.TermsOf(request, known);
         var isRegistered =
             known?.Addresses == request.Addresses
             && known.Terms == terms

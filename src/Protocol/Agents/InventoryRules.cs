@@ -8,11 +8,6 @@ internal static class InventoryRules
     /// <summary>Why the cluster cannot take this many further agents; null: it can.</summary>
     public static string? WhyNot(IncidentBook book, Topology members, int count)
     {
-        if (book.FeatureLevel < FeatureLevels.Inventory)
-        {
-            return FeatureLevels.Refusal(FeatureLevels.Inventory);
-        }
-
         if (members.Tuning[ClusterOption.AgentPort] == 0)
         {
             return "this cluster takes no agents: set limits.agent_port in its topology";

@@ -48,10 +48,10 @@ public sealed record Attachment(string Type, string Source, long UnixMs, string 
     /// <summary>Not zero: a random number, and the attachment is refused if its key is taken.</summary>
     public ulong Claim { get; init; }
 
-    /// <summary>The process that was on the crashing CPU. From <see cref="FeatureLevels.Inventory"/>.</summary>
+    /// <summary>The process that was on the crashing CPU.</summary>
     public RunningTask? Task { get; init; }
 
-    /// <summary>What the scheduler had on the node. From <see cref="FeatureLevels.Inventory"/>.</summary>
+    /// <summary>What the scheduler had on the node.</summary>
     public Casualties? Casualties { get; init; }
 
     /// <summary>Identifies it within its incident.</summary>

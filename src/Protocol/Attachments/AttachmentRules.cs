@@ -12,9 +12,6 @@ public static class AttachmentRules
     /// <summary>The refusal after which a collector reads the incident again and repeats its request.</summary>
     public const string Retry = "the incident or the master has changed; try again";
 
-    /// <summary>The refusal while a node of an older release holds the feature level back.</summary>
-    public const string NeedsUpgrade = "this needs feature level 4; upgrade the nodes that rasctl status names";
-
     /// <summary>The version that <paramref name="next"/> would replace; null: none.</summary>
     public static AttachmentRecord? Current(Incident incident, Attachment next) =>
         incident.Attachments.FirstOrDefault(record => record.Attachment.Key == next.Key);
@@ -39,14 +36,8 @@ public static class AttachmentRules
             : book.Audit.Find(request) is not null;
 
     /// <returns>Why the request is refused; empty: it is in the log.</returns>
-    internal static string Decide(
-        IncidentBook appended,
-        int level,
-        EntryPayload request,
-        Func<EntryPayload, bool> propose
-    ) =>
-        level < FeatureLevels.Attachments ? NeedsUpgrade
-        : Holds(appended, request) ? ""
+    internal static string Decide(IncidentBook appended, EntryPayload request, Func<EntryPayload, bool> propose) =>
+        Holds(appended, request) ? ""
         : request is EntryPayload.Attached attached && Refusal(appended, attached) is { } refusal ? refusal
         : propose(request) ? ""
         : Retry;

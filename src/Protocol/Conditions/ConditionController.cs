@@ -66,11 +66,6 @@ internal sealed class ConditionController(
     public void OnCommitted(Entry entry)
     {
         var book = state.Committed;
-        if (book.FeatureLevel < FeatureLevels.Conditions)
-        {
-            return;
-        }
-
         lastUnixMs = entry.UnixMs ?? lastUnixMs;
         if (
             entry.Payload is EntryPayload.Joined or EntryPayload.ConditionChanged { IsCleared: true }

@@ -56,14 +56,6 @@ internal sealed class DeathJudge(
         {
             Answer(self, query, $"{map.Name(self)} has no contact with a master");
         }
-        else if (IsOlder(other))
-        {
-            Answer(
-                self,
-                query,
-                $"the master {map.Name(other)} runs an older release; upgrade it or use rasctl transfer"
-            );
-        }
         else
         {
             outlet.Send(other, query);
@@ -120,7 +112,6 @@ internal sealed class DeathJudge(
             }
             else if (
                 leader is { } other
-                && !IsOlder(other)
                 && (
                     DeathRule.Withdrawal(book.Lives[node], [Undated(signs)]) is not null
                     || (signs.AnswersForMs is not null && DeathRule.Mark(incident, DeathRule.Answered) is null)
@@ -266,11 +257,8 @@ internal sealed class DeathJudge(
         Array.Exists(all, static one => one.Signs.AnswersForMs is not null)
         || liveness.Silence(victim) == SilenceVerdict.AgentDown;
 
-    /// <summary>The peer's release is known to lack these messages.</summary>
-    private bool IsOlder(NodeId node) => peers.LevelOf(node) < FeatureLevels.Safeguards;
-
     private IEnumerable<NodeId> Observers(NodeId victim) =>
-        peers.Links.Peers.Where(peer => peer != victim && map.Has(peer) && !IsOlder(peer));
+        peers.Links.Peers.Where(peer => peer != victim && map.Has(peer));
 
     /// <summary>For signs that are this node's own, or are only compared with each other.</summary>
     private DatedSigns Undated(LifeSigns signs) => new(signs, outlet.Now, outlet.Now);

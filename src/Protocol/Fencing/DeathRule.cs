@@ -49,8 +49,8 @@ internal static class DeathRule
             return "its current boot has no open failure";
         }
 
-        return book.FeatureLevel < FeatureLevels.Attachments ? AttachmentRules.NeedsUpgrade
-            : !HasSignedPanic(incident) ? "there is no signed panic report from its kernel module or crash kernel"
+        return !HasSignedPanic(incident)
+            ? "there is no signed panic report from its kernel module or crash kernel"
             : Mark(incident, Withdrawn)?.Summary
                 ?? incident.Attachments.Select(static record => EndOf(record.Attachment)).FirstOrDefault(IsSet);
     }

@@ -21,6 +21,6 @@ public enum GroupCause
     /// <summary>The change before could not be committed: the former group again (G2).</summary>
     Undone = 5,
 
-    /// <summary>It is configured not to vote, or its storage is volatile (G9). From <see cref="FeatureLevels.Safeguards"/>.</summary>
+    /// <summary>It is configured not to vote, or its storage is volatile (G9).</summary>
     NonVoter = 60,
 }

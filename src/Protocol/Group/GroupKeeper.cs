@@ -207,10 +207,7 @@ internal sealed partial class GroupKeeper(
         }
 
         var isNonVoter = IsNonVoter(voter.Node) && !IsDrainedOrRemoved(voter.Node);
-        var cause =
-            isNonVoter && state.Committed.FeatureLevel >= FeatureLevels.Safeguards
-                ? GroupCause.NonVoter
-                : GroupCause.Stopped;
+        var cause = isNonVoter ? GroupCause.NonVoter : GroupCause.Stopped;
 
         // Add, then remove: while there is somebody to take the seat, it is kept for him.
         return SeatsKept < SeatsWanted || !KnowsFollowers ? Wait(voter.Node, "a replacement voter must be added first")
@@ -316,7 +313,7 @@ internal sealed partial class GroupKeeper(
     /// <summary>Otherwise such a node could not replace a failed voter for the rest of this term.</summary>
     private void DeclareRolledBackNonVoters()
     {
-        if (state.Committed.FeatureLevel < FeatureLevels.DiskRenewal || raft.OpenChange is not null)
+        if (raft.OpenChange is not null)
         {
             return;
         }

@@ -12,15 +12,11 @@ public sealed record BootDetails(string Kernel, ulong Taint, string Model, strin
 
     private const string TaintLetters = "PFSRMBUDAWCIOELKXTNJ";
 
-    /// <summary>The release of an agent's program, from <see cref="FeatureLevels.Inventory"/>.</summary>
+    /// <summary>The release of an agent's program.</summary>
     public string AgentVersion { get; init; } = "";
 
-    /// <summary>The machine's SMBIOS UUID. From <see cref="FeatureLevels.Inventory"/>.</summary>
+    /// <summary>The machine's SMBIOS UUID.</summary>
     public string SystemUuid { get; init; } = "";
-
-    /// <summary>Without the fields that a cluster at this feature level cannot record.</summary>
-    public BootDetails AtLevel(int level) =>
-        level < FeatureLevels.Inventory ? this with { AgentVersion = "", SystemUuid = "" } : this;
 
     /// <summary>The letters that an oops prints for <see cref="Taint"/>, with "?" for a vendor's own bit; empty: not tainted.</summary>
     public string TaintFlags =>

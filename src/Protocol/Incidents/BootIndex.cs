@@ -24,12 +24,10 @@ public sealed class BootIndex
     /// <returns>Why the master refuses the request; empty: it is in the log.</returns>
     internal static string Decide(
         IncidentBook appended,
-        int level,
         EntryPayload.BootDescribed request,
         Func<EntryPayload, bool> propose
     ) =>
-        level < FeatureLevels.Safeguards ? $"this needs feature level {FeatureLevels.Safeguards}"
-        : appended.Lives.GetValueOrDefault(request.Node)?.Current.Boot != request.Boot ? "the boot is not registered"
+        appended.Lives.GetValueOrDefault(request.Node)?.Current.Boot != request.Boot ? "the boot is not registered"
         : appended.Boots.Holds(request) || propose(request) ? ""
         : AttachmentRules.Retry;
 

@@ -11,7 +11,7 @@ public enum NoticeMoment
     /// <summary>It is over.</summary>
     Closed = 2,
 
-    /// <summary>It became a panic after it was notified. From <see cref="FeatureLevels.Safeguards"/>, like the following.</summary>
+    /// <summary>It became a panic after it was notified.</summary>
     Escalated = 3,
 
     /// <summary>The node has not returned from its reboot.</summary>

@@ -4,6 +4,9 @@ namespace ClusterRas.Protocol;
 /// <remarks>Replicas compact at different times. The result does not depend on that, and the rule changes only with the feature level.</remarks>
 public static class RetentionRule
 {
+    // The log of an older release is replayed with its own rule, up to the entry that raises the level to this one.
+    private const int FairFromLevel = 8;
+
     // One more closed incident is retained for each agent, as far as a snapshot has room.
     private const int ForAgentsMax = 10_000;
 
@@ -22,7 +25,7 @@ public static class RetentionRule
 
     /// <summary>The entry that changes the rule applies the old one a last time, so that all replicas go on from the same incidents.</summary>
     internal static IEnumerable<IncidentId> DroppedBy(Entry entry, IncidentBook before, int closedMax) =>
-        entry.Payload is EntryPayload.FeatureLevelRaised { Level: >= FeatureLevels.Inventory } && !IsFair(before)
+        entry.Payload is EntryPayload.FeatureLevelRaised { Level: >= FairFromLevel } && !IsFair(before)
             ? before.Surplus(Limit(before, closedMax))
             : [];
 
@@ -63,7 +66,7 @@ public static class RetentionRule
         return panics.TakeLast(recent).Concat(InOrderOfKeeping(panics.SkipLast(recent)).Take(limit - recent));
     }
 
-    private static bool IsFair(IncidentBook book) => book.FeatureLevel >= FeatureLevels.Inventory;
+    private static bool IsFair(IncidentBook book) => book.FeatureLevel >= FairFromLevel;
 
     private static IEnumerable<Incident> InOrderOfKeeping(IEnumerable<Incident> incidents) =>
         FairShare.Order(incidents.OrderByDescending(static one => one.Id.Index.Value), HolderOf);

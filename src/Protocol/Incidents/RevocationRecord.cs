@@ -25,9 +25,8 @@ public sealed record RevocationRecord(ImmutableHashSet<string> Serials, Immutabl
         Holds(revoked) ? this : new(Serials.Union(revoked.Serials), Retained.Add(index));
 
     /// <summary>On the master, with the appended record: why the request is refused; empty: appended, or held already.</summary>
-    internal string Decide(EntryPayload.Revoked request, int featureLevel, Func<EntryPayload, bool> propose) =>
+    internal string Decide(EntryPayload.Revoked request, Func<EntryPayload, bool> propose) =>
         Holds(request) ? ""
-        : featureLevel < FeatureLevels.Safeguards ? $"revocations need feature level {FeatureLevels.Safeguards}"
         : request.Serials.Count > BatchMax || !request.Serials.All(IsSerial) ? "malformed serial numbers"
         : Serials.Union(request.Serials).Count > CountMax ? $"the ledger holds at most {CountMax} revocations"
         : propose(request) ? ""

@@ -33,16 +33,13 @@ public static class UncleanEnd
     /// <returns>Why the request is refused; empty: the log has the incident.</returns>
     internal static string Decide(
         IncidentBook appended,
-        int level,
         EntryPayload.Opened request,
         int claim,
         Func<EntryPayload, bool> propose
     )
     {
         var (node, ended) = (request.Victim, request.Life);
-        return level < FeatureLevels.Safeguards
-                ? "this needs feature level 5; upgrade the nodes that rasctl status names"
-            : ended.Boot == default || !appended.Lives.TryGetValue(node, out var lives) ? "the boot is unknown"
+        return ended.Boot == default || !appended.Lives.TryGetValue(node, out var lives) ? "the boot is unknown"
             : ended.Boot == lives.Current.Boot ? "the boot has not ended"
             : node.IsAgent && lives.Previous is null ? "this is the node's first boot; its disk may be a copy"
             : Find(appended, node, ended) is not null ? ""

@@ -1,7 +1,6 @@
 namespace ClusterRas.Protocol;
 
 /// <summary>Tells the frames of one process of a node from those of the one before, which an older connection may still bring (ADR 46).</summary>
-/// <param name="Value">0: not said, by an older version.</param>
 public readonly record struct ProcessMark(uint Value)
 {
     /// <summary>Of the process that has this nonce in its hellos. Half of it will do, and every heartbeat pays for it.</summary>

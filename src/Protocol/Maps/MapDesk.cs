@@ -77,18 +77,6 @@ internal sealed class MapDesk(MapInForce map, IReplicatedLog raft, ClusterState 
             return "the cluster already uses this topology";
         }
 
-        if (FeatureLevels.NeededBy(next.Tuning) is var level && level > state.Committed.FeatureLevel)
-        {
-            var what = level switch
-            {
-                FeatureLevels.Inventory => "nodes_may_sleep, quarantine_boots and quarantine_max_percent need",
-                FeatureLevels.Conditions => "quarantine_failures and quarantine_hours need",
-                FeatureLevels.Agents => "agent_port needs",
-                _ => "silent_nodes_max and handler_calls_max need",
-            };
-            return $"{what} feature level {level}; upgrade the nodes that rasctl status names";
-        }
-
         if (
             next.Tuning[ClusterOption.AgentPort] != now.Tuning[ClusterOption.AgentPort]
             && !state.Appended.Agents.Active.IsEmpty

@@ -179,7 +179,7 @@ internal sealed class HandlerDesk(
     /// have the incident for their key; what fails there ends that run alone, and ours may yet do it. Any other handler has one run.</summary>
     private static bool Counts(HandlerRun run, NodeId from, Message.HandlerAnswer answer, Term term) =>
         answer.Result.Outcome == HandlerOutcome.Done
-        || answer.Term == default // An older version does not say whom it answers.
+        || answer.Term == default // An xalarm client may answer on any node, which has no call.
         || (answer.Term == term && from == run.StartedAt);
 
     /// <summary>A start was given back as too old: it did not happen.</summary>

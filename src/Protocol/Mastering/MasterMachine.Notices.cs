@@ -26,9 +26,6 @@ internal sealed partial class MasterMachine
         var rules = Appended.NoticeRules;
         switch (wish)
         {
-            case EntryPayload.Notified { Moment: > NoticeMoment.Closed }
-                when Book.FeatureLevel < FeatureLevels.Safeguards:
-                return $"this needs feature level {FeatureLevels.Safeguards}";
             case EntryPayload.Notified notified:
                 if (!Appended.Incidents.TryGetValue(notified.Incident, out var incident))
                 {
@@ -58,8 +55,6 @@ internal sealed partial class MasterMachine
                 // Never refused: the request must stay pending on its node, which may open the next incident.
                 DeclareChannel(declared);
                 return "";
-            case EntryPayload.Muted { MoreNodes.Count: > 0 } when Book.FeatureLevel < FeatureLevels.Agents:
-                return $"this needs feature level {FeatureLevels.Agents}";
             case EntryPayload.Muted muted:
                 return Appended.Audit.Find(muted) is not null ? "" : Take(muted);
             case EntryPayload.Unmuted unmuted:

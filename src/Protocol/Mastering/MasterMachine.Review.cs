@@ -92,8 +92,7 @@ internal sealed partial class MasterMachine
 
     // Only the servers observe agents, so a failed uplink looks like dead machines.
     private int SilentNodesMax =>
-        Book.FeatureLevel < FeatureLevels.Safeguards ? 0
-        : map.Topology.Tuning[ClusterOption.SilentNodesMax] is > 0 and var configured ? configured
+        map.Topology.Tuning[ClusterOption.SilentNodesMax] is > 0 and var configured ? configured
         : map.Topology.Tuning[ClusterOption.AgentPort] != 0 ? SilentNodesMaxWithAgents
         : 0;
 

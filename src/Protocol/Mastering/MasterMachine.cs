@@ -174,24 +174,23 @@ internal sealed partial class MasterMachine : IHandlerContext
             case EntryPayload.Notified or EntryPayload.ChannelDeclared or EntryPayload.Muted or EntryPayload.Unmuted:
                 return OnNoticeWish(wish);
             case EntryPayload.Revoked revoked:
-                return Appended.Revocations.Decide(revoked, Book.FeatureLevel, entry => raft.Propose(entry));
+                return Appended.Revocations.Decide(revoked, entry => raft.Propose(entry));
             case EntryPayload.ConditionRequested request:
                 return conditions.Decide(request);
             case EntryPayload.AccessChecked tested:
-                return ProofIndex.Decide(Appended, Book.FeatureLevel, tested, entry => raft.Propose(entry));
+                return ProofIndex.Decide(Appended, tested, entry => raft.Propose(entry));
             case EntryPayload.BootDescribed described:
-                return BootIndex.Decide(Appended, Book.FeatureLevel, described, entry => raft.Propose(entry));
+                return BootIndex.Decide(Appended, described, entry => raft.Propose(entry));
             case EntryPayload.Opened { IsFoundAtBoot: true } ended:
                 DeclarePendingChannels();
                 return UncleanEnd.Decide(
                     Appended,
-                    Book.FeatureLevel,
                     ended,
                     ClaimsSurvived(ended.Victim, ended.Life),
                     entry => raft.Propose(entry)
                 );
             case EntryPayload.Attached or EntryPayload.Audited:
-                return AttachmentRules.Decide(Appended, Book.FeatureLevel, wish, entry => raft.Propose(entry));
+                return AttachmentRules.Decide(Appended, wish, entry => raft.Propose(entry));
             case EntryPayload.AgentJoinRequested or EntryPayload.AgentsRemoved or EntryPayload.NodesLabelled:
                 return AgentRules.Decide(state, map.Topology, raft, wish);
             case EntryPayload.NodesDeclared nodesDeclared:

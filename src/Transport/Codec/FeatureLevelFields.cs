@@ -6,9 +6,6 @@ namespace ClusterRas.Transport;
 /// <summary>Feature levels on the wire and on disk.</summary>
 internal static class FeatureLevelFields
 {
-    /// <summary>The initial level is left out, as in release 0.1.0.</summary>
-    public static uint WriteSupported(int level) => level == FeatureLevels.Initial ? 0 : (uint)level;
-
     /// <summary>A peer may support more than this build does.</summary>
     public static int ReadSupported(uint level) => (int)Math.Clamp(level, FeatureLevels.Initial, int.MaxValue);
 

@@ -314,7 +314,7 @@ internal static class MessageWriter
             WantsAnswer = hello.WantsAnswer,
             AnswersSentAtUs = (ulong)((hello.AnswersSentAt?.Nanoseconds ?? 0) / 1000),
             Version = hello.Version,
-            SupportedFeatureLevel = FeatureLevelFields.WriteSupported(hello.SupportedFeatureLevel),
+            SupportedFeatureLevel = (uint)hello.SupportedFeatureLevel,
             VotePreference = (V1.VotePreference)hello.VotePreference,
             HeartbeatMs = (uint)hello.Rhythm.HeartbeatEvery.TotalMilliseconds,
             SuspectAfterMs = (uint)hello.Rhythm.SuspectAfter.TotalMilliseconds,

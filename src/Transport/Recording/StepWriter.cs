@@ -18,7 +18,7 @@ internal static class StepWriter
             Node = (uint)self.Node.Value,
             Life = LogWriter.Write(self.Life),
             Seed = self.Seed,
-            SupportedFeatureLevel = FeatureLevelFields.WriteSupported(self.SupportedFeatureLevel),
+            SupportedFeatureLevel = (uint)self.SupportedFeatureLevel,
             VotePreference = (V1.VotePreference)self.VotePreference,
             Topology = TopologyFile.Write(start.Topology),
             DiskHigh = LogWriter.High(stored.Disk.Value),

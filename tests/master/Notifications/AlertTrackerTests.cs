@@ -13,7 +13,6 @@ public sealed class AlertTrackerTests
     [InlineData("", null, null, "unlabelled firing")]
     [InlineData("kind=Panic", "kind=Panic", NoticeStage.Sent, "")]
     [InlineData("", "", NoticeStage.Sent, "")]
-    [InlineData("kind=Panic", "", NoticeStage.Sent, "panic resolved")]
     [InlineData("", "kind=Panic", NoticeStage.Failed, "unlabelled resolved")]
     public async Task NewMaster_RepairsAlertmanager(
         string opened,

@@ -76,7 +76,7 @@ public sealed class GroupingTests
 
         chat.Summaries.ShouldBe(["n03 of test: kernel panic", "n02 of test: out of memory"]);
         chat.Sent[0].At.TotalSeconds.ShouldBe(2.75);
-        chat.Sent[1].Message.Summary.ShouldEndWith("(50 incidents, 2 to 51)");
+        chat.Sent[1].Message.Summary.ShouldEndWith("(50 incidents, 1 to 50)");
     }
 
     [Theory]

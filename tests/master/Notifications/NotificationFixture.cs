@@ -10,11 +10,8 @@ internal sealed class NotificationFixture : TimeProvider, INotificationDelivery
     private TimeSpan now;
     private ulong msgid;
 
-    public NotificationFixture(ChannelPolicy policy, int level = FeatureLevels.Safeguards)
-    {
+    public NotificationFixture(ChannelPolicy policy) =>
         Channel = new("chat", [.. Enum.GetValues<EventKind>()], true, this) { Policy = policy };
-        Known.Log(new EntryPayload.FeatureLevelRaised(level));
-    }
 
     public Known Known { get; } = new(32);
 
@@ -141,11 +138,7 @@ internal sealed class NotificationFixture : TimeProvider, INotificationDelivery
                 )
             );
             batch.Items.ForEach(due =>
-                Record(
-                    due,
-                    NoticeStage.Started,
-                    SentContent.StartDetail(due.Incident, Channel, status.Book.FeatureLevel)
-                )
+                Record(due, NoticeStage.Started, SentContent.StartDetail(due.Incident, Channel))
             );
             if (!Hangs)
             {

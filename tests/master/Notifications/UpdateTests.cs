@@ -149,24 +149,21 @@ public sealed class UpdateTests
         chat.Sent.Select(one => (one.At.TotalSeconds, one.Message.Details.Lost)).ShouldBe([(0.5, "job 7"), (1, "")]);
     }
 
-    [Theory]
-    [InlineData(FeatureLevels.Attachments, true, 1)]
-    [InlineData(FeatureLevels.Safeguards, false, 2)]
-    public void NeitherAnUpgradeNorANewOption_ReplaysHistory(int level, bool hadUpdates, int messages)
+    [Fact]
+    public void ANewOption_DoesNotReplayHistory()
     {
-        var old = new NotificationFixture(Updates with { SendsUpdates = hadUpdates }, level);
+        var old = new NotificationFixture(Updates with { SendsUpdates = false });
         var id = old.Open(2, EventKind.Silent);
         old.Run(1);
         old.Report(id, EventKind.Panic);
         old.Run(1);
         old.AttachTrace(id);
         old.Run(5);
-        old.Known.Log(new EntryPayload.FeatureLevelRaised(FeatureLevels.Safeguards));
         old.Channel = old.Channel with { Policy = Updates };
         old.FailOver();
         old.Run(5);
 
-        old.Sent.Count.ShouldBe(messages);
+        old.Sent.Count.ShouldBe(2);
     }
 
     [Theory]

@@ -14,7 +14,6 @@ public sealed class JoinApprovalTests
 
     public JoinApprovalTests()
     {
-        site.Known.Log(new EntryPayload.FeatureLevelRaised(FeatureLevels.Inventory));
         Refuse("cn1", "10.2.0.1", new(JoinRefusalCause.Moved, "moved"));
         Refuse("cn2", "10.2.0.2", JoinRefusal.OfDuplicate("cn2"));
         Refuse("cn2", "10.2.0.3", JoinRefusal.OfDuplicate("cn2"));

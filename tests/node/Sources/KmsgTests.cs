@@ -124,11 +124,11 @@ public sealed class KmsgTests : IDisposable
     [Fact]
     public async Task Restart_ResubmitsUnackedReportsUnchanged_AndANewBootStartsOver()
     {
-        var first = await RunAsync(new Host(Kill(0)) { Acks = false, Level = FeatureLevels.Initial });
+        var first = await RunAsync(new Host(Kill(0)) { Acks = false });
         var second = await RunAsync(new Host(Kill(1)));
 
         second.Reports[0].ShouldBe(first.Reports.ShouldHaveSingleItem());
-        second.Reports.Select(report => report.Origin).ShouldBe([ReportDoor.Said, ReportDoor.KernelLog]);
+        second.Reports.Select(report => report.Origin).ShouldBe([ReportDoor.KernelLog, ReportDoor.KernelLog]);
         (await RunAsync(new Host(Kill(0), Kill(1)))).Reports.ShouldBeEmpty();
         (await RunAsync(new Host(Kill(0)), boot: 2)).Reports.Count.ShouldBe(1);
     }
@@ -182,7 +182,6 @@ public sealed class KmsgTests : IDisposable
         private readonly Queue<string?> left = new(reads);
 
         public bool Acks { get; init; } = true;
-        public int Level { get; init; } = FeatureLevels.HostOrigins;
         public bool Throws { get; init; }
         public Action? CaughtUp { get; set; }
         public List<HostReport> Reports { get; } = [];
@@ -197,9 +196,6 @@ public sealed class KmsgTests : IDisposable
         public void Wait() => CaughtUp?.Invoke();
 
         public void Dispose() { }
-
-        public Task<ReportDoor> OriginAsync(ReportDoor source, CancellationToken stop) =>
-            Task.FromResult(source.AtLevel(Level));
 
         public Task<bool> ReportAsync(HostReport report, CancellationToken stop)
         {

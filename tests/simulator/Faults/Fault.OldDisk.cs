@@ -52,7 +52,7 @@ internal abstract partial record Fault
 
         private static void Empty(Cluster cluster, Host host, DiskId disk)
         {
-            if (cluster.Plan.FeatureLevel >= FeatureLevels.DiskRenewal && host.Disk.Image.Disk != disk)
+            if (host.Disk.Image.Disk != disk)
             {
                 // The node has taken a new disk id, so it needs no operator.
                 return;

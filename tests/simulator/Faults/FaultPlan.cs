@@ -56,9 +56,6 @@ internal sealed record FaultPlan(
     /// <summary>The rhythms of this life.</summary>
     public TimingProfile Profile { get; init; } = TimingProfile.Default;
 
-    /// <summary>The highest feature level that the nodes support. The cluster starts at the first one and raises it.</summary>
-    public int FeatureLevel { get; init; } = FeatureLevels.Initial;
-
     /// <summary>The election and the log are in a model of etcd, not in the embedded Raft.</summary>
     public bool UsesStore { get; init; }
 
@@ -110,7 +107,6 @@ internal sealed record FaultPlan(
         text.Append(CompactsSoon == default ? "" : $", sooner at {CompactsSoon}");
         text.Append(Tables is null ? "" : $"; tables of {Tables}");
         text.Append(Profile == TimingProfile.Default ? "" : $"; profile {Profile}");
-        text.Append(culture, $"; feature level {FeatureLevel}");
         text.Append(UsesStore ? "; on a store" : "");
         text.Append(OnRealLedger ? "; on real ledgers\n" : "\n");
         foreach (var handler in Handlers)

@@ -30,7 +30,6 @@ internal sealed class FaultPlanner
     private const ulong SlowMasterSalt = 0x736c_6f77_3a57_0001;
     private const ulong RetimeSalt = 0x7265_7469_6d65_0001;
     private const ulong CompactsSalt = 0x636f_6d70_ac75_0001;
-    private const ulong FeatureLevelSalt = 0x6c65_7665_6c00_0001;
     private static readonly TimeSpan DueEvery = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan AfterMax = TimeSpan.FromMilliseconds(5);
 
@@ -87,15 +86,6 @@ internal sealed class FaultPlanner
         return new FaultPlanner(dice).DrawMixed(seed, roughness, length, due);
 
         Dice DrawShape() => new(chance, Shape.Draw(chance, nodeCount, dieCount));
-    }
-
-    /// <summary>Half of the seeds get the newest level, and the others any level. No other draw depends on it.</summary>
-    public static int FeatureLevelOf(ulong seed)
-    {
-        var own = new Prng(seed ^ FeatureLevelSalt);
-        return own.Chance(1, 2)
-            ? FeatureLevels.Supported
-            : FeatureLevels.Initial + (int)own.Below(FeatureLevels.Supported - FeatureLevels.Initial + 1);
     }
 
     private FaultPlan Stage(ulong seed, Cast cast, Episode episode)
@@ -206,7 +196,6 @@ internal sealed class FaultPlanner
         {
             OnRealLedger = FaultPlan.IsOnRealLedger(seed),
             Profile = profile,
-            FeatureLevel = FeatureLevelOf(seed),
             Tables = tables ?? batches,
         };
         var own = new Dice(new Prng(seed ^ CompactsSalt), dice.Shape);

@@ -52,10 +52,7 @@ internal static class SuccessionPlanner
             diesAt + Watched,
             diesAt + Watched,
             null
-        )
-        {
-            FeatureLevel = FaultPlanner.FeatureLevelOf(seed),
-        };
+        );
     }
 
     private static Fault Death(Prng chance, TimeSpan at, NodeId? node) =>

@@ -19,17 +19,10 @@ internal sealed class BookStory(ProtocolOptions options)
 
         whole = log.From(told.Next)
             .TakeWhile(entry => entry.Index.CompareTo(last) <= 0)
-            .Aggregate(whole, (book, entry) => Before(entry, book).Apply(entry, Instant.Zero));
+            .Aggregate(whole, (book, entry) => book.Apply(entry, Instant.Zero));
         told = last;
         return whole;
     }
-
-    // What the old rule of retention has dropped stays dropped under the new one.
-    private IncidentBook Before(Entry entry, IncidentBook book) =>
-        entry.Payload is EntryPayload.FeatureLevelRaised { Level: >= FeatureLevels.Inventory }
-        && book.FeatureLevel < FeatureLevels.Inventory
-            ? book.Without(book.Incidents.Keys.Except(Retained(book).Select(incident => incident.Id)))
-            : book;
 
     /// <summary>What a book says otherwise than the log up to this place; null: nothing.</summary>
     public string? Difference(LogIndex upTo, IncidentBook book, CommittedLog log)
@@ -69,18 +62,10 @@ internal sealed class BookStory(ProtocolOptions options)
         yield return ("channels", book.NoticeRules.Channels.Cast<object>());
     }
 
-    // Every open one, and of the others the newest: half of the places for what was only noted, half for the rest, and what one leaves the other has.
+    // Every open one, and each node's share of the others.
     // And of each node the last silence that an operator has closed, until it joins in another life. And as many real panics, reported or shown by a dump or trace, as there are places.
     private IEnumerable<Incident> Retained(IncidentBook book)
     {
-        var noted = book.Incidents.Values.Count(incident => incident.Closed == CloseReason.Noted);
-        var others = book.Incidents.Values.Count(incident => !incident.IsOpen) - noted;
-        var half = options.ClosedIncidentsMax / 2;
-        var (surplusOfNoted, surplusOfOthers) =
-            noted + others <= options.ClosedIncidentsMax ? (0, 0)
-            : others <= half ? (noted + others - options.ClosedIncidentsMax, 0)
-            : noted <= options.ClosedIncidentsMax - half ? (0, noted + others - options.ClosedIncidentsMax)
-            : (noted - (options.ClosedIncidentsMax - half), others - half);
         var panics = book
             .Incidents.Values.Where(incident =>
                 incident is { IsOpen: false, IsDrill: false }
@@ -93,16 +78,11 @@ internal sealed class BookStory(ProtocolOptions options)
                 )
             )
             .ToList();
-        var isByShare = book.FeatureLevel >= FeatureLevels.Inventory;
-        var keptPanics = isByShare
-            ? KeptByShare(panics)
-            : [.. panics.TakeLast(options.ClosedIncidentsMax).Select(incident => incident.Id)];
-        var keptByShare = isByShare ? KeptByShare([.. book.Incidents.Values.Where(incident => !incident.IsOpen)]) : [];
-        bool IsNew(Incident incident) =>
-            incident.Closed == CloseReason.Noted ? surplusOfNoted-- <= 0 : surplusOfOthers-- <= 0;
+        var keptPanics = KeptByShare(panics);
+        var keptByShare = KeptByShare([.. book.Incidents.Values.Where(incident => !incident.IsOpen)]);
         return book.Incidents.Values.Where(incident =>
             incident.IsOpen
-            || (isByShare ? keptByShare.Contains(incident.Id) : IsNew(incident))
+            || keptByShare.Contains(incident.Id)
             || keptPanics.Contains(incident.Id)
             || (
                 IsDismissed(incident)
@@ -112,7 +92,7 @@ internal sealed class BookStory(ProtocolOptions options)
         );
     }
 
-    // From the inventory's level on: the newest twentieth of each sort stays, and the largest holder of the rest loses its oldest.
+    // The newest twentieth of each sort stays, and the largest holder of the rest loses its oldest.
     private HashSet<IncidentId> KeptByShare(List<Incident> closed)
     {
         var holders = closed

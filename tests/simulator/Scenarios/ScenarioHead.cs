@@ -23,9 +23,6 @@ internal sealed record ScenarioHead(
     /// <summary>Not said: the default.</summary>
     public string? Profile { get; init; }
 
-    /// <summary>Not said: the first.</summary>
-    public int? FeatureLevel { get; init; }
-
     /// <summary>Not said: no.</summary>
     public bool? UsesStore { get; init; }
 
@@ -60,7 +57,6 @@ internal sealed record ScenarioHead(
         )
         {
             Profile = plan.Profile == TimingProfile.Default ? null : plan.Profile.Name,
-            FeatureLevel = plan.FeatureLevel == FeatureLevels.Initial ? null : plan.FeatureLevel,
             UsesStore = plan.UsesStore ? true : null,
             CompactsSoon = plan.CompactsSoon == default ? null : plan.CompactsSoon,
             OutboxMax = tables?.OutboxMax,

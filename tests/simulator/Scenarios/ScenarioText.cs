@@ -124,13 +124,6 @@ internal static partial class ScenarioText
                 );
             }
 
-            if (head?.FeatureLevel is < FeatureLevels.Initial or > FeatureLevels.Supported)
-            {
-                mistakes.Add(
-                    $"FeatureLevel={head.FeatureLevel}: expected {FeatureLevels.Initial} to {FeatureLevels.Supported}"
-                );
-            }
-
             if (head is null && mistakes.Count == 0)
             {
                 mistakes.Add("line 1: there is no line that begins with life");
@@ -161,7 +154,6 @@ internal static partial class ScenarioText
             )
             {
                 OnRealLedger = head.UsesStore != true && FaultPlan.IsOnRealLedger(head.Seed),
-                FeatureLevel = head.FeatureLevel ?? FeatureLevels.Initial,
                 UsesStore = head.UsesStore ?? false,
                 Profile = profile,
                 CompactsSoon = head.CompactsSoon ?? default,

@@ -53,7 +53,6 @@ internal static class StorePlanner
         )
         {
             UsesStore = true,
-            FeatureLevel = FaultPlanner.FeatureLevelOf(seed),
         };
 
         Fault Draw(ImmutableArray<FaultKind> kinds) => FaultKinds.Draw(kinds, dice).Draw(dice, default);

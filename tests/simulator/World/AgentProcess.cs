@@ -40,11 +40,7 @@ internal sealed class AgentProcess
     public AgentProcess(Cluster cluster, Host host, HostKernel kernel, Prng chance)
     {
         (this.cluster, this.host, this.chance) = (cluster, host, chance);
-        identity = new NodeIdentity(host.Node, host.Life, chance.NextBits())
-        {
-            SupportedFeatureLevel = cluster.Plan.FeatureLevel,
-            UsesStore = cluster.Plan.UsesStore,
-        };
+        identity = new NodeIdentity(host.Node, host.Life, chance.NextBits()) { UsesStore = cluster.Plan.UsesStore };
         stored = host.Disk.Read();
         steps = new StepSightings(cluster, host.Node);
         order = new EffectOrder(cluster.Plan.Shape, chance.Fork());
@@ -52,10 +48,7 @@ internal sealed class AgentProcess
         notices = NoticeSender.IsIn(cluster.Plan.Seed)
             ? new NoticeSender(cluster, host, this, new Prng(identity.Seed))
             : null;
-        Collector =
-            cluster.Plan.FeatureLevel >= FeatureLevels.Attachments
-                ? new AttachmentCollector(cluster, host, this, new Prng(~identity.Seed))
-                : null;
+        Collector = new AttachmentCollector(cluster, host, this, new Prng(~identity.Seed));
         wake = new WakeUp(OnWake);
         timersFirst = identity.Seed % 2 == 0;
         inbox = new Inbox(cluster.Agenda, identity.Seed % 4 < 2 ? cluster.Options.BeatsGather : null, TakeWhatCame);
@@ -102,7 +95,7 @@ internal sealed class AgentProcess
     public NoticeSender? Notices => notices;
 
     /// <summary>Null: the nodes do not support attachments.</summary>
-    public AttachmentCollector? Collector { get; }
+    public AttachmentCollector Collector { get; }
 
     /// <summary>The map that it says it runs with; null: it does not answer now.</summary>
     public MapStatus? Map => ended || paused || stepping || !hasBegun ? null : machine.Map;
@@ -335,8 +328,7 @@ internal sealed class AgentProcess
             CarryOutAll();
         }
 
-        // Releases below that level keep a lost disk id.
-        if (!renewsDiskId && identity.SupportedFeatureLevel >= FeatureLevels.DiskRenewal && machine.NeedsNewDiskId)
+        if (!renewsDiskId && machine.NeedsNewDiskId)
         {
             renewsDiskId = true;
             cluster.Agenda.After(chance.Below(RestartsWithin), RenewDiskId);

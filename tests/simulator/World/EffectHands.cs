@@ -74,7 +74,7 @@ internal sealed class EffectHands(Cluster cluster, Host host, AgentProcess proce
             case Effect.Committed committed:
                 host.Disk.Show(committed);
                 process.Notices?.See(committed);
-                process.Collector?.See(committed);
+                process.Collector.See(committed);
                 break;
             case Effect.ToStore { Request: var request } when store is not null:
                 store.Send(request);
@@ -110,7 +110,7 @@ internal sealed class EffectHands(Cluster cluster, Host host, AgentProcess proce
             case Effect.Committed committed:
                 host.Disk.Follow(committed);
                 process.Notices?.See(committed);
-                process.Collector?.See(committed);
+                process.Collector.See(committed);
                 break;
             case Effect.Granted granted:
                 cluster.Operator.Hear(granted);

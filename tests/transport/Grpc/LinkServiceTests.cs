@@ -82,6 +82,7 @@ public sealed class LinkServiceTests
         call.ResponseStream.Current.Opening.ShouldBe(
             new LinkOpening
             {
+                KnowsReceipts = true,
                 FromNode = 0,
                 ToNode = 1,
                 Die = 0,
@@ -98,19 +99,16 @@ public sealed class LinkServiceTests
         pair.AtA.All.OfType<Noted.Dropped>().Count(dropped => dropped.Link == link).ShouldBe(2);
     }
 
-    // An earlier version knows no receipts, and would call one a broken piece.
-    [Theory]
-    [InlineData(true, 512)]
-    [InlineData(false, 32 * 1024)]
-    public async Task Bulk_WaitsForReceipts_OnlyOfAPeerThatKnowsThem(bool knowsReceipts, int firstBytes)
+    [Fact]
+    public async Task Bulk_WaitsForReceipts()
     {
         await using var pair = new GrpcPair();
         await pair.StartAAsync();
         using var channel = ClusterRas.Wire.DirectChannel.ForAddress($"http://{pair.DoorOfA}");
-        var opening = new LinkOpening(FromB) { KnowsReceipts = knowsReceipts };
+        var opening = new LinkOpening(FromB) { KnowsReceipts = true };
         using var frames = new Link.LinkClient(channel).Open(cancellationToken: Stop);
         await frames.RequestStream.WriteAsync(new LinkFrame { Opening = opening }, Stop);
-        (await NextAsync(frames)).Opening.KnowsReceipts.ShouldBe(knowsReceipts);
+        (await NextAsync(frames)).Opening.KnowsReceipts.ShouldBeTrue();
         using var bulk = new Link.LinkClient(channel).Bulk(cancellationToken: Stop);
         await bulk.RequestStream.WriteAsync(new BulkChunk { Opening = opening }, Stop);
         await NextAsync(bulk);
@@ -118,22 +116,20 @@ public sealed class LinkServiceTests
         await pair.AtA.WaitForLastAsync(link, open: true);
 
         pair.A.Send(link, Said.Snapshot(1, Said.LargeEntry(1, 60_000)));
-        (await NextAsync(bulk)).Piece.Data.Length.ShouldBe(firstBytes);
-        if (knowsReceipts)
-        {
-            // The receipt for a piece of ours comes before the next of its own.
-            var piece = new BulkPiece
-            {
-                Transfer = 1,
-                TotalBytes = 2,
-                Data = ByteString.CopyFrom(0),
-            };
-            await bulk.RequestStream.WriteAsync(new BulkChunk { Piece = piece }, Stop);
-            (await NextAsync(bulk)).ContentCase.ShouldBe(BulkChunk.ContentOneofCase.Receipt);
-            await bulk.RequestStream.WriteAsync(new BulkChunk { Receipt = new BulkReceipt() }, Stop);
-        }
+        (await NextAsync(bulk)).Piece.Data.Length.ShouldBe(512);
 
-        (await NextAsync(bulk)).Piece.OffsetBytes.ShouldBe((uint)firstBytes);
+        // The receipt for a piece of ours comes before the next of its own.
+        var piece = new BulkPiece
+        {
+            Transfer = 1,
+            TotalBytes = 2,
+            Data = ByteString.CopyFrom(0),
+        };
+        await bulk.RequestStream.WriteAsync(new BulkChunk { Piece = piece }, Stop);
+        (await NextAsync(bulk)).ContentCase.ShouldBe(BulkChunk.ContentOneofCase.Receipt);
+        await bulk.RequestStream.WriteAsync(new BulkChunk { Receipt = new BulkReceipt() }, Stop);
+
+        (await NextAsync(bulk)).Piece.OffsetBytes.ShouldBe(512u);
 
         static async Task<T> NextAsync<T>(AsyncDuplexStreamingCall<T, T> call)
         {

@@ -7,8 +7,8 @@ namespace ClusterRas.Node.Sources.Kmsg;
 
 /// <summary>How far this boot's kernel log has been read, and the reports that await their ack. Thread-safe.</summary>
 /// <remarks>
-/// A report is saved before it is submitted, so a restart resubmits it under the same id even if the feature level has changed
-/// or the ring buffer has wrapped. The file is only valid for one boot, so it needs no fsync.
+/// A report is saved before it is submitted, so a restart resubmits it under the same id even if
+/// the ring buffer has wrapped. The file is only valid for one boot, so it needs no fsync.
 /// </remarks>
 internal sealed class KmsgCursor
 {

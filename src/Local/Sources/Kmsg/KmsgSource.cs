@@ -129,9 +129,8 @@ internal sealed class KmsgSource(
             Task.WaitAny([.. deliveries], stop);
         }
 
-        var origin = reporter.OriginAsync(ReportDoor.KernelLog, stop).GetAwaiter().GetResult();
         var report = new HostReport(
-            origin,
+            ReportDoor.KernelLog,
             kind,
             new UInt128(NoncePrefix, (ulong)record.Sequence),
             text,

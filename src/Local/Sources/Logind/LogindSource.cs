@@ -136,9 +136,8 @@ internal sealed class LogindSource(
         }
 
         // Always KernelReboot: PowerOff is a request that handlers can veto, and would not correlate with the module's report.
-        var origin = await reporter.OriginAsync(ReportDoor.Logind, stop).ConfigureAwait(false);
         var report = new HostReport(
-            origin,
+            ReportDoor.Logind,
             EventKind.KernelReboot,
             (UInt128)now,
             $"systemd: {type}",

@@ -118,10 +118,9 @@ internal sealed class DumpAnalysisService(DumpAnalyzer analyzer, IEvidenceSink s
                 )
                 .ConfigureAwait(false);
         }
-        catch (RpcException error)
+        catch (RpcException)
         {
-            var isOld = error.StatusCode is StatusCode.Unimplemented or StatusCode.PermissionDenied;
-            return new() { Refusal = isOld ? "its rasd is too old" : "no answer" };
+            return new() { Refusal = "no answer" };
         }
     }
 }

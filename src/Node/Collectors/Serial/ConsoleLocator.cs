@@ -141,7 +141,7 @@ internal sealed class ConsoleLocator(LocalConsoles local, StatusFeed feed, PeerC
             }
             catch (RpcException)
             {
-                // This rail is down, or the peer is too old to have consoles.
+                // This rail is down.
             }
         }
 

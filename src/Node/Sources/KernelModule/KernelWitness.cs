@@ -228,7 +228,7 @@ internal sealed class KernelWitness(
                 return DatagramResult.Overflow;
             }
 
-            exchange = Open(arrival, book.FeatureLevel);
+            exchange = Open(arrival);
         }
 
         if (!exchange.Take(datagram, arrival.Reply))
@@ -246,14 +246,14 @@ internal sealed class KernelWitness(
         return DatagramResult.Probe;
     }
 
-    private KernelExchange Open(Verified arrival, int featureLevel)
+    private KernelExchange Open(Verified arrival)
     {
         var datagram = arrival.Datagram;
         var (node, boot, kind, _) = datagram.Event;
         var origin = datagram.IsFromCrashKernel ? ReportDoor.CrashKernel : ReportDoor.KernelModule;
         var report = new Report(
             new Words(
-                ReportId.ForNonce(self.Node, self.Boot, origin.AtLevel(featureLevel), kind, datagram.Event.ReportNonce),
+                ReportId.ForNonce(self.Node, self.Boot, origin, kind, datagram.Event.ReportNonce),
                 VictimEid: null,
                 VictimCna: null,
                 node,

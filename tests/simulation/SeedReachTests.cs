@@ -1,33 +1,19 @@
 using ClusterRas.Protocol;
 using ClusterRas.Simulator;
 using ClusterRas.Simulator.Faults;
-using ClusterRas.Simulator.Scenarios;
 using ClusterRas.Simulator.World;
 
 namespace ClusterRas.Simulation.Tests;
 
-/// <summary>Seeds reach what the higher feature levels add.</summary>
-public sealed class FeatureLevelTests
+/// <summary>Seeds reach attachments and the renewal of disk ids.</summary>
+public sealed class SeedReachTests
 {
     private static IEnumerable<FaultPlan> Plans =>
         Enumerable.Range(1, 20_000).Select(seed => FaultPlanner.Draw((ulong)seed, nodeCount: 3));
 
     [Fact]
-    public void Seeds_RaiseTheClusterToEveryLevel()
-    {
-        for (var level = FeatureLevels.Initial; level <= FeatureLevels.Supported; level++)
-        {
-            Committed(Plans.First(plan => plan.FeatureLevel == level))
-                .OfType<EntryPayload.FeatureLevelRaised>()
-                .Select(raised => raised.Level)
-                .ShouldBe(level == FeatureLevels.Initial ? [] : [level]);
-        }
-    }
-
-    [Fact]
     public void Seeds_AddAndReplaceAttachments() =>
         Plans
-            .Where(plan => plan.FeatureLevel >= FeatureLevels.Attachments)
             .Take(20)
             .SelectMany(Committed)
             .OfType<EntryPayload.Attached>()
@@ -38,7 +24,6 @@ public sealed class FeatureLevelTests
     public void Seeds_LetARolledBackNodeVoteAgainUnderANewDiskId()
     {
         Plans
-            .Where(plan => plan.FeatureLevel >= FeatureLevels.DiskRenewal)
             .Where(plan => plan.Faults.Any(fault => fault.Kind == "episode: lost disk under a new master"))
             .Take(10)
             .Any(VotesAfterRenewal)
@@ -71,19 +56,6 @@ public sealed class FeatureLevelTests
                 && vote.Disk == state.Disk
             );
         }
-    }
-
-    [Fact]
-    public void Scenario_WithoutALevel_RunsAtTheFirst()
-    {
-        var text = ScenarioText.Write(Plans.First() with { FeatureLevel = FeatureLevels.Initial });
-        text.ShouldNotContain("FeatureLevel");
-        ScenarioText.Read(text, out _)!.FeatureLevel.ShouldBe(FeatureLevels.Initial);
-
-        ScenarioText
-            .Read(text.Replace("life ", "life FeatureLevel=99 ", StringComparison.Ordinal), out var mistakes)
-            .ShouldBeNull();
-        mistakes.ShouldBe([$"FeatureLevel=99: expected 1 to {FeatureLevels.Supported}"]);
     }
 
     private static IEnumerable<EntryPayload> Committed(FaultPlan plan)
