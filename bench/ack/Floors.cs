@@ -1,8 +1,9 @@
 using System.Diagnostics;
+using ClusterRas.Codec;
 using ClusterRas.Fabric;
-using ClusterRas.Master;
-using ClusterRas.Master.Sqlite;
 using ClusterRas.Protocol;
+using ClusterRas.Storage;
+using ClusterRas.Storage.Sqlite;
 using ClusterRas.Transport;
 using Google.Protobuf;
 using V1 = ClusterRas.Wire.V1;

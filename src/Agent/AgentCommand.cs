@@ -1,6 +1,7 @@
 using System.CommandLine;
+using ClusterRas.Local;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary><c>rasd agent</c>.</summary>
 internal static class AgentCommand

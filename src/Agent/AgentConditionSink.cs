@@ -1,11 +1,11 @@
+using ClusterRas.Codec;
 using ClusterRas.Evidence.Store;
-using ClusterRas.Node.AgentMode;
+using ClusterRas.Local.Conditions;
 using ClusterRas.Protocol;
-using ClusterRas.Transport;
 using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;
 
-namespace ClusterRas.Node.Conditions;
+namespace ClusterRas.Agent;
 
 /// <summary>An agent has a server commit its conditions.</summary>
 internal sealed class AgentConditionSink(CurrentSession session, ServerClient servers) : IConditionSink

@@ -1,7 +1,8 @@
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using ClusterRas.Fabric;
-using ClusterRas.Node.Sources;
+using ClusterRas.Local;
+using ClusterRas.Local.Sources;
 using ClusterRas.Options;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
@@ -9,7 +10,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>Answers <c>rasctl status</c>, <c>health</c> and <c>report</c> on the agent's own machine.</summary>
 internal sealed class AgentControl(

@@ -1,11 +1,11 @@
 using ClusterRas.Evidence;
-using ClusterRas.Node.Conditions;
-using ClusterRas.Node.Sources;
-using ClusterRas.Node.Sources.KernelModule;
-using ClusterRas.Node.Sources.Kmsg;
+using ClusterRas.Local;
+using ClusterRas.Local.Conditions;
+using ClusterRas.Local.Sources;
+using ClusterRas.Local.Sources.Kmsg;
 using ClusterRas.Options;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>Builds and runs the host of <c>rasd agent</c>.</summary>
 internal static class AgentDaemon

@@ -1,9 +1,10 @@
 using ClusterRas.Evidence.Doctor;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Protocol;
 using Grpc.Core;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>Runs the read-only checks when a server asks for them, and sends it the results.</summary>
 internal sealed class AgentDoctor(

@@ -1,15 +1,15 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Text;
+using ClusterRas.Codec;
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.Store;
-using ClusterRas.Node.Attachments;
+using ClusterRas.Local.Attachments;
 using ClusterRas.Protocol;
-using ClusterRas.Transport;
 using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>Gives an agent's collectors the node's own incidents, and uploads what they find.</summary>
 internal sealed class AgentEvidenceSink(AgentOptions options, CurrentSession session, ServerClient servers, ILogger log)

@@ -1,7 +1,7 @@
 using ClusterRas.Protocol;
 using ClusterRas.Security;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>What <see cref="AgentSelfCheck"/> has seen.</summary>
 internal sealed record AgentFindings

@@ -5,7 +5,7 @@ using ClusterRas.Protocol;
 using ClusterRas.Transport;
 using V1 = ClusterRas.Wire.V1;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>Presents an agent's own history to the collectors as a cluster of one node.</summary>
 internal static class AgentHistoryView

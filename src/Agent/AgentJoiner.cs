@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Security;
 using Google.Protobuf;
 using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>Joins the cluster, and joins again whenever the session may be out of date.</summary>
 internal sealed class AgentJoiner(

@@ -1,6 +1,6 @@
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 internal static partial class AgentLog
 {

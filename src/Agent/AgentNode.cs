@@ -1,13 +1,15 @@
 using System.Collections.Immutable;
+using ClusterRas.Codec;
 using ClusterRas.Fabric;
-using ClusterRas.Node.Sources;
-using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Local;
+using ClusterRas.Local.Sources;
+using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
 using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>An agent, as its local sources see it.</summary>
 internal sealed class AgentNode(

@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Options;
 using ClusterRas.Security;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>The validated values of <see cref="AgentFile.Options"/>.</summary>
 internal sealed record AgentOptions : LocalOptions

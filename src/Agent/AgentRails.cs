@@ -4,7 +4,7 @@ using System.Net.NetworkInformation;
 using ClusterRas.Fabric;
 using ClusterRas.Options;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>Chooses the agent's address on each rail, and keeps its sockets open. Any thread may read <see cref="All"/>.</summary>
 /// <param name="opened">Gets each new rail.</param>

@@ -1,11 +1,12 @@
 using System.Collections.Concurrent;
 using System.Threading.Channels;
-using ClusterRas.Node.Sources;
+using ClusterRas.Local;
+using ClusterRas.Local.Sources;
 using ClusterRas.Protocol;
 using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>Spools the reports of host sources, and delivers them to the servers.</summary>
 internal sealed class AgentReporter(

@@ -3,7 +3,7 @@ using ClusterRas.Security;
 using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>Calls a server now and then, to see that calls work and that the next boot could join. The heartbeats carry the result.</summary>
 internal sealed class AgentSelfCheck(

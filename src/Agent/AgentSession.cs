@@ -3,7 +3,7 @@ using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using V1 = ClusterRas.Wire.V1;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>What a join gave this agent. Immutable.</summary>
 internal sealed class AgentSession

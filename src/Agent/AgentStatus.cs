@@ -2,7 +2,7 @@ using System.Text.Json;
 using ClusterRas.Options;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>Shows the agent's state as metrics, and in a file for the doctor.</summary>
 internal sealed class AgentStatus(

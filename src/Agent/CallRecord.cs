@@ -1,4 +1,4 @@
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>Whether the agent's calls to the servers succeed. Thread-safe.</summary>
 internal sealed class CallRecord

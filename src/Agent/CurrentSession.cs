@@ -1,4 +1,6 @@
-namespace ClusterRas.Node.AgentMode;
+using ClusterRas.Local;
+
+namespace ClusterRas.Agent;
 
 /// <summary>The agent's newest session. Thread-safe.</summary>
 internal sealed class CurrentSession(LocalOptions options)

@@ -1,7 +1,7 @@
 using ClusterRas.Evidence;
 using ClusterRas.Files;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>A private file in the data directory. Writes are atomic and in the background, because the disk may be full, read-only or hung. Thread-safe.</summary>
 internal sealed class DataFile(string directory, string name, ILogger log)

@@ -1,10 +1,11 @@
 using System.Net;
+using ClusterRas.Codec;
 using ClusterRas.Fabric;
-using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Local;
+using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Protocol;
-using ClusterRas.Transport;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>The thread that sends heartbeats. It wakes once a second, allocates nothing, and never waits for the disk, DNS or the thread pool.</summary>
 internal sealed class HeartbeatSender(ServerContact contact, FeatureSupervisor supervisor) : IDisposable

@@ -1,7 +1,7 @@
 using System.Net;
 using ClusterRas.Fabric;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>Notices a host name that DHCP or cloud-init sets after the agent has started.</summary>
 internal static class HostNameWatch

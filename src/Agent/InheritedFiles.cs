@@ -1,7 +1,7 @@
 using System.Text.Json;
 using ClusterRas.Fabric;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>Keeps a cloned disk from reporting the boots and faults of the node that it was copied from.</summary>
 /// <remarks>The files are set aside rather than deleted, because the machine may only have a wrong name for a moment.</remarks>

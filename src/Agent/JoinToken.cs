@@ -2,7 +2,7 @@ using System.Buffers.Text;
 using System.Text.Json;
 using ClusterRas.Security;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>The token file.</summary>
 internal static class JoinToken

@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using System.Text;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>Accepts the servers' probes, and answers <c>GET /metrics</c>. One request per connection.</summary>
 internal sealed class MetricsListener(Func<string> metrics)

@@ -1,7 +1,7 @@
 // `rasd agent` without the server's code, which would double its resident memory. rasd starts it: see AgentProgram.
 using System.CommandLine;
-using ClusterRas.Node;
-using ClusterRas.Node.AgentMode;
+using ClusterRas.Agent;
+using ClusterRas.Local;
 
 var root = new RootCommand("The agent of ClusterRas. Start it with: rasd agent") { AgentCommand.Create() };
 return await NodeCommandLine.RunAsync(root, args).ConfigureAwait(false);

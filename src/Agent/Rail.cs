@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using ClusterRas.Fabric;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>The agent's sockets at one of its addresses.</summary>
 internal sealed class Rail : IDisposable

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using ClusterRas.Node.Sources;
+using ClusterRas.Local.Sources;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>A report that the cluster has not recorded yet.</summary>
 /// <param name="Counter">Of its boot; 0: the agent had not joined in it.</param>

@@ -1,4 +1,4 @@
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>Exponential back-off with jitter, so that a site's agents do not retry in step.</summary>
 internal static class RetryDelay

@@ -4,7 +4,7 @@ using ClusterRas.Fabric;
 using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>Makes each call at whichever server takes it. Thread-safe.</summary>
 internal sealed class ServerClient(

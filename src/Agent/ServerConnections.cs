@@ -5,7 +5,7 @@ using ClusterRas.Security;
 using ClusterRas.Wire;
 using Grpc.Net.Client;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>TLS channels to servers. A connection is closed when it has been idle briefly, so that servers hold none for idle agents. Thread-safe.</summary>
 internal sealed class ServerConnections(AgentOptions options, CurrentSession session, ServerTrust servers) : IDisposable

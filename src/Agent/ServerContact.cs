@@ -1,9 +1,10 @@
 using System.Net;
 using System.Threading.Channels;
+using ClusterRas.Codec;
 using ClusterRas.Fabric;
 using ClusterRas.Transport;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>What the agent has lately heard from the servers. Times are <see cref="NowMs"/>. Thread-safe.</summary>
 internal sealed class ServerContact

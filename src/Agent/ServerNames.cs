@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using ClusterRas.Fabric;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>The addresses of the servers' names. A name that does not resolve keeps its last ones. Thread-safe.</summary>
 internal sealed class ServerNames

@@ -4,7 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using ClusterRas.Security;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>What <see cref="ServerTrust"/> keeps in the data directory.</summary>
 /// <param name="FirstBoot">The boot that first wrote the file.</param>

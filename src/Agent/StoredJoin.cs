@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace ClusterRas.Node.AgentMode;
+namespace ClusterRas.Agent;
 
 /// <summary>The last successful join, on disk. Of an earlier boot's, only the credential and the servers are of use.</summary>
 /// <param name="Addresses">This node's, by rail.</param>

@@ -5,6 +5,7 @@ using ClusterRas.Console.Stream;
 using ClusterRas.Console.View;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 using Microsoft.AspNetCore.Http;
 
 namespace ClusterRas.Console;

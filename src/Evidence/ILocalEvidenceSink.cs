@@ -3,7 +3,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Evidence;
 
 /// <summary>The part of <see cref="IEvidenceSink"/> that an agent has too: enough to collect a node's own evidence.</summary>
-internal interface ILocalEvidenceSink
+public interface ILocalEvidenceSink
 {
     /// <inheritdoc cref="IEvidenceSink.ViewAsync"/>
     Task<ClusterView> ViewAsync(CancellationToken stop);

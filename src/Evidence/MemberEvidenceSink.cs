@@ -3,7 +3,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Evidence;
 
 /// <summary>Lets local collectors use a cluster member's sink.</summary>
-internal sealed class MemberEvidenceSink(IEvidenceSink sink) : ILocalEvidenceSink
+public sealed class MemberEvidenceSink(IEvidenceSink sink) : ILocalEvidenceSink
 {
     public Task<ClusterView> ViewAsync(CancellationToken stop) => sink.ViewAsync(stop);
 

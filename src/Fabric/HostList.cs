@@ -132,7 +132,7 @@ public sealed partial class HostList
     public override string ToString() => text;
 
     /// <summary>The first name or range of the list that has none of these names; null: each has one.</summary>
-    internal string? FirstWithout(IReadOnlySet<string> known) =>
+    public string? FirstWithout(IReadOnlySet<string> known) =>
         Array
             .Find(
                 patterns,

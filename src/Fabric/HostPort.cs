@@ -68,7 +68,7 @@ public readonly record struct HostPort
     }
 
     /// <summary>Parses as <see cref="TryParse(string, out HostPort)"/> does, and says why a text is refused; null: it is taken.</summary>
-    internal static string? Refusal(string text, out HostPort place)
+    public static string? Refusal(string text, out HostPort place)
     {
         place = default;
         if (text.Contains('/', StringComparison.Ordinal))

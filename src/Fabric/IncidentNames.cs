@@ -7,7 +7,7 @@ namespace ClusterRas.Fabric;
 /// <param name="Console">In the console's JSON, metrics and traces. It never changes.</param>
 /// <param name="Notice">In the summary of a notification.</param>
 /// <param name="Verb">What the node did, in the title of an incident.</param>
-internal sealed record IncidentName(
+public sealed record IncidentName(
     int Number,
     string Word,
     string Text,
@@ -17,7 +17,7 @@ internal sealed record IncidentName(
 );
 
 /// <summary>The name tables that options, notifications and the fleet summary need. All others are in src/Views.</summary>
-internal static class IncidentNames
+public static class IncidentNames
 {
     public static readonly IncidentName[] Kinds =
     [

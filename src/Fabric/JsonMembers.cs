@@ -5,11 +5,11 @@ namespace ClusterRas.Fabric;
 /// <param name="Expected">What its value is, for problems.</param>
 /// <param name="Example">A value, as it is written in the file.</param>
 /// <param name="Required">False: it may be missing.</param>
-internal sealed record JsonMemberForm(string Name, string Expected, string Example, bool Required = true);
+public sealed record JsonMemberForm(string Name, string Expected, string Example, bool Required = true);
 
 /// <summary>The members of one object, held against the format.</summary>
 /// <remarks>Unknown, double and missing members become problems at once, wrong values when they are read.</remarks>
-internal sealed class JsonMembers
+public sealed class JsonMembers
 {
     private const string Schema = "$schema";
     private readonly Dictionary<string, JsonTree> values = new(StringComparer.Ordinal);

@@ -8,7 +8,7 @@ namespace ClusterRas.Fabric;
 
 /// <summary>A JSON value that knows where it stands, so that a problem can name line and column.</summary>
 /// <param name="Offset">Of its first byte.</param>
-internal abstract record JsonTree(int Offset)
+public abstract record JsonTree(int Offset)
 {
     /// <summary>How problems call the value: a number as it is written, else its type.</summary>
     public string Shown =>

@@ -14,7 +14,7 @@ public sealed class ProblemList
     /// <summary>For maps that are told in several texts.</summary>
     public ProblemList() { }
 
-    internal ProblemList(SourceText text) => only = text;
+    public ProblemList(SourceText text) => only = text;
 
     /// <summary>True: something was found that leaves no map.</summary>
     public bool HasErrors { get; private set; }
@@ -54,9 +54,9 @@ public sealed class ProblemList
         ];
 
     /// <summary>A place in the only text.</summary>
-    internal Place At(int offset) => (only ?? throw new InvalidOperationException("there is no only text")).At(offset);
+    public Place At(int offset) => (only ?? throw new InvalidOperationException("there is no only text")).At(offset);
 
-    internal void Add(int offset, TopologyProblemCode code, string found, string expected, string advice) =>
+    public void Add(int offset, TopologyProblemCode code, string found, string expected, string advice) =>
         Add(At(offset), code, found, expected, advice);
 
     internal string LineOf(int offset) => At(offset).SeenFrom(At(offset));

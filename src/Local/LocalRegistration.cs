@@ -1,17 +1,17 @@
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.KernelLogs;
-using ClusterRas.Node.Collectors.Boots;
-using ClusterRas.Node.Collectors.KernelLogs;
-using ClusterRas.Node.Conditions;
-using ClusterRas.Node.Sources;
-using ClusterRas.Node.Sources.KernelModule;
-using ClusterRas.Node.Sources.Kmsg;
-using ClusterRas.Node.Sources.Logind;
+using ClusterRas.Local.Collectors.Boots;
+using ClusterRas.Local.Collectors.KernelLogs;
+using ClusterRas.Local.Conditions;
+using ClusterRas.Local.Sources;
+using ClusterRas.Local.Sources.KernelModule;
+using ClusterRas.Local.Sources.Kmsg;
+using ClusterRas.Local.Sources.Logind;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
-internal static class LocalRegistration
+public static class LocalRegistration
 {
     /// <summary>The sources and collectors that run on members and agents alike.</summary>
     /// <remarks>

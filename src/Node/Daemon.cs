@@ -1,4 +1,4 @@
-using ClusterRas.Master;
+using ClusterRas.Local;
 using ClusterRas.Node.Agents;
 using ClusterRas.Node.Attachments;
 using ClusterRas.Node.Collectors.DumpAnalysis;
@@ -17,6 +17,7 @@ using ClusterRas.Node.Sources;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Node.Stats;
 using ClusterRas.Node.Telemetry;
+using ClusterRas.Storage;
 using Microsoft.AspNetCore.Builder;
 
 namespace ClusterRas.Node;

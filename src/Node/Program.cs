@@ -1,6 +1,7 @@
 using System.CommandLine;
-using ClusterRas.Master;
+using ClusterRas.Local;
 using ClusterRas.Node;
+using ClusterRas.Storage;
 
 if (args is ["agent", ..])
 {

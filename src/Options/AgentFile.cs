@@ -13,7 +13,7 @@ public static class AgentFile
     /// <summary>The data directory if none is given.</summary>
     public const string DataDefault = "/var/lib/clusterras";
 
-    internal static readonly ListOption<HostPort> Servers = new NodeOption(
+    public static readonly ListOption<HostPort> Servers = new NodeOption(
         "servers",
         "--server HOST[:PORT]",
         "a server to join through; the agent learns the others from it",
@@ -23,7 +23,7 @@ public static class AgentFile
         "an agent without stored state cannot join while these servers are down"
     ).AsList(NodeOptionKind.Texts, text => ParseAddress(text) ?? throw new BadValueException());
 
-    internal static readonly ValueOption<string?> Ca = new NodeOption(
+    public static readonly ValueOption<string?> Ca = new NodeOption(
         "ca",
         "--ca FILE",
         "the cluster's CA certificate; a ca.crl beside it is used too",
@@ -33,7 +33,7 @@ public static class AgentFile
         "the agent trusts no server"
     ).AsOptional(NodeOptionKind.Path);
 
-    internal static readonly ValueOption<string?> TokenFile = new NodeOption(
+    public static readonly ValueOption<string?> TokenFile = new NodeOption(
         "token_file",
         "--token-file FILE",
         "the join token; read whenever the agent has no valid credential",
@@ -43,7 +43,7 @@ public static class AgentFile
         "the servers refuse the agent"
     ).AsOptional(NodeOptionKind.Path);
 
-    internal static readonly ValueOption<string?> Name = new NodeOption(
+    public static readonly ValueOption<string?> Name = new NodeOption(
         "name",
         "--name NAME",
         "this node's name",
@@ -53,7 +53,7 @@ public static class AgentFile
         "a name that another machine has is refused"
     ).AsOptional(NodeOptionKind.Name, ParseName);
 
-    internal static readonly ListOption<HostPort> Listen = new NodeOption(
+    public static readonly ListOption<HostPort> Listen = new NodeOption(
         "listen",
         "--listen IP[:PORT]",
         "this node's address on a rail, in the order of the servers' rails",
@@ -63,7 +63,7 @@ public static class AgentFile
         "servers that cannot reach these addresses take a stopped agent for a dead machine"
     ).AsList(NodeOptionKind.Texts, ParseRailAddress, distinctBy: address => address, Limits.DieCountMax);
 
-    internal static readonly ValueOption<string> Data = new NodeOption(
+    public static readonly ValueOption<string> Data = new NodeOption(
         "data",
         "--data DIR",
         "the directory for the credential and unsent reports; may be in memory",

@@ -6,7 +6,7 @@ using System.Text;
 namespace ClusterRas.Options;
 
 /// <summary>The Unix socket on which an agent answers rasctl. See proto/clusterras/v1/agent_control.proto.</summary>
-internal static class AgentSocket
+public static class AgentSocket
 {
     private const int SocketLevel = 1;
     private const int PeerCredentials = 17;

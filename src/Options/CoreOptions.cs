@@ -4,7 +4,7 @@ using System.Text;
 namespace ClusterRas.Options;
 
 /// <summary>The node options whose feature has no file of its own here, and the list of all node options.</summary>
-internal static class CoreOptions
+public static class CoreOptions
 {
     // A socket path has at most 107 bytes.
     private const int SocketDirectoryBytesMax = 90;

@@ -5,14 +5,14 @@ namespace ClusterRas.Options;
 /// <summary>The node options of vmcore analysis.</summary>
 public static class DumpAnalysisOptions
 {
-    internal static readonly ValueOption<bool> DumpAnalysis = Declare.Switch(
+    public static readonly ValueOption<bool> DumpAnalysis = Declare.Switch(
         "dump_analysis",
         "--dump-analysis",
         "analyze each complete vmcore in the dump directories with drgn or crash",
         "incidents get no analysis unless another node that sees their vmcore enables it"
     );
 
-    internal static readonly ListOption<string> DumpSymbolDirs = new NodeOption(
+    public static readonly ListOption<string> DumpSymbolDirs = new NodeOption(
         "dump_symbol_dirs",
         "--dump-symbol-dir DIR",
         "a directory with unpacked kernel debug packages, searched before the installed ones",
@@ -22,7 +22,7 @@ public static class DumpAnalysisOptions
         "the analysis fails and names the debug package to install"
     ).AsList(NodeOptionKind.Paths, Declare.NotEmpty);
 
-    internal static readonly ValueOption<int> DumpAnalysisSeconds = Declare.Number(
+    public static readonly ValueOption<int> DumpAnalysisSeconds = Declare.Number(
         "dump_analysis_seconds",
         "--dump-analysis-seconds N",
         "the time limit of one vmcore analysis",
@@ -31,7 +31,7 @@ public static class DumpAnalysisOptions
         "the analysis of a large vmcore is stopped before it ends"
     );
 
-    internal static readonly ValueOption<int> DumpAnalysisMemoryMib = Declare.Number(
+    public static readonly ValueOption<int> DumpAnalysisMemoryMib = Declare.Number(
         "dump_analysis_memory_mib",
         "--dump-analysis-memory-mib N",
         "the address space limit of a vmcore analysis, in MiB",
@@ -40,7 +40,7 @@ public static class DumpAnalysisOptions
         "the debug symbols do not fit, and the analysis fails"
     );
 
-    internal static readonly ValueOption<string> DumpAnalysisUser = new NodeOption(
+    public static readonly ValueOption<string> DumpAnalysisUser = new NodeOption(
         "dump_analysis_user",
         "--dump-analysis-user USER",
         "the account that analyzes vmcores when rasd runs as root",
@@ -50,7 +50,7 @@ public static class DumpAnalysisOptions
         "other processes of that account can read a vmcore while it is analyzed"
     ).As(NodeOptionKind.Text, Declare.NotEmpty);
 
-    internal static readonly ValueOption<string> DumpAnalysisPython = new NodeOption(
+    public static readonly ValueOption<string> DumpAnalysisPython = new NodeOption(
         "dump_analysis_python",
         "--dump-analysis-python FILE",
         "the Python interpreter for which drgn is installed",

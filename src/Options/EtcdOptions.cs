@@ -5,7 +5,7 @@ namespace ClusterRas.Options;
 /// <summary>The node options that select and reach etcd. <c>rasctl</c> uses the same flags.</summary>
 public static class EtcdOptions
 {
-    internal static readonly ListOption<Uri[]> EtcdUrls = new NodeOption(
+    public static readonly ListOption<Uri[]> EtcdUrls = new NodeOption(
         "etcd",
         "--etcd URL",
         "an etcd endpoint; keeps the election and the log in etcd instead of the embedded Raft",

@@ -33,7 +33,7 @@ public sealed record EtcdSettings(ImmutableArray<Uri> Endpoints)
 
     /// <summary>Validates the values of <see cref="EtcdOptions"/>. Opens no file.</summary>
     /// <returns>Null: no valid endpoint is configured.</returns>
-    internal static EtcdSettings? Read(OptionValues values)
+    public static EtcdSettings? Read(OptionValues values)
     {
         values.Require(EtcdCert, EtcdKey);
         values.Require(EtcdKey, EtcdCert);

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace ClusterRas.Options;
 
 /// <summary>The validated values of <see cref="KernelLogOptions"/>.</summary>
-internal sealed record KernelLogSettings(
+public sealed record KernelLogSettings(
     ImmutableArray<SiteRule> Rules,
     NetconsoleSettings? Netconsole,
     ImmutableArray<string> PstoreDirectories

@@ -5,7 +5,7 @@ using static ClusterRas.Fabric.TopologyProblemCode;
 namespace ClusterRas.Options;
 
 /// <summary>Where this node is to listen: at the topology's addresses, unless the options say otherwise for a DIE.</summary>
-internal sealed class ListenPlan(IReadOnlyList<ListenSetting> given, bool isInsecure)
+public sealed class ListenPlan(IReadOnlyList<ListenSetting> given, bool isInsecure)
 {
     /// <summary>Its peers decide which local address a host name stands for.</summary>
     public Topology? Topology { get; init; }

@@ -11,7 +11,7 @@ public static class ModuleOptions
     /// <summary>The most that the module can send.</summary>
     public const int LogKibMax = 64;
 
-    internal static readonly ValueOption<string> PanicWait = Declare.Choice(
+    public static readonly ValueOption<string> PanicWait = Declare.Choice(
         "panic_wait",
         "--panic-wait WHEN",
         "when the kernel module waits for the ack of a panic; auto waits where that cannot cost the dump or the reboot",
@@ -19,7 +19,7 @@ public static class ModuleOptions
         "with always, a panic can hang; with never, handlers do not hold the kernel"
     );
 
-    internal static readonly ValueOption<int> PanicLogKib = Declare.Number(
+    public static readonly ValueOption<int> PanicLogKib = Declare.Number(
         "panic_log_kib",
         "--panic-log-kib N",
         "how many KiB of the kernel log the module sends, encrypted, after a panic; 0 sends none",

@@ -11,7 +11,7 @@ public sealed record NodeFile(ImmutableDictionary<string, ImmutableArray<Said<ob
     public const string PathDefault = "/etc/clusterras/rasd.json";
 
     /// <summary>An option's values as they are written, for programs that edit the file.</summary>
-    internal IEnumerable<string> TextsOf(NodeOption option) =>
+    public IEnumerable<string> TextsOf(NodeOption option) =>
         Values.GetValueOrDefault(option.Name, []).Select(one => one.Value).OfType<string>();
 }
 

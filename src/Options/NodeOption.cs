@@ -63,7 +63,7 @@ public sealed record NodeOption(
     internal int CountMax { get; init; } = int.MaxValue;
 
     /// <summary>Whether the flag may be repeated.</summary>
-    internal bool IsList =>
+    public bool IsList =>
         Kind
             is NodeOptionKind.Paths
                 or NodeOptionKind.Texts

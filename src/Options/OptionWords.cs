@@ -4,7 +4,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Options;
 
 /// <summary>Keeps an option whose value is missing, as after an unset shell variable, from taking the next word instead.</summary>
-internal static partial class OptionWords
+public static partial class OptionWords
 {
     /// <summary>The words with <c>--why=</c> spelled as <c>--why ""</c>, and a problem for each option that is followed by another.</summary>
     /// <param name="takesValue">Whether a word is the name of an option that needs a value.</param>

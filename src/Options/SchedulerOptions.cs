@@ -5,7 +5,7 @@ namespace ClusterRas.Options;
 /// <summary>The node options of the controller for Slurm and Kubernetes.</summary>
 /// <param name="Name">slurm or kubernetes.</param>
 /// <param name="SettingsPath">Null: that of the environment, or the default.</param>
-internal sealed record SchedulerOptions(string Name, bool IsDryRun, string? SettingsPath)
+public sealed record SchedulerOptions(string Name, bool IsDryRun, string? SettingsPath)
 {
     private static readonly ValueOption<string> Scheduler = Declare.Choice(
         "scheduler",

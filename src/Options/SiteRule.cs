@@ -11,35 +11,35 @@ public sealed record SiteRule(string Name, Regex? Pattern, string? Signature, st
     public ConditionRule? Condition { get; init; }
 
     /// <summary>The type of the condition that a matching message sets: the rule's own, or another that it names.</summary>
-    internal string? Sets { get; init; }
+    public string? Sets { get; init; }
 
     /// <summary>A message of a higher rank replaces the reason of an active condition.</summary>
-    internal int Rank { get; init; }
+    public int Rank { get; init; }
 
     /// <summary>The classifier's kind that the message must have; null: any.</summary>
-    internal string? Kind { get; init; }
+    public string? Kind { get; init; }
 
     /// <summary>The least urgent syslog level that the message may have; null: any.</summary>
-    internal int? MaxLevel { get; init; }
+    public int? MaxLevel { get; init; }
 
     /// <summary>The types whose condition a matching message ends.</summary>
-    internal ImmutableArray<string> Recovers { get; init; } = [];
+    public ImmutableArray<string> Recovers { get; init; } = [];
 
     /// <summary>How long after a recovery its types are not set again for that subject.</summary>
-    internal int IgnoreSeconds { get; init; }
+    public int IgnoreSeconds { get; init; }
 
     /// <summary>The message reports the outcome of the last fault of these types, and has that fault's subject.</summary>
-    internal ImmutableArray<string> Follows { get; init; } = [];
+    public ImmutableArray<string> Follows { get; init; } = [];
 
-    internal string Source { get; init; } = "";
+    public string Source { get; init; } = "";
 
-    internal ImmutableArray<string> Samples { get; init; } = [];
+    public ImmutableArray<string> Samples { get; init; } = [];
 
-    internal bool IsBuiltIn { get; init; }
+    public bool IsBuiltIn { get; init; }
 
     /// <summary>It matches no message, and only says how a type behaves.</summary>
-    internal bool IsTypeOnly => Condition is not null && Pattern is null && Kind is null;
+    public bool IsTypeOnly => Condition is not null && Pattern is null && Kind is null;
 
     /// <summary>A line that matches is a known issue, which a recovery is not.</summary>
-    internal bool MarksKnownIssue => Note.Length > 0 && Kind is null && (Sets is not null || Recovers.IsEmpty);
+    public bool MarksKnownIssue => Note.Length > 0 && Kind is null && (Sets is not null || Recovers.IsEmpty);
 }

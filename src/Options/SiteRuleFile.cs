@@ -29,7 +29,7 @@ public static class SiteRuleFile
     public static bool IsRuleFile(ReadOnlySpan<byte> utf8) => JsonFile.NamesIn(utf8).Contains(Rules.Name);
 
     /// <summary>Reads the file at a path, and adds a line to <paramref name="errors"/> for each error.</summary>
-    internal static ImmutableArray<SiteRule> Load(string path, List<string> errors, Action<string> warn)
+    public static ImmutableArray<SiteRule> Load(string path, List<string> errors, Action<string> warn)
     {
         if (InputFile.Refusal(path, out var bytes) is { } refusal)
         {

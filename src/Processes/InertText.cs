@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace ClusterRas.Master.Handlers;
+namespace ClusterRas.Processes;
 
 /// <summary>Prepares untrusted text for receivers that do not decode escapes.</summary>
 public static class InertText

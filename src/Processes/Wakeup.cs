@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace ClusterRas.Master;
+namespace ClusterRas.Processes;
 
 /// <summary>An auto-reset event for one waiting thread, directly on a futex.</summary>
 /// <remarks>The runtime's events and monitors wake a thread while they hold a lock that it needs, so on a busy machine it spins.</remarks>

@@ -79,10 +79,10 @@ public sealed record NodeStatus(
     public EquatableArray<ProgramOfPeer> Programs { get; init; } = [];
 
     /// <summary>How old <see cref="Book"/> can be; null: no master is known, or <see cref="IsCatchingUp"/>.</summary>
-    internal TimeSpan? CopyAge => MasterHeardAgo + CopyLag;
+    public TimeSpan? CopyAge => MasterHeardAgo + CopyLag;
 
     /// <summary>It knows a master, but has not yet had all that the master has committed.</summary>
-    internal bool IsCatchingUp => Master is not null && CopyLag is null;
+    public bool IsCatchingUp => Master is not null && CopyLag is null;
 
     /// <inheritdoc cref="Protocol.CopyLag.Of"/>
     internal TimeSpan? CopyLag { get; init; } = TimeSpan.Zero;

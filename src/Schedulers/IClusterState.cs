@@ -1,7 +1,7 @@
 namespace ClusterRas.Schedulers;
 
 /// <summary>The cluster as the master sees it, and the record of steps in its incidents. Failures are a <see cref="SchedulerException"/>.</summary>
-internal interface IClusterState
+public interface IClusterState
 {
     /// <param name="node">Only this one; null: all.</param>
     /// <returns>Null: nothing may be changed now, as without a master.</returns>

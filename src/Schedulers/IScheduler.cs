@@ -1,7 +1,7 @@
 namespace ClusterRas.Schedulers;
 
 /// <summary>Observes a scheduler and applies steps, without deciding. Failures are a <see cref="SchedulerException"/>.</summary>
-internal interface IScheduler
+public interface IScheduler
 {
     Task<IReadOnlyList<SchedulerNode>> ListAsync(CancellationToken stop);
 

@@ -2,7 +2,7 @@ namespace ClusterRas.Schedulers;
 
 /// <summary>The controller: observes, plans and applies, and remembers which steps to retry when. Thread-safe.</summary>
 /// <param name="ended">Called when a step has ended; not if it failed or waits for the same reason as before.</param>
-internal sealed class Reconciler(
+public sealed class Reconciler(
     IScheduler scheduler,
     IClusterState cluster,
     TimeProvider time,

@@ -1,7 +1,7 @@
 namespace ClusterRas.Schedulers;
 
 /// <summary>Something outside this program went wrong. The message is for the operator.</summary>
-internal sealed class SchedulerException(string message) : Exception(message)
+public sealed class SchedulerException(string message) : Exception(message)
 {
     /// <summary>Somebody changed the node after we had read it.</summary>
     public bool IsConflict { get; init; }

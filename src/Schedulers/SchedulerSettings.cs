@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace ClusterRas.Schedulers;
 
 /// <summary>The contents of schedulers.json (docs/guides/schedulers.md).</summary>
-internal sealed record SchedulerSettings
+public sealed record SchedulerSettings
 {
     public const string PathDefault = "/etc/clusterras/schedulers.json";
     public const string PathVariable = "CLUSTERRAS_SCHEDULER_CONFIG";

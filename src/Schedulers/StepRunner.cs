@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace ClusterRas.Schedulers;
 
-internal enum Outcome
+public enum Outcome
 {
     Done,
 
@@ -15,7 +15,7 @@ internal enum Outcome
     Failed,
 }
 
-internal sealed record StepResult(Step Step, Outcome Outcome, string Message = "");
+public sealed record StepResult(Step Step, Outcome Outcome, string Message = "");
 
 /// <summary>Applies steps, each only if a fresh look at both sides still calls for it. Thread-safe.</summary>
 internal sealed class StepRunner(IScheduler scheduler, IClusterState cluster, IWorkloads workloads) : IDisposable

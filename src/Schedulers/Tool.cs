@@ -1,4 +1,3 @@
-using ClusterRas.Master.Handlers;
 using ClusterRas.Processes;
 
 namespace ClusterRas.Schedulers;

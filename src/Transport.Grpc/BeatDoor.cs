@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using ClusterRas.Codec;
 using ClusterRas.Wire.V1;
 using Google.Protobuf;
 

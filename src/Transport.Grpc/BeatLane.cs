@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
+using ClusterRas.Codec;
 using ClusterRas.Protocol;
 using ClusterRas.Wire.V1;
 using Frame = ClusterRas.Protocol.Frame;

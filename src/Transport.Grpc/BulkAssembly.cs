@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
+using ClusterRas.Codec;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Transport.Grpc;

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using ClusterRas.Codec;
 using ClusterRas.Wire.V1;
 using Grpc.Core;
 

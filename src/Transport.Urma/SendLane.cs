@@ -1,3 +1,4 @@
+using ClusterRas.Codec;
 using ClusterRas.Protocol;
 using ClusterRas.Transport.Urma.Native;
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using ClusterRas.Codec;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Transport.Uvb;

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using ClusterRas.Codec;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Console.View;
+namespace ClusterRas.Views;
 
 /// <summary>The nodes of a mute, a removal or a change of labels, as a host list.</summary>
 public static class ActNodes

@@ -1,12 +1,11 @@
 using System.Diagnostics;
-using ClusterRas.Console.View;
 using ClusterRas.Protocol;
 using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Views;
 
 /// <summary>What operators did, in the words of the public services.</summary>
-internal static class ActView
+public static class ActView
 {
     /// <summary>One act of the audit.</summary>
     public static V1.Act Of(Entry act, StatusView view)

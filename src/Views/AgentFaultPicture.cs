@@ -1,11 +1,10 @@
-using ClusterRas.Console.View;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Views;
 
 /// <summary>Explains <see cref="AgentFaults"/>, for a site on its servers and for one agent on itself.</summary>
-internal static class AgentFaultPicture
+public static class AgentFaultPicture
 {
     private const string NewToken =
         "create a token (rasctl token create NAME --role join), and put it in /etc/clusterras/join-token in the image and on the running agents";

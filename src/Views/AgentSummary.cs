@@ -1,9 +1,8 @@
 using System.Runtime.CompilerServices;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
-using ClusterRas.Views;
 
-namespace ClusterRas.Console.View;
+namespace ClusterRas.Views;
 
 /// <summary>The agents that are in one state.</summary>
 /// <param name="Hosts">A host list, cut after about <see cref="AgentSummary.HostsLengthMax"/> characters; empty if the state is no problem.</param>

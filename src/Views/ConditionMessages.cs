@@ -1,6 +1,5 @@
-using ClusterRas.Console.View;
+using ClusterRas.Codec;
 using ClusterRas.Protocol;
-using ClusterRas.Transport;
 using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Views;

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Console.View;
+namespace ClusterRas.Views;
 
 /// <summary>The nodes that have an active condition of one type and severity.</summary>
 /// <param name="Latest">The one that was set last.</param>

@@ -1,12 +1,11 @@
 using System.Runtime.CompilerServices;
-using ClusterRas.Console.View;
 using ClusterRas.Protocol;
 using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Views;
 
 /// <summary>Answers "is every node covered?" for the status, health, the console and metrics.</summary>
-internal static class Coverage
+public static class Coverage
 {
     private static readonly ConditionalWeakTable<RefusedJoins, string> Refusals = [];
 

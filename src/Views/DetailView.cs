@@ -5,7 +5,7 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Views;
 
 /// <summary>What a kind tells beyond "it happened", to and from the public services.</summary>
-internal static class DetailView
+public static class DetailView
 {
     /// <summary>Into a report as operators see it.</summary>
     public static void Write(EventDetail? detail, V1.ReportView view)

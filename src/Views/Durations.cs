@@ -3,7 +3,7 @@ using System.Globalization;
 namespace ClusterRas.Views;
 
 /// <summary>Durations for people.</summary>
-internal static class Durations
+public static class Durations
 {
     /// <summary><c>12 ms</c>, <c>34.98 s</c>, <c>12 min 5 s</c>, <c>3 h 12 min</c>, <c>2 d 4 h</c>.</summary>
     public static string OfMs(ulong ms) =>

@@ -5,7 +5,7 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Views;
 
 /// <summary>Looks up a value of the API, or the core's value that it stands for, in <see cref="NameTables"/>.</summary>
-internal static class EnumNames
+public static class EnumNames
 {
     private static readonly Dictionary<Enum, NameRow> Rows = NameTables.Rows.ToDictionary(static row => row.Value);
 
@@ -61,7 +61,7 @@ internal static class EnumNames
             GroupCause cause => (V1.GroupCause)cause,
             ConditionClearing clearing => (V1.ConditionClearing)clearing,
             PanicReportingState state => (V1.PanicReportingState)state,
-            Console.View.NodeState state => (V1.NodeState)state,
+            Views.NodeState state => (V1.NodeState)state,
             FileStanding file => (V1.MapFile)((int)file + 1),
             _ => value,
         };

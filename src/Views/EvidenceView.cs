@@ -1,12 +1,11 @@
-using ClusterRas.Console.View;
+using ClusterRas.Codec;
 using ClusterRas.Protocol;
-using ClusterRas.Transport;
 using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Views;
 
 /// <summary>An incident's attachments and diagnosis in the API.</summary>
-internal static class EvidenceView
+public static class EvidenceView
 {
     public static void Write(Incident incident, V1.Incident view)
     {

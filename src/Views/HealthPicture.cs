@@ -1,7 +1,7 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Console.View;
+namespace ClusterRas.Views;
 
 /// <summary>A problem of the health judgement, with the fields of <c>rasctl health --json</c>.</summary>
 public sealed record ProblemView(string Severity, string Code, string? Node, string Message, string Fix);
@@ -17,7 +17,7 @@ public static class HealthPicture
         );
 
     /// <param name="what">What the node does not have yet.</param>
-    internal static HealthProblem CatchingUp(NodeStatus status, string what) =>
+    public static HealthProblem CatchingUp(NodeStatus status, string what) =>
         HealthProblem.Warning(
             "catching_up",
             status.Of(status.Node),
@@ -26,9 +26,9 @@ public static class HealthPicture
         );
 
     /// <summary>What follows from the members' states alone. Its cost does not depend on the number of agents.</summary>
-    internal static List<HealthProblem> OfMembers(NodeStatus status) => HealthJudgement.Of(Facts(status), []);
+    public static List<HealthProblem> OfMembers(NodeStatus status) => HealthJudgement.Of(Facts(status), []);
 
-    internal static ProblemView View(HealthProblem problem) =>
+    public static ProblemView View(HealthProblem problem) =>
         new(problem.Level.ToString().ToLowerInvariant(), problem.Code, problem.Node, problem.Message, problem.Fix);
 
     private static HealthProblem[] CatchingUp(NodeStatus status) =>

@@ -1,4 +1,3 @@
-using ClusterRas.Master.Notifications;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Views;
@@ -6,7 +5,7 @@ namespace ClusterRas.Views;
 /// <summary>What an incident means, for <c>rasctl</c> and the console. It reads only the API message, of any release.</summary>
 /// <remarks>The texts include outside text. Escape them for the terminal or page.</remarks>
 /// <param name="nameOf">A node's name, from its number and the name in the message, which may be empty.</param>
-internal sealed class IncidentAccount(Incident incident, Func<uint, string, string> nameOf)
+public sealed class IncidentAccount(Incident incident, Func<uint, string, string> nameOf)
 {
     public Incident Incident => incident;
 
@@ -19,8 +18,8 @@ internal sealed class IncidentAccount(Incident incident, Func<uint, string, stri
             { Condition.Type: Protocol.Condition.Quarantine } => $"{Victim} was quarantined",
             { Condition: { } set } => $"{Victim} reported the {EnumNames.Text(set.Severity)} condition {set.Type}",
             { Kind: EventKind.Silent, FoundAtBoot: true } => $"{Victim} rebooted without a report",
-            _ when Shutdown == ShutdownKind.PowerOff => $"{Victim} announced a power-off",
-            _ when Shutdown == ShutdownKind.Halt => $"{Victim} announced a halt",
+            _ when Shutdown == Protocol.ShutdownKind.PowerOff => $"{Victim} announced a power-off",
+            _ when Shutdown == Protocol.ShutdownKind.Halt => $"{Victim} announced a halt",
             _ => TitleOf(incident.Kind, Victim, incident.Drill),
         };
 
@@ -65,7 +64,7 @@ internal sealed class IncidentAccount(Incident incident, Func<uint, string, stri
         }
     }
 
-    private ShutdownKind? Shutdown =>
+    private Protocol.ShutdownKind? Shutdown =>
         incident is { Kind: EventKind.KernelReboot, Drill: false }
             ? Protocol.Shutdowns.KindOf(incident.Reports.Select(static report => report.Text))
             : null;

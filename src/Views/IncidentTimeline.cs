@@ -8,7 +8,7 @@ namespace ClusterRas.Views;
 /// <param name="LogIndex">Null: unknown, or it has no entry of its own.</param>
 /// <param name="UnixMs">Null: not recorded.</param>
 /// <param name="IsRoutine">A report or ack that adds nothing to the earlier ones.</param>
-internal sealed record TimelineStep(
+public sealed record TimelineStep(
     string What,
     string Label,
     string Text,
@@ -18,7 +18,7 @@ internal sealed record TimelineStep(
 );
 
 /// <summary>What happened in an incident, in the order of the log.</summary>
-internal static class IncidentTimeline
+public static class IncidentTimeline
 {
     public static List<TimelineStep> Of(IncidentAccount account)
     {

@@ -1,4 +1,4 @@
-namespace ClusterRas.Console.View;
+namespace ClusterRas.Views;
 
 /// <summary>How something stands, for colours and symbols: the words beside it say what it is.</summary>
 public enum Level

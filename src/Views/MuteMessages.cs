@@ -1,4 +1,3 @@
-using ClusterRas.Console.View;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using V1 = ClusterRas.Wire.V1;
@@ -6,7 +5,7 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Views;
 
 /// <summary>The mutes and maintenance windows that are active at one moment, as messages of the API.</summary>
-internal sealed class MuteMessages(NodeStatus status, long? nowUnixMs = null)
+public sealed class MuteMessages(NodeStatus status, long? nowUnixMs = null)
 {
     private readonly List<(EntryPayload.Muted Entry, V1.Mute Message)> active =
     [

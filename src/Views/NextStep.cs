@@ -1,6 +1,6 @@
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Console.View;
+namespace ClusterRas.Views;
 
 /// <summary>What the person on call should do about an incident. The console and <c>rasctl events show</c> both print it.</summary>
 /// <param name="Command">Built only from node names and ids, so it is safe to paste; empty: none.</param>

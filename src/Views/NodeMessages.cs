@@ -1,4 +1,3 @@
-using ClusterRas.Console.View;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using V1 = ClusterRas.Wire.V1;
@@ -6,7 +5,7 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Views;
 
 /// <summary>Nodes and the summary of the agents in the API.</summary>
-internal static class NodeMessages
+public static class NodeMessages
 {
     // Half of what a gRPC client accepts by default. Only nodes with many conditions reach it.
     private const int PageBytesMax = 2 * 1024 * 1024;

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Console.View;
+namespace ClusterRas.Views;
 
 /// <summary>One page of a <see cref="NodeQuery"/>.</summary>
 /// <param name="More">Further pages follow.</param>
@@ -91,7 +91,7 @@ public sealed record NodeQuery
             ? status.Book.Boots.Of(node, lives.Current.Boot)?.Details.Kernel ?? ""
             : "";
 
-    internal static (string Name, NodeId Id)[] Ordered(SiteDirectory site) => Sorted.GetValue(site, Sort);
+    public static (string Name, NodeId Id)[] Ordered(SiteDirectory site) => Sorted.GetValue(site, Sort);
 
     private static (string Name, NodeId Id)[] Sort(SiteDirectory site)
     {
@@ -106,7 +106,7 @@ public sealed record NodeQuery
     }
 
     /// <summary>Puts cn9 before cn10: where two names differ, the longer run of digits comes later.</summary>
-    internal static int Compare(string left, string right)
+    public static int Compare(string left, string right)
     {
         var at = left.AsSpan().CommonPrefixLength(right);
         var (ours, theirs) = (Digits(left.AsSpan(at)), Digits(right.AsSpan(at)));

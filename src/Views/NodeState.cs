@@ -1,8 +1,7 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
-using ClusterRas.Views;
 
-namespace ClusterRas.Console.View;
+namespace ClusterRas.Views;
 
 /// <summary>A server's or agent's open failure, or else its reachability. The numbers are those of cluster.proto.</summary>
 public enum NodeState
@@ -61,15 +60,15 @@ public static class NodeStates
     /// <summary>Its heartbeats arrive, and it has no open failure.</summary>
     public static bool IsRunning(this NodeState state) => state is NodeState.Up or NodeState.Degraded;
 
-    internal static string Name(this NodeState state) => EnumNames.Word(state);
+    public static string Name(this NodeState state) => EnumNames.Word(state);
 
-    internal static string Of(this NodeStatus status, NodeId node) => status.Nodes.NameOf(node);
+    public static string Of(this NodeStatus status, NodeId node) => status.Nodes.NameOf(node);
 
     /// <summary>A server of the topology whose heartbeats arrive, even if it has reported a failure.</summary>
-    internal static bool IsHeard(this NodeStatus status, NodeId node) =>
+    public static bool IsHeard(this NodeStatus status, NodeId node) =>
         status.Map.Topology.FindNode(node) is not null && status.HealthOf(node) is NodeHealth.Up or NodeHealth.Degraded;
 
-    internal static Level Severity(this NodeState state) =>
+    public static Level Severity(this NodeState state) =>
         state switch
         {
             NodeState.Up => Level.Good,

@@ -1,8 +1,7 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
-using ClusterRas.Views;
 
-namespace ClusterRas.Console.View;
+namespace ClusterRas.Views;
 
 /// <summary>One node's panic reporting state, explained.</summary>
 /// <param name="State">The state in snake_case.</param>

@@ -1,10 +1,10 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Console.View;
+namespace ClusterRas.Views;
 
 /// <summary>Decides, at one moment, whether a node that is off or has never joined is as the operators intend.</summary>
-internal sealed class PlannedAbsences(NodeStatus status, long? nowUnixMs = null)
+public sealed class PlannedAbsences(NodeStatus status, long? nowUnixMs = null)
 {
     /// <summary>A shutdown that takes longer hangs.</summary>
     public static readonly TimeSpan ShutdownMax = TimeSpan.FromMinutes(10);

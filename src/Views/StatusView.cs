@@ -1,5 +1,4 @@
 using System.Globalization;
-using ClusterRas.Console.View;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using V1 = ClusterRas.Wire.V1;
@@ -8,7 +7,7 @@ namespace ClusterRas.Views;
 
 /// <summary>What the core knows, in the words of the public services.</summary>
 /// <param name="tellWire">Which wire carries a link, and why no better one; null: there is one wire only.</param>
-internal sealed class StatusView(Func<NodeId, string> nameOf, string version, Func<LinkId, string>? tellWire = null)
+public sealed class StatusView(Func<NodeId, string> nameOf, string version, Func<LinkId, string>? tellWire = null)
 {
     /// <summary>The name of a node, also if only an earlier map had it; its number where none has.</summary>
     public string Name(NodeId node) => nameOf(node);
@@ -104,7 +103,7 @@ internal sealed class StatusView(Func<NodeId, string> nameOf, string version, Fu
             HeldHandlers = { incident.HeldHandlers.Select(handler => handler.Name) },
             Drill = incident.IsDrill,
             Answered = incident.IsAnswered,
-            Condition = incident.Condition is { } set ? Transport.ConditionEntries.Write(set.Condition) : null,
+            Condition = incident.Condition is { } set ? Codec.ConditionEntries.Write(set.Condition) : null,
             ReportCount = (uint)incident.Reports.Count,
             ReleaseCount = (uint)incident.Releases.Count,
             AckedCount = (uint)incident.Releases.Count(release => release.Outcome == ReleaseOutcome.Acked),

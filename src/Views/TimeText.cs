@@ -5,7 +5,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Views;
 
 /// <summary>Times as rasctl and the HTTP API take them.</summary>
-internal static partial class TimeText
+public static partial class TimeText
 {
     /// <summary>A timestamp, in UTC by default, or an age. Null: it is neither.</summary>
     public static DateTimeOffset? Parse(string text, DateTimeOffset now)

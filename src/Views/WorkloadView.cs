@@ -1,11 +1,11 @@
+using ClusterRas.Codec;
 using ClusterRas.Protocol;
-using ClusterRas.Transport;
 using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Views;
 
 /// <summary>What was running in an incident and what was lost, in the API and as the lines that rasctl and the console show.</summary>
-internal static class WorkloadView
+public static class WorkloadView
 {
     private const int LostShown = 8;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using ClusterRas.Master;
+using ClusterRas.Storage;
 
 namespace ClusterRas.Beds;
 

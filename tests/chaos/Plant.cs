@@ -1,7 +1,7 @@
 using System.Globalization;
-using ClusterRas.Master;
-using ClusterRas.Master.Sqlite;
 using ClusterRas.Protocol;
+using ClusterRas.Storage;
+using ClusterRas.Storage.Sqlite;
 
 namespace ClusterRas.Chaos;
 

@@ -2,6 +2,7 @@ using System.Text.Json;
 using ClusterRas.Console.View;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
 

@@ -1,5 +1,6 @@
 using ClusterRas.Console.View;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 
 namespace ClusterRas.Console.Tests;
 

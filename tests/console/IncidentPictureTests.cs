@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using ClusterRas.Console.View;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 
 namespace ClusterRas.Console.Tests;
 

@@ -1,5 +1,5 @@
 using ClusterRas.Ctl.Commands;
-using ClusterRas.Master;
+using ClusterRas.Storage;
 
 namespace ClusterRas.Ctl.Tests;
 

@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using ClusterRas.Codec;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Protocol;
-using ClusterRas.Transport;
 
 namespace ClusterRas.Fuzz;
 

@@ -1,16 +1,15 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Text;
+using ClusterRas.Codec;
 using ClusterRas.Ctl.Maps;
 using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Fabric;
-using ClusterRas.Node;
+using ClusterRas.Local.Sources.Kmsg;
 using ClusterRas.Node.Sources;
 using ClusterRas.Node.Sources.KernelModule;
-using ClusterRas.Node.Sources.Kmsg;
 using ClusterRas.Options;
 using ClusterRas.Sentry;
-using ClusterRas.Transport;
 using ClusterRas.Transport.Urma;
 using ClusterRas.Transport.Uvb;
 

@@ -3,7 +3,7 @@ namespace ClusterRas.House.Tests;
 /// <summary>What runs on every machine stays apart from what only a cluster member runs.</summary>
 public class RoleTests
 {
-    private static readonly string[] MembersOnly = ["Node", "Console", "Master", "Etcd"];
+    private static readonly string[] MembersOnly = ["Node", "Console", "Master", "Storage", "Etcd"];
 
     [Theory]
     [InlineData("Local")]
@@ -19,6 +19,13 @@ public class RoleTests
             .Where(package => package.Contains("sqlite", StringComparison.OrdinalIgnoreCase))
             .ShouldBeEmpty();
     }
+
+    [Theory]
+    [InlineData("Storage")]
+    [InlineData("Views")]
+    [InlineData("Ctl")]
+    public void Project_ReachesNeitherPeerLinksNorTheMaster(string name) =>
+        Reachable(name).Intersect(["Transport", "Master"]).ShouldBeEmpty();
 
     [Fact]
     public void Agent_ImplementsAllOfItsInterfaces()

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Storage;
 using static ClusterRas.Master.Tests.Samples;
 
 namespace ClusterRas.Master.Tests;
@@ -142,7 +143,7 @@ public sealed class IncidentTablesTests : IDisposable
     {
         var fault = Opened(new NodeId(9), EventKind.MemoryFault, 1);
         Keep(fault);
-        using var shell = Sqlite.SqliteConnection.Open(folder.Database, create: false, TimeSpan.FromSeconds(5));
+        using var shell = Storage.Sqlite.SqliteConnection.Open(folder.Database, create: false, TimeSpan.FromSeconds(5));
         shell.Execute("BEGIN IMMEDIATE; UPDATE incidents SET state = 'open', close_reason = NULL");
 
         Restart();

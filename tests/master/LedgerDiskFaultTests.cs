@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using ClusterRas.Storage;
 
 namespace ClusterRas.Master.Tests;
 

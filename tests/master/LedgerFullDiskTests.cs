@@ -1,5 +1,6 @@
 using System.Globalization;
 using ClusterRas.Protocol;
+using ClusterRas.Storage;
 
 namespace ClusterRas.Master.Tests;
 
@@ -92,7 +93,7 @@ public sealed class LedgerFullDiskTests : IDisposable
         var told = new Told();
         using var ledger = folder.Open().Ledger;
         ledger.Start(told.Signals);
-        using (var shell = Sqlite.SqliteConnection.Open(folder.Database, create: false, TimeSpan.Zero))
+        using (var shell = Storage.Sqlite.SqliteConnection.Open(folder.Database, create: false, TimeSpan.Zero))
         {
             shell.Execute("BEGIN IMMEDIATE");
             ledger.Enqueue(new(1), Samples.Append(Samples.Text(1, 1, "a")));
@@ -120,7 +121,7 @@ public sealed class LedgerFullDiskTests : IDisposable
             told.WaitForPersisted(ticket);
         }
 
-        using (var shell = Sqlite.SqliteConnection.Open(folder.Database, create: false, TimeSpan.Zero))
+        using (var shell = Storage.Sqlite.SqliteConnection.Open(folder.Database, create: false, TimeSpan.Zero))
         {
             shell.Execute("BEGIN IMMEDIATE");
             ledger.Enqueue(new Effect.Committed([Samples.Text(1, 1, "a")], new(1)));
@@ -140,7 +141,7 @@ public sealed class LedgerFullDiskTests : IDisposable
         var ledger = Ledger
             .Open(folder.Options with { GroupMax = groupMax, RetryEvery = TimeSpan.Zero }, WireCodec.Instance)
             .Ledger;
-        using (var shell = Sqlite.SqliteConnection.Open(folder.Database, create: false, TimeSpan.Zero))
+        using (var shell = Storage.Sqlite.SqliteConnection.Open(folder.Database, create: false, TimeSpan.Zero))
         {
             shell.Execute("BEGIN IMMEDIATE");
             ledger.Enqueue(new(1), Samples.Append(Samples.Text(1, 1, "taken back")));
@@ -154,7 +155,7 @@ public sealed class LedgerFullDiskTests : IDisposable
         state.Entries.ShouldBeEmpty();
         told.Persisted.ShouldBe([3]);
 
-        void TakeBack(Sqlite.SqliteConnection shell)
+        void TakeBack(Storage.Sqlite.SqliteConnection shell)
         {
             ledger.Enqueue(new(2), Samples.State(2));
             ledger.Enqueue(new(3), DiskWrite.Nothing with { TruncateFrom = new LogIndex(1) });
@@ -170,7 +171,7 @@ public sealed class LedgerFullDiskTests : IDisposable
         var told = new Told();
         using var ledger = folder.Open().Ledger;
         ledger.Start(told.Signals);
-        using (var shell = Sqlite.SqliteConnection.Open(folder.Database, create: false, TimeSpan.Zero))
+        using (var shell = Storage.Sqlite.SqliteConnection.Open(folder.Database, create: false, TimeSpan.Zero))
         {
             shell.Execute("BEGIN IMMEDIATE");
             ledger.Enqueue(new(1), Samples.Append(Samples.Text(1, 1, "a")));

@@ -1,5 +1,6 @@
-using ClusterRas.Master.Sqlite;
 using ClusterRas.Protocol;
+using ClusterRas.Storage;
+using ClusterRas.Storage.Sqlite;
 using static ClusterRas.Master.Tests.Samples;
 
 namespace ClusterRas.Master.Tests;

@@ -1,4 +1,5 @@
 using ClusterRas.Protocol;
+using ClusterRas.Storage;
 using static ClusterRas.Master.Tests.Samples;
 
 namespace ClusterRas.Master.Tests;

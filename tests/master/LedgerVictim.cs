@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using ClusterRas.Files;
 using ClusterRas.Protocol;
+using ClusterRas.Storage;
 
 namespace ClusterRas.Master.Tests;
 
@@ -63,7 +64,7 @@ internal static class LedgerVictim
         );
 
         var last = opening.State.Entries is { Count: > 0 } entries ? entries[^1].Index.Value : 0;
-        Sqlite.SqliteConnection? shell = null;
+        Storage.Sqlite.SqliteConnection? shell = null;
         while (Console.ReadLine() is { } line)
         {
             switch (line.Split(' '))
@@ -84,7 +85,7 @@ internal static class LedgerVictim
                     ledger.Enqueue(new Ticket(last), Samples.State((int)last));
                     break;
                 case ["hold"]:
-                    shell = Sqlite.SqliteConnection.Open(
+                    shell = Storage.Sqlite.SqliteConnection.Open(
                         Path.Combine(folder, "ledger.db"),
                         create: false,
                         TimeSpan.Zero

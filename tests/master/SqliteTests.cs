@@ -1,4 +1,4 @@
-using ClusterRas.Master.Sqlite;
+using ClusterRas.Storage.Sqlite;
 
 namespace ClusterRas.Master.Tests;
 

@@ -1,3 +1,5 @@
+using ClusterRas.Storage;
+
 namespace ClusterRas.Master.Tests;
 
 /// <summary>A folder of one test, gone with it.</summary>

@@ -1,5 +1,6 @@
+using ClusterRas.Codec;
 using ClusterRas.Protocol;
-using ClusterRas.Transport;
+using ClusterRas.Storage;
 
 namespace ClusterRas.Master.Tests;
 

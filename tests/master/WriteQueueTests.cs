@@ -1,4 +1,6 @@
+using ClusterRas.Processes;
 using ClusterRas.Protocol;
+using ClusterRas.Storage;
 
 namespace ClusterRas.Master.Tests;
 

@@ -1,4 +1,5 @@
-using ClusterRas.Node.Collectors.Boots;
+using ClusterRas.Local;
+using ClusterRas.Local.Collectors.Boots;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Tests;

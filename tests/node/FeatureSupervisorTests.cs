@@ -1,3 +1,4 @@
+using ClusterRas.Local;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterRas.Node.Tests;

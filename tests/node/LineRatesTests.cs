@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using ClusterRas.Local;
 using Microsoft.Extensions.Logging;
 
 namespace ClusterRas.Node.Tests;

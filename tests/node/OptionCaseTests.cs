@@ -3,7 +3,8 @@ using System.Net;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using ClusterRas.Node.AgentMode;
+using ClusterRas.Agent;
+using ClusterRas.Local;
 using ClusterRas.Options;
 using ClusterRas.Security;
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Options;
 using ClusterRas.Protocol;
 

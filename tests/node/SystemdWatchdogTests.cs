@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ClusterRas.Local;
 using Microsoft.Extensions.Hosting.Systemd;
 
 namespace ClusterRas.Node.Tests;

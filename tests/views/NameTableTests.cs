@@ -46,7 +46,7 @@ public sealed class NameTableTests
             typeof(NoticeMoment),
             typeof(ConditionClearing),
             typeof(PanicReportingState),
-            typeof(Console.View.NodeState),
+            typeof(Views.NodeState),
         ];
         foreach (var value in ValuesOf([.. ConsoleTypes, .. others]))
         {

@@ -40,7 +40,7 @@ public sealed partial class OneAccountTests
         var (incident, history) = (sample.Incident, new Node.Stats.NodeHistory());
         var (id, node, start) = (incident.Id.Index.Value, incident.Victim, SampleIncident.StartUnixMs);
         history.Put(new(1, node, incident.Life.Boot, start, null, null));
-        history.Add(new(id, node, 1, false, start + 2880, Master.History.OutageKind.Interruption, false, "", ""));
+        history.Add(new(id, node, 1, false, start + 2880, Storage.History.OutageKind.Interruption, false, "", ""));
 
         var row = Node.Stats.NodePageView.Of(sample.Status, node, history).Incidents.ShouldHaveSingleItem();
 

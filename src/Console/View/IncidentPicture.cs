@@ -38,7 +38,7 @@ public static class IncidentPicture
         };
     }
 
-    internal static IncidentAccount AccountOf(NodeStatus status, Incident incident) =>
+    public static IncidentAccount AccountOf(NodeStatus status, Incident incident) =>
         new(new StatusView(status.Nodes.NameOf, "").Of(incident), static (_, name) => name);
 
     private static IncidentSummary SummaryOf(Incident incident, IncidentAccount account)

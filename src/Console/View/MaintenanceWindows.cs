@@ -1,5 +1,6 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 
 namespace ClusterRas.Console.View;
 
@@ -9,7 +10,7 @@ namespace ClusterRas.Console.View;
 public sealed record MaintenanceView(long Id, string Hosts, long UntilUnixMs, string By, string Why);
 
 /// <summary>Finds the nodes that are in maintenance at one moment.</summary>
-internal sealed class MaintenanceWindows(NodeStatus status, long nowUnixMs)
+public sealed class MaintenanceWindows(NodeStatus status, long nowUnixMs)
 {
     private readonly List<KeyValuePair<LogIndex, EntryPayload.Muted>> running =
     [

@@ -243,7 +243,7 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
         + (IsCounter ? "_total" : "");
 
     /// <summary>Creates the observable instrument. It has no values while <paramref name="status"/> returns null.</summary>
-    internal void Publish(Meter meter, string name, string? unit, Func<NodeStatus?> status, string version)
+    public void Publish(Meter meter, string name, string? unit, Func<NodeStatus?> status, string version)
     {
         if (IsCounter)
         {

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using ClusterRas.Views;
 
 namespace ClusterRas.Console.View;
 

@@ -1,5 +1,6 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 
 namespace ClusterRas.Console.View;
 
@@ -85,7 +86,7 @@ public static class NodesPicture
     private static NodeGroupView Group(AgentGroup<NodeState> group) =>
         new(group.State.Name(), group.State.Severity(), group.Count, group.Hosts);
 
-    internal static NodeRow Row(NodeStatus status, TopologyNode node, MaintenanceWindows maintenance)
+    public static NodeRow Row(NodeStatus status, TopologyNode node, MaintenanceWindows maintenance)
     {
         var state = status.StateOf(node.Id);
         return new(

@@ -1,5 +1,5 @@
 using ClusterRas.Ctl.Asking;
-using ClusterRas.Master;
+using ClusterRas.Storage;
 using ClusterRas.Wire.V1;
 using Google.Protobuf;
 using Grpc.Core;

@@ -1,5 +1,5 @@
 using ClusterRas.Ctl.Text;
-using ClusterRas.Master;
+using ClusterRas.Storage;
 using ClusterRas.Wire.V1;
 
 namespace ClusterRas.Ctl.Commands;

@@ -1,9 +1,9 @@
 using System.CommandLine;
+using ClusterRas.Codec;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Text;
-using ClusterRas.Master;
-using ClusterRas.Master.History;
-using ClusterRas.Transport;
+using ClusterRas.Storage;
+using ClusterRas.Storage.History;
 using ClusterRas.Wire.V1;
 using Grpc.Core;
 

@@ -1,10 +1,10 @@
 using System.CommandLine;
+using ClusterRas.Codec;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Etcd;
-using ClusterRas.Master;
 using ClusterRas.Protocol;
-using ClusterRas.Transport;
+using ClusterRas.Storage;
 
 namespace ClusterRas.Ctl.Commands;
 

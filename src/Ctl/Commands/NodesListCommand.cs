@@ -14,9 +14,11 @@ internal sealed class NodesListCommand(AskingOptions asking, Surroundings surrou
     private const int LimitDefault = 100;
     private const int LimitMax = 100_000;
 
-    private static readonly Dictionary<string, NodeState> States = new(ByWord<NodeState>(EnumNames.Keyword))
+    private static readonly Dictionary<string, Wire.V1.NodeState> States = new(
+        ByWord<Wire.V1.NodeState>(EnumNames.Keyword)
+    )
     {
-        ["silent"] = NodeState.Silent,
+        ["silent"] = Wire.V1.NodeState.Silent,
     };
     private static readonly Dictionary<string, NodeRole> Roles = ByWord<NodeRole>(EnumNames.Word);
     private static readonly Dictionary<string, PanicReportingState> Reporting = ByWord<PanicReportingState>(

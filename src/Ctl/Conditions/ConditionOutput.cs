@@ -52,7 +52,7 @@ internal static class ConditionOutput
     }
 
     /// <summary>The lines of the status.</summary>
-    public static void WriteGroups(Page page, IReadOnlyList<ConditionGroup> groups)
+    public static void WriteGroups(Page page, IReadOnlyList<Wire.V1.ConditionGroup> groups)
     {
         if (groups.Count > 0)
         {

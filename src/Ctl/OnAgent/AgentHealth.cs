@@ -1,4 +1,3 @@
-using ClusterRas.Console.View;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
@@ -102,7 +101,7 @@ internal static class AgentHealth
             yield return HealthProblem.Warning("panic_reporting", name, $"panic reporting: {view.Reason}", view.Fix);
         }
 
-        foreach (var condition in status.Conditions.Select(Transport.ConditionEntries.Read))
+        foreach (var condition in status.Conditions.Select(Codec.ConditionEntries.Read))
         {
             var code = condition switch
             {

@@ -1,6 +1,6 @@
+using ClusterRas.Codec;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Fabric;
-using ClusterRas.Transport;
 using ClusterRas.Views;
 using ClusterRas.Wire.V1;
 

@@ -99,12 +99,13 @@ internal static class NodesText
 
     public static string Counted(uint count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
 
-    public static Tone ToneOf(NodeState state) =>
+    public static Tone ToneOf(Wire.V1.NodeState state) =>
         state switch
         {
-            NodeState.Up => Tone.Good,
-            NodeState.Degraded or NodeState.ShuttingDown or NodeState.NeverJoined => Tone.Uneasy,
-            NodeState.Unknown or NodeState.Off => Tone.Quiet,
+            Wire.V1.NodeState.Up => Tone.Good,
+            Wire.V1.NodeState.Degraded or Wire.V1.NodeState.ShuttingDown or Wire.V1.NodeState.NeverJoined =>
+                Tone.Uneasy,
+            Wire.V1.NodeState.Unknown or Wire.V1.NodeState.Off => Tone.Quiet,
             _ => Tone.Bad,
         };
 }

@@ -205,7 +205,7 @@ internal static class StatusText
         {
             sheet.Add(
                 Printable.Of(names.Of(member.Node, member.NodeName)),
-                member.State == NodeState.Off
+                member.State == Wire.V1.NodeState.Off
                     ? new Cell(EnumNames.Text(member.State), Tone.Quiet)
                     : new Cell(EnumNames.Text(member.Health), ToneOf(member.Health)),
                 string.Join(", ", member.Rails.Select(RailOf)),

@@ -199,7 +199,10 @@ internal sealed class WatchedCluster
         {
             agents = counts;
             lines.Add(
-                new WatchLine($"agents: {counts}", view.States is [{ State: NodeState.Up }] ? Tone.Good : Tone.Uneasy)
+                new WatchLine(
+                    $"agents: {counts}",
+                    view.States is [{ State: Wire.V1.NodeState.Up }] ? Tone.Good : Tone.Uneasy
+                )
             );
         }
     }

@@ -5,7 +5,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Evidence.Bmc;
 
 /// <summary>The BMCs that need an operator, although they may answer.</summary>
-internal sealed record BmcFindings(List<NodeFinding> Wrong, List<NodeFinding> Unverified, List<NodeFinding> FullLogs)
+public sealed record BmcFindings(List<NodeFinding> Wrong, List<NodeFinding> Unverified, List<NodeFinding> FullLogs)
 {
     public static BmcFindings Of(
         ClusterView view,

@@ -25,13 +25,13 @@ public sealed class BmcMonitor(IEvidenceSink sink, BmcFiles files, PowerAgent ag
     /// <summary>What is wrong with the inventory or its BMCs; null: nothing.</summary>
     public string? Problem => problem;
 
-    internal BmcFindings Findings => findings;
+    public BmcFindings Findings => findings;
 
     /// <summary>Null: nothing is recorded, so no BMC becomes verified.</summary>
-    internal IAccessLedger? Ledger { get; init; }
+    public IAccessLedger? Ledger { get; init; }
 
     /// <summary>Called with each BMC's new proof.</summary>
-    internal Action<TopologyNode, AccessProof>? Recorded { get; init; }
+    public Action<TopologyNode, AccessProof>? Recorded { get; init; }
 
     /// <summary>As last read; another instance after each change.</summary>
     internal BmcInventory? Inventory { get; private set; }

@@ -5,7 +5,7 @@ namespace ClusterRas.Evidence.Bmc;
 /// <summary>What a BMC said while its node was running.</summary>
 /// <param name="At">When the position was read.</param>
 /// <param name="Position">Null: the log was not read.</param>
-internal sealed record BmcReading(BmcTarget Bmc, BootId Boot, Instant At, bool IsOn, string Guid, SelPosition? Position)
+public sealed record BmcReading(BmcTarget Bmc, BootId Boot, Instant At, bool IsOn, string Guid, SelPosition? Position)
 {
     /// <summary>The fatal records since the previous reading of this boot.</summary>
     public IReadOnlyList<Condition> Faults { get; init; } = [];

@@ -1,7 +1,7 @@
 namespace ClusterRas.Evidence.Bmc;
 
 /// <summary>One visit to a BMC, which changes nothing there. Every failure is an <see cref="IOException"/>.</summary>
-internal interface IBmcReader : IAsyncDisposable
+public interface IBmcReader : IAsyncDisposable
 {
     Task<bool> IsOnAsync(CancellationToken stop);
 

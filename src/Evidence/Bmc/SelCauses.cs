@@ -6,7 +6,7 @@ namespace ClusterRas.Evidence.Bmc;
 
 /// <summary>Finds the event log record that explains a failure. Errors that a machine survives are no cause.</summary>
 /// <remarks>The patterns take ipmitool's "SENSOR: EVENT", and the sentences of Redfish entries.</remarks>
-internal static partial class SelCauses
+public static partial class SelCauses
 {
     public const string ConditionType = "bmc-event";
 

@@ -5,7 +5,7 @@ namespace ClusterRas.Evidence.Bmc;
 /// <summary>Where a BMC's system event log (SEL) ended at one moment.</summary>
 /// <param name="Clock">The BMC's clock in seconds, from any origin.</param>
 /// <param name="Last">The last record's id and timestamp; null: the log was empty.</param>
-internal sealed record SelPosition(long Clock, (int Id, long Time)? Last, bool IsFull = false)
+public sealed record SelPosition(long Clock, (int Id, long Time)? Last, bool IsFull = false)
 {
     /// <summary>Get SEL Time, Get SEL Info, and Get SEL Entry for the last record.</summary>
     public const string Requests = "raw 0x0a 0x48\nraw 0x0a 0x40\nraw 0x0a 0x43 0 0 0xff 0xff 0 0xff\n";

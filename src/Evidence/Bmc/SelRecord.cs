@@ -6,7 +6,7 @@ namespace ClusterRas.Evidence.Bmc;
 /// <summary>One line of <c>ipmitool sel elist</c>.</summary>
 /// <param name="Time">Seconds on the BMC's clock; null: it has no timestamp.</param>
 /// <param name="Assertion">"SENSOR: EVENT"; empty for a deassertion or a vendor's own record.</param>
-internal sealed record SelRecord(int Id, long? Time, string Assertion, string Line)
+public sealed record SelRecord(int Id, long? Time, string Assertion, string Line)
 {
     /// <summary>More than BMCs hold, so that a storm of corrected errors hides no record before it.</summary>
     public const int PerLogMax = 5000;

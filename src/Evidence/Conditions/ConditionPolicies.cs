@@ -5,7 +5,7 @@ namespace ClusterRas.Evidence.Conditions;
 
 /// <param name="Severity">For a check: that of a run without a result.</param>
 /// <param name="PeriodMs">The quiet time, or the interval of a check.</param>
-internal sealed record ConditionPolicy(
+public sealed record ConditionPolicy(
     ConditionSeverity Severity,
     ConditionClearing Clearing,
     long PeriodMs,
@@ -19,7 +19,7 @@ internal sealed record ConditionPolicy(
 }
 
 /// <summary>The rules in force on this node: the built-in ones as the site has changed them, the site's own, and its checks.</summary>
-internal sealed class ConditionPolicies
+public sealed class ConditionPolicies
 {
     private readonly Dictionary<string, ConditionPolicy?> byType;
     private readonly Dictionary<string, ConditionPolicy> byCheck;

@@ -10,16 +10,10 @@ namespace ClusterRas.Evidence.Conditions;
 /// <param name="Line">The line that caused it, or the first after a quiet time.</param>
 /// <param name="Rule">The rule that gave the reason; null: unknown.</param>
 /// <param name="EndedBy">For a clear: recovery, quiet or reboot.</param>
-internal sealed record ConditionEvent(
-    string Event,
-    long Line,
-    Condition Condition,
-    string? Rule,
-    string? EndedBy = null
-);
+public sealed record ConditionEvent(string Event, long Line, Condition Condition, string? Rule, string? EndedBy = null);
 
 /// <summary>Runs a node's own rules and table on a saved log, by the log's clock and without a cluster.</summary>
-internal sealed class ConditionReplay : IFaultSink
+public sealed class ConditionReplay : IFaultSink
 {
     private readonly ImmutableArray<SiteRule> siteRules;
     private readonly Action<ConditionEvent> report;

@@ -5,7 +5,7 @@ using Key = (string Type, string Subject);
 namespace ClusterRas.Evidence.Conditions;
 
 /// <summary>What to ask of the cluster next.</summary>
-internal abstract record ConditionStep
+public abstract record ConditionStep
 {
     public sealed record Read : ConditionStep;
 
@@ -17,7 +17,7 @@ internal abstract record ConditionStep
 }
 
 /// <summary>Turns faults into as few log writes as possible. It has no clock and does no I/O. Not thread-safe.</summary>
-internal sealed class ConditionTable(ConditionPolicies policies)
+public sealed class ConditionTable(ConditionPolicies policies)
 {
     public const int SubjectsMax = 8;
     public const string OtherSubjects = "others";

@@ -4,7 +4,7 @@ namespace ClusterRas.Evidence.Conditions;
 
 /// <summary>One occurrence of something wrong on this node. Those of one type and subject make one condition.</summary>
 /// <param name="Severity">Null: that of its rule.</param>
-internal sealed record Fault(
+public sealed record Fault(
     string Type,
     string Subject,
     string Reason,
@@ -28,10 +28,10 @@ internal sealed record Fault(
 }
 
 /// <summary>A kernel message says that a fault is over.</summary>
-internal sealed record Recovery(string Type, string Subject, string? Part = null);
+public sealed record Recovery(string Type, string Subject, string? Part = null);
 
 /// <summary>Takes what the sources find. Calls never block.</summary>
-internal interface IFaultSink
+public interface IFaultSink
 {
     /// <param name="position">Its place in a log that is read again after a restart; it grows within a type and boot.</param>
     /// <param name="atMs">When it happened, on the monotonic clock; null: now.</param>

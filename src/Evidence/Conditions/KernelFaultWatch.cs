@@ -6,7 +6,7 @@ namespace ClusterRas.Evidence.Conditions;
 
 /// <summary>Reports the faults in the kernel log, an oops or hang together with its stack trace. Runs on the reader's thread.</summary>
 /// <param name="isOwnLog">The timestamps are this machine's, so they date the backlog. Those of a file may be anyone's.</param>
-internal sealed class KernelFaultWatch(ImmutableArray<SiteRule> siteRules, IFaultSink faults, bool isOwnLog)
+public sealed class KernelFaultWatch(ImmutableArray<SiteRule> siteRules, IFaultSink faults, bool isOwnLog)
 {
     private readonly KernelFaultRules rules = new(siteRules);
     private readonly KernelLogClassifier classifier = new(siteRules);

@@ -1,9 +1,9 @@
 namespace ClusterRas.Evidence.Conditions;
 
 /// <param name="Positions">By type, the last log record that <paramref name="Conditions"/> accounts for.</param>
-internal sealed record SavedConditions(UInt128 Boot, Dictionary<string, long> Positions, SavedCondition[] Conditions);
+public sealed record SavedConditions(UInt128 Boot, Dictionary<string, long> Positions, SavedCondition[] Conditions);
 
-internal sealed record SavedCondition(Fault Fault, long Count, long Confirmed, long SeenAt)
+public sealed record SavedCondition(Fault Fault, long Count, long Confirmed, long SeenAt)
 {
     /// <summary>See <see cref="OpenFaults"/>; null: release 0.3.0 wrote the file.</summary>
     public Dictionary<string, long>? Open { get; init; }

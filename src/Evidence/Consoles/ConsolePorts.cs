@@ -43,7 +43,7 @@ public sealed class ConsolePorts(IReadOnlyList<HostPort> servers, IReadOnlyList<
     internal bool TryReserveForTest(NodeId node) => reserved.TryAdd(node, true);
 
     /// <summary>Like <see cref="TryReserve"/>, but waits for the end of a test.</summary>
-    internal async Task<bool> ReserveAsync(NodeId node, CancellationToken stop)
+    public async Task<bool> ReserveAsync(NodeId node, CancellationToken stop)
     {
         while (!TryReserve(node))
         {

@@ -1,7 +1,7 @@
 namespace ClusterRas.Evidence.Doctor;
 
 /// <summary>What the module can do with a target's interface: <c>enum cras_link_state</c>.</summary>
-internal enum ModuleLinkState
+public enum ModuleLinkState
 {
     /// <summary>netpoll is not set up; writing the configuration tries again.</summary>
     Detached,
@@ -20,7 +20,7 @@ internal enum ModuleLinkState
 }
 
 /// <summary><c>enum cras_test_outcome</c>.</summary>
-internal enum SelfTestOutcome
+public enum SelfTestOutcome
 {
     /// <summary>The target has not been tested.</summary>
     None,
@@ -38,7 +38,7 @@ internal enum SelfTestOutcome
 /// <summary>The last self-test of one target: <c>struct cras_test</c>.</summary>
 /// <param name="Interface">On which the answer came.</param>
 /// <param name="Age">Longer than any interval if a NIC has changed since.</param>
-internal readonly record struct SelfTest(SelfTestOutcome Outcome, int Interface, TimeSpan Age)
+public readonly record struct SelfTest(SelfTestOutcome Outcome, int Interface, TimeSpan Age)
 {
     public bool HasFailed => Outcome is not (SelfTestOutcome.None or SelfTestOutcome.Passed);
 
@@ -52,7 +52,7 @@ internal readonly record struct SelfTest(SelfTestOutcome Outcome, int Interface,
 /// <param name="Links">By target.</param>
 /// <param name="Tests">By target.</param>
 /// <param name="SelfTestUnixMs">When a self-test last passed; 0: never.</param>
-internal sealed record ModuleStatus(
+public sealed record ModuleStatus(
     ulong Cookie,
     ModuleLinkState[] Links,
     SelfTest[] Tests,

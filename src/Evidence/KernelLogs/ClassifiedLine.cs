@@ -21,7 +21,7 @@ public readonly record struct ClassifiedLine(
     public const string UserInjected = "user-injected";
 
     /// <summary>The kind of the line that journalctl prints between two boots.</summary>
-    internal const string JournalBoot = "journal-boot";
+    public const string JournalBoot = "journal-boot";
 
     /// <summary>A field as text; empty: the line has none of this name.</summary>
     public string this[string field] => Fields.GetValueOrDefault(field)?.ToString() ?? "";

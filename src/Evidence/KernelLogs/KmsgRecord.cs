@@ -5,7 +5,7 @@ namespace ClusterRas.Evidence.KernelLogs;
 /// <summary>One record of /dev/kmsg: <c>priority,sequence,microseconds,flags[,...];text</c>.</summary>
 /// <param name="FromKernel">Facility 0, which user space cannot write.</param>
 /// <param name="Text">With the kernel's <c>\xNN</c> escapes left in, so that a process name cannot add control characters.</param>
-internal sealed record KmsgRecord(bool FromKernel, long Sequence, long Microseconds, string Text)
+public sealed record KmsgRecord(bool FromKernel, long Sequence, long Microseconds, string Text)
 {
     /// <summary>The syslog level, from 0 (emergency) to 7 (debug).</summary>
     public int Level { get; init; }

@@ -29,10 +29,10 @@ public record struct LinePrefix
     /// <summary>The host that syslog or journalctl names; empty: not given.</summary>
     public Range Host { get; internal set; }
 
-    internal StampKind Stamp { get; set; }
+    public StampKind Stamp { get; set; }
 
     /// <summary>The value of the <see cref="Stamp"/>. Only differences have a meaning.</summary>
-    internal long WallMicroseconds { get; set; }
+    public long WallMicroseconds { get; set; }
 
     /// <summary>The line has syslog's tag for the kernel.</summary>
     internal bool IsSyslog { get; set; }

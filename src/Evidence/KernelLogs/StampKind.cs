@@ -1,7 +1,7 @@
 namespace ClusterRas.Evidence.KernelLogs;
 
 /// <summary>How a line gives the time of day.</summary>
-internal enum StampKind : byte
+public enum StampKind : byte
 {
     None,
 

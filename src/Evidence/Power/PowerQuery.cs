@@ -20,7 +20,7 @@ public sealed class PowerQuery(IEvidenceSink sink, BmcMonitor monitor, PowerAgen
         return (bmc, isOn, doubt);
     }
 
-    internal async Task<(string Bmc, bool? IsOn, string? Doubt, bool IsUnverified)> ReadAsync(
+    public async Task<(string Bmc, bool? IsOn, string? Doubt, bool IsUnverified)> ReadAsync(
         TopologyNode node,
         CancellationToken stop
     )

@@ -5,7 +5,7 @@ namespace ClusterRas.Evidence.Power;
 
 /// <summary>When a node may be power cycled. The steps are write-once attachments, so they hold across restarts and failovers.</summary>
 /// <remarks>Null means no objection.</remarks>
-internal static class RecoveryRules
+public static class RecoveryRules
 {
     /// <summary>Its place in the log orders the incidents of different nodes.</summary>
     public const string Queued = "power-queued";

@@ -32,7 +32,7 @@ public sealed class PstoreCollector
     )
         : this(new MemberEvidenceSink(sink), classifier, directories, onProblem) { }
 
-    internal PstoreCollector(
+    public PstoreCollector(
         ILocalEvidenceSink sink,
         KernelLogClassifier classifier,
         IReadOnlyList<string> directories,

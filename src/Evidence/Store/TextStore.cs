@@ -13,7 +13,7 @@ public sealed class TextStore(
     Action<string>? unreadable = null
 )
 {
-    internal const long ReserveBytes = 32 << 20;
+    public const long ReserveBytes = 32 << 20;
 
     /// <summary>How long a text that no incident refers to is kept, because its attachment may be about to commit.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromMinutes(10);
@@ -51,7 +51,7 @@ public sealed class TextStore(
 
     /// <summary>Stores several texts in one pack.</summary>
     /// <exception cref="IOException">The disk is nearly full, or the write failed.</exception>
-    internal void WriteAll(IReadOnlyList<byte[]> texts)
+    public void WriteAll(IReadOnlyList<byte[]> texts)
     {
         var missing = new Dictionary<string, byte[]>();
         foreach (var text in texts)

@@ -4,7 +4,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Evidence.SysRq;
 
 /// <summary>When the hang policy may act. Its progress is write-once attachments, so all nodes and masters agree on it.</summary>
-internal static class HangRules
+public static class HangRules
 {
     public const string Start = "start";
     public const string Crash = "crash";

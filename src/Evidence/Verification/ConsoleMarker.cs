@@ -7,10 +7,10 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Evidence.Verification;
 
 /// <summary>Asks a node to print its <see cref="ConsoleMarker"/>. Returns why it cannot; null: the request has left.</summary>
-internal delegate Task<string?> MarkerRequest(TopologyNode node, CancellationToken stop);
+public delegate Task<string?> MarkerRequest(TopologyNode node, CancellationToken stop);
 
 /// <summary>A line that only one boot of one machine prints. Where it arrives, that machine's console is.</summary>
-internal static class ConsoleMarker
+public static class ConsoleMarker
 {
     private const int Requests = 4;
 

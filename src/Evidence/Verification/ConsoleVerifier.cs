@@ -10,7 +10,7 @@ namespace ClusterRas.Evidence.Verification;
 /// <summary>Has healthy nodes print a marker, to verify their consoles and the BMCs that their GUID does not identify.</summary>
 /// <param name="testsConsoles">This node runs the hang policy. Otherwise nothing is typed.</param>
 /// <param name="log">Called with each console's new proof.</param>
-internal sealed class ConsoleVerifier(
+public sealed class ConsoleVerifier(
     IEvidenceSink sink,
     IAccessLedger ledger,
     ConsolePorts ports,

@@ -4,7 +4,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Evidence.Verification;
 
 /// <summary>Commits what the tests of BMCs and consoles find. The methods wait through elections.</summary>
-internal interface IAccessLedger
+public interface IAccessLedger
 {
     /// <param name="replaces">The record that the proof was decided against. A newer one refuses it.</param>
     /// <returns>Why it was refused; empty: committed.</returns>

@@ -1,7 +1,7 @@
 namespace ClusterRas.Evidence.Verification;
 
 /// <summary>What is wrong with the BMC or console of one node.</summary>
-internal sealed record NodeFinding(string Node, string Reason)
+public sealed record NodeFinding(string Node, string Reason)
 {
     /// <summary>Advice for IPMI does not apply.</summary>
     public bool IsRedfish { get; init; }

@@ -6,7 +6,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Evidence.Verification;
 
 /// <summary>When a BMC or console counts as the node's own. A doubt of null means that it does.</summary>
-internal static class ProofRules
+public static class ProofRules
 {
     public const string Untested = "it has not been tested while the node was healthy";
 

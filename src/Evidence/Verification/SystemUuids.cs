@@ -7,7 +7,7 @@ namespace ClusterRas.Evidence.Verification;
 /// <param name="Uuid">The node's UUID if it tells the machine from all others, else empty.</param>
 /// <param name="Owner">The name of the other node whose UUID the GUID is; null: none.</param>
 /// <param name="Doubt">Why the GUID is not known to be the node's; null: it is.</param>
-internal sealed record UuidMatch(string Uuid, string? Owner, string? Doubt);
+public sealed record UuidMatch(string Uuid, string? Owner, string? Doubt);
 
 /// <summary>The SMBIOS UUIDs of the nodes' current boots. Immutable.</summary>
 internal sealed class SystemUuids

@@ -7,10 +7,10 @@ namespace ClusterRas.Evidence.Verification;
 
 /// <summary>An operator's statement that a BMC or console is the node's own, or its withdrawal.</summary>
 /// <param name="IsForced">It replaces the finding that the BMC is wrong, unless it has another node's GUID.</param>
-internal sealed record VouchOrder(AccessKind Kind, Warrant Warrant, bool IsWithdrawal, bool IsForced);
+public sealed record VouchOrder(AccessKind Kind, Warrant Warrant, bool IsWithdrawal, bool IsForced);
 
 /// <summary>Audits and records a <see cref="VouchOrder"/> for the BMC or console that this node has.</summary>
-internal sealed class Vouching(IEvidenceSink sink, IAccessLedger ledger, ConsolePorts ports, PowerAgent agent)
+public sealed class Vouching(IEvidenceSink sink, IAccessLedger ledger, ConsolePorts ports, PowerAgent agent)
 {
     /// <returns>The target.</returns>
     /// <exception cref="IOException">It was refused.</exception>

@@ -39,7 +39,7 @@ public static class WatchdogBootStatus
     public static Task AttachAsync(IReadOnlyList<Attachment> resets, IEvidenceSink sink, CancellationToken stop) =>
         AttachAsync(resets, new MemberEvidenceSink(sink), stop);
 
-    internal static async Task AttachAsync(
+    public static async Task AttachAsync(
         IReadOnlyList<Attachment> resets,
         ILocalEvidenceSink sink,
         CancellationToken stop

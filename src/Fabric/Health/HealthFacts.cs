@@ -54,7 +54,7 @@ public sealed record HealthFacts(
     public string? BootstrapWait { get; init; }
 
     /// <summary>Its ledger has at most the cluster's first entry.</summary>
-    internal bool IsLedgerEmpty { get; init; }
+    public bool IsLedgerEmpty { get; init; }
 
     /// <summary>Time since the master's last heartbeat.</summary>
     public TimeSpan? MasterAge { get; init; }

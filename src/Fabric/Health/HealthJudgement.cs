@@ -6,7 +6,7 @@ namespace ClusterRas.Fabric;
 /// <remarks>To add a problem, register a source with <c>AddProblemSource</c> in rasd, and list its code in docs/reference/health.md.</remarks>
 public static class HealthJudgement
 {
-    internal const string OffFix =
+    public const string OffFix =
         "if that is planned, use rasctl maintenance, or set limits.nodes_may_sleep to 1 in the topology";
 
     private static readonly TimeSpan StaleAfter = TimeSpan.FromSeconds(10);

@@ -1,8 +1,8 @@
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Attachments;
+namespace ClusterRas.Local.Attachments;
 
-internal static partial class AttachmentLog
+public static partial class AttachmentLog
 {
     /// <summary group="Attachments">Evidence was added to an incident, or updated. Dump progress is not
     /// logged.</summary>

@@ -4,7 +4,7 @@ using ClusterRas.Options;
 using ClusterRas.Processes;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Conditions;
+namespace ClusterRas.Local.Conditions;
 
 /// <summary>Runs one check at its interval, never twice at a time.</summary>
 internal sealed class CheckRunner(CheckSetting check, IFaultSink faults)

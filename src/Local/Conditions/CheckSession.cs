@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace ClusterRas.Node.Conditions;
+namespace ClusterRas.Local.Conditions;
 
 /// <summary>The processes that a run of a check has left behind, such as a df on a dead mount. Its methods block.</summary>
 internal sealed partial class CheckSession

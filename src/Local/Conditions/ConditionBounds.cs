@@ -1,10 +1,10 @@
 using ClusterRas.Evidence.Store;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Conditions;
+namespace ClusterRas.Local.Conditions;
 
 /// <summary>Cuts a condition's texts to the sizes that the log accepts.</summary>
-internal static class ConditionBounds
+public static class ConditionBounds
 {
     /// <summary>The condition as the log will have it.</summary>
     public static Condition Fit(Condition condition) =>

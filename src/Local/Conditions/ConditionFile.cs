@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 using ClusterRas.Evidence.Conditions;
 using ClusterRas.Files;
 
-namespace ClusterRas.Node.Conditions;
+namespace ClusterRas.Local.Conditions;
 
 /// <summary>Keeps a <see cref="ConditionTable"/> across restarts. A failure is logged once and stops nothing.</summary>
 internal sealed class ConditionFile(string path, ILogger log)

@@ -3,10 +3,10 @@ using ClusterRas.Evidence.Conditions;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
 
-namespace ClusterRas.Node.Conditions;
+namespace ClusterRas.Local.Conditions;
 
 /// <summary>Publishes and saves a <see cref="ConditionTable"/>. The sources, the cluster and the disk never wait for each other.</summary>
-internal sealed class ConditionTracker : IFaultSink, IDisposable
+public sealed class ConditionTracker : IFaultSink, IDisposable
 {
     private static readonly TimeSpan LastSaveTimeout = TimeSpan.FromSeconds(2);
 

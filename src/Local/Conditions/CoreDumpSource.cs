@@ -4,7 +4,7 @@ using ClusterRas.Evidence.Conditions;
 using ClusterRas.Options;
 using ClusterRas.Processes;
 
-namespace ClusterRas.Node.Conditions;
+namespace ClusterRas.Local.Conditions;
 
 /// <summary>Follows systemd-coredump's journal entries, which also cover crashes whose core was not stored.</summary>
 internal sealed class CoreDumpSource(IReadOnlyList<WatchedProcess> processes, IFaultSink faults, ILogger log)

@@ -1,4 +1,4 @@
-namespace ClusterRas.Node.Conditions;
+namespace ClusterRas.Local.Conditions;
 
 /// <summary>Log events of the sources of conditions.</summary>
 internal static partial class FaultLog

@@ -1,6 +1,6 @@
 using ClusterRas.Evidence.Conditions;
 
-namespace ClusterRas.Node.Conditions;
+namespace ClusterRas.Local.Conditions;
 
 internal static class FaultSourceRegistration
 {

@@ -1,9 +1,9 @@
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Conditions;
+namespace ClusterRas.Local.Conditions;
 
 /// <summary>This node's conditions in the cluster, on a member or an agent. Every call waits through outages.</summary>
-internal interface IConditionSink
+public interface IConditionSink
 {
     /// <summary>This boot, and the active conditions, those of earlier boots included.</summary>
     Task<(BootId Boot, IReadOnlyList<Condition> Active)> ReadAsync(CancellationToken stop);

@@ -1,10 +1,10 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>The words by which operators switch event kinds on.</summary>
-internal static class EventWords
+public static class EventWords
 {
     /// <summary>All of them, in the order of the alarm ids.</summary>
     public static readonly (string Word, EventKind Kind)[] All =

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
 
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>The help of <c>rasd</c> and <c>rasd agent</c>, with the flags grouped by task.</summary>
 /// <remarks>In a pipe each flag is one line, from which packaging/common.sh makes the man page.</remarks>

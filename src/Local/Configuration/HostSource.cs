@@ -1,7 +1,7 @@
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>A source of events on an ordinary Linux host. Its name in <c>--sources</c> is the member's, in lower case.</summary>
-internal enum HostSource
+public enum HostSource
 {
     /// <summary>The ClusterRas kernel module: panics and reboots.</summary>
     Module,

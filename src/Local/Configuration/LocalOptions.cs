@@ -3,10 +3,10 @@ using System.Collections.Immutable;
 using ClusterRas.Options;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>The options of the local sources and collectors, which members and agents share.</summary>
-internal abstract record LocalOptions
+public abstract record LocalOptions
 {
     protected LocalOptions() { }
 
@@ -15,13 +15,16 @@ internal abstract record LocalOptions
     {
         var values = settings.Values;
         DataFolder = settings.DataFolder!;
-        VolatileStorage = Node.VolatileStorage.Of(DataFolder);
+        VolatileStorage = Local.VolatileStorage.Of(DataFolder);
         Sources =
         [
             .. (values.Get(CoreOptions.Sources) ?? []).Select(name => Enum.Parse<HostSource>(name, ignoreCase: true)),
         ];
         HostEvents = KindsOf(values.Get(CoreOptions.Events) ?? NodeOption.EventWords);
-        PanicWait = Enum.Parse<Sources.KernelModule.PanicWait>(values.Get(ModuleOptions.PanicWait), ignoreCase: true);
+        PanicWait = Enum.Parse<Local.Sources.KernelModule.PanicWait>(
+            values.Get(ModuleOptions.PanicWait),
+            ignoreCase: true
+        );
         PanicLogKib = values.Get(ModuleOptions.PanicLogKib);
         KmsgPath = values.Get(CoreOptions.KmsgFile);
         KernelLogs = settings.KernelLogs;
@@ -49,7 +52,7 @@ internal abstract record LocalOptions
     public ImmutableHashSet<EventKind> HostEvents { get; init; } = [.. EventWords.All.Select(known => known.Kind)];
 
     /// <summary>When the kernel module waits for the ack of a panic.</summary>
-    public Sources.KernelModule.PanicWait PanicWait { get; init; }
+    public Local.Sources.KernelModule.PanicWait PanicWait { get; init; }
 
     /// <summary>How much of the kernel log the module sends after a panic.</summary>
     public int PanicLogKib { get; init; }
@@ -64,7 +67,7 @@ internal abstract record LocalOptions
     public string WatchdogSysfs { get; init; } = "";
 
     /// <summary>Checks and watched processes.</summary>
-    public Conditions.ConditionSettings Conditions { get; init; } = new([], []);
+    public Local.Conditions.ConditionSettings Conditions { get; init; } = new([], []);
 
     /// <summary>Ids of doctor checks that are left out.</summary>
     public ImmutableArray<string> DoctorSkip { get; init; } = [];

@@ -3,10 +3,10 @@ using System.CommandLine;
 using System.Net;
 using ClusterRas.Options;
 
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>The flags of <c>rasd</c> and their help, generated from <see cref="NodeOption.All"/> or <see cref="AgentFile.Options"/>.</summary>
-internal sealed class NodeCommandLine
+public sealed class NodeCommandLine
 {
     public const string AgentDescription =
         "Run as an agent: report to the cluster's servers, without a ledger or a vote.";

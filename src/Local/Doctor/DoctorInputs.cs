@@ -1,12 +1,12 @@
-using ClusterRas.Console.View;
 using ClusterRas.Evidence.Doctor;
-using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>What a running member or agent tells the doctor about itself.</summary>
-internal static class DoctorInputs
+public static class DoctorInputs
 {
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 

@@ -1,10 +1,10 @@
 using ClusterRas.Evidence.Doctor;
 using ClusterRas.Wire.V1;
 
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>Converts the doctor's reports to and from the API's messages.</summary>
-internal static class ReadinessMessages
+public static class ReadinessMessages
 {
     public static NodeReadiness Write(NodeReport report) =>
         new()

@@ -1,7 +1,7 @@
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>Lets any number of callers share one run of a costly operation, and its result for a while afterwards.</summary>
-internal sealed class SharedResult<T>(TimeSpan lifetime)
+public sealed class SharedResult<T>(TimeSpan lifetime)
 {
     private readonly Lock _gate = new();
     private Task<T>? _run;

@@ -1,12 +1,12 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>Returns the problems that a feature has now. Called once a second, by one thread at a time; must not block.</summary>
-internal delegate IEnumerable<HealthProblem> ProblemSource(NodeStatus status);
+public delegate IEnumerable<HealthProblem> ProblemSource(NodeStatus status);
 
-internal static class ProblemSourceRegistration
+public static class ProblemSourceRegistration
 {
     /// <summary>Adds problems to <c>rasctl health</c>, the doctor, the console and the metrics. List each code in docs/reference/health.md.</summary>
     /// <remarks>Other nodes show the code of a problem whose node is this one.</remarks>

@@ -1,10 +1,10 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>What problem sources often need from a status.</summary>
-internal static class StatusNames
+public static class StatusNames
 {
     /// <summary>The name of the node whose status this is.</summary>
     public static string OwnName(this NodeStatus status) =>

@@ -2,10 +2,10 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>Sends and receives on a UDP socket without waiting or throwing.</summary>
-internal static partial class DatagramSocket
+public static partial class DatagramSocket
 {
     private const int DontWait = 0x40;
 

@@ -2,11 +2,11 @@ using System.Collections.Concurrent;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>Keeps an exception in one feature from ending the process, and remembers it for health. Thread-safe.</summary>
 /// <remarks>All servers get the same input, so one that ended a server would end them all.</remarks>
-internal sealed partial class FeatureSupervisor(TimeProvider time, ILoggerFactory logs)
+public sealed partial class FeatureSupervisor(TimeProvider time, ILoggerFactory logs)
 {
     /// <summary>A failure stays in health this long. A feature that has run this long starts its back-off again.</summary>
     public static readonly TimeSpan ShownFor = TimeSpan.FromMinutes(10);
@@ -120,7 +120,7 @@ internal sealed partial class FeatureSupervisor(TimeProvider time, ILoggerFactor
     private static partial void FeatureFailed(ILogger log, string feature, string reason);
 
     /// <param name="Count">Failures that were less than <see cref="ShownFor"/> apart.</param>
-    internal sealed record Failure(string Feature, string Message, long Count, long At, long LoggedAt)
+    public sealed record Failure(string Feature, string Message, long Count, long At, long LoggedAt)
     {
         public override string ToString() =>
             $"the {Feature} has failed {(Count == 1 ? "once" : $"{Count} times")}: {Message}";

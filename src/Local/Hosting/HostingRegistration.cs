@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Hosting.Systemd;
 
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
-internal static class HostingRegistration
+public static class HostingRegistration
 {
     /// <summary>Logging, signals, and READY and STOPPING for systemd when NOTIFY_SOCKET is set.</summary>
     public static IServiceCollection AddProcessLifetime(

@@ -1,9 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>Ends the process at once, for failures after which an orderly stop cannot be trusted.</summary>
-internal sealed class ProcessExit(ILoggerFactory logs)
+public sealed class ProcessExit(ILoggerFactory logs)
 {
     [DoesNotReturn]
     public void Fail(string reason, int exitCode = 3)

@@ -1,7 +1,7 @@
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>What this process does so that a machine which has no more threads or descriptors for it still has its reporter (ADR 62).</summary>
-internal static class ProcessLimits
+public static class ProcessLimits
 {
     private const int WorkersAtOnceMin = 4;
     private const int WorkersAtOnceMax = 8;
@@ -34,5 +34,5 @@ internal static class ProcessLimits
     }
 
     /// <summary>Connections of one listening address: two DIEs leave half of all descriptors to ledger, kernel, handlers and dialling.</summary>
-    public static long ConnectionsPerAddress() => Math.Min(Sources.LibC.DescriptorsMax() / 4, ConnectionsMax);
+    public static long ConnectionsPerAddress() => Math.Min(Local.Sources.LibC.DescriptorsMax() / 4, ConnectionsMax);
 }

@@ -1,9 +1,9 @@
 using System.Reflection;
 
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>Starts and stops the host of a member or an agent.</summary>
-internal static class RasdHost
+public static class RasdHost
 {
     public static string Version { get; } =
         typeof(RasdHost)

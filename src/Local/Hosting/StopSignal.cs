@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>SIGTERM, SIGINT or SIGHUP. Registered before the host exists, because a start can wait for an address.</summary>
-internal sealed class StopSignal : IDisposable
+public sealed class StopSignal : IDisposable
 {
     private readonly TaskCompletionSource received = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly PosixSignalRegistration[] registrations;

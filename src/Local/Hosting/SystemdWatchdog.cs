@@ -2,10 +2,10 @@ using System.Globalization;
 using System.Net.Sockets;
 using Microsoft.Extensions.Hosting.Systemd;
 
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>Feeds systemd's watchdog for as long as a probe answers, so that a hung daemon is restarted.</summary>
-internal static class SystemdWatchdog
+public static class SystemdWatchdog
 {
     private static readonly ServiceState Alive = new("WATCHDOG=1");
 

@@ -1,4 +1,4 @@
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>A hosted service that runs one task while the daemon is up.</summary>
 /// <remarks>Unlike <see cref="BackgroundService"/>, it starts only if the listeners are bound, and a stop waits for it.</remarks>

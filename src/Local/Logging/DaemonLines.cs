@@ -1,9 +1,9 @@
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>Log events of the process and its disk.</summary>
-internal static partial class DaemonLines
+public static partial class DaemonLines
 {
     /// <summary group="Disk and ledger">Ledger writes are failing. Reads continue, and nothing is acked unless it is
     /// stored.</summary>

@@ -3,13 +3,13 @@ using System.Globalization;
 using System.Text;
 using ClusterRas.Transport;
 
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>The log: one line per fact on standard error, time first, so that many logs can be merged by <c>sort</c>.</summary>
 /// <remarks>Lines are written by a thread of its own, as the loop must never wait for whoever reads them. When too many
 /// wait, or the disk takes none, they are dropped and their number is told. Of one name only so many are written as <see cref="LineRates"/> lets
 /// pass; errors always are.</remarks>
-internal sealed class LineLog : ILoggerProvider
+public sealed class LineLog : ILoggerProvider
 {
     private const int LinesMax = 16_384;
 
@@ -26,7 +26,7 @@ internal sealed class LineLog : ILoggerProvider
     private static readonly TimeSpan TellHeldEvery = TimeSpan.FromSeconds(1);
 
     private readonly Lock gate = new();
-    private readonly Master.Wakeup wakeup = new();
+    private readonly Processes.Wakeup wakeup = new();
     private readonly LineRates rates = new();
     private readonly TextWriter output;
     private readonly bool verbose;
@@ -258,7 +258,7 @@ internal sealed class LineLog : ILoggerProvider
                 _ => "DEBUG",
             };
             var cause = exception is null ? "" : " | " + exception.ToString().ReplaceLineEndings(" ");
-            var message = Master.Handlers.InertText.OneLine(log.Names.Apply(formatter(state, exception), state));
+            var message = Processes.InertText.OneLine(log.Names.Apply(formatter(state, exception), state));
             log.Take($"{log.Stamp()} {level} {name}: {message}{cause}");
         }
 

@@ -1,6 +1,6 @@
 using System.Threading.RateLimiting;
 
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>How many lines of one name may be written: a burst, then a steady rate; what is held back is counted.</summary>
 /// <remarks>A name costs a few bytes for ever; there are as many as there are in the sources. Not safe for two threads.</remarks>

@@ -3,10 +3,10 @@ using System.Text.RegularExpressions;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>Replaces node ids with names in log messages, for components that do not know the topology.</summary>
-internal sealed partial class LogNodeNames
+public sealed partial class LogNodeNames
 {
     public Func<NodeId, string> Resolve { get; set; } = static node => node.ToString();
 

@@ -1,7 +1,7 @@
-namespace ClusterRas.Node.Sources;
+namespace ClusterRas.Local.Sources;
 
 /// <summary>The error numbers that a source tells apart; equal on x86-64 and aarch64.</summary>
-internal static class Errno
+public static class Errno
 {
     public const int None = 0;
     public const int NotPermitted = 1;

@@ -1,7 +1,7 @@
-namespace ClusterRas.Node.Sources;
+namespace ClusterRas.Local.Sources;
 
 /// <summary>What kind of thing a path leads to. Values: the upper four bits of a mode.</summary>
-internal enum FileType
+public enum FileType
 {
     None = 0,
     Fifo = 1,
@@ -14,4 +14,4 @@ internal enum FileType
 }
 
 /// <summary>Names one file of this machine, however its path may be given away later.</summary>
-internal readonly record struct FileIdentity(FileType Type, ulong Inode, ulong FileSystem);
+public readonly record struct FileIdentity(FileType Type, ulong Inode, ulong FileSystem);

@@ -1,11 +1,11 @@
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Sources;
+namespace ClusterRas.Local.Sources;
 
 /// <summary>An event of this node in this boot. Reports with the same origin, kind and nonce are the same event.</summary>
 /// <param name="RaisedAtNs">When it happened, on the monotonic clock.</param>
 /// <param name="WindowMs">How long the host waits for the ack; null: it does not wait.</param>
-internal sealed record HostReport(
+public sealed record HostReport(
     ReportDoor Origin,
     EventKind Kind,
     UInt128 Nonce,
@@ -15,7 +15,7 @@ internal sealed record HostReport(
 );
 
 /// <summary>What a host source needs from the daemon.</summary>
-internal interface IHostReporter
+public interface IHostReporter
 {
     /// <summary>Submits a report and waits for the ack: until its window ends, or for a minute if it has none.</summary>
     /// <returns>False: not acknowledged in that time. The daemon keeps trying to deliver it.</returns>

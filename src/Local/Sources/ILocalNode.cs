@@ -1,11 +1,11 @@
 using ClusterRas.Fabric;
-using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Sources;
+namespace ClusterRas.Local.Sources;
 
 /// <summary>This node's place in the cluster, as a member or as an agent, for its local sources and collectors. Thread-safe.</summary>
-internal interface ILocalNode
+public interface ILocalNode
 {
     /// <summary>How long this node waits for an ack.</summary>
     BlockingTimeouts Windows { get; }

@@ -1,14 +1,14 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace ClusterRas.Node.Sources;
+namespace ClusterRas.Local.Sources;
 
 /// <summary>The dozen calls of the C library that sources need, for x86-64 and aarch64 Linux.</summary>
 /// <remarks>
 /// <c>open</c>, <c>ioctl</c> and <c>fcntl</c> are variadic in C. On both machines integers and pointers are passed to
 /// such a function in the same registers as to any other, so they may be declared with the arguments used here.
 /// </remarks>
-internal static unsafe partial class LibC
+public static unsafe partial class LibC
 {
     public const int ReadWrite = 0x2;
     public const int WriteOnly = 0x1;

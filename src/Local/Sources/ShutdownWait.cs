@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Sources;
+namespace ClusterRas.Local.Sources;
 
 /// <summary>Limits a shutdown's wait for its ack: one window for logind and the module together, and none if nobody can ack. Thread-safe.</summary>
-internal sealed class ShutdownWait
+public sealed class ShutdownWait
 {
     private ImmutableHashSet<NodeId> stopped = [];
     private ImmutableHashSet<LinkId> connected = [];
@@ -85,7 +85,7 @@ internal sealed class ShutdownWait
 }
 
 /// <summary>How long logind has delayed a shutdown.</summary>
-internal sealed class LogindDelay
+public sealed class LogindDelay
 {
     // Less is the rounding of a window that has ended.
     private const int WorthWaitingMs = 500;

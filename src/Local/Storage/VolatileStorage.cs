@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using ClusterRas.Files;
 
-namespace ClusterRas.Node;
+namespace ClusterRas.Local;
 
 /// <summary>Finds out whether a directory is in memory, and so lost at a reboot.</summary>
 internal static partial class VolatileStorage

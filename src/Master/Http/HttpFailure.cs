@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using ClusterRas.Master.Handlers;
+using ClusterRas.Processes;
 
 namespace ClusterRas.Master.Http;
 

@@ -1,4 +1,4 @@
-using ClusterRas.Master.Handlers;
+using ClusterRas.Processes;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Master.Notifications;

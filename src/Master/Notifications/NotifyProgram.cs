@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using ClusterRas.Master.Handlers;
 using ClusterRas.Processes;
 
 namespace ClusterRas.Master.Notifications;

@@ -1,9 +1,9 @@
 using System.Text;
 using System.Threading.RateLimiting;
+using ClusterRas.Codec;
 using ClusterRas.Evidence;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
-using ClusterRas.Transport;
 using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Agents;

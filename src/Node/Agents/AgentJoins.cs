@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Threading.RateLimiting;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Node.Security;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Protocol;

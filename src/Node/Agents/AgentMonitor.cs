@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
+using ClusterRas.Codec;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Node.Sources;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Protocol;
@@ -83,7 +85,7 @@ internal sealed class AgentMonitor(
     private void Serve(List<AgentSockets> rails, int port, CancellationToken stop)
     {
         var (lookedAt, dropped, isGathering) = (MonotonicClock.Now, 0L, false);
-        var probesMax = Math.Clamp(Sources.LibC.DescriptorsMax() / 16, 1, ProbesMax);
+        var probesMax = Math.Clamp(Local.Sources.LibC.DescriptorsMax() / 16, 1, ProbesMax);
         var table = new AgentTable(
             options.Node.Id,
             options.ClusterKeys,

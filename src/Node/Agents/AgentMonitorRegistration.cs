@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net.Sockets;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Node.Sources;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Protocol;

@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
-using ClusterRas.Console.View;
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.Store;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
+using ClusterRas.Local.Attachments;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 using Google.Protobuf;
 using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;

@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using ClusterRas.Console;
 using ClusterRas.Evidence;
+using ClusterRas.Local;
 using ClusterRas.Protocol;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

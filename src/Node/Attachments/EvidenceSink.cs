@@ -1,6 +1,7 @@
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.Store;
 using ClusterRas.Fabric;
+using ClusterRas.Local.Attachments;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Attachments;

@@ -1,8 +1,8 @@
 using System.Threading.RateLimiting;
+using ClusterRas.Codec;
 using ClusterRas.Fabric;
 using ClusterRas.Node.Agents;
 using ClusterRas.Protocol;
-using ClusterRas.Transport;
 using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Conditions;

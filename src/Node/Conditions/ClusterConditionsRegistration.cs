@@ -1,6 +1,8 @@
-using ClusterRas.Console.View;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
+using ClusterRas.Local.Conditions;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 
 namespace ClusterRas.Node.Conditions;
 

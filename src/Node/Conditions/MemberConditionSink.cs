@@ -1,3 +1,4 @@
+using ClusterRas.Local.Conditions;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Conditions;

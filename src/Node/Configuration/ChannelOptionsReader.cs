@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Master.Notifications;
 using ClusterRas.Options;
 using ClusterRas.Protocol;

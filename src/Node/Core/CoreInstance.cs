@@ -1,9 +1,10 @@
 using ClusterRas.Etcd;
-using ClusterRas.Master;
+using ClusterRas.Local;
 using ClusterRas.Master.Handlers;
 using ClusterRas.Node.Sources;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Protocol;
+using ClusterRas.Storage;
 using ClusterRas.Transport;
 
 namespace ClusterRas.Node;

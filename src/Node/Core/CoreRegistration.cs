@@ -1,3 +1,5 @@
+using ClusterRas.Local;
+using ClusterRas.Local.Sources;
 using ClusterRas.Node.Services;
 using ClusterRas.Node.Sources;
 using ClusterRas.Protocol;

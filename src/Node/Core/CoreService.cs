@@ -1,5 +1,6 @@
-using ClusterRas.Master;
+using ClusterRas.Local;
 using ClusterRas.Node.Sources;
+using ClusterRas.Storage;
 
 namespace ClusterRas.Node;
 

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using ClusterRas.Fabric;
-using ClusterRas.Master;
+using ClusterRas.Local;
 using ClusterRas.Protocol;
+using ClusterRas.Storage;
 using ClusterRas.Transport;
 using ClusterRas.Transport.Recording;
 

@@ -1,9 +1,9 @@
 using ClusterRas.Etcd;
 using ClusterRas.Fabric;
-using ClusterRas.Master;
 using ClusterRas.Master.Handlers;
 using ClusterRas.Node.Sources;
 using ClusterRas.Protocol;
+using ClusterRas.Storage;
 using ClusterRas.Transport;
 
 namespace ClusterRas.Node;

@@ -1,6 +1,6 @@
+using ClusterRas.Codec;
 using ClusterRas.Etcd;
 using ClusterRas.Protocol;
-using ClusterRas.Transport;
 
 namespace ClusterRas.Node;
 

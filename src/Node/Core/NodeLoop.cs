@@ -19,7 +19,7 @@ internal sealed class NodeLoop : IDisposable
     private readonly Action<Exception> failed;
     private readonly RunRecording? recording;
     private readonly Lock gate = new();
-    private readonly Master.Wakeup wake = new();
+    private readonly Processes.Wakeup wake = new();
     private readonly Thread thread;
     private readonly FloodGate[] floods;
     private List<object> queue = [];

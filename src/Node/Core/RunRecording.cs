@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Threading.Channels;
+using ClusterRas.Local;
 using ClusterRas.Protocol;
 using ClusterRas.Transport.Recording;
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using ClusterRas.Evidence.Doctor;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Node.Agents;
 using ClusterRas.Protocol;
 using V1 = ClusterRas.Wire.V1;

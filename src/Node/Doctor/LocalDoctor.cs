@@ -1,8 +1,9 @@
-using ClusterRas.Console.View;
 using ClusterRas.Evidence.Doctor;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 using Microsoft.Extensions.Hosting;
 
 namespace ClusterRas.Node;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using ClusterRas.Evidence.Doctor;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Wire.V1;
 using Grpc.Core;
 

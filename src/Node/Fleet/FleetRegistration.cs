@@ -1,6 +1,7 @@
 using ClusterRas.Console;
 using ClusterRas.Etcd;
 using ClusterRas.Etcd.Fleet;
+using ClusterRas.Local;
 using ClusterRas.Options;
 using Microsoft.AspNetCore.Builder;
 

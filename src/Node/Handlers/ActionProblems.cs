@@ -1,4 +1,5 @@
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node;

@@ -1,4 +1,5 @@
 using ClusterRas.Evidence;
+using ClusterRas.Local;
 using ClusterRas.Master.Handlers;
 using ClusterRas.Protocol;
 

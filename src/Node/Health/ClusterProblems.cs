@@ -1,5 +1,6 @@
 using ClusterRas.Console.View;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node;

@@ -1,5 +1,6 @@
 using ClusterRas.Etcd;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 
 namespace ClusterRas.Node;
 

@@ -1,4 +1,5 @@
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Protocol;
 

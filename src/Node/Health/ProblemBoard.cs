@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Threading.Channels;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node;
@@ -26,7 +27,7 @@ internal sealed class ProblemBoard(IEnumerable<string> channels, bool isStarting
     {
         var findings = current;
         return findings.IsStarting && MattersToCatchUp(status)
-            ? [.. findings.All, Console.View.HealthPicture.CatchingUp(status, "data")]
+            ? [.. findings.All, Views.HealthPicture.CatchingUp(status, "data")]
             : findings.All;
     }
 
@@ -56,7 +57,7 @@ internal sealed class ProblemBoard(IEnumerable<string> channels, bool isStarting
 
         // Whether a peer has a master changes too fast to pass on, but these last.
         var own = HealthRegistration
-            .Run(Console.View.HealthPicture.OfMembers, status)
+            .Run(Views.HealthPicture.OfMembers, status)
             .Where(problem => problem.Code is "storage_stalled" or "etcd_unavailable" or "check_failed")
             .Concat(found.Where(problem => problem.Node == self))
             .OrderByDescending(problem => problem.Level)

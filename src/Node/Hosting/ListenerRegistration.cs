@@ -3,6 +3,7 @@ using System.Net;
 using ClusterRas.Console;
 using ClusterRas.Console.Door;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Transport.Grpc;
 using Microsoft.AspNetCore.Hosting;
 

@@ -1,3 +1,4 @@
+using ClusterRas.Local;
 using ClusterRas.Protocol;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;

@@ -79,7 +79,7 @@ internal sealed class ApiQueries(ClusterService cluster, NodesService nodes, Sta
         var filter = new ListNodesRequest
         {
             Hosts = request.Text("hosts"),
-            States = { request.Choices<NodeState>("state") },
+            States = { request.Choices<Wire.V1.NodeState>("state") },
             Role = request.Choice<NodeRole>("role") ?? default,
             Labels = { request.Texts("label").Select(LabelFilter) },
             PanicReporting = { request.Choices<PanicReportingState>("panic_reporting") },

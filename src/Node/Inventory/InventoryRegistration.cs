@@ -1,3 +1,5 @@
+using ClusterRas.Local;
+
 namespace ClusterRas.Node.Inventory;
 
 internal static class InventoryRegistration

@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Protocol;
 using ClusterRas.Security;
 

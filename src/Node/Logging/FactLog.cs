@@ -1,7 +1,8 @@
-using ClusterRas.Console.View;
 using ClusterRas.Fabric;
-using ClusterRas.Node.Attachments;
+using ClusterRas.Local;
+using ClusterRas.Local.Attachments;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 
 namespace ClusterRas.Node;
 

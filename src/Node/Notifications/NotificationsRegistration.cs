@@ -1,5 +1,6 @@
 using System.Text;
 using ClusterRas.Evidence.KernelLogs;
+using ClusterRas.Local;
 using ClusterRas.Node.Attachments;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Protocol;

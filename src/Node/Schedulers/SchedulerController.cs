@@ -1,8 +1,8 @@
-using ClusterRas.Console.View;
 using ClusterRas.Evidence;
 using ClusterRas.Options;
 using ClusterRas.Protocol;
 using ClusterRas.Schedulers;
+using ClusterRas.Views;
 
 namespace ClusterRas.Node.Schedulers;
 

@@ -1,4 +1,5 @@
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using Grpc.Core;
 
 namespace ClusterRas.Node.Schedulers;

@@ -1,3 +1,4 @@
+using ClusterRas.Local;
 using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;
 

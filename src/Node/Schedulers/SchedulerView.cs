@@ -1,4 +1,3 @@
-using ClusterRas.Console.View;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Schedulers;

@@ -1,4 +1,5 @@
 using ClusterRas.Console;
+using ClusterRas.Local;
 using ClusterRas.Transport.Grpc;
 using Microsoft.AspNetCore.Builder;
 

@@ -1,3 +1,4 @@
+using ClusterRas.Local;
 using ClusterRas.Master.Handlers;
 using ClusterRas.Node.Agents;
 using ClusterRas.Transport.Grpc;

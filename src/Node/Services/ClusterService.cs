@@ -1,6 +1,5 @@
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
-using ClusterRas.Transport;
 using ClusterRas.Views;
 using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;

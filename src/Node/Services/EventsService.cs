@@ -244,7 +244,7 @@ internal sealed class EventsService(
             Cause = call.Cause,
             Signature = call.Signature,
             Dumping = call.IsDumping,
-            Condition = Transport.ConditionEntries.Write(call.Condition),
+            Condition = Codec.ConditionEntries.Write(call.Condition),
         };
         if (call.Words is { } words)
         {

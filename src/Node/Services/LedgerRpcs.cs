@@ -1,4 +1,4 @@
-using ClusterRas.Master;
+using ClusterRas.Storage;
 using Google.Protobuf;
 using Grpc.Core;
 using V1 = ClusterRas.Wire.V1;

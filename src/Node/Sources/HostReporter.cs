@@ -1,3 +1,4 @@
+using ClusterRas.Local.Sources;
 using ClusterRas.Node.Services;
 using ClusterRas.Protocol;
 using ClusterRas.Views;

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using ClusterRas.Fabric;
+using ClusterRas.Local.Sources;
+using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Protocol;
 

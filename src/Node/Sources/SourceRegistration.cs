@@ -1,3 +1,6 @@
+using ClusterRas.Local;
+using ClusterRas.Local.Sources;
+
 namespace ClusterRas.Node.Sources;
 
 /// <summary>A source that <see cref="CoreService"/> starts and disposes. The wrapper keeps the container from disposing it again.</summary>

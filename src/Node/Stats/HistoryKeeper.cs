@@ -1,8 +1,8 @@
 using System.Threading.Channels;
 using ClusterRas.Evidence;
-using ClusterRas.Master.History;
-using ClusterRas.Master.Sqlite;
 using ClusterRas.Protocol;
+using ClusterRas.Storage.History;
+using ClusterRas.Storage.Sqlite;
 
 namespace ClusterRas.Node.Stats;
 

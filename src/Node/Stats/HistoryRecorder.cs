@@ -1,7 +1,7 @@
 using ClusterRas.Evidence.Store;
 using ClusterRas.Fabric;
-using ClusterRas.Master.History;
 using ClusterRas.Protocol;
+using ClusterRas.Storage.History;
 
 namespace ClusterRas.Node.Stats;
 

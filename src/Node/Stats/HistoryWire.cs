@@ -1,6 +1,6 @@
 using System.Globalization;
-using ClusterRas.Master.History;
 using ClusterRas.Protocol;
+using ClusterRas.Storage.History;
 using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Stats;

@@ -1,4 +1,4 @@
-using ClusterRas.Master.History;
+using ClusterRas.Storage.History;
 
 namespace ClusterRas.Node.Stats;
 

@@ -1,8 +1,8 @@
 using System.Text.Json.Serialization;
 using ClusterRas.Console.View;
 using ClusterRas.Fabric;
-using ClusterRas.Master.History;
 using ClusterRas.Protocol;
+using ClusterRas.Storage.History;
 using ClusterRas.Views;
 
 namespace ClusterRas.Node.Stats;

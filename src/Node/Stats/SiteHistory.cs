@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using ClusterRas.Fabric;
-using ClusterRas.Master.History;
+using ClusterRas.Storage.History;
 
 namespace ClusterRas.Node.Stats;
 

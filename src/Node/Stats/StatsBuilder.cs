@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using ClusterRas.Fabric;
-using ClusterRas.Master.History;
+using ClusterRas.Storage.History;
 using V1 = ClusterRas.Wire.V1;
 
 namespace ClusterRas.Node.Stats;

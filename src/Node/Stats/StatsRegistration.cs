@@ -1,7 +1,8 @@
 using ClusterRas.Console;
-using ClusterRas.Console.View;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Protocol;
+using ClusterRas.Views;
 using Microsoft.AspNetCore.Builder;
 
 namespace ClusterRas.Node.Stats;

@@ -29,7 +29,7 @@ internal sealed class StatsService(StatusFeed feed, HistoryKeeper keeper) : V1.S
             await responseStream.WriteAsync(part, stop).ConfigureAwait(false);
         }
 
-        (V1.HistorySummary, Master.History.HistoryRows?) Read(SiteHistory all)
+        (V1.HistorySummary, Storage.History.HistoryRows?) Read(SiteHistory all)
         {
             var followsMaster = status.Master is not null && (ulong)status.Term.Value == request.Term;
             var isCurrent = followsMaster && all.Extent.Index >= request.LogIndex && !keeper.IsAheadOfLog;

@@ -1,8 +1,8 @@
 using ClusterRas.Evidence.Store;
-using ClusterRas.Master;
-using ClusterRas.Master.History;
 using ClusterRas.Node.Stats;
 using ClusterRas.Protocol;
+using ClusterRas.Storage;
+using ClusterRas.Storage.History;
 using Google.Protobuf;
 
 namespace ClusterRas.Node;

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text;
 using ClusterRas.Fabric;
-using ClusterRas.Master;
 using ClusterRas.Options;
 using ClusterRas.Protocol;
+using ClusterRas.Storage;
 
 namespace ClusterRas.Node;
 

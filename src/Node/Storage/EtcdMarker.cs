@@ -1,4 +1,4 @@
-using ClusterRas.Master;
+using ClusterRas.Storage;
 
 namespace ClusterRas.Node;
 

@@ -1,3 +1,4 @@
+using ClusterRas.Local;
 using Microsoft.Extensions.Configuration;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using ClusterRas.Console.View;
+using ClusterRas.Local;
 using ClusterRas.Protocol;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Trace;

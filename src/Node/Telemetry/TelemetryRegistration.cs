@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using ClusterRas.Local;
 
 namespace ClusterRas.Node.Telemetry;
 

@@ -1,6 +1,7 @@
 using ClusterRas.Console;
 using ClusterRas.Console.Stream;
 using ClusterRas.Console.View;
+using ClusterRas.Local;
 using ClusterRas.Node.Attachments;
 using Microsoft.AspNetCore.Builder;
 

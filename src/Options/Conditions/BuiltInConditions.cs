@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace ClusterRas.Options;
 
 /// <summary>The condition types and rules of built-in-rules.json, which has the format of a site's file.</summary>
-internal static class BuiltInConditions
+public static class BuiltInConditions
 {
     private const string FileName = "built-in-rules.json";
 

@@ -3,7 +3,7 @@ namespace ClusterRas.Options;
 /// <summary>The node options of checks and process crashes.</summary>
 public static class ConditionOptions
 {
-    internal static readonly ListOption<CheckSetting> ChecksOption = new NodeOption(
+    public static readonly ListOption<CheckSetting> ChecksOption = new NodeOption(
         "checks",
         "--health-check NAME=PROGRAM",
         "programs that test this node at an interval; a failure is a condition",
@@ -13,7 +13,7 @@ public static class ConditionOptions
         "a check that cannot be run sets a warning"
     ).AsList(NodeOptionKind.Checks, FlagSyntax.Check, distinctBy: check => check.Name, CheckSetting.CountMax);
 
-    internal static readonly ListOption<WatchedProcess> WatchProcessesOption = new NodeOption(
+    public static readonly ListOption<WatchedProcess> WatchProcessesOption = new NodeOption(
         "watch_processes",
         "--watch-process NAME[:UID]",
         "a process whose crash is a condition; needs systemd-coredump",

@@ -20,7 +20,7 @@ public sealed record ConditionRule(string Severity, string Clears, int QuietSeco
     public bool IsKernelState { get; init; }
 
     /// <summary>The occurrences within <see cref="WithinSeconds"/> that set the condition.</summary>
-    internal int Count { get; init; } = 1;
+    public int Count { get; init; } = 1;
 
-    internal int WithinSeconds { get; init; } = 3600;
+    public int WithinSeconds { get; init; } = 3600;
 }

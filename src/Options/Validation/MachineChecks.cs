@@ -7,7 +7,7 @@ using static ClusterRas.Fabric.TopologyProblemCode;
 namespace ClusterRas.Options;
 
 /// <summary>The second stage of validation: what depends on the machine. rasd refuses its problems; rasctl config check shows them as notes.</summary>
-internal static class MachineChecks
+public static class MachineChecks
 {
     private const int WriteOk = 2;
 

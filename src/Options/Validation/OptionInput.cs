@@ -4,11 +4,11 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Options;
 
 /// <summary>Reads a file as <see cref="InputFile.Refusal"/> does.</summary>
-internal delegate string? FileReader(string path, out byte[] bytes);
+public delegate string? FileReader(string path, out byte[] bytes);
 
 /// <summary>What <see cref="RasdSettings.Read"/> is given.</summary>
 /// <param name="FilePath">The configuration file; null: there is none.</param>
-internal sealed record OptionInput(bool IsAgent, string? FilePath)
+public sealed record OptionInput(bool IsAgent, string? FilePath)
 {
     /// <summary>The file's content, if the caller has read it already.</summary>
     public byte[]? Content { get; init; }

@@ -5,7 +5,7 @@ using static ClusterRas.Fabric.TopologyProblemCode;
 namespace ClusterRas.Options;
 
 /// <summary>The values of a file and flags, parsed by their declarations. An invalid value is a problem, and reads as not set.</summary>
-internal sealed class OptionValues
+public sealed class OptionValues
 {
     // Problems of flags have an empty path.
     private static readonly Place CommandLine = new SourceText("", []).At(0);

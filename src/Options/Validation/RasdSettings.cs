@@ -6,7 +6,7 @@ namespace ClusterRas.Options;
 
 /// <summary>The first stage of validation: all that follows from the configuration files and flags. <see cref="MachineChecks"/> is the second.</summary>
 /// <remarks>For an agent, the options that only servers have are not set.</remarks>
-internal sealed class RasdSettings
+public sealed class RasdSettings
 {
     private readonly OptionInput input;
 

@@ -3,14 +3,14 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Options;
 
 /// <summary>A declaration together with the type of its value, which <see cref="OptionValues"/> returns for it.</summary>
-internal abstract record TypedOption(NodeOption Declaration)
+public abstract record TypedOption(NodeOption Declaration)
 {
     public static implicit operator NodeOption(TypedOption option) => option.Declaration;
 }
 
-internal sealed record ValueOption<T>(NodeOption Declaration, T Default) : TypedOption(Declaration);
+public sealed record ValueOption<T>(NodeOption Declaration, T Default) : TypedOption(Declaration);
 
-internal sealed record ListOption<T>(NodeOption Declaration) : TypedOption(Declaration);
+public sealed record ListOption<T>(NodeOption Declaration) : TypedOption(Declaration);
 
 /// <summary>Thrown by the parser of an option or a JSON member.</summary>
 /// <param name="fault">Follows the option's name in the message; null: the value is quoted.</param>

@@ -61,4 +61,4 @@ public sealed record AccessProof(AccessKind Kind, string Target, ProofState Stat
 }
 
 /// <summary>A proof and its log entry.</summary>
-internal sealed record ProofRecord(LogIndex Index, AccessProof Proof);
+public sealed record ProofRecord(LogIndex Index, AccessProof Proof);

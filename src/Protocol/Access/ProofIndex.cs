@@ -5,7 +5,7 @@ namespace ClusterRas.Protocol;
 
 /// <summary>The newest proof for each BMC and console of each node. Immutable.</summary>
 /// <remarks>Servers may have different inventories, so a proof holds only for the target that it names.</remarks>
-internal sealed class ProofIndex
+public sealed class ProofIndex
 {
     private const int PerNodeMax = 8;
 

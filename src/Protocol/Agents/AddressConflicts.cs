@@ -3,7 +3,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>Finds agents that are declared with another node's address. Ports do not count, as in a join.</summary>
-internal static class AddressConflicts
+public static class AddressConflicts
 {
     /// <summary>The first conflict, with both names; null: there is none.</summary>
     /// <param name="known">The agents so far. A listed node replaces the one of its name.</param>

@@ -4,7 +4,7 @@ namespace ClusterRas.Protocol;
 
 /// <summary>The inventory in a server's bundle: <c>NAME[=ADDRESS[,ADDRESS]] [labels=KEY=VALUE,...]</c> on each line.</summary>
 /// <remarks>It is also a valid host list for <c>rasctl nodes add --hosts</c>.</remarks>
-internal static class InventoryFile
+public static class InventoryFile
 {
     /// <summary>The longest file that is read.</summary>
     public const int BytesMax = 64 * 1024 * 1024;

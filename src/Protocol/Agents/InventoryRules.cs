@@ -3,7 +3,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>The master's rules for declaring agents before they join (docs/guides/agents.md).</summary>
-internal static class InventoryRules
+public static class InventoryRules
 {
     /// <summary>Why the cluster cannot take this many further agents; null: it can.</summary>
     public static string? WhyNot(IncidentBook book, Topology members, int count)

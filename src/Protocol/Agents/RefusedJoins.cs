@@ -5,7 +5,7 @@ namespace ClusterRas.Protocol;
 
 /// <summary>The machines that keep asking to join and are refused, one record for each name and source address. Immutable.</summary>
 /// <remarks>A record ends when the name joins, or when the master has seen no attempt for a few minutes.</remarks>
-internal sealed record RefusedJoins
+public sealed record RefusedJoins
 {
     /// <summary>The master records no more than this, and no more than <see cref="PerNameMax"/> for one name.</summary>
     public const int CountMax = Limits.AgentCountMax;

@@ -4,7 +4,7 @@ namespace ClusterRas.Protocol;
 /// <param name="Workload">The <see cref="Workload.Family"/>.</param>
 /// <param name="Incidents">Oldest first.</param>
 /// <param name="ProvenJob">Its latest run, if Slurm's lists prove that this same job was running on two of the nodes.</param>
-internal sealed record RepeatSuspect(
+public sealed record RepeatSuspect(
     Workload Workload,
     IReadOnlyList<Incident> Incidents,
     int NodeCount,
@@ -21,7 +21,7 @@ internal sealed record RepeatSuspect(
 
 /// <summary>Finds repeat suspects. Having been on the failed nodes never makes one: a large job is on most.</summary>
 /// <remarks>It reads the book once, and only when asked about an incident that has a suspect. Thread-safe.</remarks>
-internal sealed class RepeatSuspects(IncidentBook book)
+public sealed class RepeatSuspects(IncidentBook book)
 {
     // Job numbers are used again, and a service is replaced under the same name.
     private const long GapMsMax = 7 * TimeSpan.MillisecondsPerDay;

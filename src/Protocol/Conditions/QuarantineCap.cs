@@ -3,7 +3,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Protocol;
 
 /// <summary>Limits automatic quarantine, so that one bad kernel cannot take every node out of service.</summary>
-internal static class QuarantineCap
+public static class QuarantineCap
 {
     /// <summary>How many nodes may be in automatic quarantine at once.</summary>
     public static int Of(IncidentBook book, Topology topology)

@@ -39,7 +39,7 @@ public sealed partial record IncidentBook
     public AgentRegistry Agents { get; init; } = AgentRegistry.Empty;
 
     /// <summary>The machines that ask to join as agents and are refused.</summary>
-    internal RefusedJoins RefusedJoins { get; private init; } = RefusedJoins.Empty;
+    public RefusedJoins RefusedJoins { get; private init; } = RefusedJoins.Empty;
 
     /// <summary>The lives of all nodes that ever joined.</summary>
     public ImmutableSortedDictionary<NodeId, NodeLives> Lives { get; init; } =
@@ -49,7 +49,7 @@ public sealed partial record IncidentBook
     public BootIndex Boots { get; init; } = BootIndex.Empty;
 
     /// <summary>Which BMCs and consoles have proved to be their nodes' own.</summary>
-    internal ProofIndex Proofs { get; private init; } = ProofIndex.Empty;
+    public ProofIndex Proofs { get; private init; } = ProofIndex.Empty;
 
     /// <summary>The conditions among <see cref="Incidents"/>.</summary>
     public ConditionIndex Conditions { get; private init; } = ConditionIndex.Empty;

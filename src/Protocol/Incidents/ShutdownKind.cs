@@ -1,5 +1,4 @@
-// The namespace is that of release 0.3.0.
-namespace ClusterRas.Master.Notifications;
+namespace ClusterRas.Protocol;
 
 /// <summary>What an orderly shutdown leads to.</summary>
 public enum ShutdownKind

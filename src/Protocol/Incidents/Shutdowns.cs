@@ -1,5 +1,3 @@
-using ClusterRas.Master.Notifications;
-
 namespace ClusterRas.Protocol;
 
 /// <summary>Every shutdown is a <see cref="EventKind.KernelReboot"/>; only the texts of its reports tell them apart.</summary>

@@ -5,13 +5,13 @@ namespace ClusterRas.Schedulers;
 
 /// <summary>What the cluster knows about its nodes, while it has a master.</summary>
 /// <param name="Index">The commit index. Incident numbers are log indexes too.</param>
-internal sealed record ClusterSnapshot(ulong Index, long UnixMs, IReadOnlyList<ClusterNode> Nodes)
+public sealed record ClusterSnapshot(ulong Index, long UnixMs, IReadOnlyList<ClusterNode> Nodes)
 {
     /// <summary>The reboots that the controller has ordered in the last hour.</summary>
     public int RecentReboots { get; init; }
 }
 
-internal enum Presence
+public enum Presence
 {
     /// <summary>It sends heartbeats and has no open failure.</summary>
     Running,
@@ -26,7 +26,7 @@ internal enum Presence
 }
 
 /// <summary>A server or agent.</summary>
-internal sealed record ClusterNode(string Name, Presence Presence)
+public sealed record ClusterNode(string Name, Presence Presence)
 {
     public string Boot { get; init; } = "";
 
@@ -71,7 +71,7 @@ internal sealed record ClusterNode(string Name, Presence Presence)
         };
 }
 
-internal enum FailureKind
+public enum FailureKind
 {
     Panic,
     Reboot,
@@ -79,7 +79,7 @@ internal enum FailureKind
 }
 
 /// <param name="Text">Such as "panic: Oops (signature ab12)", as <see cref="PlainText"/>.</param>
-internal sealed record Failure(ulong Incident, FailureKind Kind, string Text, long UnixMs)
+public sealed record Failure(ulong Incident, FailureKind Kind, string Text, long UnixMs)
 {
     /// <summary>The node has been marked for it. If the mark is gone, an administrator has removed it.</summary>
     public bool IsMarked { get; init; }
@@ -97,7 +97,7 @@ internal sealed record Failure(ulong Incident, FailureKind Kind, string Text, lo
 }
 
 /// <param name="Text">Such as "check disk: sda is full", as <see cref="PlainText"/>.</param>
-internal sealed record NodeCondition(ulong Incident, string Type, string Text, bool IsCritical)
+public sealed record NodeCondition(ulong Incident, string Type, string Text, bool IsCritical)
 {
     public const string Quarantine = "quarantine";
 

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace ClusterRas.Schedulers;
 
 /// <summary>In order of urgency.</summary>
-internal enum StepKind
+public enum StepKind
 {
     /// <summary>Takes a failed node out of service, and ends its jobs.</summary>
     Mark,
@@ -35,7 +35,7 @@ internal enum StepKind
 /// <param name="Node">Our name for the node.</param>
 /// <param name="Name">The scheduler's.</param>
 /// <param name="Incident">The failure or condition that it is about; 0: none.</param>
-internal sealed record Step(StepKind Kind, string Node, string Name, ulong Incident, string Text)
+public sealed record Step(StepKind Kind, string Node, string Name, ulong Incident, string Text)
 {
     /// <summary>The mark that the plan saw.</summary>
     public Mark? From { get; init; }
@@ -65,13 +65,13 @@ internal sealed record Step(StepKind Kind, string Node, string Name, ulong Incid
 }
 
 /// <summary>Why a node is not in the state that its health calls for.</summary>
-internal sealed record Obstacle(string Node, string Reason);
+public sealed record Obstacle(string Node, string Reason);
 
 /// <param name="Names">The scheduler's name for each of our nodes that it knows.</param>
 /// <param name="Unknown">Our nodes that it does not know.</param>
 /// <param name="Capped">Unhealthy nodes that stay in service, the next first.</param>
 /// <param name="Cap">How many nodes may be out of service for a condition before new automatic drains wait.</param>
-internal sealed record Plan(
+public sealed record Plan(
     IReadOnlyList<Step> Steps,
     IReadOnlyList<Obstacle> Obstacles,
     IReadOnlyDictionary<string, string> Names,

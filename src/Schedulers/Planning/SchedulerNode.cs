@@ -5,16 +5,16 @@ namespace ClusterRas.Schedulers;
 /// <summary>What we have written on a node in the scheduler.</summary>
 /// <param name="IsFailure">The node has failed; otherwise it is drained for a condition.</param>
 /// <param name="Text">May end with what the scheduler has added.</param>
-internal sealed record Mark(bool IsFailure, ulong Incident, string Text)
+public sealed record Mark(bool IsFailure, ulong Incident, string Text)
 {
     public override string ToString() => $"{(IsFailure ? "incident" : "condition")} {Incident}";
 }
 
 /// <summary>A Kubernetes Node condition of ours.</summary>
-internal sealed record PublishedCondition(string Type, bool IsTrue, string Reason, string Message);
+public sealed record PublishedCondition(string Type, bool IsTrue, string Reason, string Message);
 
 /// <summary>A node as the scheduler has it, in the terms that the plan needs.</summary>
-internal record SchedulerNode(string Name)
+public record SchedulerNode(string Name)
 {
     /// <summary>The name in our cluster that an administrator has assigned to it.</summary>
     public string? Alias { get; init; }

@@ -5,7 +5,7 @@ namespace ClusterRas.Schedulers;
 
 /// <summary>Lists the jobs or pods of failed nodes and tells them why. Nodes that fail together share the calls. Thread-safe.</summary>
 /// <remarks>A mark waits for this only briefly, and never fails because of it.</remarks>
-internal sealed class CasualtyFinder
+public sealed class CasualtyFinder
 {
     public const string Unknown = "its jobs or pods are unknown";
 
@@ -152,5 +152,5 @@ internal sealed class CasualtyFinder
     }
 
     /// <summary>A list that has been asked for, and when.</summary>
-    internal sealed record Survey(Task<ILookup<string, Tenant>> Tenants, long At);
+    public sealed record Survey(Task<ILookup<string, Tenant>> Tenants, long At);
 }

@@ -3,7 +3,7 @@ using ClusterRas.Protocol;
 namespace ClusterRas.Schedulers;
 
 /// <summary>A job or pod, as the scheduler has it on a node.</summary>
-internal record Tenant(Workload Workload)
+public record Tenant(Workload Workload)
 {
     /// <summary>Identifies this run of a job that has other nodes too; null: it has only one.</summary>
     public string? SharedRun { get; init; }
@@ -19,7 +19,7 @@ internal record Tenant(Workload Workload)
 }
 
 /// <summary>The jobs or pods of a scheduler. Failures are a <see cref="SchedulerException"/>.</summary>
-internal interface IWorkloads
+public interface IWorkloads
 {
     /// <summary>By node. The number of calls to the scheduler does not grow with that of the nodes.</summary>
     Task<ILookup<string, Tenant>> ListAsync(IReadOnlySet<string> nodes, CancellationToken stop);

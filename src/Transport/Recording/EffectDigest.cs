@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using ClusterRas.Codec;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Transport.Recording;

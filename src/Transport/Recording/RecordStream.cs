@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Numerics;
+using ClusterRas.Codec;
 using Google.Protobuf;
 using V1 = ClusterRas.Wire.V1;
 

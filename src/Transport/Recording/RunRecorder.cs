@@ -5,7 +5,7 @@ using V1 = ClusterRas.Wire.V1;
 namespace ClusterRas.Transport.Recording;
 
 /// <summary>Writes a run of one machine: how it started, and each step with a digest of what it decided. One thread at a time.</summary>
-/// <remarks>Effects are not written: the same machine makes them again (<see cref="RunReplay"/>).</remarks>
+/// <remarks>Effects are not written: the same machine makes them again in a replay.</remarks>
 public sealed class RunRecorder : IDisposable
 {
     private readonly Stream output;

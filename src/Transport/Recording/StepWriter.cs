@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using ClusterRas.Codec;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using V1 = ClusterRas.Wire.V1;

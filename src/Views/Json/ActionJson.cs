@@ -3,7 +3,7 @@ using ClusterRas.Wire.V1;
 namespace ClusterRas.Views.Json;
 
 /// <summary>The results of an operator's actions for programs.</summary>
-internal static class ActionJson
+public static class ActionJson
 {
     public static string MuteEnded(ulong id) => JsonLine.Of(json => json.WriteNumber("ended", id));
 

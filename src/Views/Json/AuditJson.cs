@@ -3,7 +3,7 @@ using ClusterRas.Wire.V1;
 namespace ClusterRas.Views.Json;
 
 /// <summary>The audit log for programs.</summary>
-internal static class AuditJson
+public static class AuditJson
 {
     public static string Of(string node, ListActsReply reply) =>
         JsonLine.Of(json =>

@@ -6,7 +6,7 @@ namespace ClusterRas.Views.Json;
 /// <summary>Conditions for programs.</summary>
 internal static class ConditionJson
 {
-    public static void Write(Utf8JsonWriter json, ConditionGroup group)
+    public static void Write(Utf8JsonWriter json, Wire.V1.ConditionGroup group)
     {
         json.WriteString("type", group.Latest.Type);
         json.Word("severity", EnumNames.Word(group.Latest.Severity));

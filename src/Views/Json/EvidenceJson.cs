@@ -4,7 +4,7 @@ using ClusterRas.Wire.V1;
 namespace ClusterRas.Views.Json;
 
 /// <summary>The members of an incident that come from its attachments.</summary>
-internal static class EvidenceJson
+public static class EvidenceJson
 {
     public static void Write(Utf8JsonWriter json, Incident incident, NodeNames names)
     {

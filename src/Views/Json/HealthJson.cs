@@ -5,7 +5,7 @@ using ClusterRas.Wire.V1;
 namespace ClusterRas.Views.Json;
 
 /// <summary>The health of a cluster for programs. The first problem is the worst.</summary>
-internal static class HealthJson
+public static class HealthJson
 {
     public static string Of(Status status, List<HealthProblem> problems) =>
         JsonLine.Of(json =>

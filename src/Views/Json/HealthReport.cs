@@ -4,7 +4,7 @@ using ClusterRas.Wire.V1;
 namespace ClusterRas.Views.Json;
 
 /// <summary>Reads the health judgement from one node's status.</summary>
-internal static class HealthReport
+public static class HealthReport
 {
     /// <summary>Critical problems come first.</summary>
     public static List<HealthProblem> Of(Status status) => [.. status.Health.Problems.Select(Of)];
@@ -13,7 +13,7 @@ internal static class HealthReport
     public static HealthProblem? Blocker(Status status) =>
         Of(status).Find(problem => problem.Level == HealthLevel.Critical);
 
-    private static HealthProblem Of(ProblemView problem) =>
+    private static HealthProblem Of(Wire.V1.ProblemView problem) =>
         new(
             problem.Critical ? HealthLevel.Critical : HealthLevel.Warning,
             problem.Code,

@@ -4,7 +4,7 @@ using ClusterRas.Wire.V1;
 namespace ClusterRas.Views.Json;
 
 /// <summary>An incident with all its evidence.</summary>
-internal static class IncidentJson
+public static class IncidentJson
 {
     public static string Of(string node, ListIncidentsReply reply, NodeNames names) =>
         JsonLine.Of(json =>

@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace ClusterRas.Views.Json;
 
 /// <summary>Fields that may be absent: they are there as null, so that a program need not ask for their keys.</summary>
-internal static class JsonFields
+public static class JsonFields
 {
     /// <summary>Empty: null.</summary>
     public static void Word(this Utf8JsonWriter json, string field, string? word)

@@ -6,7 +6,7 @@ using System.Text.Json;
 namespace ClusterRas.Views.Json;
 
 /// <summary>One JSON value on one line.</summary>
-internal static class JsonLine
+public static class JsonLine
 {
     private static readonly JsonWriterOptions Options = new()
     {

@@ -4,7 +4,7 @@ using ClusterRas.Wire.V1;
 namespace ClusterRas.Views.Json;
 
 /// <summary>Mutes for programs.</summary>
-internal static class MuteJson
+public static class MuteJson
 {
     public static string Of(Mute mute) => JsonLine.Of(json => Write(json, mute));
 

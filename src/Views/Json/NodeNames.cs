@@ -4,7 +4,7 @@ using ClusterRas.Wire.V1;
 namespace ClusterRas.Views.Json;
 
 /// <summary>The names behind the numbers of nodes, as the answering node has them.</summary>
-internal sealed class NodeNames
+public sealed class NodeNames
 {
     private readonly Dictionary<uint, string> names = [];
 

@@ -4,7 +4,7 @@ using ClusterRas.Wire.V1;
 namespace ClusterRas.Views.Json;
 
 /// <summary>The node list, and the agents' part of the status.</summary>
-internal static class NodesJson
+public static class NodesJson
 {
     public static string Of(string asked, ListNodesReply reply) =>
         JsonLine.Of(json =>

@@ -4,7 +4,7 @@ using ClusterRas.Wire.V1;
 namespace ClusterRas.Views.Json;
 
 /// <summary>The status and what it is made of.</summary>
-internal static class StatusJson
+public static class StatusJson
 {
     /// <summary>All fields of a status.</summary>
     /// <param name="withLists">Members and handlers too; a watch's own numbers have none.</param>

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
+using ClusterRas.Codec;
 using ClusterRas.Protocol;
-using ClusterRas.Transport;
 
 namespace ClusterRas.Beds.Agents;
 

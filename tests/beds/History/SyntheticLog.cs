@@ -1,7 +1,7 @@
+using ClusterRas.Codec;
 using ClusterRas.Fabric;
-using ClusterRas.Master;
 using ClusterRas.Protocol;
-using ClusterRas.Transport;
+using ClusterRas.Storage;
 
 namespace ClusterRas.Beds.History;
 

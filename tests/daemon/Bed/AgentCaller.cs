@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using ClusterRas.Transport;
+using ClusterRas.Codec;
 using Grpc.Core;
 using Grpc.Net.Client;
 

@@ -1,6 +1,6 @@
-using ClusterRas.Master;
+using ClusterRas.Codec;
 using ClusterRas.Protocol;
-using ClusterRas.Transport;
+using ClusterRas.Storage;
 using Entry = ClusterRas.Protocol.Entry;
 
 namespace ClusterRas.Daemon.Tests;

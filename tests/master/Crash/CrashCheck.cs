@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using ClusterRas.Protocol;
+using ClusterRas.Storage;
 
 namespace ClusterRas.Master.Tests.Crash;
 

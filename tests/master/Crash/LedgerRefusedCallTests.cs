@@ -1,4 +1,5 @@
 using ClusterRas.Protocol;
+using ClusterRas.Storage;
 
 namespace ClusterRas.Master.Tests.Crash;
 

@@ -1,4 +1,4 @@
-using ClusterRas.Node.AgentMode;
+using ClusterRas.Agent;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Tests;

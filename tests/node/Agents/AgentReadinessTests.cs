@@ -1,4 +1,5 @@
 using ClusterRas.Evidence.Doctor;
+using ClusterRas.Local;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Tests;

@@ -1,5 +1,5 @@
+using ClusterRas.Agent;
 using ClusterRas.Fabric;
-using ClusterRas.Node.AgentMode;
 using ClusterRas.Node.Agents;
 using ClusterRas.Node.Services;
 using ClusterRas.Protocol;

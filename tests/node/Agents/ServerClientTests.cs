@@ -1,4 +1,4 @@
-using ClusterRas.Node.AgentMode;
+using ClusterRas.Agent;
 
 namespace ClusterRas.Node.Tests;
 

@@ -1,9 +1,9 @@
 using System.Security.Cryptography.X509Certificates;
+using ClusterRas.Agent;
+using ClusterRas.Codec;
 using ClusterRas.Fabric;
-using ClusterRas.Node.AgentMode;
 using ClusterRas.Node.Sources.Tests;
 using ClusterRas.Security;
-using ClusterRas.Transport;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace ClusterRas.Node.Tests;

@@ -1,3 +1,4 @@
+using ClusterRas.Local.Conditions;
 using ClusterRas.Node.Sources.Tests;
 using ClusterRas.Options;
 using ClusterRas.Protocol;

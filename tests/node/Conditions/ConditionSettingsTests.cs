@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using ClusterRas.Local.Conditions;
 using ClusterRas.Node.Sources.Tests;
 using ClusterRas.Options;
 

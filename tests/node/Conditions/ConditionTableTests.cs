@@ -1,4 +1,5 @@
 using ClusterRas.Evidence.Conditions;
+using ClusterRas.Local.Conditions;
 using ClusterRas.Node.Sources.Tests;
 using ClusterRas.Options;
 using ClusterRas.Protocol;

@@ -1,4 +1,5 @@
 using ClusterRas.Evidence.Conditions;
+using ClusterRas.Local.Conditions;
 using ClusterRas.Options;
 using Microsoft.Extensions.Logging.Abstractions;
 

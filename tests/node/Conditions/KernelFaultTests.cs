@@ -1,6 +1,5 @@
 using ClusterRas.Evidence.Conditions;
 using ClusterRas.Evidence.KernelLogs;
-using ClusterRas.Node.Sources.Kmsg;
 using ClusterRas.Node.Sources.Tests;
 using ClusterRas.Options;
 

@@ -1,7 +1,9 @@
 using System.Text;
 using System.Text.Json;
 using ClusterRas.Evidence.Conditions;
-using ClusterRas.Node.Sources.Kmsg;
+using ClusterRas.Local;
+using ClusterRas.Local.Sources;
+using ClusterRas.Local.Sources.Kmsg;
 using ClusterRas.Protocol;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;

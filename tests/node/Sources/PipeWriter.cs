@@ -1,3 +1,4 @@
+using ClusterRas.Local.Sources;
 using Microsoft.Win32.SafeHandles;
 
 namespace ClusterRas.Node.Sources.Tests;

@@ -1,3 +1,5 @@
+using ClusterRas.Local.Sources;
+
 namespace ClusterRas.Node.Sources.Tests;
 
 /// <summary>A folder that goes away with its test.</summary>

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Runtime.Versioning;
 using ClusterRas.Fabric;
+using ClusterRas.Local.Sources;
 using ClusterRas.Protocol;
 using ClusterRas.Sentry;
 using static ClusterRas.Node.Sources.Tests.Records;

@@ -1,3 +1,5 @@
+using ClusterRas.Local.Sources;
+
 namespace ClusterRas.Node.Sources.Tests;
 
 public sealed class ThreadKickTests : IDisposable

@@ -1,7 +1,7 @@
 using ClusterRas.Beds.History;
-using ClusterRas.Master.History;
 using ClusterRas.Node.Stats;
 using ClusterRas.Protocol;
+using ClusterRas.Storage.History;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
 using V1 = ClusterRas.Wire.V1;

@@ -1,8 +1,8 @@
 using ClusterRas.Beds.History;
 using ClusterRas.Fabric;
-using ClusterRas.Master.History;
 using ClusterRas.Node.Stats;
 using ClusterRas.Protocol;
+using ClusterRas.Storage.History;
 using StatsReport = ClusterRas.Wire.V1.StatsReport;
 
 namespace ClusterRas.Node.Tests;

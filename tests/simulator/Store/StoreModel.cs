@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using ClusterRas.Codec;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Simulator.Faults;
-using ClusterRas.Transport;
 
 namespace ClusterRas.Simulator.Store;
 

@@ -1,5 +1,5 @@
+using ClusterRas.Codec;
 using ClusterRas.Protocol;
-using ClusterRas.Transport;
 
 namespace ClusterRas.Simulator.World;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
-using ClusterRas.Master;
+using ClusterRas.Codec;
 using ClusterRas.Protocol;
-using ClusterRas.Transport;
+using ClusterRas.Storage;
 
 namespace ClusterRas.Simulator.World;
 

@@ -1,6 +1,6 @@
 using ClusterRas.Fabric;
-using ClusterRas.Master;
 using ClusterRas.Protocol;
+using ClusterRas.Storage;
 
 namespace ClusterRas.Simulator.World;
 

@@ -1,5 +1,5 @@
-using ClusterRas.Master;
 using ClusterRas.Protocol;
+using ClusterRas.Storage;
 
 namespace ClusterRas.Simulator.World;
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using ClusterRas.Codec;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Transport.Tests;

@@ -1,3 +1,4 @@
+using ClusterRas.Codec;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Transport.Tests;

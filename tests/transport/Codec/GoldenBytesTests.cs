@@ -1,3 +1,4 @@
+using ClusterRas.Codec;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 

@@ -1,3 +1,4 @@
+using ClusterRas.Codec;
 using ClusterRas.Protocol;
 using Google.Protobuf;
 using V1 = ClusterRas.Wire.V1;

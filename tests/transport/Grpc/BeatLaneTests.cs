@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using ClusterRas.Codec;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Transport.Grpc;

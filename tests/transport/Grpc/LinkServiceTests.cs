@@ -1,3 +1,4 @@
+using ClusterRas.Codec;
 using ClusterRas.Wire.V1;
 using Google.Protobuf;
 using Grpc.Core;

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using ClusterRas.Codec;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Transport.Urma;

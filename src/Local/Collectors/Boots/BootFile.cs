@@ -3,7 +3,7 @@ using System.Text;
 using ClusterRas.Files;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Collectors.Boots;
+namespace ClusterRas.Local.Collectors.Boots;
 
 /// <summary>A boot in which rasd has not stopped in an orderly way.</summary>
 /// <param name="Life">Zero: the previous boot of a node that lost its data directory with it.</param>

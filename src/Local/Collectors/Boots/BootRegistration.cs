@@ -1,7 +1,7 @@
-using ClusterRas.Node.Sources;
+using ClusterRas.Local.Sources;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Collectors.Boots;
+namespace ClusterRas.Local.Collectors.Boots;
 
 internal static partial class BootRegistration
 {

@@ -2,7 +2,7 @@ using System.Globalization;
 using ClusterRas.Evidence.Store;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Collectors.Boots;
+namespace ClusterRas.Local.Collectors.Boots;
 
 /// <summary>Reads what this machine runs from /proc and /sys. What cannot be read is left empty.</summary>
 internal sealed class HostBoot(string root = "/")

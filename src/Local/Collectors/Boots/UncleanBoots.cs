@@ -2,7 +2,7 @@ using System.Diagnostics;
 using ClusterRas.Evidence;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Collectors.Boots;
+namespace ClusterRas.Local.Collectors.Boots;
 
 /// <summary>Notes on disk that this boot runs, and has the cluster record earlier boots that ended uncleanly without an incident.</summary>
 /// <param name="readLife">An agent knows its boot counter only when it has joined.</param>

@@ -1,8 +1,8 @@
 using ClusterRas.Evidence;
-using ClusterRas.Node.Sources;
+using ClusterRas.Local.Sources;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Collectors.Boots;
+namespace ClusterRas.Local.Collectors.Boots;
 
 internal static class UncleanBootsRegistration
 {

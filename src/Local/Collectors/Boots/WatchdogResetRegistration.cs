@@ -1,7 +1,7 @@
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.Watchdogs;
 
-namespace ClusterRas.Node.Collectors.Boots;
+namespace ClusterRas.Local.Collectors.Boots;
 
 internal static partial class WatchdogResetRegistration
 {

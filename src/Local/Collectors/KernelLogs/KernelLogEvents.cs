@@ -1,7 +1,7 @@
-namespace ClusterRas.Node.Collectors.KernelLogs;
+namespace ClusterRas.Local.Collectors.KernelLogs;
 
 /// <summary>Log events of netconsole and pstore.</summary>
-internal static partial class KernelLogEvents
+public static partial class KernelLogEvents
 {
     /// <summary group="Kernel logs">This node receives other nodes' kernel messages.</summary>
     [LoggerMessage(

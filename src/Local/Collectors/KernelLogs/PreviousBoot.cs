@@ -1,10 +1,10 @@
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Evidence.Pstore;
-using ClusterRas.Node.Collectors.Boots;
+using ClusterRas.Local.Collectors.Boots;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Collectors.KernelLogs;
+namespace ClusterRas.Local.Collectors.KernelLogs;
 
 /// <summary>Adds this boot's time and kernel, and the pstore records, to the incident that ended the previous boot.</summary>
 internal sealed class PreviousBoot(

@@ -1,7 +1,7 @@
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.KernelLogs;
 
-namespace ClusterRas.Node.Collectors.KernelLogs;
+namespace ClusterRas.Local.Collectors.KernelLogs;
 
 internal static class PreviousBootRegistration
 {

@@ -2,11 +2,11 @@ using ClusterRas.Evidence.Doctor;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Sources.KernelModule;
+namespace ClusterRas.Local.Sources.KernelModule;
 
 /// <summary>What the self-test says about one target.</summary>
 /// <param name="Reason">Why it has not passed.</param>
-internal sealed record SelfTestVerdict(PanicReportingState State, string Reason)
+public sealed record SelfTestVerdict(PanicReportingState State, string Reason)
 {
     /// <param name="nameOf">The name of an interface.</param>
     public static SelfTestVerdict Of(SelfTest test, string peer, Func<int, string> nameOf) =>
@@ -23,7 +23,7 @@ internal sealed record SelfTestVerdict(PanicReportingState State, string Reason)
 }
 
 /// <summary>What the kernel can do towards one peer on one rail.</summary>
-internal sealed record RailResult(Die Rail, PanicReportingState State, string Reason)
+public sealed record RailResult(Die Rail, PanicReportingState State, string Reason)
 {
     /// <summary>The result for a target that the module has.</summary>
     /// <param name="peerProblem">Why the peer would not answer; null: it would.</param>
@@ -46,7 +46,7 @@ internal sealed record RailResult(Die Rail, PanicReportingState State, string Re
 }
 
 /// <summary>This node's panic reporting state, and what limits it.</summary>
-internal sealed record ArmingResult(PanicReportingState State, string Detail)
+public sealed record ArmingResult(PanicReportingState State, string Detail)
 {
     private static readonly PanicReportingState[] BestFirst =
     [

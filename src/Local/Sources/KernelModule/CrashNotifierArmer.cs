@@ -5,7 +5,7 @@ using ClusterRas.Fabric;
 using ClusterRas.Files;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Sources.KernelModule;
+namespace ClusterRas.Local.Sources.KernelModule;
 
 /// <summary>Keeps the crash-kernel notifier's settings file current. Stopping leaves it in place.</summary>
 internal sealed partial class CrashNotifierArmer(string dataFolder, ILocalNode local, ILogger log)

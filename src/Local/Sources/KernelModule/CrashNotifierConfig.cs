@@ -2,7 +2,7 @@ using System.Net;
 using ClusterRas.Fabric;
 using static System.FormattableString;
 
-namespace ClusterRas.Node.Sources.KernelModule;
+namespace ClusterRas.Local.Sources.KernelModule;
 
 /// <summary>The settings of the crash-kernel notifier. The other side is native/crash-notify/settings.c.</summary>
 internal static class CrashNotifierConfig

@@ -1,10 +1,10 @@
 using System.Net;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Sources.KernelModule;
+namespace ClusterRas.Local.Sources.KernelModule;
 
 /// <summary>Resolves host names in the background and keeps the last answer while DNS fails. Not thread-safe.</summary>
-internal sealed class HostAddresses
+public sealed class HostAddresses
 {
     private static readonly TimeSpan RefreshEvery = TimeSpan.FromSeconds(10);
 

@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Sources.KernelModule;
+namespace ClusterRas.Local.Sources.KernelModule;
 
 /// <summary>What the kernel module and the crash-kernel notifier are armed with, at one instant.</summary>
-internal interface IArmingView
+public interface IArmingView
 {
     Instant At { get; }
 

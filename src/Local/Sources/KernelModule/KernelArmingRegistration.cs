@@ -1,6 +1,6 @@
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Sources.KernelModule;
+namespace ClusterRas.Local.Sources.KernelModule;
 
 internal static class KernelArmingRegistration
 {

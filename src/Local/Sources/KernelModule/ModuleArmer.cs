@@ -2,7 +2,7 @@ using System.Text.Json;
 using ClusterRas.Evidence.Doctor;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Sources.KernelModule;
+namespace ClusterRas.Local.Sources.KernelModule;
 
 /// <summary>Keeps the kernel module armed as the topology, routes and neighbours change. Stopping leaves it armed.</summary>
 internal sealed partial class ModuleArmer(LocalOptions options, ILocalNode node, ShutdownWait shutdown, ILogger log)

@@ -8,10 +8,10 @@ using ClusterRas.Evidence.Doctor;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Sources.KernelModule;
+namespace ClusterRas.Local.Sources.KernelModule;
 
 /// <summary>One peer on one rail, with all that the kernel needs to reach it without its network stack.</summary>
-internal sealed record ModuleTarget(
+public sealed record ModuleTarget(
     TopologyNode Peer,
     Die Rail,
     int Interface,
@@ -23,7 +23,7 @@ internal sealed record ModuleTarget(
 
 /// <summary>What the module is armed with: <c>struct cras_config</c> in native/kmod/config.h.</summary>
 /// <param name="Targets">Best first; none disarms.</param>
-internal sealed record ModuleConfig(
+public sealed record ModuleConfig(
     NodeId Node,
     Life Boot,
     byte[] Key,

@@ -1,7 +1,7 @@
 using ClusterRas.Evidence.Doctor;
 using Microsoft.Win32.SafeHandles;
 
-namespace ClusterRas.Node.Sources.KernelModule;
+namespace ClusterRas.Local.Sources.KernelModule;
 
 /// <summary>The module's device. It is opened for each call, so that the module can be unloaded while rasd runs.</summary>
 internal static class ModuleDevice

@@ -1,7 +1,7 @@
-namespace ClusterRas.Node.Sources.KernelModule;
+namespace ClusterRas.Local.Sources.KernelModule;
 
 /// <summary>Why a kernel does not wait for its ack: <c>enum cras_reason</c> in native/kmod/config.h.</summary>
-internal enum NoWaitReason
+public enum NoWaitReason
 {
     /// <summary>It waits, or does not say.</summary>
     None,
@@ -16,7 +16,7 @@ internal enum NoWaitReason
     PeersDown,
 }
 
-internal static class NoWaitReasons
+public static class NoWaitReasons
 {
     /// <summary>Completes "the kernel did not wait, because".</summary>
     public static string Explain(this NoWaitReason reason) =>

@@ -5,14 +5,14 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
 
-namespace ClusterRas.Node.Sources.KernelModule;
+namespace ClusterRas.Local.Sources.KernelModule;
 
 /// <summary>How the kernel would send a packet.</summary>
 /// <param name="NextHop">The gateway, or the destination itself if it is on the link.</param>
-internal sealed record Route(int Interface, IPAddress Source, IPAddress NextHop);
+public sealed record Route(int Interface, IPAddress Source, IPAddress NextHop);
 
 /// <summary>Looks up routes, interfaces and neighbours through rtnetlink(7). Not thread-safe.</summary>
-internal sealed partial class RoutingTable : IDisposable
+public sealed partial class RoutingTable : IDisposable
 {
     private const int HeaderLength = 16;
     private const ushort Error = 2;

@@ -1,7 +1,7 @@
 using ClusterRas.Evidence.Doctor;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Sources.KernelModule;
+namespace ClusterRas.Local.Sources.KernelModule;
 
 /// <summary>Decides when the module tests which targets. Not thread-safe.</summary>
 /// <param name="interval">How long a result holds if nothing changes.</param>

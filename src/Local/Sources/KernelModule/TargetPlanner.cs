@@ -3,7 +3,7 @@ using System.Net.NetworkInformation;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Sources.KernelModule;
+namespace ClusterRas.Local.Sources.KernelModule;
 
 /// <summary>Chooses the peers that the kernel reports to, and finds the path to each. Not thread-safe.</summary>
 internal sealed class TargetPlanner : IDisposable

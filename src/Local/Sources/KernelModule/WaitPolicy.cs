@@ -1,10 +1,10 @@
 using ClusterRas.Evidence.Doctor;
 using ClusterRas.Fabric;
 
-namespace ClusterRas.Node.Sources.KernelModule;
+namespace ClusterRas.Local.Sources.KernelModule;
 
 /// <summary>The values of the <c>panic_wait</c> option.</summary>
-internal enum PanicWait
+public enum PanicWait
 {
     Auto,
     Always,
@@ -13,7 +13,7 @@ internal enum PanicWait
 
 /// <summary>What the module may rely on: the <c>flags</c> of <c>struct cras_config</c>.</summary>
 [Flags]
-internal enum WaitConditions
+public enum WaitConditions
 {
     None = 0,
     Always = 1,
@@ -23,10 +23,10 @@ internal enum WaitConditions
 
 /// <summary>How long the kernel waits for an ack.</summary>
 /// <param name="Reason">Why that is less than the topology's window.</param>
-internal readonly record struct KernelWindow(int Ms, NoWaitReason Reason = NoWaitReason.None);
+public readonly record struct KernelWindow(int Ms, NoWaitReason Reason = NoWaitReason.None);
 
 /// <summary>When and how long the kernel waits. At a panic, the module also judges the context itself.</summary>
-internal sealed record WaitPolicy(
+public sealed record WaitPolicy(
     KernelWindow Panic,
     KernelWindow Reboot,
     WaitConditions Conditions = WaitConditions.None

@@ -1,7 +1,7 @@
 using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Sources.Kmsg;
+namespace ClusterRas.Local.Sources.Kmsg;
 
 /// <summary>The event that a classified kernel message becomes, and its rate limit.</summary>
 /// <param name="Pid">The killed process; empty: not an OOM kill.</param>

@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Sources.Kmsg;
+namespace ClusterRas.Local.Sources.Kmsg;
 
 /// <summary>How far this boot's kernel log has been read, and the reports that await their ack. Thread-safe.</summary>
 /// <remarks>

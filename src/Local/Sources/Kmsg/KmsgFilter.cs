@@ -1,7 +1,7 @@
 using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Protocol;
 
-namespace ClusterRas.Node.Sources.Kmsg;
+namespace ClusterRas.Local.Sources.Kmsg;
 
 /// <summary>Decides which records become events. It goes by the kernel's timestamps, so a backlog is treated like live records.</summary>
 internal sealed class KmsgFilter(IReadOnlySet<EventKind> kinds, ILogger log)

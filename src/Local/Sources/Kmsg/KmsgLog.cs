@@ -1,4 +1,4 @@
-namespace ClusterRas.Node.Sources.Kmsg;
+namespace ClusterRas.Local.Sources.Kmsg;
 
 /// <summary>Log events of the kmsg source.</summary>
 internal static partial class KmsgLog

@@ -1,7 +1,7 @@
 using System.Text;
 using ClusterRas.Evidence.KernelLogs;
 
-namespace ClusterRas.Node.Sources.Kmsg;
+namespace ClusterRas.Local.Sources.Kmsg;
 
 /// <summary>Turns reads of the kernel log into records.</summary>
 internal static class KmsgReader

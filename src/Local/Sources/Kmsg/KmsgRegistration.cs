@@ -1,7 +1,7 @@
 using ClusterRas.Evidence.Conditions;
-using ClusterRas.Node.Conditions;
+using ClusterRas.Local.Conditions;
 
-namespace ClusterRas.Node.Sources.Kmsg;
+namespace ClusterRas.Local.Sources.Kmsg;
 
 internal static class KmsgRegistration
 {

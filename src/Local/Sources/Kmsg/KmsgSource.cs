@@ -1,10 +1,10 @@
 using ClusterRas.Evidence.Conditions;
 using ClusterRas.Evidence.KernelLogs;
-using ClusterRas.Node.Conditions;
+using ClusterRas.Local.Conditions;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
 
-namespace ClusterRas.Node.Sources.Kmsg;
+namespace ClusterRas.Local.Sources.Kmsg;
 
 /// <summary>Reports the OOM kills and memory errors in the kernel log, each once, and passes every record to the fault watch.</summary>
 internal sealed class KmsgSource(

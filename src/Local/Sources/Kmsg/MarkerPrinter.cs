@@ -3,10 +3,10 @@ using System.Text;
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.Verification;
 
-namespace ClusterRas.Node.Sources.Kmsg;
+namespace ClusterRas.Local.Sources.Kmsg;
 
 /// <summary>Has the kernel print this boot's <see cref="ConsoleMarker"/> on its consoles, at most once a second. Thread-safe.</summary>
-internal sealed class MarkerPrinter(LocalOptions options)
+public sealed class MarkerPrinter(LocalOptions options)
 {
     private const int UserFacility = 8;
     private const int Alert = 1;

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using ClusterRas.Evidence.KernelLogs;
 
-namespace ClusterRas.Node.Sources.Kmsg;
+namespace ClusterRas.Local.Sources.Kmsg;
 
 /// <summary>Finds the cgroup of an OOM kill, which the kernel logs in an earlier line.</summary>
 internal sealed partial class OomCgroups

@@ -2,7 +2,7 @@ using System.Threading.Channels;
 using Microsoft.Win32.SafeHandles;
 using Tmds.DBus.Protocol;
 
-namespace ClusterRas.Node.Sources.Logind;
+namespace ClusterRas.Local.Sources.Logind;
 
 /// <summary>A shutdown is starting or was cancelled.</summary>
 /// <param name="Type">Such as "reboot"; null: the signal does not say.</param>

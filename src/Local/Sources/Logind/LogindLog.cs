@@ -1,4 +1,4 @@
-namespace ClusterRas.Node.Sources.Logind;
+namespace ClusterRas.Local.Sources.Logind;
 
 /// <summary>Log events of the logind source.</summary>
 internal static partial class LogindLog

@@ -1,7 +1,7 @@
 using ClusterRas.Protocol;
 using Tmds.DBus.Protocol;
 
-namespace ClusterRas.Node.Sources.Logind;
+namespace ClusterRas.Local.Sources.Logind;
 
 internal static class LogindRegistration
 {

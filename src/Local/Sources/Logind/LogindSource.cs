@@ -4,7 +4,7 @@ using ClusterRas.Transport;
 using Microsoft.Win32.SafeHandles;
 using Tmds.DBus.Protocol;
 
-namespace ClusterRas.Node.Sources.Logind;
+namespace ClusterRas.Local.Sources.Logind;
 
 /// <summary>Reports the shutdowns that logind announces, and delays each until its ack or the end of its window.</summary>
 internal sealed class LogindSource(

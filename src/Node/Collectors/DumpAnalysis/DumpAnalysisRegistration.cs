@@ -1,5 +1,6 @@
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.DumpAnalysis;
+using ClusterRas.Local;
 using ClusterRas.Options;
 using ClusterRas.Protocol;
 

@@ -4,7 +4,8 @@ using ClusterRas.Evidence;
 using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Evidence.Netconsole;
 using ClusterRas.Fabric;
-using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Local.Collectors.KernelLogs;
+using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Options;
 using ClusterRas.Transport;
 

@@ -2,8 +2,9 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Text;
 using ClusterRas.Fabric;
+using ClusterRas.Local.Collectors.KernelLogs;
+using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Node.Sources;
-using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Options;
 using ClusterRas.Transport;
 

@@ -4,6 +4,7 @@ using ClusterRas.Evidence;
 using ClusterRas.Evidence.FenceKdump;
 using ClusterRas.Evidence.Qmp;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Collectors.Machines;

@@ -4,6 +4,7 @@ using ClusterRas.Evidence.Consoles;
 using ClusterRas.Evidence.Power;
 using ClusterRas.Evidence.Verification;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 
 namespace ClusterRas.Node.Collectors.Power;
 

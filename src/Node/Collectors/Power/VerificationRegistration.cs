@@ -3,8 +3,9 @@ using ClusterRas.Evidence.Bmc;
 using ClusterRas.Evidence.Consoles;
 using ClusterRas.Evidence.Verification;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
+using ClusterRas.Local.Sources.Kmsg;
 using ClusterRas.Node.Collectors.Serial;
-using ClusterRas.Node.Sources.Kmsg;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Collectors.Power;

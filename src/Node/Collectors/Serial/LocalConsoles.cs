@@ -4,7 +4,7 @@ using ClusterRas.Evidence.Power;
 using ClusterRas.Evidence.SysRq;
 using ClusterRas.Evidence.Verification;
 using ClusterRas.Fabric;
-using ClusterRas.Node.Sources.Kmsg;
+using ClusterRas.Local.Sources.Kmsg;
 using ClusterRas.Protocol;
 using Google.Protobuf;
 using Grpc.Core;

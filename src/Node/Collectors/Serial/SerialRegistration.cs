@@ -4,6 +4,7 @@ using ClusterRas.Evidence.Consoles;
 using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Evidence.SysRq;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Options;
 using ClusterRas.Protocol;
 using Microsoft.AspNetCore.Builder;

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using ClusterRas.Fabric;
+using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Protocol;
 using static System.Buffers.Binary.BinaryPrimitives;
 

@@ -1,6 +1,8 @@
 using System.Threading.Channels;
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.KernelLogs;
+using ClusterRas.Local;
+using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
 

@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
+using ClusterRas.Local.Sources;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
 

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Threading.Channels;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
+using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;
 

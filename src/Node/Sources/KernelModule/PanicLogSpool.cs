@@ -1,5 +1,6 @@
 using ClusterRas.Evidence;
 using ClusterRas.Fabric;
+using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Sources.KernelModule;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using ClusterRas.Fabric;
+using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Sources.KernelModule;

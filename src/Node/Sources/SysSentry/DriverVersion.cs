@@ -1,4 +1,5 @@
 using System.Globalization;
+using ClusterRas.Local.Sources;
 using ClusterRas.Sentry;
 using Microsoft.Win32.SafeHandles;
 using static System.Buffers.Binary.BinaryPrimitives;

@@ -1,3 +1,4 @@
+using ClusterRas.Local.Sources;
 using ClusterRas.Protocol;
 using Microsoft.Win32.SafeHandles;
 

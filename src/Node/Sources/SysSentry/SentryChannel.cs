@@ -1,3 +1,4 @@
+using ClusterRas.Local.Sources;
 using ClusterRas.Protocol;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using ClusterRas.Local.Sources;
 using ClusterRas.Protocol;
 using ClusterRas.Sentry;
 using Microsoft.Extensions.Logging;

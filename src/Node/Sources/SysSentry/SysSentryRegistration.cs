@@ -1,6 +1,7 @@
 using ClusterRas.Evidence.Conditions;
 using ClusterRas.Fabric;
-using ClusterRas.Node.Conditions;
+using ClusterRas.Local;
+using ClusterRas.Local.Conditions;
 using ClusterRas.Protocol;
 using ClusterRas.Sentry;
 using ClusterRas.Transport;

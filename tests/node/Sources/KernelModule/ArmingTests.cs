@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using ClusterRas.Evidence.Doctor;
 using ClusterRas.Fabric;
+using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Protocol;
 

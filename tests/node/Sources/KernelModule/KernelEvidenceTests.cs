@@ -4,6 +4,7 @@ using System.Text;
 using ClusterRas.Evidence;
 using ClusterRas.Evidence.KernelLogs;
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Node.Sources.KernelModule;
 using ClusterRas.Protocol;
 using ClusterRas.Transport;

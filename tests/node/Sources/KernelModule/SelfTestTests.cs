@@ -1,6 +1,6 @@
 using ClusterRas.Evidence.Doctor;
 using ClusterRas.Fabric;
-using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Tests;

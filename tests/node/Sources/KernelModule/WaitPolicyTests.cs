@@ -1,7 +1,7 @@
 using ClusterRas.Evidence.Doctor;
 using ClusterRas.Fabric;
-using ClusterRas.Node.Sources;
-using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Local.Sources;
+using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Node.Tests;

@@ -1,6 +1,7 @@
 using System.Text;
 using ClusterRas.Fabric;
-using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Local.Sources;
+using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Protocol;
 using ClusterRas.Sentry.Settings;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,5 +1,5 @@
 using ClusterRas.Evidence.KernelLogs;
-using ClusterRas.Node.Sources.Kmsg;
+using ClusterRas.Local.Sources;
 using ClusterRas.Sentry.Settings;
 
 namespace ClusterRas.Node.Sources.Tests;

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using ClusterRas.Local.Sources;
 using ClusterRas.Protocol;
 using ClusterRas.Sentry;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,4 +1,5 @@
 using ClusterRas.Fabric;
+using ClusterRas.Local;
 using ClusterRas.Node.Sources.KernelModule;
 
 namespace ClusterRas.Node.Sources;

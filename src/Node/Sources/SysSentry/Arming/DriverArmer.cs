@@ -1,5 +1,6 @@
 using ClusterRas.Fabric;
-using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Local.Sources;
+using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Sentry.Settings;
 using ClusterRas.Sentry.Stock;
 using Values = System.Collections.Generic.Dictionary<ClusterRas.Sentry.Settings.DriverFile, string>;

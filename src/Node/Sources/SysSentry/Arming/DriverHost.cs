@@ -1,6 +1,6 @@
 using System.Text;
 using ClusterRas.Evidence.KernelLogs;
-using ClusterRas.Node.Sources.Kmsg;
+using ClusterRas.Local.Sources;
 using ClusterRas.Sentry.Settings;
 using Microsoft.Win32.SafeHandles;
 

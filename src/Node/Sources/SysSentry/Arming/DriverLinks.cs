@@ -1,3 +1,4 @@
+using ClusterRas.Local.Sources;
 using ClusterRas.Sentry.Settings;
 
 namespace ClusterRas.Node.Sources;

@@ -1,5 +1,4 @@
 using ClusterRas.Evidence.KernelLogs;
-using ClusterRas.Node.Sources.Kmsg;
 using ClusterRas.Sentry.Settings;
 
 namespace ClusterRas.Node.Sources;

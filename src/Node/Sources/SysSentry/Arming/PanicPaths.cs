@@ -1,5 +1,5 @@
 using ClusterRas.Fabric;
-using ClusterRas.Node.Sources.KernelModule;
+using ClusterRas.Local.Sources.KernelModule;
 using ClusterRas.Protocol;
 using ClusterRas.Sentry.Settings;
 using Values = System.Collections.Generic.IReadOnlyDictionary<ClusterRas.Sentry.Settings.DriverFile, string>;

@@ -1,4 +1,5 @@
 using ClusterRas.Fabric;
+using ClusterRas.Local.Sources;
 
 namespace ClusterRas.Node.Sources;
 

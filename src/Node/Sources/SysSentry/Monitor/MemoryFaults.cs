@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
+using ClusterRas.Local.Sources;
 using ClusterRas.Sentry;
 
 namespace ClusterRas.Node.Sources;

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using ClusterRas.Local.Sources;
 
 namespace ClusterRas.Node.Sources;
 

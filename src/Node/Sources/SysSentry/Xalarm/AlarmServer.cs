@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using ClusterRas.Local.Sources;
 using ClusterRas.Sentry;
 
 namespace ClusterRas.Node.Sources;

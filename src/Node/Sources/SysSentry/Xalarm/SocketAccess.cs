@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using ClusterRas.Local.Sources;
 using Microsoft.Win32.SafeHandles;
 
 namespace ClusterRas.Node.Sources;

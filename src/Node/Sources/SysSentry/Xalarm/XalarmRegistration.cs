@@ -1,3 +1,4 @@
+using ClusterRas.Local;
 using ClusterRas.Master.Handlers;
 using ClusterRas.Protocol;
 

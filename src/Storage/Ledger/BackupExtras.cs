@@ -1,0 +1,110 @@
+using System.Security.Cryptography;
+using ClusterRas.Storage.Sqlite;
+
+namespace ClusterRas.Storage;
+
+/// <summary>What a backup holds besides the ledger.</summary>
+/// <param name="MissingTextCount">Texts that the cluster retained, but no reachable server had.</param>
+public sealed record BackupContents(bool HasHistory, long TextCount, long MissingTextCount);
+
+/// <summary>The history and the attachment texts of a backup. They are tables beside the ledger's, which older releases ignore.</summary>
+public sealed class BackupExtras
+{
+    private const string CreateTables = """
+        CREATE TABLE backup_history(id INTEGER PRIMARY KEY, part BLOB NOT NULL) STRICT;
+        CREATE TABLE backup_texts(sha256 TEXT NOT NULL, text BLOB) STRICT;
+        """;
+
+    private readonly SqliteConnection database;
+
+    private BackupExtras(SqliteConnection database) => this.database = database;
+
+    /// <summary>Null: the database is only a ledger.</summary>
+    public static BackupExtras? Of(SqliteConnection database) =>
+        database.Number("SELECT count(*) FROM sqlite_schema WHERE name = 'backup_texts'") > 0 ? new(database) : null;
+
+    /// <summary>Reads from a verified backup; default: it has only the ledger.</summary>
+    public static T? Read<T>(string path, Func<BackupExtras, T> read)
+    {
+        using var database = SqliteConnection.OpenForReading(path, LedgerWriter.BusyTimeout);
+        return Of(database) is { } extras ? read(extras) : default;
+    }
+
+    /// <summary>Adds to a backup whose checksum is correct, and renews the checksum. After an exception the file is unusable.</summary>
+    public static async Task AddAsync(string path, Func<BackupExtras, Task> add)
+    {
+        using (var file = File.OpenWrite(path))
+        {
+            file.SetLength(file.Length - (file.Length % LedgerFiles.PageBytes));
+        }
+
+        using (var database = SqliteConnection.Open(path, create: false, LedgerWriter.BusyTimeout))
+        {
+            database.Execute($"PRAGMA journal_mode=OFF; PRAGMA synchronous=OFF; BEGIN; {CreateTables}");
+            await add(new(database)).ConfigureAwait(false);
+            database.Execute("COMMIT");
+        }
+
+        using var whole = File.Open(path, FileMode.Open, FileAccess.ReadWrite);
+        BackupChecksum.Append(whole);
+    }
+
+    /// <summary>Leaves only the ledger in a scratch copy. A ledger that an older release has restored has the tables too.</summary>
+    public static void RemoveFrom(string path)
+    {
+        using var database = SqliteConnection.Open(path, create: false, LedgerWriter.BusyTimeout);
+        if (Of(database) is not null)
+        {
+            database.Execute("PRAGMA journal_mode=OFF; PRAGMA secure_delete=OFF");
+            database.Execute("DROP TABLE backup_history; DROP TABLE backup_texts; VACUUM");
+        }
+    }
+
+    public BackupContents Count() =>
+        new(
+            database.Number("SELECT count(*) FROM backup_history") > 0,
+            database.Number("SELECT count(*) FROM backup_texts WHERE typeof(text) = 'blob'") ?? 0,
+            database.Number("SELECT count(*) FROM backup_texts WHERE typeof(text) = 'null'") ?? 0
+        );
+
+    /// <param name="part">An encoded HistoryPart of the API.</param>
+    public void AddHistory(ReadOnlySpan<byte> part) =>
+        database.Statement("INSERT INTO backup_history(part) VALUES(?1)").Bind(1, part).Run();
+
+    public void AddText(ReadOnlySpan<byte> text) =>
+        database
+            .Statement("INSERT INTO backup_texts VALUES(?1, ?2)")
+            .Bind(1, Convert.ToHexStringLower(SHA256.HashData(text)))
+            .Bind(2, text)
+            .Run();
+
+    public void AddMissingText(string digest) =>
+        database.Statement("INSERT INTO backup_texts VALUES(?1, NULL)").Bind(1, digest).Run();
+
+    public IEnumerable<byte[]> History() => Blobs("SELECT part FROM backup_history ORDER BY id");
+
+    public IEnumerable<byte[]> Texts() => Blobs("SELECT text FROM backup_texts WHERE text IS NOT NULL");
+
+    /// <summary>The digests of the texts that it holds, or of those that are missing.</summary>
+    public HashSet<string> Digests(bool areMissing)
+    {
+        var digests = new HashSet<string>();
+        var row = database
+            .Statement("SELECT sha256 FROM backup_texts WHERE typeof(text) = ?1")
+            .Bind(1, areMissing ? "null" : "blob");
+        while (row.Step())
+        {
+            digests.Add(row.Text(0));
+        }
+
+        return digests;
+    }
+
+    private IEnumerable<byte[]> Blobs(string query)
+    {
+        for (var row = database.Statement(query); row.Step(); )
+        {
+            yield return row.Blob(0);
+        }
+    }
+}

@@ -1,0 +1,71 @@
+using ClusterRas.Protocol;
+using ClusterRas.Storage.Sqlite;
+
+namespace ClusterRas.Storage;
+
+/// <summary>Reads the whole log of a stopped node or of a backup.</summary>
+public static class LedgerExport
+{
+    /// <summary>Verifies and reads a temporary copy, because SQLite creates files even beside a database that it only reads.</summary>
+    /// <param name="path">A data directory or a backup.</param>
+    /// <exception cref="LedgerException">It is in use, damaged or unreadable.</exception>
+    public static StoredState Read(string path, LedgerCodec codec)
+    {
+        DirectoryInfo? scratch = null;
+        try
+        {
+            scratch = Directory.CreateTempSubdirectory("clusterras-export-");
+            var copy = new LedgerFiles(scratch.FullName);
+            var source = SourceDirectory(path);
+            if (source is not null && !MarkFile.TryPeek(source.Mark, out _))
+            {
+                throw new LedgerException($"{path} is in use: stop rasd on every node first.");
+            }
+
+            var database = source?.Database ?? path;
+            if (new FileInfo(database).Length == 0)
+            {
+                throw new LedgerException($"{database} is empty or not a regular file.");
+            }
+
+            File.Copy(database, copy.Database);
+            CopyIfPresent(database + "-wal", copy.Database + "-wal");
+            CopyIfPresent(source?.Mark, copy.Mark);
+            if (LedgerVerifier.Run(source is null ? copy.Database : copy.Folder, codec).Damage is { } damage)
+            {
+                throw new LedgerException($"{path} is damaged: {damage}.");
+            }
+
+            using var connection = SqliteConnection.OpenForReading(copy.Database, LedgerWriter.BusyTimeout);
+            connection.Execute("PRAGMA trusted_schema=OFF");
+            return ((LedgerFinding.Sound)new LedgerExam(connection, codec).Run(null)).State;
+        }
+        catch (Exception error)
+            when (error is SqliteException or IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new LedgerException($"Cannot read \"{path}\": {error.Message}", error);
+        }
+        finally
+        {
+            scratch?.Delete(recursive: true);
+        }
+    }
+
+    /// <summary>Null for a backup. A node's database file stands for its directory.</summary>
+    private static LedgerFiles? SourceDirectory(string path)
+    {
+        var full = Path.GetFullPath(path);
+        var parent = new LedgerFiles(Path.GetDirectoryName(full) ?? full);
+        return Directory.Exists(path) ? new LedgerFiles(path)
+            : parent.Database == full && File.Exists(parent.Mark) ? parent
+            : null;
+    }
+
+    private static void CopyIfPresent(string? from, string to)
+    {
+        if (File.Exists(from))
+        {
+            File.Copy(from, to);
+        }
+    }
+}

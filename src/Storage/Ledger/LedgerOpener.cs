@@ -1,0 +1,246 @@
+using ClusterRas.Files;
+using ClusterRas.Protocol;
+using ClusterRas.Storage.Sqlite;
+
+namespace ClusterRas.Storage;
+
+/// <summary>Finds out what is in the folder, and makes of it a ledger that can be trusted.</summary>
+/// <remarks>Only what is proved wrong is set aside. A disk that is read-only or unreadable proves nothing: then
+/// nothing is opened and nothing is touched. On a full disk an existing ledger opens, and its writes wait.</remarks>
+internal sealed class LedgerOpener(LedgerOptions options, LedgerCodec codec)
+{
+    private readonly LedgerFiles files = new(options.Folder);
+    private readonly List<string> notes = [];
+    private bool isFull;
+
+    internal LedgerOpening Open()
+    {
+        MarkFile? marks = null;
+        SqliteConnection? connection = null;
+        try
+        {
+            SqliteLibrary.Require();
+            Directory.CreateDirectory(files.Folder);
+            marks = MarkFile.Open(files.Mark);
+
+            var finding = Examine(marks, ref connection);
+            if (finding is LedgerFinding.Untrusted untrusted)
+            {
+                var (boot, tag) = Salvage(marks, ref connection);
+                connection?.Dispose();
+                connection = null;
+                marks.Dispose();
+                isFull = false;
+                var setAside = files.SetAside(options.Clock.GetUtcNow());
+                marks = MarkFile.Open(files.Mark);
+                finding = Create(marks, HighWaterMark.Fresh(options.NewDisk(), boot, tag), ref connection);
+                return Finish(finding, marks, connection, LedgerCondition.TreatedAsWiped, untrusted.Reason, setAside);
+            }
+
+            var written = finding is LedgerFinding.Sound { Mark.Writes: > 0 };
+            var condition = written ? LedgerCondition.Sound : LedgerCondition.Fresh;
+            return Finish(finding, marks, connection, condition, "", setAside: null);
+        }
+        catch (Exception trouble) when (trouble is SqliteException or IOException or UnauthorizedAccessException)
+        {
+            connection?.Dispose();
+            marks?.Dispose();
+            throw new LedgerException(
+                $"The ledger in {files.Folder} cannot be opened; nothing in it was lost. {trouble.Message}",
+                trouble
+            );
+        }
+        catch
+        {
+            connection?.Dispose();
+            marks?.Dispose();
+            throw;
+        }
+    }
+
+    private LedgerFinding Examine(MarkFile marks, ref SqliteConnection? connection)
+    {
+        var database = files.HasDatabase;
+        if (!marks.Existed)
+        {
+            return database
+                ? new LedgerFinding.Untrusted("ledger.mark is missing")
+                : Create(marks, HighWaterMark.Fresh(options.NewDisk(), default, 0), ref connection);
+        }
+
+        if (marks.Latest is not { } mark)
+        {
+            return new LedgerFinding.Untrusted("ledger.mark is unreadable");
+        }
+
+        // Whoever removes the one file, or a move that was cut short, leaves the write-ahead log, which is no database by itself.
+        if (!database || !File.Exists(files.Database))
+        {
+            // The mark is made first; without a write yet this is a first start that was cut short.
+            return mark.Writes == 0
+                ? Create(marks, mark, ref connection)
+                : new LedgerFinding.Untrusted($"ledger.db is missing, but ledger.mark records {mark.Writes} writes");
+        }
+
+        try
+        {
+            connection = Connect();
+            if (mark.Writes == 0 && connection.Number("SELECT count(*) FROM sqlite_schema") == 0)
+            {
+                return Create(marks, mark, ref connection);
+            }
+
+            var migrator = new LedgerMigrator(connection, codec, options.Migrations);
+            var finding = migrator.Run(mark);
+            if (migrator.Note is { } note)
+            {
+                notes.Add(note);
+            }
+
+            return finding;
+        }
+        catch (SqliteException trouble)
+            when (trouble.Code is SqliteCode.Corrupt or SqliteCode.NotADatabase or SqliteCode.Error)
+        {
+            return new LedgerFinding.Untrusted(trouble.Message);
+        }
+    }
+
+    /// <summary>Without space for the <c>-shm</c> file, SQLite can still read in exclusive mode, which keeps that index in memory.</summary>
+    private SqliteConnection Connect()
+    {
+        var connection = SqliteConnection.Open(files.Database, create: false, LedgerWriter.BusyTimeout);
+        try
+        {
+            connection.Execute("SELECT count(*) FROM sqlite_schema");
+            return connection;
+        }
+        catch (SqliteException trouble)
+        {
+            connection.Dispose();
+            if (!WriteTrouble.IsFull(trouble) || options.RenewDiskId)
+            {
+                throw;
+            }
+        }
+
+        isFull = true;
+        connection = SqliteConnection.Open(files.Database, create: false, LedgerWriter.BusyTimeout);
+        connection.Execute("PRAGMA locking_mode=EXCLUSIVE");
+        return connection;
+    }
+
+    private LedgerFinding.Sound Create(MarkFile marks, HighWaterMark fresh, ref SqliteConnection? connection)
+    {
+        marks.Create(fresh);
+        connection ??= SqliteConnection.Open(files.Database, create: true, LedgerWriter.BusyTimeout);
+        connection.Execute("PRAGMA synchronous=FULL");
+        if (connection.Text("PRAGMA journal_mode=WAL") is var mode && mode != "wal")
+        {
+            throw new LedgerException(
+                $"The file system of {files.Folder} cannot hold a write-ahead log (SQLite stays in mode {mode}): "
+                    + "put the ledger on a local disk."
+            );
+        }
+
+        LedgerSchema.Create(connection, fresh, options.Clock.GetUtcNow(), options.Migrations);
+        DiskSync.FlushFolder(files.Folder);
+        return new LedgerFinding.Sound(StoredState.Empty(fresh.Disk), fresh);
+    }
+
+    private LedgerOpening Finish(
+        LedgerFinding finding,
+        MarkFile marks,
+        SqliteConnection? connection,
+        LedgerCondition condition,
+        string reason,
+        string? setAside
+    )
+    {
+        if (finding is not LedgerFinding.Sound sound || connection is null)
+        {
+            throw new LedgerException($"Cannot create a ledger in {files.Folder}.");
+        }
+
+        if (marks.Latest is { } mark && mark.Writes < sound.Mark.Writes)
+        {
+            notes.Add("recovered the last write before the stop, which ledger.mark did not record yet");
+        }
+
+        if (isFull || !TrySync(connection, marks, sound.Mark))
+        {
+            isFull = true;
+            connection.Dispose();
+        }
+
+        var writer = new LedgerWriter(files, options, codec, marks, isFull ? null : connection, sound.Mark);
+        if (options.RenewDiskId && condition == LedgerCondition.Sound)
+        {
+            var disk = DiskRenewal.Next(sound.Mark.Disk, options.NewDisk());
+            writer.Take(sound.Mark with { Disk = disk, Writes = sound.Mark.Writes + 1 });
+            notes.Add(
+                $"this data directory was restored or lost writes, so its disk id {sound.Mark.Disk} is replaced by {disk}; the data is kept and the node can become a voter again"
+            );
+            sound = new LedgerFinding.Sound(sound.State with { Disk = disk }, writer.At);
+        }
+
+        var ledger = new Ledger(options, writer, new LedgerReader(files), marks);
+        ledger.Recall(sound.State);
+        if (isFull)
+        {
+            ledger.Defer(writer.At);
+        }
+
+        return new LedgerOpening(ledger, sound.State, condition, reason, setAside, notes);
+    }
+
+    /// <summary>What was read may be in the page cache alone: the process before this one may have ended because of a failed
+    /// fsync, after which the kernel calls such pages clean. Copying all of it and writing the mark anew makes it true.</summary>
+    /// <returns>False: the disk is full, so this must be repeated before the first write.</returns>
+    private bool TrySync(SqliteConnection connection, MarkFile marks, HighWaterMark mark)
+    {
+        try
+        {
+            if (!connection.CheckpointAll())
+            {
+                notes.Add("skipped the startup checkpoint because another program is reading the database");
+            }
+
+            marks.Write(mark);
+            return true;
+        }
+        catch (Exception trouble) when (WriteTrouble.IsFull(trouble) && !options.RenewDiskId)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Boot and tag of a ledger that is not trusted otherwise: a tag that is used again would join two
+    /// lives.</summary>
+    private (BootId Boot, int Tag) Salvage(MarkFile marks, ref SqliteConnection? connection)
+    {
+        if (marks.Latest is { } mark)
+        {
+            return (mark.Boot, mark.Tag);
+        }
+
+        if (connection is null && !files.HasDatabase)
+        {
+            return default;
+        }
+
+        try
+        {
+            connection ??= SqliteConnection.Open(files.Database, create: false, LedgerWriter.BusyTimeout);
+            return
+                connection.Text("SELECT boot_id FROM meta") is { Length: 32 } boot
+                && connection.Number("SELECT tag FROM meta") is { } tag and >= 0 and <= Life.TagMax
+                ? (new BootId(LedgerSchema.ReadId(boot)), (int)tag)
+                : default;
+        }
+        catch (Exception trouble) when (trouble is SqliteException or FormatException)
+        {
+            return default;
+        }
+    }
+}

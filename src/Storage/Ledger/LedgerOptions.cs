@@ -1,0 +1,53 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using ClusterRas.Protocol;
+
+namespace ClusterRas.Storage;
+
+/// <summary>Where a node's ledger is and how much it holds. May differ between nodes.</summary>
+public sealed record LedgerOptions
+{
+    /// <summary>Folder of the ledger's own; made if absent. Must be on a local file system.</summary>
+    public required string Folder { get; init; }
+
+    /// <summary>Give the ledger a new disk id when it opens. Its log, term, vote and outbox are kept.</summary>
+    public bool RenewDiskId { get; init; }
+
+    /// <summary>The log is committed elsewhere, so no ack waits for this copy, and events are written in batches.</summary>
+    public bool IsCopy { get; init; }
+
+    /// <summary>A write that the disk refused is tried again this often. Default 500 ms.</summary>
+    public TimeSpan RetryEvery { get; init; } = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Committed entries are collected for this long before the incident tables are updated. Default 200 ms.</summary>
+    public TimeSpan ShowWithin { get; init; } = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>An entry counts twice, written and shown, and on etcd a node takes sixteen times its limit of unwritten entries.
+    /// Reaching this multiple therefore means that the protocol no longer limits itself.</summary>
+    internal const int QueuedPerUnpersisted = 64;
+
+    /// <summary>Waiting work, in entries plus writes, after which no more is taken, unless <see cref="Ledger.MakeRoomFor"/>
+    /// wants more. Default 65,536.</summary>
+    public int QueuedMax { get; init; } = 1024 * QueuedPerUnpersisted;
+
+    /// <summary>Most work of one transaction, in entries plus writes; more than one entry per fsync, and less than a
+    /// second of it. One that the disk has refused takes all that waits. Default 1,024.</summary>
+    public int GroupMax { get; init; } = 1024;
+
+    /// <summary>Incidents kept for operators; the node with most closed ones loses its oldest, and panics last. Default 100,000.</summary>
+    public int IncidentsMax { get; init; } = 100_000;
+
+    /// <summary>Pages of 4 KiB in the write-ahead log before they are copied into the database. Default
+    /// 1,000.</summary>
+    public int CheckpointPages { get; init; } = 1000;
+
+    /// <summary>Makes the id of a new disk: 128 bits that nobody else has. Default: the system's random numbers.</summary>
+    internal Func<DiskId> NewDisk { get; init; } =
+        static () => new DiskId(BinaryPrimitives.ReadUInt128BigEndian(RandomNumberGenerator.GetBytes(16)));
+
+    /// <summary>Schema migrations; tests append their own.</summary>
+    internal IReadOnlyList<string> Migrations { get; init; } = LedgerSchema.Migrations;
+
+    /// <summary>Wall clock for the names of set-aside folders and for <c>written_utc</c>; decides nothing.</summary>
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+}

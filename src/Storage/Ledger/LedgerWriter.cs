@@ -1,0 +1,311 @@
+using ClusterRas.Storage.Sqlite;
+
+namespace ClusterRas.Storage;
+
+/// <summary>Carries one group of work into the database and then the mark. Used by one thread at a time.</summary>
+/// <remarks>Throws what SQLite or the mark's file throw, and <see cref="LedgerException"/> for a broken rule. After any
+/// exception the same group may be given again, if <see cref="WriteTrouble"/> calls the exception passing; with more behind
+/// it, unless it was committed.</remarks>
+internal sealed class LedgerWriter : IDisposable
+{
+    /// <summary>How long an operator's shell may hold the database before that counts as a stall.</summary>
+    internal static readonly TimeSpan BusyTimeout = TimeSpan.FromMilliseconds(250);
+
+    private const string Replaced =
+        "ledger.db was replaced or deleted while rasd was running. Stop rasd before changing its data directory.";
+
+    private readonly LedgerFiles files;
+    private readonly LedgerOptions options;
+    private readonly LedgerCodec codec;
+    private readonly MarkFile marks;
+    private SqliteConnection? connection;
+    private LogTables? log;
+    private IncidentTables? incidents;
+    private OpenIncidents book = OpenIncidents.None;
+    private HighWaterMark at;
+    private HighWaterMark? deferred;
+    private bool unmarked;
+    private bool syncs;
+    private int pagesWritten;
+
+    /// <summary>Takes over a connection that was checked, and the mark that says the same. Without one it connects at the first write.</summary>
+    internal LedgerWriter(
+        LedgerFiles files,
+        LedgerOptions options,
+        LedgerCodec codec,
+        MarkFile marks,
+        SqliteConnection? connection,
+        HighWaterMark at
+    )
+    {
+        this.files = files;
+        this.options = options;
+        this.codec = codec;
+        this.marks = marks;
+        this.at = at;
+        if (connection is not null)
+        {
+            Use(connection);
+        }
+    }
+
+    /// <summary>What is durable now.</summary>
+    internal HighWaterMark At => at;
+
+    /// <summary>The disk was full at the opening, and the opening's writes are still to be done.</summary>
+    internal bool IsDeferred => deferred is not null;
+
+    /// <summary>Before anything else is written: checkpoints, writes the mark, and takes <paramref name="next"/> if it differs.</summary>
+    internal void Defer(HighWaterMark next) => deferred = next;
+
+    /// <summary>Does all of it in one transaction, fsynced if anything in it must be. To be followed by
+    /// <see cref="Mark"/>.</summary>
+    /// <returns>False: this group was committed at an earlier try, and only its mark was refused.</returns>
+    internal bool Commit(IReadOnlyList<LedgerWork> group)
+    {
+        WriteDeferred();
+        if (unmarked)
+        {
+            return false;
+        }
+
+        var durable = group.Any(work => work.IsDurable);
+        var (open, logTables, incidentTables) = Connected();
+
+        var (next, nextBook) = (at, book);
+        try
+        {
+            Sync(open, durable);
+            open.Execute("BEGIN IMMEDIATE");
+            foreach (var work in group)
+            {
+                switch (work)
+                {
+                    case LedgerWork.Write write:
+                        next = logTables.Apply(write.Change, next);
+                        break;
+                    case LedgerWork.Committed committed:
+                        nextBook = incidentTables.Show(committed.Entries, nextBook);
+                        break;
+                    case LedgerWork.Restored restored:
+                        nextBook = incidentTables.Catch(restored.Snapshot);
+                        break;
+                }
+            }
+
+            if (durable)
+            {
+                next = next with { Writes = at.Writes + 1 };
+                open.Statement("UPDATE meta SET writes = ?1").Bind(1, next.Writes).Run();
+            }
+
+            open.Execute("COMMIT");
+            // SQLite's write-ahead log takes commits for a deleted file, which the next start will not find.
+            if (durable && open.HasMoved())
+            {
+                throw new LedgerException(Replaced);
+            }
+        }
+        catch
+        {
+            // Closing rolls back, and no handle that saw an error is used again.
+            Drop();
+            throw;
+        }
+
+        (at, book) = (next, nextBook);
+        unmarked = durable;
+        return true;
+    }
+
+    /// <summary>Brings the mark up to the last durable commit. Nothing is committed before that has succeeded: the next
+    /// start takes a database that is one write ahead of its mark, and no more.</summary>
+    internal void Mark()
+    {
+        if (unmarked)
+        {
+            marks.Write(at);
+            unmarked = false;
+        }
+    }
+
+    /// <summary>Takes the tag of a new boot or a new disk id, fsynced; see <see cref="Ledger.NextTag"/>.</summary>
+    internal void Take(HighWaterMark next)
+    {
+        var (open, _, _) = Connected();
+        try
+        {
+            Sync(open, durable: true);
+            open.Execute("BEGIN IMMEDIATE");
+            open.Statement("UPDATE meta SET writes = ?1, boot_id = ?2, tag = ?3, disk_id = ?4")
+                .Bind(1, next.Writes)
+                .Bind(2, LedgerSchema.Spell(next.Boot.Value))
+                .Bind(3, next.Tag)
+                .Bind(4, LedgerSchema.Spell(next.Disk.Value))
+                .Run();
+            open.Execute("COMMIT");
+        }
+        catch
+        {
+            Drop();
+            throw;
+        }
+
+        at = next;
+        unmarked = true;
+        Mark();
+    }
+
+    /// <summary>Copies the write-ahead log into the database when it has grown long. SQLite's own automatic does the
+    /// same, but keeps a failed fsync to itself.</summary>
+    internal void CheckpointIfDue()
+    {
+        if (connection is not { } open)
+        {
+            return;
+        }
+
+        pagesWritten += open.TakePagesWritten();
+        if (pagesWritten >= options.CheckpointPages)
+        {
+            Checkpoint(open);
+        }
+    }
+
+    /// <summary>At an orderly end: leaves everything in the database and an empty write-ahead log.</summary>
+    internal void CheckpointAll()
+    {
+        try
+        {
+            _ = connection?.CheckpointAll();
+        }
+        catch (SqliteException)
+        {
+            // The write-ahead log still holds it all, and the next start reads that.
+        }
+    }
+
+    public void Dispose() => Drop();
+
+    private void WriteDeferred()
+    {
+        if (deferred is not { } next)
+        {
+            return;
+        }
+
+        try
+        {
+            _ = Connected().Open.CheckpointAll();
+        }
+        catch
+        {
+            Drop();
+            throw;
+        }
+
+        unmarked = true;
+        Mark();
+        if (at != next)
+        {
+            Take(next);
+        }
+
+        deferred = null;
+    }
+
+    private void Checkpoint(SqliteConnection open)
+    {
+        pagesWritten = 0;
+        try
+        {
+            open.Checkpoint();
+        }
+        catch (SqliteException trouble) when (WriteTrouble.IsPassing(trouble))
+        {
+            // Nothing is lost: the pages are in the write-ahead log. A disk that stays full stops the next commit.
+        }
+    }
+
+    private void Sync(SqliteConnection open, bool durable)
+    {
+        if (syncs != durable)
+        {
+            open.Execute(durable ? "PRAGMA synchronous=FULL" : "PRAGMA synchronous=NORMAL");
+            syncs = durable;
+        }
+    }
+
+    private (SqliteConnection Open, LogTables Log, IncidentTables Incidents) Connected()
+    {
+        if (connection is null || log is null || incidents is null)
+        {
+            Reconnect();
+        }
+
+        return connection is { } open && log is { } logTables && incidents is { } incidentTables
+            ? (open, logTables, incidentTables)
+            : throw new LedgerException("The ledger's connection is closed.");
+    }
+
+    private void Reconnect()
+    {
+        var open = SqliteConnection.Open(files.Database, create: false, BusyTimeout);
+        try
+        {
+            var read = open.Statement("SELECT disk_id, writes FROM meta");
+            _ = read.Step();
+            var (disk, writes) = (read.Text(0), read.Long(1));
+            read.Clear();
+            if (disk != LedgerSchema.Spell(at.Disk.Value))
+            {
+                throw new LedgerException(Replaced);
+            }
+
+            // One more than known: a commit is there that was answered with an error. The next start sorts that out.
+            if (writes != at.Writes)
+            {
+                throw new LedgerException(
+                    $"The ledger's database is at write {writes}, but {at.Writes} was expected. Restart rasd."
+                );
+            }
+
+            // What has filled the disk may be the write-ahead log, which begins anew only behind a checkpoint.
+            if (files.WalPages > options.CheckpointPages)
+            {
+                Checkpoint(open);
+            }
+
+            Use(open);
+        }
+        catch
+        {
+            open.Dispose();
+            throw;
+        }
+    }
+
+    private void Use(SqliteConnection open)
+    {
+        open.Execute("PRAGMA wal_autocheckpoint=0; PRAGMA synchronous=FULL; PRAGMA trusted_schema=OFF");
+
+        // Else it stays as long as an operator's open transaction has made it. Far above its usual length: a file that grows has slower fsyncs.
+        open.Execute(
+            FormattableString.Invariant(
+                $"PRAGMA journal_size_limit={4L * options.CheckpointPages * LedgerFiles.PageBytes}"
+            )
+        );
+        syncs = true;
+        connection = open;
+        log = new LogTables(open, codec);
+        incidents = new IncidentTables(open, options.IncidentsMax, options.Clock);
+    }
+
+    private void Drop()
+    {
+        connection?.Dispose();
+        connection = null;
+        log = null;
+        incidents = null;
+    }
+}
