@@ -88,13 +88,7 @@ internal sealed record Floors(Quantiles RoundTrip, Quantiles Chained, Quantiles 
 
     private static async Task<Quantiles> LedgerAsync(string folder, CancellationToken stop)
     {
-        var codec = new LedgerCodec(
-            EntryCodec.EncodePayload,
-            _ => Unread<EntryPayload>(),
-            _ => [],
-            _ => Unread<StoredReport>()
-        );
-        var opening = Ledger.Open(new LedgerOptions { Folder = Path.Combine(folder, "ledger") }, codec);
+        var opening = Ledger.Open(new LedgerOptions { Folder = Path.Combine(folder, "ledger") });
         using var ledger = opening.Ledger;
         var written = new SemaphoreSlim(0);
         ledger.Start(new LedgerSignals(_ => written.Release(), _ => { }, _ => { }));
@@ -127,6 +121,4 @@ internal sealed record Floors(Quantiles RoundTrip, Quantiles Chained, Quantiles 
         var report = new Report(words, now, now + TimeSpan.FromSeconds(35));
         return new Frame(1000, 999, ulong.MaxValue, new Message.Reporting(report));
     }
-
-    private static T Unread<T>() => throw new UnreachableException("a new ledger is not read");
 }

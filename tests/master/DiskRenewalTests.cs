@@ -17,7 +17,7 @@ public sealed class DiskRenewalTests
         var markPath = new LedgerFiles(folder.Options.Folder).Mark;
         var mark = File.ReadAllBytes(markPath);
 
-        var renewed = Ledger.Open(folder.Options with { RenewDiskId = true }, WireCodec.Instance);
+        var renewed = Ledger.Open(folder.Options with { RenewDiskId = true });
         renewed.Ledger.Dispose();
         if (crashesBeforeTheMark)
         {

@@ -232,7 +232,7 @@ public sealed class IncidentTablesTests : IDisposable
     public void Incidents_MoreThanAreKept_ForgetsTheOldestClosedOnes()
     {
         ledger.Dispose();
-        ledger = Ledger.Open(folder.Options with { IncidentsMax = 3 }, WireCodec.Instance).Ledger;
+        ledger = Ledger.Open(folder.Options with { IncidentsMax = 3 }).Ledger;
         ledger.Start(told.Signals);
         Commit(
             Opened(new NodeId(1), EventKind.Panic, 1),
@@ -251,7 +251,7 @@ public sealed class IncidentTablesTests : IDisposable
     public void Incidents_MoreThanAreKept_ForgetsPanicsLast()
     {
         ledger.Dispose();
-        ledger = Ledger.Open(folder.Options with { IncidentsMax = 2 }, WireCodec.Instance).Ledger;
+        ledger = Ledger.Open(folder.Options with { IncidentsMax = 2 }).Ledger;
         ledger.Start(told.Signals);
         Commit(
             Opened(new NodeId(1), EventKind.Panic, 1),
@@ -267,7 +267,7 @@ public sealed class IncidentTablesTests : IDisposable
     public void Incidents_OfOneNodesFlood_DoNotEvictAnothers()
     {
         ledger.Dispose();
-        ledger = Ledger.Open(folder.Options with { IncidentsMax = 3 }, WireCodec.Instance).Ledger;
+        ledger = Ledger.Open(folder.Options with { IncidentsMax = 3 }).Ledger;
         ledger.Start(told.Signals);
         Commit([
             Opened(new NodeId(1), EventKind.OutOfMemory, 1),

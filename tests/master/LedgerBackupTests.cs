@@ -49,7 +49,7 @@ public sealed class LedgerBackupTests : IDisposable
     public async Task Backup_AfterAFlush_HoldsTheBatchedWrites(bool isCopy)
     {
         var options = source.Options with { ShowWithin = TimeSpan.FromHours(1), IsCopy = isCopy };
-        using var ledger = Ledger.Open(options, WireCodec.Instance).Ledger;
+        using var ledger = Ledger.Open(options).Ledger;
         ledger.Start(new Told().Signals);
         var opened = new Entry(new(3), new(1), Opened(new(2), EventKind.Panic, 1));
         ledger.Enqueue(new(1), Append(opened));
@@ -94,8 +94,7 @@ public sealed class LedgerBackupTests : IDisposable
             LedgerBackup.SaveAsync(
                 Backup,
                 overwrite: true,
-                output => output.WriteAsync(intact.AsMemory(0, 8192), TestContext.Current.CancellationToken).AsTask(),
-                WireCodec.Instance
+                output => output.WriteAsync(intact.AsMemory(0, 8192), TestContext.Current.CancellationToken).AsTask()
             )
         );
 
@@ -117,24 +116,17 @@ public sealed class LedgerBackupTests : IDisposable
         saved.Contents.ShouldBe(new(HasHistory: true, TextCount: 1, MissingTextCount: 1));
 
         Should.Throw<LedgerException>(() =>
-            LedgerRestore.Run(
-                Backup,
-                target,
-                WireCodec.Instance,
-                _ => true,
-                (_, _) => throw new IOException("disk full")
-            )
+            LedgerRestore.Run(Backup, target, _ => true, (_, _) => throw new IOException("disk full"))
         );
         List<byte[]> restored = [];
         LedgerRestore.Run(
             Backup,
             target,
-            WireCodec.Instance,
             _ => true,
             (extras, _) => restored = [.. extras.History(), .. extras.Texts()]
         );
         restored.Select(bytes => bytes.Length).ShouldBe([1, text.Length]);
-        LedgerVerifier.Run(target.Folder, WireCodec.Instance).ShouldBe(saved with { Contents = null });
+        LedgerVerifier.Run(target.Folder).ShouldBe(saved with { Contents = null });
 
         var bytes = File.ReadAllBytes(Backup);
         bytes[^100] ^= 1;
@@ -149,7 +141,7 @@ public sealed class LedgerBackupTests : IDisposable
 
         await Should.ThrowAsync<LedgerException>(() => SaveAsync(_ => throw new IOException("disk full")));
 
-        LedgerVerifier.Run(Backup, WireCodec.Instance).ShouldBe(previous);
+        LedgerVerifier.Run(Backup).ShouldBe(previous);
         Directory.GetFiles(directory).ShouldBe([Backup]);
     }
 
@@ -165,18 +157,11 @@ public sealed class LedgerBackupTests : IDisposable
         Damage(source.Options.Folder).ShouldNotBeNull().ShouldContain("the database ends at write");
     }
 
-    private static string? Damage(string path) => LedgerVerifier.Run(path, WireCodec.Instance).Damage;
+    private static string? Damage(string path) => LedgerVerifier.Run(path).Damage;
 
     private async Task<LedgerVerification> SaveAsync(Func<BackupExtras, Task>? addExtras = null)
     {
         using var backup = LedgerBackup.Create(source.Options.Folder);
-        return await LedgerBackup.SaveAsync(
-            Backup,
-            overwrite: true,
-            backup.CopyToAsync,
-            addExtras,
-            (_, _) => { },
-            WireCodec.Instance
-        );
+        return await LedgerBackup.SaveAsync(Backup, overwrite: true, backup.CopyToAsync, addExtras, (_, _) => { });
     }
 }

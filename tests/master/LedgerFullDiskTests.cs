@@ -138,9 +138,7 @@ public sealed class LedgerFullDiskTests : IDisposable
     public void Ledger_EntryIsTakenBackWhileItStalls_NeverHasItOnDisk(int groupMax)
     {
         var told = new Told();
-        var ledger = Ledger
-            .Open(folder.Options with { GroupMax = groupMax, RetryEvery = TimeSpan.Zero }, WireCodec.Instance)
-            .Ledger;
+        var ledger = Ledger.Open(folder.Options with { GroupMax = groupMax, RetryEvery = TimeSpan.Zero }).Ledger;
         using (var shell = Storage.Sqlite.SqliteConnection.Open(folder.Database, create: false, TimeSpan.Zero))
         {
             shell.Execute("BEGIN IMMEDIATE");

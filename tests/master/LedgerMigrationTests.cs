@@ -114,7 +114,7 @@ public sealed class LedgerMigrationTests : IDisposable
 
     private static LedgerOpening Open(TestFolder at, params string[] added)
     {
-        var opening = Ledger.Open(With(at, added), WireCodec.Instance);
+        var opening = Ledger.Open(With(at, added));
         opening.Ledger.Dispose();
         return opening;
     }
@@ -125,6 +125,5 @@ public sealed class LedgerMigrationTests : IDisposable
         return connection.Text(sql);
     }
 
-    private StoredState Restore(params string[] added) =>
-        LedgerRestore.Run(folder.Database, With(other, added), WireCodec.Instance);
+    private StoredState Restore(params string[] added) => LedgerRestore.Run(folder.Database, With(other, added));
 }

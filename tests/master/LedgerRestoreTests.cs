@@ -20,7 +20,7 @@ public sealed class LedgerRestoreTests : IDisposable
     [Fact]
     public void Restore_OfACopy_HasTheLogAndAnotherDiskAndNoVote()
     {
-        var said = LedgerRestore.Run(folder.Database, other.Options, WireCodec.Instance);
+        var said = LedgerRestore.Run(folder.Database, other.Options);
 
         var opened = other.Look();
         opened.Condition.ShouldBe(LedgerCondition.Sound, opened.Reason);
@@ -41,7 +41,7 @@ public sealed class LedgerRestoreTests : IDisposable
         ledger.Enqueue(new(1), Append(Text(3, 1, "c")));
         told.WaitForPersisted(1);
 
-        LedgerRestore.Run(folder.Database, other.Options, WireCodec.Instance);
+        LedgerRestore.Run(folder.Database, other.Options);
 
         other.Look().State.Entries.Count.ShouldBe(3);
     }
@@ -53,7 +53,7 @@ public sealed class LedgerRestoreTests : IDisposable
         var before = other.Look().State;
 
         Should
-            .Throw<LedgerException>(() => LedgerRestore.Run(folder.Database, other.Options, WireCodec.Instance))
+            .Throw<LedgerException>(() => LedgerRestore.Run(folder.Database, other.Options))
             .Message.ShouldContain("There is a ledger in");
         other.Look().State.ShouldBe(before);
     }
@@ -65,10 +65,10 @@ public sealed class LedgerRestoreTests : IDisposable
         File.WriteAllText(path, new string('x', 9000));
 
         Should
-            .Throw<LedgerException>(() => LedgerRestore.Run(path, other.Options, WireCodec.Instance))
+            .Throw<LedgerException>(() => LedgerRestore.Run(path, other.Options))
             .Message.ShouldContain("not a database");
         Should
-            .Throw<LedgerException>(() => LedgerRestore.Run(path + ".gone", other.Options, WireCodec.Instance))
+            .Throw<LedgerException>(() => LedgerRestore.Run(path + ".gone", other.Options))
             .Message.ShouldContain("notes.txt.gone");
         other.Look().Condition.ShouldBe(LedgerCondition.Fresh);
     }

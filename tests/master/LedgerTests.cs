@@ -216,7 +216,7 @@ public sealed class LedgerTests : IDisposable
     [Fact]
     public void Enqueue_QueueIsFull_IsRefused()
     {
-        using var ledger = Ledger.Open(folder.Options with { QueuedMax = 10 }, WireCodec.Instance).Ledger;
+        using var ledger = Ledger.Open(folder.Options with { QueuedMax = 10 }).Ledger;
 
         var taken = Enumerable.Range(1, 6).Select(i => ledger.Enqueue(new(i), Append(Text(i, 1, "x")))).ToArray();
 
@@ -227,7 +227,7 @@ public sealed class LedgerTests : IDisposable
     [Fact]
     public void Enqueue_BehindWhatWasRefused_IsRefusedThoughItWouldFit()
     {
-        using var ledger = Ledger.Open(folder.Options with { QueuedMax = 3 }, WireCodec.Instance).Ledger;
+        using var ledger = Ledger.Open(folder.Options with { QueuedMax = 3 }).Ledger;
         ledger.Enqueue(new(1), Append(Text(1, 1, "x"))).ShouldBeTrue();
         ledger.Enqueue(new(2), Append(Text(2, 1, "x"))).ShouldBeFalse();
 
@@ -370,7 +370,7 @@ public sealed class LedgerTests : IDisposable
     [InlineData(150)]
     public void Enqueue_PastTheCheckpoint_KeepsTheWriteAheadLogShort(int operatorReadsUntil)
     {
-        using var ledger = Ledger.Open(folder.Options with { CheckpointPages = 20 }, WireCodec.Instance).Ledger;
+        using var ledger = Ledger.Open(folder.Options with { CheckpointPages = 20 }).Ledger;
         var told = new Told();
         ledger.Start(told.Signals);
         using var shell = SqliteConnection.OpenForReading(folder.Database, TimeSpan.FromSeconds(5));

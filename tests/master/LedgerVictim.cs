@@ -30,10 +30,7 @@ internal static class LedgerVictim
         LedgerOpening opening;
         try
         {
-            opening = Ledger.Open(
-                new LedgerOptions { Folder = folder, RetryEvery = TimeSpan.FromMilliseconds(20) },
-                WireCodec.Instance
-            );
+            opening = Ledger.Open(new LedgerOptions { Folder = folder, RetryEvery = TimeSpan.FromMilliseconds(20) });
         }
         catch (LedgerException refusal)
         {

@@ -29,14 +29,14 @@ public sealed class SnapshotRowsTests
             ];
             var changes = connection.Number("SELECT total_changes()");
 
-            var hash = SnapshotRows.Replace(connection, WireCodec.Instance, [.. entries]);
+            var hash = SnapshotRows.Replace(connection, [.. entries]);
 
             List<Entry> stored = [];
             var storedHash = ChainHash.Start;
             var rows = connection.Statement("SELECT log_index, term, payload FROM snapshot_entries ORDER BY 1");
             while (rows.Step())
             {
-                stored.Add(WireCodec.Instance.Read(new(rows.Long(0)), new(rows.Long(1)), rows.Blob(2)));
+                stored.Add(LedgerCodec.Read(new(rows.Long(0)), new(rows.Long(1)), rows.Blob(2)));
                 storedHash = storedHash.Then(stored[^1].Index, stored[^1].Term, rows.Blob(2));
             }
 

@@ -56,7 +56,7 @@ public sealed class SteppedLedgerTests : IDisposable
     [Fact]
     public void Open_OfAnEmptyFolder_HasTheDiskIdThatItIsGiven()
     {
-        var opening = Ledger.Open(folder.Options with { NewDisk = () => new DiskId(0x5EED) }, WireCodec.Instance);
+        var opening = Ledger.Open(folder.Options with { NewDisk = () => new DiskId(0x5EED) });
         opening.Ledger.Dispose();
 
         opening.State.Disk.ShouldBe(new DiskId(0x5EED));

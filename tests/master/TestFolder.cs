@@ -13,7 +13,7 @@ internal sealed class TestFolder : IDisposable
 
     public LedgerOptions Options => new() { Folder = Path, RetryEvery = TimeSpan.FromMilliseconds(10) };
 
-    public LedgerOpening Open() => Ledger.Open(Options, WireCodec.Instance);
+    public LedgerOpening Open() => Ledger.Open(Options);
 
     /// <summary>Opens, does one write after the other, each in a transaction of its own, and closes.</summary>
     public LedgerOpening Keep(params ReadOnlySpan<Protocol.DiskWrite> writes)

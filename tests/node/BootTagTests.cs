@@ -77,7 +77,7 @@ public sealed class BootTagTests : IDisposable, ILogger
     private int Take(string path)
     {
         var options = new LedgerOptions { Folder = Path.Combine(folder, "data") };
-        using var ledger = Ledger.Open(options, LedgerWire.Codec).Ledger;
+        using var ledger = Ledger.Open(options).Ledger;
         return BootTag.Take(new BootId(0xB1), path, ledger, this).Tag;
     }
 }

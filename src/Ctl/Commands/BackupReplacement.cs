@@ -9,9 +9,9 @@ internal static class BackupReplacement
 {
     /// <param name="draft">The new backup.</param>
     /// <exception cref="RefusedException">The file at <paramref name="path"/> is a backup that holds more.</exception>
-    public static void Check(string path, string draft, LedgerVerification next, LedgerCodec codec)
+    public static void Check(string path, string draft, LedgerVerification next)
     {
-        if (File.Exists(path) && Loss(path, draft, next, codec) is { } loss)
+        if (File.Exists(path) && Loss(path, draft, next) is { } loss)
         {
             throw RefusedException.No(
                 Printable.Of($"{path} was not replaced: {loss}.")
@@ -31,12 +31,12 @@ internal static class BackupReplacement
             ? "it has the history and attachment texts, and the new backup has only the ledger"
         : null;
 
-    private static string? Loss(string path, string draft, LedgerVerification next, LedgerCodec codec)
+    private static string? Loss(string path, string draft, LedgerVerification next)
     {
         LedgerVerification old;
         try
         {
-            old = LedgerVerifier.Run(path, codec);
+            old = LedgerVerifier.Run(path);
         }
         catch (LedgerException error)
         {

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using ClusterRas.Codec;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Text;
 using ClusterRas.Storage;
@@ -32,23 +31,12 @@ internal static class LedgerCommands
             "Restore with rasd --restore FILE. Exit codes: 0 intact, 1 damaged or no answer, 2 unusable path."
         );
 
-    private static LedgerCodec Codec =>
-        new(
-            EntryCodec.EncodePayload,
-            bytes => EntryCodec.DecodeDated(bytes).Payload,
-            StoredReportCodec.Encode,
-            bytes =>
-                StoredReportCodec.TryDecode(bytes, out var report, out var reason)
-                    ? report
-                    : throw new InvalidDataException(reason)
-        );
-
     public static Command Create(AskingOptions asking, Surroundings surroundings) =>
         new("ledger", "Back up, verify and migrate a node's ledger.")
         {
             Backup(asking, surroundings),
             Verify(asking, surroundings),
-            LedgerMigrateCommand.Create(asking, surroundings, Codec),
+            LedgerMigrateCommand.Create(asking, surroundings),
         };
 
     private static Command Backup(AskingOptions asking, Surroundings surroundings)
@@ -113,8 +101,7 @@ internal static class LedgerCommands
                             overwrite,
                             download.LedgerAsync,
                             isWhole ? download.ExtrasAsync : null,
-                            (draft, next) => BackupReplacement.Check(path, draft, next, Codec),
-                            Codec
+                            (draft, next) => BackupReplacement.Check(path, draft, next)
                         )
                         .ConfigureAwait(false);
                     if (saved.Contents is { MissingTextCount: > 0 and var missing })
@@ -201,7 +188,7 @@ internal static class LedgerCommands
         {
             return string.IsNullOrEmpty(path)
                 ? throw RefusedException.Usage("PATH is empty: name a backup or a data directory.")
-                : LedgerVerifier.Run(path, Codec);
+                : LedgerVerifier.Run(path);
         }
         catch (LedgerException error)
         {

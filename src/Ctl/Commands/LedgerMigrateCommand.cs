@@ -11,7 +11,7 @@ namespace ClusterRas.Ctl.Commands;
 /// <summary><c>rasctl ledger migrate</c>.</summary>
 internal static class LedgerMigrateCommand
 {
-    public static Command Create(AskingOptions asking, Surroundings surroundings, LedgerCodec codec)
+    public static Command Create(AskingOptions asking, Surroundings surroundings)
     {
         var paths = new Argument<string[]>("PATH")
         {
@@ -33,7 +33,7 @@ internal static class LedgerMigrateCommand
                     : throw RefusedException.Usage(
                         "the topology names the cluster's keys in etcd: pass --topology FILE."
                     );
-                var source = Newest([.. parsed.GetRequiredValue(paths).Select(path => Read(path, codec))]);
+                var source = Newest([.. parsed.GetRequiredValue(paths).Select(path => Read(path))]);
                 var log = new EtcdLog(
                     etcd,
                     cluster,
@@ -85,11 +85,11 @@ internal static class LedgerMigrateCommand
             )
             : sources.MaxBy(source => (source.Log.LastTerm.Value, source.Log.LastIndex.Value))!;
 
-    private static Source Read(string path, LedgerCodec codec)
+    private static Source Read(string path)
     {
         try
         {
-            var stored = LedgerExport.Read(path, codec with { ReadDated = EntryCodec.DecodeDated });
+            var stored = LedgerExport.Read(path);
 
             // Entries beyond the stored commit index are included: they may have been acked.
             var whole = stored.Entries is [.., var last]

@@ -93,7 +93,12 @@ internal sealed class AgentJoins(
         return new(boot);
     }
 
-    private EntryPayload.AgentJoinRequested Read(V1.AgentJoinRequest wire, BootId boot, Caller caller, IPAddress source)
+    private static EntryPayload.AgentJoinRequested Read(
+        V1.AgentJoinRequest wire,
+        BootId boot,
+        Caller caller,
+        IPAddress source
+    )
     {
         EquatableArray<HostPort> addresses = [.. wire.Addresses.Take(Limits.DieCountMax + 1).Select(ReadAddress)];
         if (

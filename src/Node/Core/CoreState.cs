@@ -34,8 +34,7 @@ internal sealed record CoreState(
                 IsCopy = options.Etcd is not null,
                 Folder = options.DataFolder,
                 RenewDiskId = renewDiskId,
-            },
-            LedgerWire.Codec
+            }
         );
         log.LedgerOpened(opening);
         if (options is { VotePreference: VotePreference.Fallback, VolatileStorage: { } memory, Etcd: null })

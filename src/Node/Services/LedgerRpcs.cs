@@ -102,7 +102,7 @@ internal sealed class LedgerRpcs(string directory, CoreService core)
 
     private V1.VerifyLedgerReply Verify()
     {
-        var result = LedgerVerifier.Run(directory, LedgerWire.Codec);
+        var result = LedgerVerifier.Run(directory);
         return result.Damage is { } damage
             ? throw new RpcException(new Status(StatusCode.DataLoss, damage))
             : new V1.VerifyLedgerReply

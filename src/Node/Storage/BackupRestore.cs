@@ -22,7 +22,6 @@ internal static class BackupRestore
         var restored = LedgerRestore.Run(
             backup,
             new LedgerOptions { Folder = folder },
-            LedgerWire.Codec,
             state => (warning = OtherNodeWarning(state, options)) is null,
             (extras, state) =>
             {

@@ -44,8 +44,7 @@ public sealed class Ledger : IDisposable
     /// deleted.</summary>
     /// <exception cref="LedgerException">No SQLite on this system, another <c>rasd</c> has the ledger, the disk is
     /// read-only, unreadable or too full for a new ledger, or the ledger is of another version. Nothing was lost.</exception>
-    public static LedgerOpening Open(LedgerOptions options, LedgerCodec codec) =>
-        new LedgerOpener(options, codec).Open();
+    public static LedgerOpening Open(LedgerOptions options) => new LedgerOpener(options).Open();
 
     /// <summary>The tag of this boot's life: the stored one for the boot that is stored, else the next, 1 to 999 and 1
     /// again. It is fsynced before it is returned, or on a full disk before any other write. To be called before <see cref="Start"/>.</summary>

@@ -47,12 +47,8 @@ public static class LedgerBackup
     /// <summary>Saves a backup with mode 0600. It appears at <paramref name="path"/> only when complete, synced and verified.</summary>
     /// <param name="write">Writes what <see cref="Create"/> returned.</param>
     /// <exception cref="LedgerException">It is damaged or cannot be written.</exception>
-    public static Task<LedgerVerification> SaveAsync(
-        string path,
-        bool overwrite,
-        Func<Stream, Task> write,
-        LedgerCodec codec
-    ) => SaveAsync(path, overwrite, write, addExtras: null, static (_, _) => { }, codec);
+    public static Task<LedgerVerification> SaveAsync(string path, bool overwrite, Func<Stream, Task> write) =>
+        SaveAsync(path, overwrite, write, addExtras: null, static (_, _) => { });
 
     /// <param name="addExtras">Adds the history and the texts; null: only the ledger is saved.</param>
     /// <param name="approve">Gets the finished file before it is put in place, and throws to discard it.</param>
@@ -61,8 +57,7 @@ public static class LedgerBackup
         bool overwrite,
         Func<Stream, Task> write,
         Func<BackupExtras, Task>? addExtras,
-        Action<string, LedgerVerification> approve,
-        LedgerCodec codec
+        Action<string, LedgerVerification> approve
     )
     {
         var directory = Path.GetDirectoryName(Path.GetFullPath(path)) ?? "/";
@@ -85,11 +80,11 @@ public static class LedgerBackup
                 await write(file).ConfigureAwait(false);
             }
 
-            var result = Verify(draft, codec);
+            var result = Verify(draft);
             if (addExtras is not null)
             {
                 await BackupExtras.AddAsync(draft, addExtras).ConfigureAwait(false);
-                result = Verify(draft, codec);
+                result = Verify(draft);
             }
 
             approve(draft, result);
@@ -118,9 +113,9 @@ public static class LedgerBackup
         }
     }
 
-    private static LedgerVerification Verify(string draft, LedgerCodec codec)
+    private static LedgerVerification Verify(string draft)
     {
-        var result = LedgerVerifier.Run(draft, codec);
+        var result = LedgerVerifier.Run(draft);
         return result.Damage is { } damage
             ? throw new LedgerException($"The received backup is damaged and was discarded: {damage}.")
             : result;

@@ -1,34 +1,25 @@
+using ClusterRas.Codec;
 using ClusterRas.Protocol;
 
 namespace ClusterRas.Storage;
 
-/// <summary>How what the ledger keeps becomes bytes. The wire's own codec, handed in: this room knows no
-/// wire.</summary>
-/// <remarks>Called on the ledger's thread, and by <see cref="Ledger.Open"/> on the caller's. Reading may throw for
-/// bytes that it cannot make sense of; the ledger is then refused as being of another version.</remarks>
-/// <param name="WritePayload">The same bytes for the same payload on every node.</param>
-/// <param name="ReadPayload">Unknown kinds come back as <see cref="EntryPayload.Unknown"/>.</param>
-/// <param name="WriteReport">With its instants and device, as they are: they mean something in this boot only.</param>
-/// <param name="ReadReport">The reverse.</param>
-public sealed record LedgerCodec(
-    Func<EntryPayload, byte[]> WritePayload,
-    Func<byte[], EntryPayload> ReadPayload,
-    Func<StoredReport, byte[]> WriteReport,
-    Func<byte[], StoredReport> ReadReport
-)
+/// <summary>The ledger's rows hold the same bytes that peers exchange.</summary>
+internal static class LedgerCodec
 {
-    /// <summary>Writes a payload with its entry's time; null: times are not stored.</summary>
-    public Func<EntryPayload, long?, byte[]>? WriteDated { get; init; }
+    public static byte[] Write(Entry entry) => EntryCodec.EncodeDated(entry.Payload, entry.UnixMs);
 
-    /// <summary>The reverse; null: times are not read.</summary>
-    public Func<byte[], (EntryPayload Payload, long? UnixMs)>? ReadDated { get; init; }
-
-    internal byte[] Write(Entry entry) =>
-        WriteDated?.Invoke(entry.Payload, entry.UnixMs) ?? WritePayload(entry.Payload);
-
-    internal Entry Read(LogIndex index, Term term, byte[] bytes)
+    /// <exception cref="InvalidDataException">This version cannot read it.</exception>
+    public static Entry Read(LogIndex index, Term term, byte[] bytes)
     {
-        var (payload, unixMs) = ReadDated?.Invoke(bytes) ?? (ReadPayload(bytes), null);
+        var (payload, unixMs) = EntryCodec.DecodeDated(bytes);
         return new Entry(index, term, payload) { UnixMs = unixMs };
     }
+
+    public static byte[] WriteReport(StoredReport report) => StoredReportCodec.Encode(report);
+
+    /// <exception cref="InvalidDataException">This version cannot read it.</exception>
+    public static StoredReport ReadReport(byte[] bytes) =>
+        StoredReportCodec.TryDecode(bytes, out var report, out var reason)
+            ? report
+            : throw new InvalidDataException(reason);
 }

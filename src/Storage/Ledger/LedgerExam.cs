@@ -18,7 +18,7 @@ internal abstract record LedgerFinding
 }
 
 /// <summary>Reads a whole database and checks it: SQLite's own check, the chains, and the mark beside it.</summary>
-internal sealed class LedgerExam(SqliteConnection connection, LedgerCodec codec)
+internal sealed class LedgerExam(SqliteConnection connection)
 {
     private readonly record struct Meta(DiskId Disk, long Writes, long Shown, BootId Boot, int Tag);
 
@@ -190,23 +190,22 @@ internal sealed class LedgerExam(SqliteConnection connection, LedgerCodec codec)
         while (row.Step())
         {
             var (body, report) = (row.Blob(0), row.Text(1));
-            reports.Add(Decode(() => codec.ReadReport(body), $"Report {report} of the outbox"));
+            reports.Add(Decode(() => LedgerCodec.ReadReport(body), $"Report {report} of the outbox"));
         }
 
         return reports;
     }
 
-    private Entry Decode(LogIndex index, Term term, byte[] payload) =>
-        Decode(() => codec.Read(index, term, payload), $"Entry {index}");
+    private static Entry Decode(LogIndex index, Term term, byte[] payload) =>
+        Decode(() => LedgerCodec.Read(index, term, payload), $"Entry {index}");
 
-    /// <summary>The codec is the caller's, so any exception may come out of it.</summary>
     private static T Decode<T>(Func<T> decode, string what)
     {
         try
         {
             return decode();
         }
-        catch (Exception trouble)
+        catch (InvalidDataException trouble)
         {
             throw new LedgerException($"{what} cannot be read by this version: {trouble.Message}", trouble);
         }

@@ -9,7 +9,7 @@ public static class LedgerExport
     /// <summary>Verifies and reads a temporary copy, because SQLite creates files even beside a database that it only reads.</summary>
     /// <param name="path">A data directory or a backup.</param>
     /// <exception cref="LedgerException">It is in use, damaged or unreadable.</exception>
-    public static StoredState Read(string path, LedgerCodec codec)
+    public static StoredState Read(string path)
     {
         DirectoryInfo? scratch = null;
         try
@@ -31,14 +31,14 @@ public static class LedgerExport
             File.Copy(database, copy.Database);
             CopyIfPresent(database + "-wal", copy.Database + "-wal");
             CopyIfPresent(source?.Mark, copy.Mark);
-            if (LedgerVerifier.Run(source is null ? copy.Database : copy.Folder, codec).Damage is { } damage)
+            if (LedgerVerifier.Run(source is null ? copy.Database : copy.Folder).Damage is { } damage)
             {
                 throw new LedgerException($"{path} is damaged: {damage}.");
             }
 
             using var connection = SqliteConnection.OpenForReading(copy.Database, LedgerWriter.BusyTimeout);
             connection.Execute("PRAGMA trusted_schema=OFF");
-            return ((LedgerFinding.Sound)new LedgerExam(connection, codec).Run(null)).State;
+            return ((LedgerFinding.Sound)new LedgerExam(connection).Run(null)).State;
         }
         catch (Exception error)
             when (error is SqliteException or IOException or UnauthorizedAccessException or ArgumentException)

@@ -4,7 +4,7 @@ namespace ClusterRas.Storage;
 
 /// <summary>Checks a database, first migrating it to the current schema if it is older.</summary>
 /// <param name="migrations">See <see cref="LedgerSchema.Migrations"/>.</param>
-internal sealed class LedgerMigrator(SqliteConnection connection, LedgerCodec codec, IReadOnlyList<string> migrations)
+internal sealed class LedgerMigrator(SqliteConnection connection, IReadOnlyList<string> migrations)
 {
     private readonly int current = LedgerSchema.BaseVersion + migrations.Count;
 
@@ -39,9 +39,7 @@ internal sealed class LedgerMigrator(SqliteConnection connection, LedgerCodec co
             );
         }
 
-        return version == current || readOnly
-            ? new LedgerExam(connection, codec).Run(mark)
-            : Migrate((int)version, mark);
+        return version == current || readOnly ? new LedgerExam(connection).Run(mark) : Migrate((int)version, mark);
     }
 
     // Failure stops the start. Treating it as corruption would let one faulty migration empty every node's ledger.
@@ -52,7 +50,7 @@ internal sealed class LedgerMigrator(SqliteConnection connection, LedgerCodec co
         {
             connection.Execute("PRAGMA wal_autocheckpoint=0; PRAGMA synchronous=FULL; BEGIN IMMEDIATE");
             LedgerSchema.Upgrade(connection, from, migrations);
-            finding = new LedgerExam(connection, codec).Run(mark);
+            finding = new LedgerExam(connection).Run(mark);
         }
         catch (SqliteException error)
         {

@@ -7,7 +7,7 @@ namespace ClusterRas.Storage;
 /// <summary>Finds out what is in the folder, and makes of it a ledger that can be trusted.</summary>
 /// <remarks>Only what is proved wrong is set aside. A disk that is read-only or unreadable proves nothing: then
 /// nothing is opened and nothing is touched. On a full disk an existing ledger opens, and its writes wait.</remarks>
-internal sealed class LedgerOpener(LedgerOptions options, LedgerCodec codec)
+internal sealed class LedgerOpener(LedgerOptions options)
 {
     private readonly LedgerFiles files = new(options.Folder);
     private readonly List<string> notes = [];
@@ -90,7 +90,7 @@ internal sealed class LedgerOpener(LedgerOptions options, LedgerCodec codec)
                 return Create(marks, mark, ref connection);
             }
 
-            var migrator = new LedgerMigrator(connection, codec, options.Migrations);
+            var migrator = new LedgerMigrator(connection, options.Migrations);
             var finding = migrator.Run(mark);
             if (migrator.Note is { } note)
             {
@@ -173,7 +173,7 @@ internal sealed class LedgerOpener(LedgerOptions options, LedgerCodec codec)
             connection.Dispose();
         }
 
-        var writer = new LedgerWriter(files, options, codec, marks, isFull ? null : connection, sound.Mark);
+        var writer = new LedgerWriter(files, options, marks, isFull ? null : connection, sound.Mark);
         if (options.RenewDiskId && condition == LedgerCondition.Sound)
         {
             var disk = DiskRenewal.Next(sound.Mark.Disk, options.NewDisk());

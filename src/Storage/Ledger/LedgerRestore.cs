@@ -13,15 +13,14 @@ public static class LedgerRestore
     /// <param name="copy">A database that SQLite wrote as a whole: of a stopped node, or by <c>VACUUM INTO</c>.</param>
     /// <returns>What it holds.</returns>
     /// <exception cref="LedgerException">There is a ledger already, or the copy fails a check; nothing was made.</exception>
-    public static StoredState Run(string copy, LedgerOptions options, LedgerCodec codec) =>
-        Run(copy, options, codec, static _ => true, static (_, _) => { });
+    public static StoredState Run(string copy, LedgerOptions options) =>
+        Run(copy, options, static _ => true, static (_, _) => { });
 
     /// <param name="keepsReports">Gets the copy as it is; false: its pending reports are dropped.</param>
     /// <param name="restoreExtras">Called if the copy has any, after it has passed the checks and before the ledger appears.</param>
     public static StoredState Run(
         string copy,
         LedgerOptions options,
-        LedgerCodec codec,
         Func<StoredState, bool> keepsReports,
         Action<BackupExtras, StoredState> restoreExtras
     )
@@ -49,7 +48,7 @@ public static class LedgerRestore
                 using var source = SqliteConnection.OpenForReading(copy, LedgerWriter.BusyTimeout);
                 source.Statement("VACUUM INTO ?1").Bind(1, half).Run();
                 BackupExtras.RemoveFrom(half);
-                var found = Adopt(half, options, codec, keepsReports);
+                var found = Adopt(half, options, keepsReports);
                 if (BackupExtras.Of(source) is { } extras)
                 {
                     restoreExtras(extras, found.State);
@@ -83,15 +82,10 @@ public static class LedgerRestore
     private static LedgerException Damaged(string reason) =>
         new($"The backup is damaged: {reason}. Use another backup.");
 
-    private static LedgerFinding.Sound Adopt(
-        string path,
-        LedgerOptions options,
-        LedgerCodec codec,
-        Func<StoredState, bool> keepsReports
-    )
+    private static LedgerFinding.Sound Adopt(string path, LedgerOptions options, Func<StoredState, bool> keepsReports)
     {
         using var database = SqliteConnection.Open(path, create: false, LedgerWriter.BusyTimeout);
-        var finding = new LedgerMigrator(database, codec, options.Migrations).Run(mark: null);
+        var finding = new LedgerMigrator(database, options.Migrations).Run(mark: null);
         if (finding is not LedgerFinding.Sound original)
         {
             throw Damaged(((LedgerFinding.Untrusted)finding).Reason);
@@ -105,7 +99,7 @@ public static class LedgerRestore
 
         database.Statement("UPDATE meta SET disk_id = ?1").Bind(1, LedgerSchema.Spell(options.NewDisk().Value)).Run();
         database.Execute("UPDATE hard_state SET vote_node = NULL, vote_disk = NULL; COMMIT");
-        return database.CheckpointAll() && new LedgerExam(database, codec).Run(mark: null) is LedgerFinding.Sound sound
+        return database.CheckpointAll() && new LedgerExam(database).Run(mark: null) is LedgerFinding.Sound sound
             ? sound
             : throw new LedgerException("The restored ledger failed verification; check the disk.");
     }

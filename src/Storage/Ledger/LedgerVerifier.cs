@@ -27,7 +27,7 @@ public static class LedgerVerifier
     /// <summary>Checks SQLite's structure, the hash chain, every entry, a backup's checksum and a stopped node's mark.</summary>
     /// <param name="path">A backup, a database or a data directory.</param>
     /// <exception cref="LedgerException">It cannot be read, which says nothing about its contents.</exception>
-    public static LedgerVerification Run(string path, LedgerCodec codec)
+    public static LedgerVerification Run(string path)
     {
         try
         {
@@ -40,7 +40,7 @@ public static class LedgerVerifier
 
             if (files is null)
             {
-                return BackupChecksum.Problem(path) is { } problem ? new(problem) : Check(path, null, codec);
+                return BackupChecksum.Problem(path) is { } problem ? new(problem) : Check(path, null);
             }
 
             if (MarkFile.TryPeek(files.Mark, out var mark) && mark is null)
@@ -49,9 +49,9 @@ public static class LedgerVerifier
             }
 
             // A daemon that started meanwhile has moved past the mark.
-            var result = Check(database, mark, codec);
+            var result = Check(database, mark);
             return result.Damage is not null && mark is not null && !MarkFile.TryPeek(files.Mark, out _)
-                ? Check(database, null, codec)
+                ? Check(database, null)
                 : result;
         }
         catch (SqliteException error)
@@ -65,7 +65,7 @@ public static class LedgerVerifier
         }
     }
 
-    private static LedgerVerification Check(string database, HighWaterMark? mark, LedgerCodec codec)
+    private static LedgerVerification Check(string database, HighWaterMark? mark)
     {
         using var connection = SqliteConnection.OpenForReading(database, LedgerWriter.BusyTimeout);
         connection.Execute("PRAGMA trusted_schema=OFF; BEGIN");
@@ -74,7 +74,7 @@ public static class LedgerVerifier
             return new($"SQLite's integrity check failed: {check}");
         }
 
-        var finding = new LedgerMigrator(connection, codec, LedgerSchema.Migrations).Run(mark, readOnly: true);
+        var finding = new LedgerMigrator(connection, LedgerSchema.Migrations).Run(mark, readOnly: true);
         return finding is LedgerFinding.Sound sound
             ? Intact(sound.State, sound.Mark.LastIndex) with
             {

@@ -16,7 +16,6 @@ internal sealed class LedgerWriter : IDisposable
 
     private readonly LedgerFiles files;
     private readonly LedgerOptions options;
-    private readonly LedgerCodec codec;
     private readonly MarkFile marks;
     private SqliteConnection? connection;
     private LogTables? log;
@@ -32,7 +31,6 @@ internal sealed class LedgerWriter : IDisposable
     internal LedgerWriter(
         LedgerFiles files,
         LedgerOptions options,
-        LedgerCodec codec,
         MarkFile marks,
         SqliteConnection? connection,
         HighWaterMark at
@@ -40,7 +38,6 @@ internal sealed class LedgerWriter : IDisposable
     {
         this.files = files;
         this.options = options;
-        this.codec = codec;
         this.marks = marks;
         this.at = at;
         if (connection is not null)
@@ -297,7 +294,7 @@ internal sealed class LedgerWriter : IDisposable
         );
         syncs = true;
         connection = open;
-        log = new LogTables(open, codec);
+        log = new LogTables(open);
         incidents = new IncidentTables(open, options.IncidentsMax, options.Clock);
     }
 

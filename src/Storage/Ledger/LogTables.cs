@@ -7,7 +7,7 @@ namespace ClusterRas.Storage;
 /// transaction.</summary>
 /// <remarks>A <see cref="DiskWrite"/> that breaks a rule of the log throws <see cref="LedgerException"/>: we erred, and
 /// nothing of it may reach the disk.</remarks>
-internal sealed class LogTables(SqliteConnection connection, LedgerCodec codec)
+internal sealed class LogTables(SqliteConnection connection)
 {
     /// <summary>Does the whole write.</summary>
     /// <returns>Where the log and the hard state are then.</returns>
@@ -50,7 +50,7 @@ internal sealed class LogTables(SqliteConnection connection, LedgerCodec codec)
                     "INSERT INTO outbox(report, body) VALUES(?1, ?2) ON CONFLICT(report) DO UPDATE SET body = ?2"
                 )
                 .Bind(1, LedgerSchema.Spell(report.Report.Id))
-                .Bind(2, codec.WriteReport(report))
+                .Bind(2, LedgerCodec.WriteReport(report))
                 .Run();
         }
 
@@ -133,7 +133,7 @@ internal sealed class LogTables(SqliteConnection connection, LedgerCodec codec)
             throw new LedgerException($"Entry {entry.Index} cannot follow entry {at.LastIndex}.");
         }
 
-        var payload = codec.Write(entry);
+        var payload = LedgerCodec.Write(entry);
         var chain = at.Chain.Then(entry.Index, entry.Term, payload);
         connection
             .Statement("INSERT INTO entries VALUES(?1, ?2, ?3, ?4, ?5)")
@@ -154,7 +154,7 @@ internal sealed class LogTables(SqliteConnection connection, LedgerCodec codec)
             throw new LedgerException($"The snapshot would go back from {known} to {snapshot.LastIndex}.");
         }
 
-        var content = SnapshotRows.Replace(connection, codec, snapshot.Entries);
+        var content = SnapshotRows.Replace(connection, snapshot.Entries);
 
         // Our own log goes on after the snapshot only if it holds the snapshot's last entry itself; otherwise what we
         // have is another history, and a new chain starts with what the snapshot says.

@@ -9,7 +9,7 @@ namespace ClusterRas.Storage;
 internal static class SnapshotRows
 {
     /// <returns>The hash of the entries.</returns>
-    internal static ChainHash Replace(SqliteConnection connection, LedgerCodec codec, EquatableArray<Entry> entries)
+    internal static ChainHash Replace(SqliteConnection connection, EquatableArray<Entry> entries)
     {
         List<(long First, long Last)> stale = [];
         List<(Entry Entry, byte[] Payload)> missing = [];
@@ -21,7 +21,7 @@ internal static class SnapshotRows
             var firstUnmatched = stored;
             foreach (var entry in entries)
             {
-                var (index, payload) = (entry.Index.Value, codec.Write(entry));
+                var (index, payload) = (entry.Index.Value, LedgerCodec.Write(entry));
                 content = content.Then(entry.Index, entry.Term, payload);
                 while (stored < index)
                 {

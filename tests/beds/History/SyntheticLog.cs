@@ -1,4 +1,3 @@
-using ClusterRas.Codec;
 using ClusterRas.Fabric;
 using ClusterRas.Protocol;
 using ClusterRas.Storage;
@@ -91,16 +90,7 @@ public sealed class SyntheticLog
     /// <summary>Makes it the ledger of a cluster's only member, which has not run yet.</summary>
     public async Task StoreAsync(string folder)
     {
-        var codec = new LedgerCodec(
-            EntryCodec.EncodePayload,
-            _ => throw new InvalidOperationException($"{folder} is not empty"),
-            StoredReportCodec.Encode,
-            _ => throw new InvalidOperationException($"{folder} is not empty")
-        )
-        {
-            WriteDated = EntryCodec.EncodeDated,
-        };
-        var opening = Ledger.Open(new() { Folder = folder, QueuedMax = int.MaxValue }, codec);
+        var opening = Ledger.Open(new() { Folder = folder, QueuedMax = int.MaxValue });
         using var ledger = opening.Ledger;
         entries[0] = entries[0] with { Payload = new EntryPayload.Founded(Cluster, [new(new(0), opening.State.Disk)]) };
         var failure = "";

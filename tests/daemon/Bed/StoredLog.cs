@@ -1,4 +1,3 @@
-using ClusterRas.Codec;
 using ClusterRas.Protocol;
 using ClusterRas.Storage;
 using Entry = ClusterRas.Protocol.Entry;
@@ -8,16 +7,9 @@ namespace ClusterRas.Daemon.Tests;
 /// <summary>What a stopped node's disk holds; the opening checks its hash chain.</summary>
 internal static class StoredLog
 {
-    private static readonly LedgerCodec Codec = new(
-        EntryCodec.EncodePayload,
-        bytes => EntryCodec.TryDecodePayload(bytes, out var payload, out var why) ? payload : throw Refused(why),
-        StoredReportCodec.Encode,
-        bytes => StoredReportCodec.TryDecode(bytes, out var report, out var why) ? report : throw Refused(why)
-    );
-
     public static StoredState Read(RealNode node)
     {
-        var opening = Ledger.Open(new LedgerOptions { Folder = node.Data }, Codec);
+        var opening = Ledger.Open(new LedgerOptions { Folder = node.Data });
         opening.Ledger.Dispose();
         opening.Condition.ShouldBe(LedgerCondition.Sound, opening.Reason);
         return opening.State;
@@ -37,6 +29,4 @@ internal static class StoredLog
 
     private static List<Entry> UpTo(StoredState state, LogIndex last) =>
         [.. state.Entries.Where(entry => entry.Index.CompareTo(last) <= 0)];
-
-    private static InvalidDataException Refused(string reason) => new(reason);
 }

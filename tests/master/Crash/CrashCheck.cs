@@ -137,7 +137,7 @@ internal sealed class CrashCheck(ulong seed, DiskId disk)
         LedgerOpening opening;
         try
         {
-            opening = Ledger.Open(CrashStory.OptionsFor(folder), WireCodec.Instance);
+            opening = Ledger.Open(CrashStory.OptionsFor(folder));
         }
         catch (LedgerException refusal)
         {

@@ -50,7 +50,7 @@ internal sealed class CrashStory : IDisposable
     /// <param name="readsFor">An operator's transaction is open for so many of them, and no checkpoint gets past it.</param>
     public void Live(int writeCount, int readsFor = 0)
     {
-        var opening = Ledger.Open(OptionsFor(folder.Path, batches), WireCodec.Instance);
+        var opening = Ledger.Open(OptionsFor(folder.Path, batches));
         DiskId = opening.State.Disk;
         var told = new Told();
         using (var ledger = opening.Ledger)

@@ -56,7 +56,7 @@ public sealed class LedgerRefusedCallTests(ITestOutputHelper output)
         using var hangs = new ManualResetEventSlim();
         using var folder = new TestFolder();
         using var disk = new WatchedDisk(folder.Path);
-        using var ledger = Ledger.Open(CrashStory.OptionsFor(folder.Path), WireCodec.Instance).Ledger;
+        using var ledger = Ledger.Open(CrashStory.OptionsFor(folder.Path)).Ledger;
         var told = new Told();
         ledger.Start(told.Signals);
         disk.Fault = (call, file) =>

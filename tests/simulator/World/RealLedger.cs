@@ -1,5 +1,4 @@
 using System.Globalization;
-using ClusterRas.Codec;
 using ClusterRas.Protocol;
 using ClusterRas.Storage;
 
@@ -11,15 +10,6 @@ namespace ClusterRas.Simulator.World;
 /// <param name="name">Of this machine, unique in the life.</param>
 internal sealed class RealLedger(string parent, string name) : IDisposable
 {
-    private static readonly LedgerCodec Codec = new(
-        EntryCodec.EncodePayload,
-        static bytes =>
-            EntryCodec.TryDecodePayload(bytes, out var payload, out var reason) ? payload : throw Refused(reason),
-        StoredReportCodec.Encode,
-        static bytes =>
-            StoredReportCodec.TryDecode(bytes, out var report, out var reason) ? report : throw Refused(reason)
-    );
-
     // The life of a simulated cluster writes a few hundred pages: so that there are checkpoints at all.
     private const int CheckpointPages = 50;
 
@@ -44,8 +34,7 @@ internal sealed class RealLedger(string parent, string name) : IDisposable
                 Folder = Folder,
                 CheckpointPages = CheckpointPages,
                 NewDisk = () => disk,
-            },
-            Codec
+            }
         );
         ledger = opening.Ledger;
         return opening;
@@ -80,8 +69,6 @@ internal sealed class RealLedger(string parent, string name) : IDisposable
     }
 
     public void Dispose() => Close();
-
-    private static InvalidDataException Refused(string reason) => new(reason);
 
     private void Close()
     {
