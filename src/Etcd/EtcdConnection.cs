@@ -34,10 +34,6 @@ public sealed class EtcdConnection(EtcdSettings settings) : IDisposable
     public Task<PutResponse> PutAsync(PutRequest request, CancellationToken stop) =>
         CallAsync((kv, options) => kv.PutAsync(request, options), Timeout, stop);
 
-    /// <summary>Deletes keys.</summary>
-    public Task<DeleteRangeResponse> DeleteAsync(DeleteRangeRequest request, CancellationToken stop) =>
-        CallAsync((kv, options) => kv.DeleteRangeAsync(request, options), Timeout, stop);
-
     /// <summary>Runs a transaction. Its condition may fail because an earlier attempt of the same call was applied.</summary>
     public Task<TxnResponse> TxnAsync(TxnRequest request, CancellationToken stop) =>
         CallAsync((kv, options) => kv.TxnAsync(request, options), Timeout, stop);

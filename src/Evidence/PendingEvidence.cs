@@ -17,10 +17,6 @@ public sealed class PendingEvidence(IEvidenceSink sink, Action<string> count)
     private readonly ConcurrentDictionary<(NodeId, BootId, (string, string, string)), Item> items = new();
     private readonly Channel<bool> wake = Channel.CreateBounded<bool>(1);
 
-    /// <inheritdoc cref="Add(ClusterView, NodeId, Attachment)"/>
-    public void Add(NodeStatus status, NodeId node, Attachment attachment) =>
-        Add(ClusterView.Of(status), node, attachment);
-
     /// <summary>Queues an attachment for the boot that the node has in <paramref name="status"/>. Never blocks.</summary>
     public void Add(ClusterView status, NodeId node, Attachment attachment)
     {

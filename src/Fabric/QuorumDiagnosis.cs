@@ -7,15 +7,6 @@ public readonly record struct VoterCondition(string Name, bool Reachable, bool D
 /// <summary>Why a cluster cannot commit, and what to do. Shared by rasctl and the console.</summary>
 public sealed record QuorumDiagnosis(string Cause, string Fix)
 {
-    /// <summary>Diagnoses one node's view; null if it has a master and a quorum.</summary>
-    /// <param name="bootstrapWait">What the first start waits for, if anything.</param>
-    public static QuorumDiagnosis? Of(
-        string node,
-        bool hasMaster,
-        IReadOnlyList<VoterCondition> voters,
-        string? bootstrapWait
-    ) => Of(new HealthFacts(node, hasMaster, [], voters) { BootstrapWait = bootstrapWait });
-
     internal static QuorumDiagnosis? Of(HealthFacts facts)
     {
         var (node, hasMaster, voters, bootstrapWait) = (facts.Node, facts.HasMaster, facts.Voters, facts.BootstrapWait);

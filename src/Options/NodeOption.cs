@@ -74,7 +74,4 @@ public sealed record NodeOption(
     /// <summary>Whether the values are distinct choices and end with the fallback.</summary>
     public bool IsValidPreference(IReadOnlyList<string> values) =>
         values is [.., var last] && last == Choices[^1] && values.Intersect(Choices).Count() == values.Count;
-
-    /// <summary>The option with this name of the file.</summary>
-    public static NodeOption Of(string name) => All.First(option => option.Name == name);
 }

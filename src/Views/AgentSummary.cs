@@ -64,9 +64,6 @@ public sealed record AgentSummary(
     /// <summary>The agents that are up on every rail.</summary>
     public int Up => States.FirstOrDefault(static group => group.State == NodeState.Up)?.Count ?? 0;
 
-    /// <summary>The agents that are not up, without those whose absence is planned.</summary>
-    public int NeedingAttention => Count - Up - States.Sum(static group => group.Planned);
-
     /// <summary>The unreachable agents whose outage an operator has closed.</summary>
     private (int Count, string? Hosts) KnownDown { get; init; }
 

@@ -90,10 +90,6 @@ public sealed class ConsoleFeed(ConsoleSource source, Moments moments, TimeProvi
     public async Task<OverviewView> OverviewAsync() =>
         ClusterPicture.Overview(await source.Read().ConfigureAwait(false), source.Version, source.AheadOfMs);
 
-    /// <summary>What is measured, in Prometheus' text form, as it is now.</summary>
-    public async Task<string> MetricsAsync() =>
-        MetricsText.Of(await source.Read().ConfigureAwait(false), source.Version);
-
     /// <summary>The links of this node, as they are now.</summary>
     public async Task<LinksView> LinksAsync() =>
         LinkPicture.Of(await source.Read().ConfigureAwait(false), source.TellWire);

@@ -338,7 +338,7 @@ internal sealed class PkiCommands(AskingOptions asking, Surroundings surrounding
                 new Bundles(ca).UpdateTrust();
                 output.List(parsed, found, ca.Revoked);
                 surroundings.Note(
-                    $"this takes effect when you copy {Path.Combine(ca.Path, PemFiles.Revocations)} to /etc/clusterras/tls on one node, which replicates it; below feature level 5, on every node"
+                    $"this takes effect when you copy {Path.Combine(ca.Path, PemFiles.Revocations)} to /etc/clusterras/tls on one node, which replicates it"
                 );
             }
         );

@@ -18,8 +18,6 @@ internal sealed class TrackedCondition(Fault fault, ConditionPolicy policy, long
     private int writes;
     private int confirmations;
 
-    public ConditionPolicy Policy => policy;
-
     public Fault Fault { get; private set; } = fault;
 
     public (string Type, string Subject) Key => (Fault.Type, Fault.Subject);

@@ -8,9 +8,6 @@ namespace ClusterRas.Evidence.Consoles;
 /// <summary>One connection to conmand. The conman program needs a terminal, so this speaks its protocol.</summary>
 public sealed partial class ConmanClient : IConsoleSession
 {
-    /// <summary>conmand's default port.</summary>
-    public const int DefaultPort = 7890;
-
     private const int MaxReplyBytes = 1024 * 1024;
 
     // conmand builds each request and reply in a fixed buffer, and hangs up if one does not fit.
@@ -25,16 +22,6 @@ public sealed partial class ConmanClient : IConsoleSession
     private string reply = "";
 
     private ConmanClient(Socket socket) => stream = new NetworkStream(socket, ownsSocket: true);
-
-    /// <summary>The names of all consoles of a server, in one reply. That fails on a large server; see <see cref="ListAsync"/>.</summary>
-    public static Task<IReadOnlyList<string>> QueryAsync(HostPort server, CancellationToken stop) =>
-        MatchAsync(
-            server,
-            [
-                ["*"],
-            ],
-            stop
-        );
 
     /// <summary>Those of the named consoles that the server has.</summary>
     public static Task<IReadOnlyList<string>> FindAsync(

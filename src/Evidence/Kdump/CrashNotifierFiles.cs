@@ -68,10 +68,6 @@ public static class CrashNotifierFiles
             ),
         ];
 
-    /// <summary>Paths and contents for kdump.conf, whose crash kernel stays in its initramfs.</summary>
-    public static (string Path, string Text)[] ForConf(string program, string settings) =>
-        ForConf(program, settings, ConfHook);
-
     /// <summary>The same, with the path of the hook that the units write.</summary>
     public static (string Path, string Text)[] ForConf(string program, string settings, string hook) =>
         [

@@ -45,13 +45,6 @@ public static partial class KdumpEditor
         void Set(string name, string value) => Replace(block, $"{name}=", value is "1" ? value : $"\"{value}\"");
     }
 
-    /// <summary>Edits /etc/kdump.conf, where a repeated directive is an error.</summary>
-    /// <param name="target">Null keeps the present one.</param>
-    /// <param name="notifier">The program to put into the initramfs; null: none.</param>
-    /// <exception cref="FormatException">The result would not be valid.</exception>
-    public static string EditConf(string text, KdumpTarget? target, string? sshKey, string? notifier) =>
-        EditConf(text, target, sshKey, notifier, scripts: null);
-
     /// <summary>The same, for a distribution's kdump scripts; null: upstream's.</summary>
     public static string EditConf(
         string text,

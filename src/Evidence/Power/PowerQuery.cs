@@ -13,13 +13,6 @@ public sealed class PowerQuery(IEvidenceSink sink, BmcMonitor monitor, PowerAgen
 
     private readonly SemaphoreSlim slots = new(CallsMax);
 
-    /// <summary>Asks the BMC. A null doubt confirms that the node is off.</summary>
-    public async Task<(string Bmc, bool? IsOn, string? Doubt)> AskAsync(TopologyNode node, CancellationToken stop)
-    {
-        var (bmc, isOn, doubt, _) = await ReadAsync(node, stop).ConfigureAwait(false);
-        return (bmc, isOn, doubt);
-    }
-
     public async Task<(string Bmc, bool? IsOn, string? Doubt, bool IsUnverified)> ReadAsync(
         TopologyNode node,
         CancellationToken stop

@@ -35,10 +35,6 @@ public static class WatchdogBootStatus
             },
         ];
 
-    /// <summary>Waits until this boot is registered, then attaches the resets to the previous boot's incident, if any.</summary>
-    public static Task AttachAsync(IReadOnlyList<Attachment> resets, IEvidenceSink sink, CancellationToken stop) =>
-        AttachAsync(resets, new MemberEvidenceSink(sink), stop);
-
     public static async Task AttachAsync(
         IReadOnlyList<Attachment> resets,
         ILocalEvidenceSink sink,

@@ -177,7 +177,7 @@ internal static partial class ClusterLines
     [LoggerMessage(Level = LogLevel.Warning, EventName = "map.warning", Message = "Topology warning: {Problem}")]
     public static partial void MapWarning(this ILogger log, string problem);
 
-    /// <summary group="Operators">Every node supports a higher feature level, and the cluster has committed it.
+    /// <summary group="Operators">The cluster has committed a higher feature level.
     /// Releases that do not support it can no longer join.</summary>
     [LoggerMessage(
         Level = LogLevel.Information,
