@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # slurmctld, and a slurmd for n3. Sourced by suite.sh.
+incident= # set by panic, in suite.sh
 export SLURM_CONF=$PWD/slurm.conf
 
 set_up() {
