@@ -62,7 +62,7 @@ public sealed class ApplyTests : IAsyncLifetime
             var stale = await AskAsync("apply", $"{bundles}/admin/topology.json");
             stale.ExitCode.ShouldBe(1);
             stale.Error.ShouldContain("would undo a later change");
-            node.Requests.ShouldBeEmpty();
+            node.Requests.OfType<ApplyTopologyRequest>().ShouldBeEmpty();
 
             await InitAsync("--add", "n3=[fd00::3]", "--topology", live);
             await InitAsync("--add", "n4=[fd00::4]");

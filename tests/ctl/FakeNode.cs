@@ -41,6 +41,8 @@ internal sealed class FakeNode : IAsyncDisposable
 
     public ListMutesReply Mutes { get; set; } = new();
 
+    public List<string> EarlierDigests { get; } = [];
+
     public Func<ApplyTopologyRequest, ApplyTopologyReply> OnApply { get; set; } = _ => new ApplyTopologyReply();
 
     /// <summary>Newest first.</summary>

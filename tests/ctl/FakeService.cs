@@ -58,7 +58,14 @@ internal sealed class FakeService(FakeNode node) : Cluster.ClusterBase
 
     public override Task<GetTopologyReply> GetTopology(GetTopologyRequest request, ServerCallContext context) =>
         node.Topology is { } text
-            ? Task.FromResult(new GetTopologyReply { Text = text, MapVersion = node.Status.MapVersion })
+            ? Task.FromResult(
+                new GetTopologyReply
+                {
+                    Text = text,
+                    MapVersion = node.Status.MapVersion,
+                    EarlierDigests = { node.EarlierDigests },
+                }
+            )
             : throw new RpcException(new Grpc.Core.Status(StatusCode.Unimplemented, ""));
 
     public override Task<ApplyTopologyReply> ApplyTopology(ApplyTopologyRequest request, ServerCallContext context)

@@ -52,6 +52,37 @@ public sealed class CredentialTests : IDisposable
     }
 
     [Fact]
+    public async Task Topology_FetchedBeforeAnotherChange_IsRefused()
+    {
+        var files = await TlsFiles.StartAsync(cluster);
+        var (fetched, copy) = (files.In("ana.json"), files.In("copy.json"));
+        string[] atN1 = ["--credentials", files.Admin, "--node", "n1"];
+        await files.RunAsync(["topology", "get", "-o", fetched, .. atN1]);
+        var n4 = ClusterMap.Create(nodeCount: 4).Nodes[3];
+        await files.RunAsync([
+            "topology",
+            "apply",
+            Write("bob.json", [.. cluster.Topology.Nodes, n4]),
+            "--why",
+            "growth",
+            .. atN1,
+        ]);
+        var edited = File.ReadAllText(fetched)
+            .Replace("\"nodes\":", "\"limits\": {\"quarantine_failures\": 7}, \"nodes\":");
+
+        foreach (var path in new[] { fetched, copy })
+        {
+            File.WriteAllText(path, edited);
+            var run = await Rasctl.RunAsync(cluster.TopologyPath, ["topology", "apply", path, .. atN1]);
+            run.Status.ShouldBe(1, run.Error);
+            run.Error.ShouldMatch("version 1 was applied by .+: growth\n  changed since version 0: n4 added\n");
+        }
+
+        var active = await Rasctl.RunAsync(cluster.TopologyPath, ["topology", "get", .. atN1]);
+        active.Out.ShouldContain("\"n4\"");
+    }
+
+    [Fact]
     public async Task ClusterRenumberedWhileOff_FormsAgain()
     {
         var files = await TlsFiles.StartAsync(cluster);

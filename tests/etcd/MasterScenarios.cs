@@ -136,6 +136,7 @@ internal static class MasterScenarios
     private static async Task ApplyAsync(Lab lab, int nodeCount, Tuning? tuning)
     {
         var path = lab.PathOf("next.json");
+        await lab.RasctlAsync(0, "topology", "get", "-o", path, "--force");
         await File.WriteAllTextAsync(path, TopologyFile.Write(BedMap.Create("lab", nodeCount, lab.Bed.GrpcOf, tuning)));
         await lab.RasctlAsync(0, "topology", "apply", path);
     }

@@ -156,7 +156,7 @@ public class MapChangeTests : MapChangeBed
         cluster.Run(1);
         var refusal = Apply(cluster, 1, cluster.Topology, cluster.MapOf(Enumerable.Range(0, 4), [0, 1, 2]));
         refusal.ShouldStartWith("the change is based on topology ");
-        refusal.ShouldContain("(version 1)");
+        refusal.ShouldContain("(version 1), applied by anna");
         cluster.Run(1);
         Run(cluster, second, 1, Enumerable.Range(0, 5)).ShouldBeTrue();
         cluster.Status(0).Book.Audit.Acts.Count.ShouldBe(1);

@@ -40,7 +40,9 @@ end_maintenance() { admin mute end "$(admin mute list --json | jq '.mutes[0].id'
 
 # limits JQ-OBJECT
 limits() {
-    admin topology get | jq ".limits += $1" >changed.json
+    admin topology get -o changed.json --force 2>>report.log
+    jq ".limits += $1" changed.json >edited.json
+    mv edited.json changed.json
     admin topology apply changed.json >>report.log
     cp changed.json cluster/admin/topology.json
 }

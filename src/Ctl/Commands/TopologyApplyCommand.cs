@@ -22,7 +22,7 @@ internal static class TopologyApplyCommand
         var file = TopologyArguments.File("FILE", "The new topology file");
         var onto = new Option<string?>("--onto")
         {
-            Description = "Apply only if the active topology has this digest or digest prefix",
+            Description = "Apply only if the active topology has this digest or prefix, even if the file is outdated",
             HelpName = "DIGEST",
         };
         var dryRun = new Option<bool>("--dry-run") { Description = "Show the changes without applying them" };
@@ -37,21 +37,13 @@ internal static class TopologyApplyCommand
                 var wanted = OntoOf(parsed.GetValue(onto));
                 var plan = asking.Plan(parsed, surroundings);
                 using var asked = await Reach.AnyAsync(plan, surroundings, stop).ConfigureAwait(false);
-                var (now, version) = await LiveMap.OfAsync(asked, stop).ConfigureAwait(false);
+                var live = await LiveMap.OfAsync(asked, stop).ConfigureAwait(false);
+                var (now, version, _) = live;
                 if (wanted is not null && !now.Digest.ToString().StartsWith(wanted, StringComparison.Ordinal))
                 {
                     throw RefusedException.No(
                         $"the cluster has version {version}, {Short(now)}, not {wanted}; nothing was changed.\n"
                             + "  review the changes again: rasctl topology apply FILE --dry-run"
-                    );
-                }
-
-                if (wanted is null && !parsed.GetValue(dryRun) && TopologyBase.IsStale(path, next, now))
-                {
-                    throw RefusedException.No(
-                        $"rasctl init --add built {path} from another topology than the cluster's version {version}, so it would undo a later change; nothing was changed.\n"
-                            + "  run rasctl topology get -o FILE, then repeat rasctl init --add with --topology FILE\n"
-                            + "  or review it with --dry-run, which prints the command that applies it anyway"
                     );
                 }
 
@@ -67,6 +59,21 @@ internal static class TopologyApplyCommand
                 if (!isJson)
                 {
                     DiffText.Write(Page.On(surroundings), now, next, change.Diff);
+                }
+
+                if (wanted is null && StaleTopology.Check(path, next, live) is { } stale)
+                {
+                    var changes = await stale.DescribeChangesAsync(live, asked, stop).ConfigureAwait(false);
+                    if (!parsed.GetValue(dryRun))
+                    {
+                        throw RefusedException.No(
+                            $"{stale.Reason}; nothing was changed.{changes}\n"
+                                + "  run rasctl topology get -o FILE, then repeat your edit there, or rasctl init --add with --topology FILE\n"
+                                + $"  or, to apply it anyway: rasctl topology apply {path} --onto {Short(now)}"
+                        );
+                    }
+
+                    surroundings.Note($"warning: {stale.Reason}; it is refused without --onto.{changes}");
                 }
 
                 if (parsed.GetValue(dryRun) || change.Diff.IsEmpty)

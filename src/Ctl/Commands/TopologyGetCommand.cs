@@ -1,6 +1,7 @@
 using System.CommandLine;
 using ClusterRas.Ctl.Asking;
 using ClusterRas.Ctl.Maps;
+using ClusterRas.Ctl.Setup;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Ctl.Commands;
@@ -17,11 +18,12 @@ internal static class TopologyGetCommand
             async (parsed, stop) =>
             {
                 using var asked = await asking.ConnectToReadAsync(parsed, surroundings, stop);
-                var (map, version) = await LiveMap.OfAsync(asked, stop).ConfigureAwait(false);
+                var (map, version, _) = await LiveMap.OfAsync(asked, stop).ConfigureAwait(false);
                 var text = TopologyFile.WriteShort(map);
                 if (parsed.GetValue(output) is { } path and not "-")
                 {
                     OutputFile.Write(path, text, parsed.GetValue(force));
+                    TopologyBase.Record(path, [map.Digest.ToString()]);
                     surroundings.Note($"wrote {path}: version {version}, {map}");
                 }
                 else

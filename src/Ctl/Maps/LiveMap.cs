@@ -6,11 +6,16 @@ using ClusterRas.Wire.V1;
 namespace ClusterRas.Ctl.Maps;
 
 /// <summary>The map with which a node runs, asked of it.</summary>
-internal static class LiveMap
+/// <param name="EarlierDigests">Of the versions just before this one, oldest first.</param>
+internal sealed record LiveMap(Topology Map, ulong Version, string[] EarlierDigests)
 {
+    /// <summary>The newest version that had one of <see cref="EarlierDigests"/>.</summary>
+    public ulong VersionOf(string digest) =>
+        Version - (ulong)(EarlierDigests.Length - Array.LastIndexOf(EarlierDigests, digest));
+
     /// <summary>The map and its version.</summary>
     /// <exception cref="RefusedException">The node does not say it, or in a form that this version cannot read.</exception>
-    public static async Task<(Topology Map, ulong Version)> OfAsync(ReachedNode asked, CancellationToken stop)
+    public static async Task<LiveMap> OfAsync(ReachedNode asked, CancellationToken stop)
     {
         var request = new GetTopologyRequest();
         var advice = "check the nodes and their versions: rasctl status";
@@ -18,7 +23,7 @@ internal static class LiveMap
         var options = new TopologyReadOptions { NodeCountMax = Limits.NodeCountMax };
         return TopologyFile.Read(Encoding.UTF8.GetBytes(reply.Text), asked.Name, options) switch
         {
-            TopologyReading.Accepted accepted => (accepted.Topology, reply.MapVersion),
+            TopologyReading.Accepted accepted => new(accepted.Topology, reply.MapVersion, [.. reply.EarlierDigests]),
             TopologyReading.Refused refused => throw RefusedException.No(
                 $"{asked.Title} has a topology that this rasctl cannot read: {refused.Problems[0]}\n  use a rasctl of the same version"
             ),

@@ -1,3 +1,4 @@
+using ClusterRas.Ctl.Setup;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Ctl.Maps;
@@ -29,6 +30,7 @@ internal static class MapOutput
         else
         {
             OutputFile.Write(path, text, mayReplace);
+            TopologyBase.Forget(path);
             surroundings.Note($"wrote {path}: {map}");
         }
 

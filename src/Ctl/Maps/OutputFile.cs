@@ -65,7 +65,7 @@ internal static class OutputFile
         }
     }
 
-    private static bool IsDevice(string path) =>
+    public static bool IsDevice(string path) =>
         Path.GetFullPath(path) is var full
         && full.StartsWith("/dev/", StringComparison.Ordinal)
         && !full.StartsWith("/dev/shm/", StringComparison.Ordinal)

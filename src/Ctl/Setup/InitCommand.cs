@@ -231,6 +231,9 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
     {
         var before = ca.Topology;
         var (topology, _) = ReadTopology(parsed, before);
+        var admin = Path.Combine(directory, Bundles.AdminName);
+        var adminFile = Path.Combine(admin, CaDirectory.TopologyName);
+        var bases = TopologyBase.Read(asking.NamedMapPath(parsed) ?? adminFile);
         var bundles = new Bundles(ca);
         var certified = ca.ValidNodeCertificates();
         var added = topology
@@ -247,14 +250,13 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
 
         ca.UseTopology(topology);
         added.ForEach(name => bundles.WriteNode(name, shared.DaysOf(parsed)));
-        var admin = Path.Combine(directory, Bundles.AdminName);
         if (topology.Equals(before))
         {
-            TopologyBase.Forget(Path.Combine(admin, CaDirectory.TopologyName));
+            TopologyBase.Forget(adminFile);
         }
         else if (Directory.Exists(admin))
         {
-            TopologyBase.Record(Path.Combine(admin, CaDirectory.TopologyName), before, topology);
+            TopologyBase.Record(adminFile, bases.Union([before.Digest.ToString(), topology.Digest.ToString()]));
         }
 
         bundles.UpdateTopology(surroundings.Note);
@@ -276,10 +278,7 @@ internal sealed class InitCommand(AskingOptions asking, Surroundings surrounding
             ? $"No new nodes. Updated the topology in {directory}."
             : $"""
                 Wrote bundles for {string.Join(", ", added)} to {directory}.
-                1. Tell the cluster: rasctl --credentials {admin} topology apply {Path.Combine(
-                    admin,
-                    CaDirectory.TopologyName
-                )}
+                1. Tell the cluster: rasctl --credentials {admin} topology apply {adminFile}
                 2. Copy the contents of {Path.Combine(directory, "NODE")} to /etc/clusterras on each new node.
                 3. On each new node: systemctl enable --now rasd
                 """;

@@ -1,24 +1,46 @@
+using ClusterRas.Ctl.Maps;
 using ClusterRas.Fabric;
 
 namespace ClusterRas.Ctl.Setup;
 
-/// <summary>The file beside a topology from <c>init --add</c> that lists the digests it was built from, and last its own.</summary>
-/// <remarks><c>init --add</c> works offline. With this, <c>topology apply</c> can tell that the result would undo a later change.</remarks>
+/// <summary>The file FILE.base, which lists the digests of the topologies that FILE was made from, oldest first.</summary>
+/// <remarks>It is a separate file because rasd 0.4.0 rejects unknown members in a topology, and JSON tools reject comments.</remarks>
 internal static class TopologyBase
 {
-    /// <summary>Notes that <paramref name="next"/> adds nodes to <paramref name="before"/>, which may itself be unapplied.</summary>
-    public static void Record(string topologyPath, Topology before, Topology next) =>
-        SetupFiles.Write(
-            Path.GetDirectoryName(topologyPath)!,
-            Path.GetFileName(PathOf(topologyPath)),
-            string.Join('\n', [.. Read(topologyPath, before) ?? [before.Digest.ToString()], next.Digest.ToString(), ""])
-        );
+    /// <summary>Notes that the file was made from these topologies, of which some may be unapplied.</summary>
+    public static void Record(string topologyPath, IEnumerable<string> digests)
+    {
+        if (!OutputFile.IsDevice(topologyPath))
+        {
+            OutputFile.Write(PathOf(topologyPath), string.Join('\n', [.. digests, ""]), mayReplace: true);
+        }
+    }
 
-    /// <summary>Whether the file was built from another topology than the cluster has. An edited file is the operator's own.</summary>
-    public static bool IsStale(string topologyPath, Topology file, Topology live) =>
-        Read(topologyPath, file) is { } digests && !digests.Contains(live.Digest.ToString());
+    /// <summary>The recorded digests; empty if there is no record.</summary>
+    /// <exception cref="RefusedException">The record is unreadable or damaged.</exception>
+    public static string[] Read(string topologyPath)
+    {
+        var path = PathOf(topologyPath);
+        if (!File.Exists(path))
+        {
+            return [];
+        }
 
-    /// <summary>Call once the file is applied, or replaced by one of the operator's.</summary>
+        var advice = "delete it, or fetch the topology again with rasctl topology get -o FILE";
+        if (InputFile.Refusal(path, out var bytes) is not null)
+        {
+            throw RefusedException.Usage($"{path} cannot be read; {advice}.");
+        }
+
+        var digests = new StreamReader(new MemoryStream(bytes))
+            .ReadToEnd()
+            .Split(['\n', '\r'], StringSplitOptions.RemoveEmptyEntries);
+        return digests.All(line => line.Length == 2 * TopologyDigest.Length && line.All(char.IsAsciiHexDigitLower))
+            ? digests
+            : throw RefusedException.Usage($"{path} is not a list of topology digests; {advice}.");
+    }
+
+    /// <summary>Call once the file is applied, or replaced by one of unknown origin.</summary>
     public static void Forget(string topologyPath)
     {
         try
@@ -32,15 +54,4 @@ internal static class TopologyBase
     }
 
     private static string PathOf(string topologyPath) => topologyPath + ".base";
-
-    private static string[]? Read(string topologyPath, Topology file) =>
-        File.Exists(PathOf(topologyPath))
-        && InputFile.Refusal(PathOf(topologyPath), out var bytes) is null
-        && new StreamReader(new MemoryStream(bytes))
-            .ReadToEnd()
-            .Split(['\n', '\r'], StringSplitOptions.RemoveEmptyEntries)
-            is [.., var own] digests
-        && own == file.Digest.ToString()
-            ? digests
-            : null;
 }

@@ -19,8 +19,14 @@ internal sealed class MapDoor(NodeOptions options, StatusFeed feed, ClusterClien
     /// <summary>The map that this node runs with.</summary>
     public async Task<V1.GetTopologyReply> ReadAsync()
     {
-        var map = (await feed.ReadAsync().ConfigureAwait(false)).Map;
-        return new V1.GetTopologyReply { Text = TopologyFile.Write(map.Topology), MapVersion = (ulong)map.Version };
+        var status = await feed.ReadAsync().ConfigureAwait(false);
+        var change = status.Book.Map.Change;
+        return new V1.GetTopologyReply
+        {
+            Text = TopologyFile.Write(status.Map.Topology),
+            MapVersion = (ulong)status.Map.Version,
+            EarlierDigests = { change?.Version == status.Map.Version ? change.Ancestors : [] },
+        };
     }
 
     /// <summary>Has the map applied, and waits until it is in force here. Refused by the rules, or by the master: nothing has changed.</summary>

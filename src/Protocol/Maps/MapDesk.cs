@@ -57,7 +57,8 @@ internal sealed class MapDesk(MapInForce map, IReplicatedLog raft, ClusterState 
         if (wish.Ancestors.Count == 0 || wish.Ancestors[^1] != map.Digest)
         {
             var built = wish.Ancestors.Count == 0 ? "(none)" : MapInForce.Short(wish.Ancestors[^1]);
-            return $"the change is based on topology {built}, but the cluster now has {MapInForce.Short(map.Digest)} (version {map.Version}); "
+            var by = state.Committed.Map.Change?.Warrant.By is { Length: > 0 } name ? $", applied by {name}" : "";
+            return $"the change is based on topology {built}, but the cluster now has {MapInForce.Short(map.Digest)} (version {map.Version}){by}; "
                 + "review the differences and apply it again";
         }
 
