@@ -117,7 +117,7 @@ public sealed partial class NodeMachine
             asking.Nonce,
             () => Judge(from, asking.Wish, asking.Revocations)
         );
-        if (refusal.Length > 0 || (IsTakingBack(asking.Wish) && IsTrue(asking.Wish)))
+        if (refusal.Length > 0 || (MayNeedNoEntry(asking.Wish) && IsTrue(asking.Wish)))
         {
             outlet.Send(from, new Message.Granting(asking.Nonce, refusal) { Term = raft.Term });
         }
@@ -180,9 +180,15 @@ public sealed partial class NodeMachine
         }
     }
 
-    /// <summary>That something is not there says nothing in a book that may not have read of it yet: the master's word counts.</summary>
-    private static bool IsTakingBack(EntryPayload wish) =>
-        wish is EntryPayload.StopPlanned { IsOff: true } or EntryPayload.HandlerDropped;
+    /// <summary>A node that is behind cannot tell that such a request changes nothing, so the master answers it.</summary>
+    private static bool MayNeedNoEntry(EntryPayload wish) =>
+        wish is EntryPayload.StopPlanned { IsOff: true } or EntryPayload.HandlerDropped or EntryPayload.Muted;
+
+    /// <summary>On the master: the caller has this mute already, and no appended entry ends it.</summary>
+    private bool IsRepeated(EntryPayload.Muted request) =>
+        raft.IsReady
+        && MuteRules.Satisfying(state.Appended.NoticeRules, request) is { } index
+        && Book.NoticeRules.Mutes.ContainsKey(index);
 
     private bool IsTrue(EntryPayload wish) =>
         wish switch
@@ -219,7 +225,7 @@ public sealed partial class NodeMachine
             EntryPayload.Opened { IsFoundAtBoot: true } ended => UncleanEnd.Find(Book, ended.Victim, ended.Life)
                 is not null,
             EntryPayload.HoldDecided release => SilenceHold.IsReleased(Book, release),
-            EntryPayload.Muted muted => Book.Audit.Find(muted) is not null,
+            EntryPayload.Muted muted => Book.Audit.Find(muted) is not null || IsRepeated(muted),
             // Whose book ends before the mute has not read it yet.
             EntryPayload.Unmuted unmuted => raft.Leader is not null
                 && unmuted.Mute.CompareTo(raft.CommitIndex) <= 0

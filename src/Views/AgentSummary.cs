@@ -47,7 +47,8 @@ public sealed record AgentSummary(
             status.AgentsSeen,
             status.PanicReporting.Agents,
             status.Map.Topology,
-            .. absences.Maintenances,
+            book.NoticeRules,
+            book.NoticeRules.Active(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()).LastOrDefault().Mute,
         ];
         if (
             !Last.TryGetValue(book.Agents, out var cached)

@@ -7,16 +7,19 @@ namespace ClusterRas.Views;
 /// <summary>The mutes and maintenance windows that are active at one moment, as messages of the API.</summary>
 public sealed class MuteMessages(NodeStatus status, long? nowUnixMs = null)
 {
-    private readonly List<(EntryPayload.Muted Entry, V1.Mute Message)> active =
-    [
-        .. from mute in status.Book.NoticeRules.Mutes
-        where mute.Value.UntilUnixMs > (nowUnixMs ?? DateTimeOffset.UtcNow.ToUnixTimeMilliseconds())
-        orderby mute.Value.Node is not null, mute.Value.Kinds.Count > 0, mute.Value.UntilUnixMs descending
-        select (mute.Value, Of(mute.Key, mute.Value, ActNodes.Of(mute.Value, status.Of))),
-    ];
+    /// <summary>Most mutes in a status.</summary>
+    public const int ListedMax = 64;
 
-    /// <summary>Those of the whole cluster come first. Long host lists are cut.</summary>
-    public IEnumerable<V1.Mute> All => active.Select(static mute => mute.Message);
+    private readonly long now = nowUnixMs ?? DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+
+    // Many nodes share a mute, and its host list is costly.
+    private readonly Dictionary<LogIndex, V1.Mute> made = [];
+
+    /// <summary>The first <see cref="ListedMax"/>. Those of the whole cluster come first. Long host lists are cut.</summary>
+    public IEnumerable<V1.Mute> Listed => InOrder(status.Book.NoticeRules.Active(now));
+
+    /// <summary>The number of all.</summary>
+    public int Count => status.Book.NoticeRules.Active(now).Count();
 
     public static V1.Mute Of(LogIndex index, EntryPayload.Muted muted, string hosts) =>
         new()
@@ -29,6 +32,9 @@ public sealed class MuteMessages(NodeStatus status, long? nowUnixMs = null)
             By = muted.Warrant.By,
             Why = muted.Warrant.Why,
         };
+
+    /// <summary>A server of release 0.4.0 lists all its mutes, and does not count them.</summary>
+    public static int CountIn(V1.Status status) => Math.Max((int)status.MuteCount, status.Mutes.Count);
 
     public static bool CoversEverything(V1.Mute mute) => mute is { NodeName: "", Kinds.Count: 0 };
 
@@ -56,6 +62,16 @@ public sealed class MuteMessages(NodeStatus status, long? nowUnixMs = null)
                 .Distinct()
         );
 
-    public IEnumerable<V1.Mute> Covering(NodeId node) =>
-        active.Where(mute => mute.Entry.Includes(node)).Select(static mute => mute.Message);
+    public IEnumerable<V1.Mute> Covering(NodeId node) => InOrder(status.Book.NoticeRules.Covering(node, now));
+
+    private IEnumerable<V1.Mute> InOrder(IEnumerable<(LogIndex Index, EntryPayload.Muted Mute)> mutes) =>
+        mutes
+            .OrderBy(static one =>
+                (one.Mute.Node is not null, one.Mute.Kinds.Count > 0, -one.Mute.UntilUnixMs, one.Index.Value)
+            )
+            .Take(ListedMax)
+            .Select(one =>
+                made[one.Index] =
+                    made.GetValueOrDefault(one.Index) ?? Of(one.Index, one.Mute, ActNodes.Of(one.Mute, status.Of))
+            );
 }

@@ -9,9 +9,7 @@ public sealed class PlannedAbsences(NodeStatus status, long? nowUnixMs = null)
     /// <summary>A shutdown that takes longer hangs.</summary>
     public static readonly TimeSpan ShutdownMax = TimeSpan.FromMinutes(10);
 
-    /// <summary>Those that have not ended.</summary>
-    public List<EntryPayload.Muted> Maintenances { get; } =
-        Running(status, nowUnixMs ?? DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+    private readonly long now = nowUnixMs ?? DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
     private bool NodesMaySleep => status.Map.Topology.Tuning[ClusterOption.NodesMaySleep] == 1;
 
@@ -25,10 +23,7 @@ public sealed class PlannedAbsences(NodeStatus status, long? nowUnixMs = null)
             _ => false,
         };
 
-    private static List<EntryPayload.Muted> Running(NodeStatus status, long now) =>
-        [.. status.Book.NoticeRules.Mutes.Values.Where(mute => mute.IsMaintenance && mute.UntilUnixMs > now)];
-
-    private bool IsInMaintenance(NodeId node) => Maintenances.Exists(mute => mute.Includes(node));
+    private bool IsInMaintenance(NodeId node) => status.Book.NoticeRules.IsInMaintenance(node, now);
 
     private bool Hangs(NodeId node) => status.At - status.Book.OpenFatal(node)?.ClaimedAt > ShutdownMax;
 }

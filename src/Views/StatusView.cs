@@ -15,6 +15,7 @@ public sealed class StatusView(Func<NodeId, string> nameOf, string version, Func
     /// <summary>Everything but the incidents.</summary>
     public V1.Status Of(NodeStatus status)
     {
+        var mutes = new MuteMessages(status);
         var view = new V1.Status
         {
             Node = (uint)status.Node.Value,
@@ -38,7 +39,8 @@ public sealed class StatusView(Func<NodeId, string> nameOf, string version, Func
             Agents = NodeMessages.Agents(status),
             Coverage = Coverage.Of(status),
             Conditions = { ConditionMessages.Groups(status) },
-            Mutes = { new MuteMessages(status).All },
+            Mutes = { mutes.Listed },
+            MuteCount = (uint)mutes.Count,
             FeatureLevel = new V1.FeatureLevelView
             {
                 Level = (uint)status.Book.FeatureLevel,

@@ -69,11 +69,12 @@ public sealed class MuteTests : IAsyncLifetime
     [Theory]
     [InlineData("cn2", "bob", "2", "not ended: all notifications .* by cy\nnot ended: cn\\[1-2] .* by ana")]
     [InlineData("cn[1-2]", "bob", "2", "^ended the maintenance of cn2, mute 2 by bob\n")]
-    [InlineData("cn1", "bob", "1", "^ended the maintenance of cn1, mute 1 by ana\nstill muted: cn2 .* by ana\n")]
+    [InlineData("cn1", "ana", "1", "^ended the maintenance of cn1, mute 1 by ana\nstill muted: cn2 .* by ana\n")]
     [InlineData("cn1", "cy", "", "cannot end for single nodes")]
     [InlineData("--all", "cy", "3", "^ended the maintenance of all nodes, mute 3 by cy\nnot ended: ")]
-    [InlineData("--all", "dee", "3 1 2", "mute 3 by cy\n.* of cn\\[1-2], mute 1 by ana\n.* of cn2, mute 2 by bob\n$")]
-    public async Task MaintenanceEnd_PrefersTheCallersOwnWindows_AndNamesAll(
+    [InlineData("cn1", "bob", "", "bob has no maintenance there, so nothing was ended")]
+    [InlineData("--all", "dee", "", "to end a colleague's window: rasctl mute end 3")]
+    public async Task MaintenanceEnd_EndsOnlyTheCallersOwnWindows_AndNamesAll(
         string hosts,
         string by,
         string ended,

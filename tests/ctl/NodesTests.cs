@@ -157,6 +157,12 @@ internal sealed class FakeNodes(FakeNode node) : Nodes.NodesBase
                 State = NodeState.Up,
                 Addresses = { "10.0.0.1:7400" },
                 Kernel = "6.1\n",
+                Mutes =
+                {
+                    node.Mutes.Mutes.Where(mute =>
+                        mute.NodeName == "" || Fabric.HostList.Parse(mute.NodeName).Contains(name)
+                    ),
+                },
                 PanicReporting = PanicReportingState.Armed,
                 Labels =
                 {

@@ -29,13 +29,15 @@ public sealed class NodesTests : IDisposable
         await SaysAsync("nodes --label rack=r9 --hostlist", 1, "no node has the label \"rack=r9\"");
         await SaysAsync("nodes conditions --type gpu-faild", 1, "did you mean \"gpu-failed\"?");
 
-        // A colleague ends his own window first, and then part of the administrator's.
+        // A colleague ends only his own window, and then the administrator ends part of hers.
         var bob = Directory.CreateDirectory(files.In("bob")).FullName;
         File.Copy(files.In("ca/ca.crt"), Path.Combine(bob, "ca.crt"));
         await File.WriteAllTextAsync(Path.Combine(bob, "token"), await files.TokenAsync("bob", "operator"));
         await SaysAsync($"maintenance cn10 --for 10m --credentials {bob}", 0, "this overlaps cn[8-10] (maintenance)");
+        await SaysAsync($"maintenance cn10 --for 10m --credentials {bob}", 0, "it is still one window");
         await SaysAsync($"maintenance cn10 --end --credentials {bob}", 0, "by bob\nnot ended: cn[8-10] (maintenance)");
-        await SaysAsync($"maintenance cn10 --end --credentials {bob}", 0, "by admin: fans\nstill muted: cn[8-9] (");
+        await SaysAsync($"maintenance cn10 --end --credentials {bob}", 1, "bob has no maintenance there");
+        await SaysAsync("maintenance cn10 --end", 0, "by admin: fans\nstill muted: cn[8-9] (");
         await SaysAsync("maintenance cn10 --end", 1, "no maintenance covers cn10");
         await SaysAsync("nodes show cn9", 0, "agent cn9", "cn[8-9] (maintenance) until", "rack=r1");
         await SaysAsync("drill panic cn[9-10]", 0, "panic of cn9 (drill)", "panic of cn10 (drill)");

@@ -107,15 +107,17 @@ public sealed class NoticeTests
     }
 
     [Fact]
-    public void OneMuteMoreThanFits_DropsTheOneThatEndsFirst()
+    public void InALogOfTheLastRelease_OneMuteMoreThanFits_DropsTheOneThatEndsFirst()
     {
-        for (var at = 0; at <= NoticeRules.MutesMax; at++)
+        for (var at = 0; at <= NoticeRules.LastReleaseMutesMax; at++)
         {
             Append(new EntryPayload.Muted(null, [], 10_000 - at, false, Anna));
         }
 
-        Book.NoticeRules.Mutes.Count.ShouldBe(NoticeRules.MutesMax);
-        Book.NoticeRules.Mutes.Values.ShouldNotContain(mute => mute.UntilUnixMs == 10_000 - NoticeRules.MutesMax);
+        Book.NoticeRules.Mutes.Count.ShouldBe(NoticeRules.LastReleaseMutesMax);
+        Book.NoticeRules.Mutes.Values.ShouldNotContain(mute =>
+            mute.UntilUnixMs == 10_000 - NoticeRules.LastReleaseMutesMax
+        );
     }
 
     [Fact]

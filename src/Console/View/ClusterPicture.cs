@@ -26,7 +26,7 @@ public static class ClusterPicture
         var members = map.Nodes.Select((node, at) => Member(status, node, at)).ToList();
         var quorum = Quorum(status);
         var problems = HealthPicture.Of(status);
-        var mutes = new MuteMessages(status).All.ToList();
+        var mutes = new MuteMessages(status).Listed.ToList();
         return new OverviewView(
             map.Cluster,
             status.Cluster.IsNone ? "" : status.Cluster.Value.ToString("x32", CultureInfo.InvariantCulture),
@@ -60,6 +60,7 @@ public static class ClusterPicture
         )
         {
             Problems = [.. problems.Select(HealthPicture.View)],
+            MuteCount = new MuteMessages(status).Count,
             Mutes =
             [
                 .. mutes.Select(static mute => new MuteView(

@@ -12,13 +12,6 @@ public sealed record MaintenanceView(long Id, string Hosts, long UntilUnixMs, st
 /// <summary>Finds the nodes that are in maintenance at one moment.</summary>
 public sealed class MaintenanceWindows(NodeStatus status, long nowUnixMs)
 {
-    private readonly List<KeyValuePair<LogIndex, EntryPayload.Muted>> running =
-    [
-        .. status
-            .Book.NoticeRules.Mutes.Where(mute => mute.Value.IsMaintenance && mute.Value.UntilUnixMs > nowUnixMs)
-            .OrderByDescending(static mute => mute.Value.UntilUnixMs),
-    ];
-
     private readonly Views.MuteMessages mutes = new(status, nowUnixMs);
 
     /// <summary>What the node's other mutes suppress: "all", or some kinds; empty: it has none.</summary>
@@ -27,7 +20,16 @@ public sealed class MaintenanceWindows(NodeStatus status, long nowUnixMs)
 
     /// <summary>The one that ends last; null: none.</summary>
     public MaintenanceView? Of(NodeId node) =>
-        running.Find(one => one.Value.Includes(node)) is (var index, { } mute)
-            ? new(index.Value, ActNodes.Of(mute, status.Of), mute.UntilUnixMs, mute.Warrant.By, mute.Warrant.Why)
-            : null;
+        status
+            .Book.NoticeRules.Covering(node, nowUnixMs)
+            .Where(static one => one.Mute.IsMaintenance)
+            .OrderByDescending(static one => one.Mute.UntilUnixMs)
+            .Select(one => new MaintenanceView(
+                one.Index.Value,
+                ActNodes.Of(one.Mute, status.Of),
+                one.Mute.UntilUnixMs,
+                one.Mute.Warrant.By,
+                one.Mute.Warrant.Why
+            ))
+            .FirstOrDefault();
 }

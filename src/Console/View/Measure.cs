@@ -270,11 +270,7 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
     private static int Maintenance(NodeStatus status, Fabric.NodeId node)
     {
         var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-        return status.Book.NoticeRules.Mutes.Values.Any(mute =>
-            mute.IsMaintenance && mute.Includes(node) && mute.UntilUnixMs > now
-        )
-            ? 1
-            : 0;
+        return status.Book.NoticeRules.IsInMaintenance(node, now) ? 1 : 0;
     }
 
     /// <summary>Two series for each state, in and out of maintenance, however many agents there are.</summary>
@@ -291,12 +287,9 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
         }
 
         var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-        var windows = status
-            .Book.NoticeRules.Mutes.Values.Where(mute => mute.IsMaintenance && mute.UntilUnixMs > now)
-            .ToList();
         var counts = status
             .Book.Agents.Active.Keys.Concat(status.Book.Agents.Expected.Keys)
-            .CountBy(node => (stateOf(node), IsCovered(node)))
+            .CountBy(node => (stateOf(node), status.Book.NoticeRules.IsInMaintenance(node, now)))
             .ToDictionary();
         return from state in Enum.GetValues<TState>()
             from maintenance in (bool[])[false, true]
@@ -305,8 +298,6 @@ public sealed record Measure(string Name, string Unit, string Help, Func<NodeSta
                 ("state", nameOf(state)),
                 ("maintenance", maintenance ? "true" : "false")
             );
-
-        bool IsCovered(Fabric.NodeId node) => windows.Count > 0 && windows.Exists(window => window.Includes(node));
     }
 
     private static QuorumView Quorum(NodeStatus status) => ClusterPicture.Quorum(status);

@@ -87,7 +87,10 @@ public sealed record OverviewView(
     /// <summary>The health judgement; critical problems first.</summary>
     public IReadOnlyList<ProblemView> Problems { get; init; } = [];
 
-    /// <summary>The active mutes and maintenance windows; those of the whole cluster first.</summary>
+    /// <summary>The number of active mutes and maintenance windows.</summary>
+    public int MuteCount { get; init; }
+
+    /// <summary>The first of them; those of the whole cluster first.</summary>
     public IReadOnlyList<MuteView> Mutes { get; init; } = [];
 
     /// <summary>Absent if the cluster has no agents and takes none.</summary>

@@ -56,14 +56,17 @@ function recentFailures() {
   );
 }
 
-/** @param {{ id: number, subject: string, untilUnixMs: number, by: string, why: string }[]} all */
-function mutes(all) {
+/**
+ * @param {{ id: number, subject: string, untilUnixMs: number, by: string, why: string }[]} all
+ * @param {number} count Including those that are not listed.
+ */
+function mutes(all, count = all.length) {
   const items = all
     .slice(0, mutesShown)
     .map((one) =>
       h("li", { key: one.id }, mark("Unknown"), ` Muted: ${one.subject} until ${dateTime(one.untilUnixMs)} (${[one.by, one.why].filter(Boolean).join(": ")})`),
     );
-  const more = all.length > mutesShown && h("li", { class: "note" }, `and ${all.length - mutesShown} more; see rasctl mute list`);
+  const more = count > mutesShown && h("li", { class: "note" }, `and ${count - mutesShown} more; see rasctl mute list`);
   return all.length > 0 && h("ul", { class: "problems", "aria-label": "Mutes and maintenance" }, items, more);
 }
 
@@ -83,7 +86,7 @@ export function Overview() {
     ),
     o.agents?.coverage && h("p", { class: "lead coverage" }, h("strong", null, "Coverage: "), o.agents.coverage),
     problems(o.problems),
-    mutes(o.mutes),
+    mutes(o.mutes, o.muteCount),
     o.otherVersions && h("p", { class: "versions" }, badge("Weak", o.otherVersions)),
     o.clockDifferences && h("p", { class: "versions" }, badge("Weak", o.clockDifferences)),
     h(Site, { members: o.members, hasAgents: Boolean(o.agents), open: openIncidents(), recent: recentFailures() }),

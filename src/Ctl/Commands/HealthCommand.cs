@@ -111,7 +111,7 @@ internal static class HealthCommand
 
         Write(page, problems);
         NodesText.WriteCoverage(page, status, "coverage:");
-        MuteText.WriteActive(page, status.Mutes, "muted: ");
+        MuteText.WriteActive(page, status.Mutes, Views.MuteMessages.CountIn(status), "muted: ");
     }
 
     private static void Write(Page page, List<HealthProblem> problems)

@@ -9,6 +9,8 @@ namespace ClusterRas.Ctl.Commands;
 /// <summary><c>rasctl maintenance</c>.</summary>
 internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surroundings)
 {
+    private const int OverlapsShownMax = 5;
+
     private readonly Argument<string?> node = new("NODE")
     {
         Description = "The node under maintenance, or a host list such as cn[001-100]",
@@ -18,7 +20,7 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
     private readonly Option<TimeSpan> span = MuteCommands.SpanOption();
     private readonly Option<bool> end = new("--end", "--off")
     {
-        Description = "End the maintenance now, instead of --for",
+        Description = "End your own maintenance now, instead of --for",
     };
     private readonly Signing signing = new();
 
@@ -34,19 +36,6 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
         signing.AddTo(command);
         command.SetAction(RunAsync);
         return command;
-    }
-
-    private static async Task<List<string>> NamesAsync(
-        ReachedNode asked,
-        string hosts,
-        bool isStrict,
-        CancellationToken stop
-    )
-    {
-        var reply = await asked
-            .ListNodesAsync(new() { Hosts = hosts, Strict = isStrict }, int.MaxValue, stop)
-            .ConfigureAwait(false);
-        return [.. reply.Nodes.Select(static one => one.Name)];
     }
 
     private async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
@@ -80,7 +69,22 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
         var exitCode = await MuteCommands
             .StartAsync(asked, mute, parsed.GetValue(span), asking.IsJson(parsed), surroundings, stop)
             .ConfigureAwait(false);
-        overlapping.ForEach(other => surroundings.Note($"this overlaps {MuteText.Describe(other.Mute)}"));
+        var caller = CallerOf(listed, parsed);
+        foreach (var (other, _, _) in overlapping.Take(OverlapsShownMax))
+        {
+            var isSame = (other.By, other.Why, other.NodeName) == (caller, mute.Why, hosts ?? "");
+            surroundings.Note(
+                isSame
+                    ? $"you had this maintenance already, until {Spans.Second(other.UntilUnixMs)}; it is still one window"
+                    : $"this overlaps {MuteText.Describe(other)}"
+            );
+        }
+
+        if (overlapping.Count > OverlapsShownMax)
+        {
+            surroundings.Note($"and {overlapping.Count - OverlapsShownMax} more; see rasctl mute list");
+        }
+
         return exitCode;
     }
 
@@ -88,7 +92,7 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
     {
         var listed = await asked.ListMutesAsync(stop).ConfigureAwait(false);
         var windows = await FindAsync(asked, listed, hosts, stop).ConfigureAwait(false);
-        var ending = Choose(windows, listed.Caller.Length > 0 ? listed.Caller : signing.By(parsed), hosts);
+        var ending = Choose(windows, CallerOf(listed, parsed), hosts);
         var (page, isJson, kept) = (Page.On(surroundings), asking.IsJson(parsed), new List<Mute>());
         foreach (var (window, named, others) in ending)
         {
@@ -133,7 +137,10 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
         return ExitCode.Done;
     }
 
-    /// <summary>The caller's own windows. One who has none is taking over from a colleague, and ends the others.</summary>
+    private string CallerOf(ListMutesReply listed, ParseResult parsed) =>
+        listed.Caller.Length > 0 ? listed.Caller : signing.By(parsed);
+
+    /// <summary>The caller's own windows.</summary>
     private static List<Window> Choose(List<Window> windows, string caller, string? hosts)
     {
         if (windows.Count == 0)
@@ -143,12 +150,19 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
         }
 
         var own = windows.FindAll(window => window.Mute.By == caller);
-        var chosen = own.Count > 0 ? own : windows;
-        var ending = chosen.FindAll(window => hosts is null || window.Mute.NodeName.Length > 0);
+        if (own.Count == 0)
+        {
+            var other = windows[0].Mute;
+            throw RefusedException.No(
+                $"{Printable.Of(caller)} has no maintenance there, so nothing was ended; there is {MuteText.Describe(other)}.\n  to end a colleague's window: rasctl mute end {other.Id}"
+            );
+        }
+
+        var ending = own.FindAll(window => hosts is null || window.Mute.NodeName.Length > 0);
         return ending.Count > 0
             ? ending
             : throw RefusedException.No(
-                $"mute {chosen[0].Mute.Id} is a maintenance of the whole cluster, which cannot end for single nodes.\n  end it with: rasctl mute end {chosen[0].Mute.Id}"
+                $"mute {own[0].Mute.Id} is a maintenance of the whole cluster, which cannot end for single nodes.\n  end it with: rasctl mute end {own[0].Mute.Id}"
             );
     }
 
@@ -170,19 +184,20 @@ internal sealed class MaintenanceCommand(AskingOptions asking, Surroundings surr
             ));
         }
 
-        var named = (await NamesAsync(asked, hosts, isStrict: true, stop).ConfigureAwait(false)).ToHashSet();
+        var selected = await asked.ListNodesAsync(new() { Hosts = hosts, Strict = true }, int.MaxValue, stop);
+        var named = selected.Nodes.Select(static one => one.Name).ToHashSet();
+        var covering = selected.Nodes.SelectMany(static one => one.Mutes).Select(static mute => mute.Id).ToHashSet();
         var found = new List<Window>();
         foreach (var window in windows)
         {
-            if (window.NodeName.Length == 0)
+            if (window.NodeName.Length == 0 || named.Contains(window.NodeName))
             {
-                found.Add(new(window, hosts, []));
-                continue;
+                found.Add(new(window, window.NodeName.Length == 0 ? hosts : window.NodeName, []));
             }
-
-            var covered = await NamesAsync(asked, window.NodeName, isStrict: false, stop).ConfigureAwait(false);
-            if (covered.Exists(named.Contains))
+            else if (covering.Contains(window.Id))
             {
+                var reply = await asked.ListNodesAsync(new() { Hosts = window.NodeName }, int.MaxValue, stop);
+                var covered = reply.Nodes.Select(static one => one.Name).ToList();
                 found.Add(new(window, HostList.Compress(covered.Where(named.Contains)), [.. covered.Except(named)]));
             }
         }

@@ -63,7 +63,7 @@ internal static class NodesShowCommand
             Tone.Bad
         );
         Row("problems", string.Join(", ", node.Problems), Tone.Uneasy);
-        MuteText.WriteActive(page, node.Mutes, Heading("muted"));
+        MuteText.WriteActive(page, node.Mutes, node.Mutes.Count, Heading("muted"));
         Row("panic reporting", EnumNames.Word(node.PanicReporting), PanicReportingText.ToneOf(node.PanicReporting));
         Row("addresses", string.Join(", ", node.Addresses));
         Row("kernel", node.Kernel);

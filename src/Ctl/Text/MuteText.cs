@@ -34,16 +34,16 @@ internal static class MuteText
     }
 
     /// <summary>A line for each of the first few, in the status, the health check and a node's details.</summary>
-    public static void WriteActive(Page page, IReadOnlyCollection<Mute> mutes, string heading)
+    public static void WriteActive(Page page, IEnumerable<Mute> mutes, int count, string heading)
     {
         foreach (var mute in mutes.Take(ShownMax))
         {
             page.Line(heading + Describe(mute), Tone.Uneasy);
         }
 
-        if (mutes.Count > ShownMax)
+        if (count > ShownMax)
         {
-            page.Line($"{heading}{mutes.Count - ShownMax} more; see rasctl mute list", Tone.Uneasy);
+            page.Line($"{heading}{count - ShownMax} more; see rasctl mute list", Tone.Uneasy);
         }
     }
 

@@ -45,10 +45,7 @@ public static class HangRules
         : BmcAttachments.Has(incident, BmcAttachments.Off) ? "the node was found powered off"
         : health == NodeHealth.AgentDown ? "the node's kernel refuses connections, so only rasd is down"
         : health is NodeHealth.Up or NodeHealth.Degraded ? "the node is sending heartbeats"
-        : mutes.Mutes.Values.Any(mute =>
-            mute.IsMaintenance && mute.UntilUnixMs > nowUnixMs && mute.Includes(incident.Victim)
-        )
-            ? "the node is in maintenance"
+        : mutes.IsInMaintenance(incident.Victim, nowUnixMs) ? "the node is in maintenance"
         : null;
 
     /// <summary>An open incident that the policy started earlier, and is still examining or has crashed; null: none.</summary>

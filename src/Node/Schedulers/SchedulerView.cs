@@ -81,9 +81,7 @@ internal static class SchedulerView
             Crash = crash is null ? null : FailureOf(crash),
             FindSuspect = () => crash is null ? null : JobToHold(crash, repeats),
             Conditions = [.. known.Conditions.Select(one => one with { HadReboot = rebootedFor.Contains(one.Type) })],
-            InMaintenance = book.NoticeRules.Mutes.Values.Any(mute =>
-                mute.IsMaintenance && mute.UntilUnixMs > now && mute.Includes(node.Id)
-            ),
+            InMaintenance = book.NoticeRules.IsInMaintenance(node.Id, now),
         };
     }
 

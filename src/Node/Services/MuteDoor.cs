@@ -79,12 +79,7 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
         var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
         var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         var reply = new V1.ListMutesReply { Caller = Security.Caller.AuditName ?? "" };
-        reply.Mutes.AddRange(
-            status
-                .Book.NoticeRules.Mutes.Where(mute => mute.Value.UntilUnixMs > now)
-                .OrderBy(mute => mute.Value.UntilUnixMs)
-                .Select(mute => Of(mute.Key, mute.Value))
-        );
+        reply.Mutes.AddRange(status.Book.NoticeRules.Active(now).Reverse().Select(one => Of(one.Index, one.Mute)));
         reply.Channels.AddRange(status.Book.NoticeRules.Channels.Keys);
         if (status.CopyAge is { } age)
         {
@@ -97,10 +92,18 @@ internal sealed class MuteDoor(StatusFeed feed, StatusView view, ClusterClient c
     private async Task<V1.MuteReply> CommitAsync(EntryPayload.Muted entry, CancellationToken stop)
     {
         await cluster.CommitOrThrowAsync(entry, stop).ConfigureAwait(false);
-        var status = await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false);
-        return status.Book.NoticeRules.IndexOf(entry) is { } index
-            ? new V1.MuteReply { Mute = Of(index, entry) }
+
+        // If the caller had this mute already, the master's answer can arrive before the mute does.
+        var book = await feed.WatchAsync(stop)
+            .Select(static status => status.Book)
+            .FirstAsync(book => Find(book) is not null || book.Audit.Find(entry) is not null, stop)
+            .ConfigureAwait(false);
+        return Find(book) is { } index
+            ? new V1.MuteReply { Mute = Of(index, book.NoticeRules.Mutes[index]) }
             : throw Refused(StatusCode.FailedPrecondition, "another operator has already removed the mute");
+
+        LogIndex? Find(IncidentBook book) =>
+            book.NoticeRules.IndexOf(entry) ?? MuteRules.Satisfying(book.NoticeRules, entry);
     }
 
     private V1.Mute Of(LogIndex index, EntryPayload.Muted muted) =>

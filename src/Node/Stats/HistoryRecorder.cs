@@ -233,11 +233,7 @@ internal sealed class HistoryRecorder(SiteHistory history)
         var (id, node) = (incident.Id.Index.Value, history.Of(incident.Victim));
         var known = id == replayed ? -1 : node.Outages.FindLastIndex(row => row.Id == id);
         var inMaintenance =
-            known >= 0
-                ? node.Outages[known].InMaintenance
-                : book.NoticeRules.Mutes.Values.Any(mute =>
-                    mute.IsMaintenance && mute.UntilUnixMs > start && mute.Includes(incident.Victim)
-                );
+            known >= 0 ? node.Outages[known].InMaintenance : book.NoticeRules.IsInMaintenance(incident.Victim, start);
         var (boot, diagnosis) = (BootOf(incident, start), Diagnosis.Of(incident));
 
         // A report's age can reach back to just before the boot joined, which may be before the history begins.

@@ -25,9 +25,7 @@ internal sealed class AgentExpiry(
         && absentFor.TotalMilliseconds >= agent.Terms.ExpiresAfterMs
         && !book.Conditions.IsQuarantined(agent.Node)
         && !book.RefusedJoins.Of(agent.Name).Any()
-        && !book.NoticeRules.Mutes.Values.Any(mute =>
-            mute.IsMaintenance && mute.Includes(agent.Node) && !(mute.UntilUnixMs <= nowUnixMs)
-        );
+        && !book.NoticeRules.IsInMaintenance(agent.Node, nowUnixMs ?? long.MinValue);
 
     public void Review()
     {

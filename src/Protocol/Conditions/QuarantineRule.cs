@@ -58,7 +58,8 @@ internal static class QuarantineRule
     private static bool WasInMaintenance(IncidentBook book, Incident incident)
     {
         var earlier = book.Audit.Acts.Where(act => act.Index.Value < incident.Id.Index.Value).ToList();
-        return book.NoticeRules.Mutes.Any(mute => mute.Key.Value < incident.Id.Index.Value && Covers(mute.Value))
+        return book.NoticeRules.Covering(incident.Victim, incident.OpenedUnixMs ?? long.MaxValue)
+                .Any(one => one.Index.Value < incident.Id.Index.Value && one.Mute.IsMaintenance)
             || earlier.Exists(act =>
                 act.Payload is EntryPayload.Muted mute
                 && Covers(mute)

@@ -242,7 +242,7 @@ public sealed partial record IncidentBook
             EntryPayload.Revoked revoked => this with { Revocations = Revocations.Apply(entry.Index, revoked) },
             EntryPayload.ChannelDeclared or EntryPayload.Muted or EntryPayload.Unmuted => this with
             {
-                NoticeRules = NoticeRules.Apply(entry),
+                NoticeRules = NoticeRules.Apply(entry, FeatureLevel),
             },
             _ => this,
         };

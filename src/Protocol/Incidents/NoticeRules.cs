@@ -7,14 +7,22 @@ namespace ClusterRas.Protocol;
 /// <remarks>No clock decides here when a mute is over: whoever is about to send reads it (docs/internals/adr/0007).</remarks>
 public sealed record NoticeRules
 {
-    /// <summary>Mutes that are kept. One more drops the one that ends first.</summary>
-    public const int MutesMax = 64;
+    /// <summary>Mutes that are kept. One more drops the one that ends first, so the master refuses it while that one is active.</summary>
+    public const int MutesMax = 25_000;
+
+    /// <summary>Likewise for the nodes that they name, which bounds a snapshot.</summary>
+    public const int MutedNodesMax = 400_000;
+
+    /// <summary>The limit in logs up to release 0.4.0, which are replayed with it.</summary>
+    public const int LastReleaseMutesMax = 64;
+
+    private const int LargerFromLevel = 9;
 
     /// <summary>Of an empty log.</summary>
     public static readonly NoticeRules Empty = new();
 
     /// <summary>The mutes that nobody has taken back, by their entries; also those whose end has passed.</summary>
-    public ImmutableSortedDictionary<LogIndex, EntryPayload.Muted> Mutes { get; init; } =
+    public ImmutableSortedDictionary<LogIndex, EntryPayload.Muted> Mutes { get; private init; } =
         ImmutableSortedDictionary<LogIndex, EntryPayload.Muted>.Empty;
 
     /// <summary>The channels, by name, each with the entry from which on it is told of incidents.</summary>
@@ -24,46 +32,49 @@ public sealed record NoticeRules
     /// <summary>The entries that a snapshot must keep.</summary>
     public IEnumerable<LogIndex> Retained => Mutes.Keys.Concat(Channels.Values);
 
+    private MuteIndex Index { get; init; } = MuteIndex.Empty;
+
+    /// <summary>The mutes that end after this time, the one that ends last at the front.</summary>
+    public IEnumerable<(LogIndex Index, EntryPayload.Muted Mute)> Active(long unixMs) =>
+        Index.EndingAfter(unixMs).Select(index => (index, Mutes[index]));
+
+    /// <summary>Those of <see cref="Active"/> that cover this node, in no order.</summary>
+    public IEnumerable<(LogIndex Index, EntryPayload.Muted Mute)> Covering(NodeId node, long unixMs) =>
+        Mutes.IsEmpty
+            ? []
+            : Index
+                .Candidates(node, unixMs)
+                .Select(index => (Index: index, Mute: Mutes[index]))
+                .Where(one => one.Mute.Includes(node));
+
+    /// <summary>A maintenance window that covers the node ends after this time.</summary>
+    public bool IsInMaintenance(NodeId node, long unixMs) =>
+        Covering(node, unixMs).Any(static one => one.Mute.IsMaintenance);
+
     /// <summary>The mute that this incident falls under, of those that end last; null: none.</summary>
     /// <param name="nowUnixMs">By the wall clock of who asks.</param>
     public (LogIndex Index, EntryPayload.Muted Mute)? Find(Incident incident, long nowUnixMs)
     {
-        (LogIndex, EntryPayload.Muted)? found = null;
-        foreach (var (index, mute) in Mutes)
-        {
-            if (
-                mute.UntilUnixMs > nowUnixMs
-                && mute.Covers(incident)
-                && (found is not { } known || mute.UntilUnixMs > known.Item2.UntilUnixMs)
-            )
-            {
-                found = (index, mute);
-            }
-        }
-
-        return found;
+        var found = Covering(incident.Victim, nowUnixMs).Where(one => one.Mute.Covers(incident)).ToList();
+        return found.Count == 0 ? null : found.MaxBy(static one => (one.Mute.UntilUnixMs, -one.Index.Value));
     }
 
     /// <summary>The entry of this very mute; null: not there.</summary>
     public LogIndex? IndexOf(EntryPayload.Muted wish)
     {
-        foreach (var (index, mute) in Mutes)
-        {
-            if (mute == wish)
-            {
-                return index;
-            }
-        }
-
-        return null;
+        var before = wish.UntilUnixMs - 1;
+        return (wish.Node is { } first ? Covering(first, before) : Active(before))
+            .Where(one => one.Mute == wish)
+            .Select(static one => (LogIndex?)one.Index)
+            .FirstOrDefault();
     }
 
     /// <summary>The record after one more entry.</summary>
-    public NoticeRules Apply(Entry entry) =>
+    public NoticeRules Apply(Entry entry, int level) =>
         entry.Payload switch
         {
-            EntryPayload.Muted muted => this with { Mutes = Fitting(Mutes.SetItem(entry.Index, muted)) },
-            EntryPayload.Unmuted unmuted => this with { Mutes = Mutes.Remove(unmuted.Mute) },
+            EntryPayload.Muted muted => With(entry.Index, muted, level),
+            EntryPayload.Unmuted unmuted => Without(unmuted.Mute),
             EntryPayload.ChannelDeclared declared => Channels.ContainsKey(declared.Name)
                 ? this
                 : this with
@@ -73,7 +84,44 @@ public sealed record NoticeRules
             _ => this,
         };
 
-    private static ImmutableSortedDictionary<LogIndex, EntryPayload.Muted> Fitting(
-        ImmutableSortedDictionary<LogIndex, EntryPayload.Muted> mutes
-    ) => mutes.Count <= MutesMax ? mutes : mutes.Remove(mutes.MinBy(mute => mute.Value.UntilUnixMs).Key);
+    /// <summary>The mutes that must go to make room for one more, the one that ends first at the front.</summary>
+    internal IEnumerable<LogIndex> DroppedFor(EntryPayload.Muted mute, int level)
+    {
+        var (countMax, nodesMax) =
+            level < LargerFromLevel ? (LastReleaseMutesMax, int.MaxValue) : (MutesMax, MutedNodesMax);
+        var (count, nodes) = (Mutes.Count + 1, Index.NodeCount + mute.AllNodes.Count);
+        foreach (var index in Index.ByEnd())
+        {
+            if (count <= countMax && nodes <= nodesMax)
+            {
+                yield break;
+            }
+
+            yield return index;
+            (count, nodes) = (count - 1, nodes - Mutes[index].AllNodes.Count);
+        }
+    }
+
+    private NoticeRules With(LogIndex index, EntryPayload.Muted mute, int level)
+    {
+        var dropped = DroppedFor(mute, level).ToList();
+
+        // Only in the logs of earlier releases does the new mute end before one that must go.
+        if (dropped is [var first, ..] && mute.UntilUnixMs < Mutes[first].UntilUnixMs)
+        {
+            return this;
+        }
+
+        var rest = dropped.Aggregate(this, static (rules, one) => rules.Without(one));
+        return rest with { Mutes = rest.Mutes.SetItem(index, mute), Index = rest.Index.With(index, mute) };
+    }
+
+    private NoticeRules Without(LogIndex index) =>
+        Mutes.TryGetValue(index, out var mute)
+            ? this with
+            {
+                Mutes = Mutes.Remove(index),
+                Index = Index.Without(index, mute),
+            }
+            : this;
 }

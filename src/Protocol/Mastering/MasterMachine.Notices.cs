@@ -56,7 +56,7 @@ internal sealed partial class MasterMachine
                 DeclareChannel(declared);
                 return "";
             case EntryPayload.Muted muted:
-                return Appended.Audit.Find(muted) is not null ? "" : Take(muted);
+                return MuteRules.Decide(Appended, muted, Take);
             case EntryPayload.Unmuted unmuted:
                 return rules.Mutes.ContainsKey(unmuted.Mute) ? Take(unmuted)
                     : unmuted.Mute.CompareTo(raft.LastIndex) > 0 ? $"no mute {unmuted.Mute}"

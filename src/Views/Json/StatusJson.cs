@@ -41,6 +41,7 @@ public static class StatusJson
         NodesJson.Write(json, status.Coverage);
         json.List("conditions", status.Conditions, ConditionJson.Write);
         json.List("mutes", status.Mutes, MuteJson.Write);
+        json.WriteNumber("mute_count", MuteMessages.CountIn(status));
         if (withLists)
         {
             json.List("members", status.Members, WriteMember);
