@@ -75,21 +75,27 @@ public static class AgentEntries
         new()
         {
             Nodes = { entry.Nodes.Select(static node => (uint)node.Value) },
-            Labels = { entry.Labels.Select(static label => new V1.NodeLabel { Key = label.Key, Value = label.Value }) },
+            Labels = { Write(entry.Labels) },
             Warrant = warrant,
         };
 
-    public static EntryPayload.NodesLabelled Read(V1.NodesLabelled wire, Warrant warrant, ref FieldCheck check)
+    public static IEnumerable<V1.NodeLabel> Write(EquatableArray<NodeLabel> labels) =>
+        labels.Select(static label => new V1.NodeLabel { Key = label.Key, Value = label.Value });
+
+    public static EntryPayload.NodesLabelled Read(V1.NodesLabelled wire, Warrant warrant, ref FieldCheck check) =>
+        new(Nodes(wire.Nodes, ref check), Labels(wire.Labels, ref check), warrant);
+
+    public static EquatableArray<NodeLabel> Labels(RepeatedField<V1.NodeLabel> wire, ref FieldCheck check)
     {
-        EquatableArray<NodeLabel> labels = check.Fits(wire.Labels.Count, NodeLabel.CountMax, "labels")
-            ? [.. wire.Labels.Select(static label => new NodeLabel(label.Key, label.Value))]
+        EquatableArray<NodeLabel> labels = check.Fits(wire.Count, NodeLabel.CountMax, "labels")
+            ? [.. wire.Select(static label => new NodeLabel(label.Key, label.Value))]
             : [];
         if (!labels.All(static label => label.IsValid))
         {
             check.Refuse("a label is not valid");
         }
 
-        return new(Nodes(wire.Nodes, ref check), labels, warrant);
+        return labels;
     }
 
     public static V1.AgentObservation Write(AgentObservation seen)

@@ -143,6 +143,15 @@ internal static class PayloadReader
                 wire.ConditionChanged,
                 ref check
             ),
+            V1.EntryPayload.PayloadOneofCase.OrderRequested => new EntryPayload.OrderRequested(
+                Order(wire.OrderRequested.Order, ref check),
+                check.Index(wire.OrderRequested.After, "after")
+            ),
+            V1.EntryPayload.PayloadOneofCase.Ordered => new EntryPayload.Ordered(
+                Order(wire.Ordered.Order, ref check),
+                OrderEntries.Read(wire.Ordered.Refusal, ref check)
+            ),
+            V1.EntryPayload.PayloadOneofCase.OrderDone => new EntryPayload.OrderDone(),
             V1.EntryPayload.PayloadOneofCase.ConditionRequested => ConditionEntries.Read(
                 wire.ConditionRequested,
                 ref check
@@ -234,7 +243,11 @@ internal static class PayloadReader
             IsFoundAtBoot = wire.FoundAtBoot,
             AwaitsHoldDecision = wire.AwaitsHoldDecision,
             Condition = ConditionEntries.Optional(wire.Condition, ref check),
+            Order = check.Index(wire.Order, "order"),
         };
+
+    private static Order Order(V1.Order? wire, ref FieldCheck check) =>
+        OrderEntries.Read(wire, Warrant(wire?.Warrant, ref check), ref check);
 
     private static EntryPayload.HoldDecided HoldDecided(V1.HoldDecided wire, ref FieldCheck check)
     {

@@ -106,6 +106,23 @@ internal static class PayloadWriter
                 NodesDeclared = InventoryEntries.Write(declared, Write(declared.Warrant)),
             },
             EntryPayload.ConditionChanged change => new() { ConditionChanged = ConditionEntries.Write(change) },
+            EntryPayload.OrderRequested request => new()
+            {
+                OrderRequested = new()
+                {
+                    Order = OrderEntries.Write(request.Order, Write(request.Order.Warrant)),
+                    After = (ulong)request.After.Value,
+                },
+            },
+            EntryPayload.Ordered ordered => new()
+            {
+                Ordered = new()
+                {
+                    Order = OrderEntries.Write(ordered.Order, Write(ordered.Order.Warrant)),
+                    Refusal = (V1.OrderRefusal)ordered.Refusal,
+                },
+            },
+            EntryPayload.OrderDone => new() { OrderDone = new() },
             EntryPayload.ConditionRequested request => new() { ConditionRequested = ConditionEntries.Write(request) },
             EntryPayload.AccessChecked tested => new() { AccessChecked = AccessEntries.Write(tested) },
             EntryPayload.BootDescribed described => new() { BootDescribed = BootEntries.Write(described) },
@@ -218,6 +235,7 @@ internal static class PayloadWriter
             FoundAtBoot = opened.IsFoundAtBoot,
             AwaitsHoldDecision = opened.AwaitsHoldDecision,
             Condition = ConditionEntries.Write(opened.Condition),
+            Order = (ulong)opened.Order.Value,
         };
         if (opened.LeftMs is { } leftMs)
         {

@@ -62,6 +62,9 @@ public abstract record EntryPayload
 
         /// <summary>The condition that it sets, if its kind is <see cref="EventKind.Condition"/>.</summary>
         public Condition? Condition { get; init; }
+
+        /// <summary>The <see cref="Ordered"/> entry for which the condition is set; zero: none.</summary>
+        public LogIndex Order { get; init; }
     }
 
     /// <summary>The automatic actions of these incidents are held, or may start.</summary>
@@ -328,9 +331,27 @@ public abstract record EntryPayload
 
     /// <summary>A request, never an entry: the master appends <see cref="Opened"/> or <see cref="ConditionChanged"/>.</summary>
     /// <param name="After">The commit index at which it was made. It is refused if the condition has changed since.</param>
-    /// <param name="By">The operator; empty: the node itself.</param>
+    /// <param name="By">Empty: the node itself. Only release 0.4.0 sends an operator's request like this.</param>
     public sealed record ConditionRequested(NodeId Node, Condition Condition, bool IsCleared, LogIndex After, string By)
         : EntryPayload;
+
+    /// <summary>A request, never an entry: the master appends <see cref="Ordered"/>.</summary>
+    /// <param name="After">The commit index at which it was made.</param>
+    public sealed record OrderRequested(Order Order, LogIndex After) : EntryPayload;
+
+    /// <summary>The master's decision on an order. Once it is committed, this master or a later one carries it out.</summary>
+    /// <param name="Order">With only the nodes that change, or those that the refusal is about.</param>
+    public sealed record Ordered(Order Order, OrderRefusal Refusal) : EntryPayload
+    {
+        /// <summary>It is accepted, and changes some node.</summary>
+        public bool IsChange => Refusal == OrderRefusal.None && Order.Nodes.Count > 0;
+
+        /// <summary>The audit log has it. That of a change of labels has the resulting <see cref="NodesLabelled"/> entries instead.</summary>
+        public bool IsAudited => IsChange && Order.Kind != OrderKind.Label;
+    }
+
+    /// <summary>Every entry that the latest order needs is before this one.</summary>
+    public sealed record OrderDone : EntryPayload;
 
     /// <summary>An entry of a version that this one does not know; its bytes as they came.</summary>
     public sealed record Unknown(EquatableArray<byte> Bytes) : EntryPayload;

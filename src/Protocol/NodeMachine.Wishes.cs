@@ -88,7 +88,7 @@ public sealed partial class NodeMachine
     }
 
     private string Judge(NodeId from, EntryPayload wish, int revocations) =>
-        Revocations.Outdates(wish, revocations, state.Appended.Audit)
+        Revocations.Outdates(wish, revocations, state.Appended)
             ? $"{map.Name(from)} had not yet received the latest revocations when it accepted the request; try again"
             : wish switch
             {
@@ -218,6 +218,7 @@ public sealed partial class NodeMachine
                 AgentRules.Holds(Book, wish),
             EntryPayload.NodesDeclared declared => InventoryRules.Holds(Book, map.Topology, declared),
             EntryPayload.ConditionRequested request => ConditionController.Holds(Book, request),
+            EntryPayload.OrderRequested request => Book.Orders.IsDone(request.Order.Id),
             EntryPayload.JoinRefused refused => Book.RefusedJoins.Holds(refused),
             EntryPayload.Revoked revoked => Revocations.Holds(revoked),
             EntryPayload.AccessChecked tested => Book.Proofs.Holds(tested),

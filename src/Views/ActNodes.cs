@@ -26,11 +26,21 @@ public static class ActNodes
     public static string Labels(EntryPayload.NodesLabelled act) =>
         act.Labels.Count == 0 ? "none" : string.Join(',', act.Labels);
 
+    /// <summary>An order's action and detail, as the audit log names them.</summary>
+    public static (string Action, string Detail) ActionOf(Order order) =>
+        order.Kind switch
+        {
+            OrderKind.Quarantine => ("quarantine", "start"),
+            OrderKind.Release => ("quarantine", "release"),
+            _ => ("clear", $"{(order.Type.Length > 0 ? order.Type : "conditions")} {order.Subject}".TrimEnd()),
+        };
+
     private static EquatableArray<NodeId> Nodes(EntryPayload act) =>
         act switch
         {
             EntryPayload.Muted muted => muted.AllNodes,
             EntryPayload.Audited audited => [audited.Node, .. audited.MoreNodes],
+            EntryPayload.Ordered ordered => ordered.Order.Nodes,
             EntryPayload.AgentsRemoved removed => removed.Nodes,
             EntryPayload.NodesLabelled labelled => labelled.Nodes,
             EntryPayload.NodesDeclared declared => [.. declared.Ids()],

@@ -74,6 +74,11 @@ public static class ActView
                 );
                 Sign(shown, audited.Warrant);
                 break;
+            case EntryPayload.Ordered ordered:
+                (shown.Kind, shown.NodeName) = (V1.ActKind.NodeAction, ActNodes.Of(ordered, view.Name));
+                (shown.Action, shown.Detail) = ActNodes.ActionOf(ordered.Order);
+                Sign(shown, ordered.Order.Warrant);
+                break;
             case EntryPayload.HoldDecided { Warrant: { } warrant } release:
                 shown.Kind = V1.ActKind.Release;
                 shown.Detail = $"actions of incident {string.Join(", ", release.Incidents)}";

@@ -83,8 +83,8 @@ public sealed class RollingUpgradeTests : IDisposable
 
         await Task.WhenAll(present.Select(node => four.SaidAsync(node, "boot.recorded")));
         (await four[1].StatusAsync())!.FeatureLevel.Level.ShouldBe((uint)Last);
-        var quarantine = await Rasctl.RunAsync(four.TopologyPath, "nodes", "quarantine", "n2");
-        quarantine.Status.ShouldBe(0, quarantine.Error);
+        var maintenance = await Rasctl.RunAsync(four.TopologyPath, "maintenance", "n[1-2]", "--for", "1h");
+        maintenance.Status.ShouldBe(0, maintenance.Error);
     }
 
     [Fact(Explicit = true)]

@@ -12,22 +12,6 @@ public sealed class NodesServiceTests
 
     private readonly KnownSite site = new(6);
 
-    [Fact]
-    public void Labelling_WritesOneEntryForEachResultingSet_AndNoneForUnchangedNodes()
-    {
-        site.Known.Log(
-            new EntryPayload.NodesLabelled(KnownSite.Agents(1, 2), [new("gpu", "a"), new("old", "1")], Anna)
-        );
-        site.Known.Log(new EntryPayload.NodesLabelled(KnownSite.Agents(3, 3), [new("rack", "r0")], Anna));
-        site.Known.Log(new EntryPayload.NodesLabelled(KnownSite.Agents(5, 5), [new("rack", "r1")], Anna));
-
-        Label("cn[1-5],n02", "rack=r1 old")
-            .ShouldBe([
-                new([Known.Node(2), .. KnownSite.Agents(3, 4)], [new("rack", "r1")], Anna),
-                new(KnownSite.Agents(1, 2), [new("gpu", "a"), new("rack", "r1")], Anna),
-            ]);
-    }
-
     [Theory]
     [InlineData("cn[5-8]", "a=1", "no server or agent \"cn[7-8]\"")]
     [InlineData("cn[1-99999]", "a=1", "more than 20032 hosts")]
@@ -35,7 +19,7 @@ public sealed class NodesServiceTests
     [InlineData("cn1", "A=1", "key must be")]
     [InlineData("cn1", "a=", "value must be")]
     [InlineData("cn1", "a=1 a", "given twice")]
-    [InlineData("cn1", "a=1 b=1 c=1 d=1 e=1 f=1 g=1 h=1 i=1 j=1 k=1 l=1 m=1 n=1 o=1 p=1 q=1", "more than 16 labels")]
+    [InlineData("cn1", "a=1 b=1 c=1 d=1 e=1 f=1 g=1 h=1 i=1 j=1 k=1 l=1 m=1 n=1 o=1 p=1 q=1", "at most 16 labels")]
     public void Labelling_Refuses(string hosts, string changes, string reason) =>
         Should.Throw<RpcException>(() => Label(hosts, changes)).Status.Detail.ShouldContain(reason);
 
@@ -102,7 +86,7 @@ public sealed class NodesServiceTests
     }
 
     /// <param name="changes">KEY=VALUE to set, KEY to remove.</param>
-    private List<EntryPayload.NodesLabelled> Label(string hosts, string changes)
+    private Order Label(string hosts, string changes)
     {
         var parts = changes.Split(' ').Select(change => change.Split('=')).ToList();
         var request = new V1.LabelNodesRequest
@@ -116,6 +100,6 @@ public sealed class NodesServiceTests
             },
             RemoveKeys = { parts.Where(part => part.Length == 1).Select(part => part[0]) },
         };
-        return NodesService.Labelling(site.Status().Nodes, request, Anna);
+        return NodeOrders.Labelling(request) with { Nodes = site.Status().Nodes.All(hosts) };
     }
 }

@@ -48,7 +48,7 @@ public class RevocationTests
         cluster.Status(master).Book.NoticeRules.Mutes.ShouldBeEmpty();
 
         var sysRq = new EntryPayload.Audited("sysrq", new(master), "c", mute.Warrant);
-        cluster.Status(master).Book.Revocations.Outdates(sysRq, known: 0, AuditRecord.Empty).ShouldBeTrue();
+        cluster.Status(master).Book.Revocations.Outdates(sysRq, known: 0, IncidentBook.Empty).ShouldBeTrue();
 
         cluster.RunUntil(() => cluster.Machines[away].Revocations.Holds(Leaver)).ShouldBeTrue();
         Ask(away, 3, mute with { Warrant = new("anna", "", 2) }).ShouldBe("");

@@ -243,6 +243,28 @@ public static class Samples
         },
         new EntryPayload.ConditionChanged(new(new LogIndex(7)), Condition.OfQuarantine("why"), true, "anna"),
         new EntryPayload.ConditionRequested(new NodeId(0), Condition.OfQuarantine(""), false, new LogIndex(9), "anna"),
+        new EntryPayload.OrderRequested(
+            new(7, OrderKind.Clear, [new(0), new(32)], new("anna", "", 5))
+            {
+                Type = "oops",
+                Subject = "sda",
+                Only = new(3),
+            },
+            new LogIndex(9)
+        ),
+        new EntryPayload.Ordered(
+            new(8, OrderKind.Quarantine, [new(32)], new("anna", "fans", 5)) { Reason = "by anna: fans" },
+            OrderRefusal.None
+        ),
+        new EntryPayload.Ordered(
+            new(9, OrderKind.Label, [new(32)], new("anna", "", 5))
+            {
+                SetLabels = [new("rack", "r1")],
+                RemoveKeys = ["spare"],
+            },
+            OrderRefusal.TooManyLabels
+        ),
+        new EntryPayload.OrderDone(),
         new EntryPayload.Audited("quarantine", new NodeId(0), "start", new Warrant("anna", "", 5))
         {
             MoreNodes = [new NodeId(40)],

@@ -84,6 +84,10 @@ public static class HistoryPicture
                 $"requested {audited.Action} {audited.Detail} on {ActNodes.Of(audited, status.Of)}",
                 audited.Warrant
             ),
+            EntryPayload.Ordered ordered when ActNodes.ActionOf(ordered.Order) is var (action, detail) => (
+                $"requested {action} {detail} on {ActNodes.Of(ordered, status.Of)}",
+                ordered.Order.Warrant
+            ),
             EntryPayload.HoldDecided release => (
                 $"released the actions of incident {string.Join(", ", release.Incidents)}",
                 release.Warrant

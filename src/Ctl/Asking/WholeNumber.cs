@@ -11,6 +11,15 @@ internal static class WholeNumber
     public static Option<int?> Option(string name, string helpName, int min, int max) =>
         new(name) { HelpName = helpName, CustomParser = result => (int?)Parse(result, name, min, max) };
 
+    /// <summary>An option for an id; 0 where it is not given.</summary>
+    public static Option<ulong> Id(string name, string description) =>
+        new(name)
+        {
+            HelpName = "ID",
+            Description = description,
+            CustomParser = result => (ulong)Parse(result, name, 1, long.MaxValue),
+        };
+
     /// <summary><c>--count</c>, which limits the rows of every list.</summary>
     /// <param name="alias">The name that this command had for it first.</param>
     public static Option<int?> Count(int min, int max, string alias)

@@ -56,6 +56,18 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
     private static Argument<string> Hosts() =>
         new("HOSTLIST") { Description = "Servers or agents, such as cn[001-100]" };
 
+    private static Option<ulong> OrderOption() =>
+        WholeNumber.Id("--order", "Only what this order or incident has set; refused if another has replaced it");
+
+    /// <summary>A server of release 0.4.0 would ignore the order, and end whatever is active.</summary>
+    private static void RequireOrders(ReachedNode asked, ulong order)
+    {
+        if (order != 0 && asked.Status.FeatureLevel?.Supported < Protocol.FeatureLevels.Supported)
+        {
+            throw RefusedException.No($"{asked.Title} does not know --order; upgrade it first.");
+        }
+    }
+
     private static void AddChange(LabelNodesRequest request, string change)
     {
         if (change.Split('=', 2) is [var key, var value])
@@ -112,6 +124,12 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
             ? new Command("release", "End the quarantine of nodes. Their earlier failures no longer count.")
             : new Command("quarantine", "Keep nodes out of service until they are released.");
         command.Add(hosts);
+        var order = OrderOption();
+        if (isRelease)
+        {
+            command.Add(order);
+        }
+
         signing.AddTo(command);
         command.SetAction(
             async (parsed, stop) =>
@@ -119,15 +137,26 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                 var request = new QuarantineRequest
                 {
                     Hosts = HostArgument.Checked(parsed.GetRequiredValue(hosts)),
+                    Order = isRelease ? parsed.GetValue(order) : 0,
                     By = signing.By(parsed),
                     Why = signing.Why(parsed),
                 };
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
+                RequireOrders(asked, request.Order);
                 var longer = asked.UnlessTimeoutGiven(CommitWithin);
                 var reply = isRelease
                     ? await asked.ChangeAsync(asked.Nodes.ReleaseNodesAsync, request, Advice, stop, longer)
                     : await asked.ChangeAsync(asked.Nodes.QuarantineNodesAsync, request, Advice, stop, longer);
-                return Write(parsed, isRelease ? "released" : "quarantined", reply.Hosts, reply.Count);
+                if (reply.Count == 0 && !asking.IsJson(parsed))
+                {
+                    surroundings.Note(
+                        isRelease
+                            ? "no such node is quarantined."
+                            : "every such node is quarantined already; see rasctl nodes conditions."
+                    );
+                }
+
+                return Write(parsed, isRelease ? "released" : "quarantined", reply.Hosts, reply.Count, reply.Order);
             }
         );
         return command;
@@ -138,7 +167,7 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
         var hosts = Hosts();
         var type = new Option<string?>("--type") { Description = "Only this type", HelpName = "TYPE" };
         var subject = new Option<string?>("--subject") { Description = "Only this subject", HelpName = "SUBJECT" };
-        var signing = new Signing();
+        var (order, signing) = (OrderOption(), new Signing());
         var command = new Command(
             "clear",
             "Clear conditions other than quarantine. A fault that recurs sets them again."
@@ -147,6 +176,7 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
             hosts,
             type,
             subject,
+            order,
         };
         signing.AddTo(command);
         command.SetAction(
@@ -157,13 +187,15 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
                     Hosts = HostArgument.Checked(parsed.GetRequiredValue(hosts)),
                     Type = parsed.GetValue(type) ?? "",
                     Subject = parsed.GetValue(subject) ?? "",
+                    Order = parsed.GetValue(order),
                     By = signing.By(parsed),
                     Why = signing.Why(parsed),
                 };
                 using var asked = await asking.ConnectAsync(parsed, surroundings, stop);
+                RequireOrders(asked, request.Order);
                 var longer = asked.UnlessTimeoutGiven(CommitWithin);
                 var reply = await asked.ChangeAsync(asked.Nodes.ClearConditionsAsync, request, Advice, stop, longer);
-                return Write(parsed, "cleared conditions of", reply.Hosts, reply.Count);
+                return Write(parsed, "cleared conditions of", reply.Hosts, reply.Count, reply.Order);
             }
         );
         return command;
@@ -248,10 +280,10 @@ internal sealed class NodesCommands(AskingOptions asking, Surroundings surroundi
         return command;
     }
 
-    private int Write(ParseResult parsed, string done, string hosts, uint count)
+    private int Write(ParseResult parsed, string done, string hosts, uint count, ulong order = 0)
     {
         surroundings.Out.WriteLine(
-            asking.IsJson(parsed) ? NodesJson.Of(hosts, count)
+            asking.IsJson(parsed) ? NodesJson.Of(hosts, count, order)
             : count == 0 ? "nothing changed"
             : $"{done} {NodesText.Counted(count, "node")}: {Printable.Of(hosts)}"
         );

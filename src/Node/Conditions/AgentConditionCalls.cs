@@ -44,7 +44,7 @@ internal sealed class AgentConditionCalls(CurrentMap map, StatusFeed feed, Condi
         if (request.Condition is { } wire)
         {
             var change = request.Cleared
-                ? writer.ClearAsync(node, (wire.Type, wire.Subject), "", stop)
+                ? writer.ClearAsync(node, (wire.Type, wire.Subject), stop)
                 : writer.ReportAsync(node, ConditionEntries.Read(wire), request.Trace, stop);
             status = await change.ConfigureAwait(false) is { Length: > 0 } refusal
                 ? throw AgentCall.Refused(refusal)

@@ -12,8 +12,8 @@ internal static partial class ClusterConditionsRegistration
     public static IServiceCollection AddClusterConditions(this IServiceCollection services) =>
         services
             .AddSingleton<ConditionWriter>()
-            .AddSingleton<AuditedChanges>()
-            .AddSingleton<ConditionActions>()
+            .AddSingleton<ConditionTypes>()
+            .AddSingleton<Services.NodeOrders>()
             .AddSingleton<AgentConditionCalls>()
             .AddSingleton<IConditionSink, MemberConditionSink>()
             .AddProblemSource(_ => status => ConditionSummary.Of(status).Problems)

@@ -8,16 +8,15 @@ namespace ClusterRas.Node.Conditions;
 /// <summary>Commits changes of any node's conditions, waiting through elections. Methods return a refusal, or "".</summary>
 internal sealed class ConditionWriter(StatusFeed feed, ClusterClient cluster, IEvidenceSink evidence)
 {
-    /// <param name="by">The operator; empty: the node itself.</param>
-    public async Task<string> SetAsync(NodeId node, Condition condition, string by, CancellationToken stop) =>
+    public async Task<string> SetAsync(NodeId node, Condition condition, CancellationToken stop) =>
         ConditionBounds.Fit(condition) is { IsValid: true } fitted
-            ? await CommitAsync(status => new(node, fitted, false, status.CommitIndex, by), stop).ConfigureAwait(false)
+            ? await CommitAsync(status => new(node, fitted, false, status.CommitIndex, ""), stop).ConfigureAwait(false)
             : $"a condition needs a severity, a clearing rule, a count, and a type that is {DnsLabel.Form}";
 
     /// <summary>Sets a node's own condition, and attaches the trace to its incident.</summary>
     public async Task<string> ReportAsync(NodeId node, Condition condition, string? trace, CancellationToken stop)
     {
-        var refusal = await SetAsync(node, condition, "", stop).ConfigureAwait(false);
+        var refusal = await SetAsync(node, condition, stop).ConfigureAwait(false);
         if (
             refusal.Length == 0
             && !string.IsNullOrEmpty(trace)
@@ -47,11 +46,11 @@ internal sealed class ConditionWriter(StatusFeed feed, ClusterClient cluster, IE
         return refusal;
     }
 
-    public Task<string> ClearAsync(NodeId node, (string Type, string Subject) key, string by, CancellationToken stop) =>
+    public Task<string> ClearAsync(NodeId node, (string Type, string Subject) key, CancellationToken stop) =>
         CommitAsync(
             status =>
                 status.Book.Conditions.Find(node, (key.Type, ConditionBounds.Label(key.Subject))) is { } active
-                    ? new(node, active.Condition, true, status.CommitIndex, by)
+                    ? new(node, active.Condition, true, status.CommitIndex, "")
                     : null,
             stop
         );

@@ -25,7 +25,7 @@ internal sealed class MemberConditionSink(StatusFeed feed, ConditionWriter write
     public async Task<string> ClearAsync(string type, string subject, CancellationToken stop)
     {
         var status = await WhenReadyAsync(stop).ConfigureAwait(false);
-        return await writer.ClearAsync(status.Node, (type, subject), "", stop).ConfigureAwait(false);
+        return await writer.ClearAsync(status.Node, (type, subject), stop).ConfigureAwait(false);
     }
 
     // A log that has this boot also has everything that earlier boots set.

@@ -26,10 +26,10 @@ internal sealed class ApiActions(ClusterService cluster, NodesService nodes, Api
             Post(
                 "/nodes/release",
                 "Nodes/ReleaseNodes",
-                "hosts why",
+                "hosts order why",
                 request => JsonAsync(nodes.ReleaseNodes(Quarantine(request), request.Call))
             ),
-            Post("/conditions/clear", "Nodes/ClearConditions", "hosts type subject why", ClearAsync),
+            Post("/conditions/clear", "Nodes/ClearConditions", "hosts type subject order why", ClearAsync),
             Post("/servers/{name}/drain", "Cluster/Drain", "off why", DrainAsync),
         ];
 
@@ -37,7 +37,20 @@ internal sealed class ApiActions(ClusterService cluster, NodesService nodes, Api
         new("POST", path, rpc, parameters, answer);
 
     private static QuarantineRequest Quarantine(ApiRequest request) =>
-        new() { Hosts = request.Required("hosts"), Why = request.Text("why") };
+        new()
+        {
+            Hosts = request.Required("hosts"),
+            Order = OrderOf(request),
+            Why = request.Text("why"),
+        };
+
+    // A script whose variable is 0 or unset must not end whatever is active.
+    private static ulong OrderOf(ApiRequest request) =>
+        request.Number("order") switch
+        {
+            0 => throw Invalid("order must be the number from the reply of a change"),
+            var order => order ?? 0,
+        };
 
     private static NodeLabel Label(string text) =>
         text.Split('=', 2) is [var key, var value]
@@ -47,7 +60,7 @@ internal sealed class ApiActions(ClusterService cluster, NodesService nodes, Api
     private static async Task<string> JsonAsync(Task<ChangedNodes> change)
     {
         var reply = await change.ConfigureAwait(false);
-        return NodesJson.Of(reply.Hosts, reply.Count);
+        return NodesJson.Of(reply.Hosts, reply.Count, reply.Order);
     }
 
     private async Task<string> CloseAsync(ApiRequest request)
@@ -112,6 +125,7 @@ internal sealed class ApiActions(ClusterService cluster, NodesService nodes, Api
             Hosts = request.Required("hosts"),
             Type = request.Text("type"),
             Subject = request.Text("subject"),
+            Order = OrderOf(request),
             Why = request.Text("why"),
         };
         return JsonAsync(nodes.ClearConditions(clear, request.Call));

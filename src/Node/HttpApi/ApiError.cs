@@ -20,6 +20,7 @@ internal static class ApiError
             StatusCode.PermissionDenied => (StatusCodes.Status403Forbidden, "permission_denied"),
             StatusCode.NotFound => (StatusCodes.Status404NotFound, "not_found"),
             StatusCode.Unimplemented => (StatusCodes.Status405MethodNotAllowed, "method_not_allowed"),
+            StatusCode.Aborted => (StatusCodes.Status409Conflict, "replaced"),
             StatusCode.ResourceExhausted => (StatusCodes.Status429TooManyRequests, "too_many_requests"),
             StatusCode.Unavailable => (StatusCodes.Status503ServiceUnavailable, "unavailable"),
             _ => (StatusCodes.Status409Conflict, "refused"),

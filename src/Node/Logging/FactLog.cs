@@ -287,6 +287,16 @@ internal sealed class FactLog(ILogger log, CurrentMap map)
                     entry.Index.Value
                 );
                 break;
+            case EntryPayload.Ordered { IsAudited: true } ordered:
+                var (action, detail) = ActNodes.ActionOf(ordered.Order);
+                log.ActionAudited(
+                    ordered.Order.Warrant.By,
+                    action,
+                    detail,
+                    ActNodes.Of(ordered, Name),
+                    entry.Index.Value
+                );
+                break;
             case EntryPayload.FeatureLevelRaised raised:
                 log.FeatureLevelRaised(raised.Level, entry.Index.Value);
                 break;

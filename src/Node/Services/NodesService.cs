@@ -11,14 +11,12 @@ namespace ClusterRas.Node.Services;
 internal sealed class NodesService(
     StatusFeed feed,
     ClusterClient cluster,
-    Conditions.ConditionActions conditions,
+    NodeOrders orders,
+    Conditions.ConditionTypes conditionTypes,
     Agents.JoinApprovals approvals,
     Inventory.InventoryWriter inventory
 ) : V1.Nodes.NodesBase
 {
-    // Well below the audit log's length, in which a server finds that its request was committed.
-    private const int EntriesAtOnce = 32;
-
     public override async Task<V1.ListNodesReply> ListNodes(V1.ListNodesRequest request, ServerCallContext context)
     {
         if (request.Labels.Count > NodeLabel.CountMax)
@@ -31,7 +29,7 @@ internal sealed class NodesService(
         if (request.Strict)
         {
             RequireKnown(status.Nodes, request, hosts);
-            conditions.RequireType(request.ConditionType);
+            conditionTypes.Require(request.ConditionType);
         }
 
         return NodeMessages.List(status, request, hosts, RasdHost.Version);
@@ -42,16 +40,8 @@ internal sealed class NodesService(
 
     public override async Task<V1.LabelNodesReply> LabelNodes(V1.LabelNodesRequest request, ServerCallContext context)
     {
-        var stop = context.CancellationToken;
-        var site = (await feed.ReadAsync().WaitAsync(stop).ConfigureAwait(false)).Nodes;
-        var entries = Labelling(site, request, ClusterService.Signed(request.By, request.Why));
-        foreach (var batch in entries.Chunk(EntriesAtOnce))
-        {
-            await Task.WhenAll(batch.Select(entry => cluster.CommitOrThrowAsync(entry, stop))).ConfigureAwait(false);
-        }
-
-        var changed = entries.SelectMany(static entry => entry.Nodes).Select(site.NameOf).ToList();
-        return new() { Hosts = HostList.Compress(changed), Count = (uint)changed.Count };
+        var changed = await orders.LabelAsync(request, context.CancellationToken).ConfigureAwait(false);
+        return new() { Hosts = changed.Hosts, Count = changed.Count };
     }
 
     public override async Task<V1.RemoveNodesReply> RemoveNodes(
@@ -82,58 +72,15 @@ internal sealed class NodesService(
         approvals.ApproveAsync(request, context.CancellationToken);
 
     public override Task<V1.ChangedNodes> QuarantineNodes(V1.QuarantineRequest request, ServerCallContext context) =>
-        conditions.QuarantineAsync(request, context.CancellationToken);
+        orders.QuarantineAsync(request, context.CancellationToken);
 
     public override Task<V1.ChangedNodes> ReleaseNodes(V1.QuarantineRequest request, ServerCallContext context) =>
-        conditions.ReleaseAsync(request, context.CancellationToken);
+        orders.ReleaseAsync(request, context.CancellationToken);
 
     public override Task<V1.ChangedNodes> ClearConditions(
         V1.ClearConditionsRequest request,
         ServerCallContext context
-    ) => conditions.ClearAsync(request, context.CancellationToken);
-
-    /// <summary>One entry for each resulting set of labels, without the nodes that have theirs already.</summary>
-    internal static List<EntryPayload.NodesLabelled> Labelling(
-        SiteDirectory site,
-        V1.LabelNodesRequest request,
-        Warrant warrant
-    )
-    {
-        var added = request.Set.Select(static label => new NodeLabel(label.Key, label.Value)).ToList();
-        List<string> keys = [.. added.Select(static label => label.Key), .. request.RemoveKeys];
-        var problem =
-            keys.Count is 0 or > 2 * NodeLabel.CountMax ? $"set or remove 1 to {2 * NodeLabel.CountMax} labels"
-            : !keys.TrueForAll(DnsLabel.IsValid) ? $"a label's key must be {DnsLabel.Form}"
-            : !added.TrueForAll(static label => label.IsValid) ? $"a label's value must be {SiteLabel.Form}"
-            : keys.Distinct().Count() < keys.Count ? "a label's key is given twice"
-            : null;
-        if (problem is not null)
-        {
-            throw Refused(StatusCode.InvalidArgument, problem);
-        }
-
-        var entries = site.All(request.Hosts)
-            .Where(node => After(node) != site.Agents.LabelsOf(node))
-            // The hash code of a label set covers only its ends, so its text is the key.
-            .GroupBy(node => After(node).ToString())
-            .Select(same => new EntryPayload.NodesLabelled([.. same], After(same.First()), warrant))
-            .ToList();
-        return entries.Find(static entry => entry.Labels.Count > NodeLabel.CountMax) is { } full
-            ? throw Refused(
-                StatusCode.FailedPrecondition,
-                $"{NodeResolver.Shown(full.Nodes.Select(site.NameOf))} would have more than {NodeLabel.CountMax} labels; nothing was changed"
-            )
-            : entries;
-
-        EquatableArray<NodeLabel> After(NodeId node) =>
-            [
-                .. site
-                    .Agents.LabelsOf(node)
-                    .Where(label => !keys.Contains(label.Key))
-                    .Concat(added)
-                    .OrderBy(static label => label.Key, StringComparer.Ordinal),
-            ];
-    }
+    ) => orders.ClearAsync(request, context.CancellationToken);
 
     internal static EquatableArray<NodeId> Removable(NodeStatus status, V1.RemoveNodesRequest request)
     {

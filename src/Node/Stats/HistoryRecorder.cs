@@ -154,7 +154,10 @@ internal sealed class HistoryRecorder(SiteHistory history)
             EntryPayload.Released released => [released.Incident],
             EntryPayload.Attached attached => [attached.Incident],
             EntryPayload.Closed closed => [closed.Incident],
-            EntryPayload.Muted or EntryPayload.Unmuted or EntryPayload.AgentsRemoved => [],
+            EntryPayload.Muted
+            or EntryPayload.Unmuted
+            or EntryPayload.AgentsRemoved
+            or EntryPayload.FeatureLevelRaised => [],
             _ => null,
         };
         book = touched is null ? book : book.Apply(entry, Instant.Zero);

@@ -114,6 +114,9 @@ public sealed record ConditionRecord(
     long? SinceUnixMs
 )
 {
+    /// <summary>The entry of the operator's order that set it; zero: none did, or an earlier release.</summary>
+    public LogIndex Order { get; init; }
+
     /// <summary>It has not been cleared.</summary>
     public bool IsActive { get; init; } = true;
 

@@ -24,7 +24,8 @@ internal sealed class ConditionController(
 
     private ConditionIndex Conditions => state.Appended.Conditions;
 
-    private bool IsBusy => log.AwaitsSuccessor || log.LastIndex.Value - log.CommitIndex.Value >= UncommittedMax;
+    /// <summary>Entries that can wait should.</summary>
+    public bool IsBusy => log.AwaitsSuccessor || log.LastIndex.Value - log.CommitIndex.Value >= UncommittedMax;
 
     /// <summary>The state shows what was requested.</summary>
     public static bool Holds(IncidentBook book, EntryPayload.ConditionRequested request) =>
@@ -157,12 +158,14 @@ internal sealed class ConditionController(
             : null;
     }
 
-    private bool Set(NodeId node, Condition condition)
+    public bool Set(NodeId node, Condition condition, LogIndex order = default)
     {
         var boot = state.Appended.Lives.GetValueOrDefault(node)?.Current ?? default;
-        return open(new(node, boot, 0, EventKind.Condition, null, 0, null, []) { Condition = condition });
+        return open(
+            new(node, boot, 0, EventKind.Condition, null, 0, null, []) { Condition = condition, Order = order }
+        );
     }
 
-    private bool Clear(ConditionRecord record, string by) =>
+    public bool Clear(ConditionRecord record, string by) =>
         log.Propose(new EntryPayload.ConditionChanged(record.Incident, record.Condition, true, by));
 }

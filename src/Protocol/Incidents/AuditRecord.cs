@@ -59,6 +59,7 @@ public sealed record AuditRecord
                 or EntryPayload.Muted
                 or EntryPayload.Unmuted
                 or EntryPayload.Audited
+                or EntryPayload.Ordered { IsAudited: true }
                 or EntryPayload.AgentsRemoved { IsExpiry: false }
                 or EntryPayload.NodesLabelled
                 or EntryPayload.NodesDeclared

@@ -38,6 +38,7 @@ public sealed partial record IncidentBook
         retained.UnionWith(book.Boots.Retained);
         retained.UnionWith(book.Conditions.Retained);
         retained.UnionWith(book.FeatureLevelEntries);
+        retained.UnionWith(book.Orders.Retained);
         retained.UnionWith(book.Group.Retained);
         if (book.Map.Newest is { } map)
         {

@@ -20,6 +20,9 @@ public sealed partial record IncidentBook
     /// <summary>The entries that raised the level. A snapshot keeps all, so each still precedes the formats that it allows.</summary>
     private EquatableArray<LogIndex> FeatureLevelEntries { get; init; }
 
+    /// <summary>The latest decisions on operators' orders.</summary>
+    public OrderRecord Orders { get; private init; } = OrderRecord.Empty;
+
     /// <summary>What the log says about the control group.</summary>
     public GroupRecord Group { get; init; } = GroupRecord.Empty;
 
@@ -239,6 +242,7 @@ public sealed partial record IncidentBook
                 change.Incident,
                 incident => incident with { Condition = incident.Condition?.After(entry, change) }
             ),
+            EntryPayload.Ordered or EntryPayload.OrderDone => this with { Orders = Orders.Apply(entry) },
             EntryPayload.Revoked revoked => this with { Revocations = Revocations.Apply(entry.Index, revoked) },
             EntryPayload.ChannelDeclared or EntryPayload.Muted or EntryPayload.Unmuted => this with
             {
@@ -415,7 +419,9 @@ public sealed partial record IncidentBook
             Claim = opened.Claim,
             Kind = opened.Kind,
             Handlers = opened.Handlers,
-            Condition = opened.Condition is { } set ? new(entry.Index, opened.Victim, set, id, entry.UnixMs) : null,
+            Condition = opened.Condition is { } set
+                ? new(entry.Index, opened.Victim, set, id, entry.UnixMs) { Order = opened.Order }
+                : null,
             Hold = new(opened.AwaitsHoldDecision ? HoldState.Pending : HoldState.None),
             FellSilent = opened.Kind == EventKind.Silent,
             ClaimedAt = now - TimeSpan.FromMilliseconds(opened.AgeMs),

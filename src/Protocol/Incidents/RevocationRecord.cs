@@ -33,12 +33,13 @@ public sealed record RevocationRecord(ImmutableHashSet<string> Serials, Immutabl
         : "the master is handing over or waiting for its disk; try again";
 
     /// <summary>On the master: an operator's request was admitted by a node that knew fewer revocations, perhaps not its caller's.</summary>
-    internal bool Outdates(EntryPayload request, int known, AuditRecord appended) =>
+    internal bool Outdates(EntryPayload request, int known, IncidentBook appended) =>
         known < Serials.Count
         && request switch
         {
-            EntryPayload.MapChanged changed => appended.FindMap(changed) is null,
+            EntryPayload.MapChanged changed => appended.Audit.FindMap(changed) is null,
             EntryPayload.HandlerDropped => true,
-            _ => AuditRecord.IsAct(request) && appended.Find(request) is null,
+            EntryPayload.OrderRequested asked => appended.Orders.Find(asked.Order.Id) is null,
+            _ => AuditRecord.IsAct(request) && appended.Audit.Find(request) is null,
         };
 }

@@ -18,6 +18,7 @@ internal sealed partial class MasterMachine : IHandlerContext
     private readonly HandlerDesk desk;
     private readonly HandoverDesk handover;
     private readonly ConditionController conditions;
+    private readonly OrderRunner orders;
     private readonly DeadlineHeap<PooledReport> ackDeadlines;
     private readonly HashSet<IncidentId> transferred = [];
     private readonly HashSet<IncidentId> beyondLimit = [];
@@ -44,6 +45,7 @@ internal sealed partial class MasterMachine : IHandlerContext
         };
         handover = new HandoverDesk(self, map, options, outlet, raft, state);
         conditions = new ConditionController(state, map, nodes, raft, OpenWithHandlers);
+        orders = new OrderRunner(state, map, raft, conditions);
 
         // Not by now: whatever is taken before this timer must not make it forgotten.
         ackDeadlines = new(held => held.AckBy > answeredAt && unanswered.Contains(held) ? held.AckBy : Instant.Never);
@@ -177,6 +179,8 @@ internal sealed partial class MasterMachine : IHandlerContext
                 return Appended.Revocations.Decide(revoked, entry => raft.Propose(entry));
             case EntryPayload.ConditionRequested request:
                 return conditions.Decide(request);
+            case EntryPayload.OrderRequested request:
+                return orders.Decide(request);
             case EntryPayload.AccessChecked tested:
                 return ProofIndex.Decide(Appended, tested, entry => raft.Propose(entry));
             case EntryPayload.BootDescribed described:
@@ -284,6 +288,7 @@ internal sealed partial class MasterMachine : IHandlerContext
         }
 
         FoldRefused();
+        orders.Continue();
         conditions.Review();
 
         // The book has all of these entries already. To look through a backlog for each would keep the master from its beats.
@@ -312,6 +317,7 @@ internal sealed partial class MasterMachine : IHandlerContext
         {
             nextReview = outlet.Now + options.HeartbeatEvery;
             Review();
+            orders.Continue();
             conditions.Review();
         }
     }

@@ -42,9 +42,16 @@ public static class EntrySize
             EntryPayload.NodesLabelled labelled => (labelled.Nodes.Count * NumberBytes)
                 + (labelled.Labels.Count * 2 * ItemBytes),
             EntryPayload.NodesDeclared declared => declared.Nodes.Sum(static node => node.BytesAtMost),
+            EntryPayload.Ordered ordered => BytesOf(ordered.Order),
+            EntryPayload.OrderRequested request => BytesOf(request.Order),
             EntryPayload.Unknown unknown => unknown.Bytes.Count,
             _ => 0,
         };
+
+    private static int BytesOf(Order order) =>
+        (order.Nodes.Count * NumberBytes)
+        + (((2 * order.SetLabels.Count) + order.RemoveKeys.Count) * ItemBytes)
+        + ((order.Reason.Length + order.Type.Length + order.Subject.Length) * CharacterBytes);
 
     private static int BytesOf(Attachment attachment) =>
         (attachment.Task is { } task ? (task.Command.Length + task.Cgroup.Length) * CharacterBytes : 0)

@@ -21,11 +21,15 @@ public static class NodesJson
             json.List("nodes", reply.Nodes, Write);
         });
 
-    public static string Of(string hosts, uint count) =>
+    public static string Of(string hosts, uint count, ulong order = 0) =>
         JsonLine.Of(json =>
         {
             json.WriteString("hosts", hosts);
             json.WriteNumber("count", count);
+            if (order != 0)
+            {
+                json.WriteNumber("order", order);
+            }
         });
 
     /// <summary>The field <c>agents</c>, unless the cluster has none and takes none.</summary>

@@ -15,5 +15,5 @@ internal sealed class AccessLedger(ClusterClient cluster, ConditionWriter condit
     }
 
     public Task SetConditionAsync(NodeId node, Condition condition, CancellationToken stop) =>
-        conditions.SetAsync(node, condition, "", stop);
+        conditions.SetAsync(node, condition, stop);
 }

@@ -1,0 +1,30 @@
+using ClusterRas.Evidence.Bmc;
+using ClusterRas.Evidence.Conditions;
+using ClusterRas.Fabric;
+using ClusterRas.Node.Services;
+using ClusterRas.Options;
+using ClusterRas.Protocol;
+using Grpc.Core;
+
+namespace ClusterRas.Node.Conditions;
+
+/// <summary>Checks the condition type that a request names.</summary>
+internal sealed class ConditionTypes(CurrentMap map, NodeOptions options)
+{
+    /// <summary>Fails for a type that no rule of this server sets, and that no retained incident has. An empty one stands for any.</summary>
+    public void Require(string type)
+    {
+        string[] others = [Condition.Quarantine, Fault.Check, Fault.ProcessCrash, SelCauses.ConditionType];
+        var known = ConditionRule
+            .BuiltIn.Keys.Concat(others)
+            .Concat(options.KernelLogs.Rules.Select(static rule => rule.Sets))
+            .Concat(map.Book.Incidents.Values.Select(static incident => incident.Condition?.Condition.Type))
+            .OfType<string>();
+        if (type.Length > 0 && !known.Contains(type))
+        {
+            var problem =
+                $"unknown condition type {Spelling.Shown(type)}; rasctl classify --list-rules lists the built-in ones";
+            throw new RpcException(new(StatusCode.NotFound, problem + NodeResolver.Guess(type, known.Distinct())));
+        }
+    }
+}

@@ -1,0 +1,45 @@
+using System.Collections.Immutable;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>The master's latest decisions on orders, and the order that it has not yet carried out.</summary>
+public sealed record OrderRecord
+{
+    /// <summary>Decisions that are remembered. A request that is older than all of them is refused.</summary>
+    public const int RecentMax = 256;
+
+    public static readonly OrderRecord Empty = new();
+
+    /// <summary>The entry of the order that is being carried out; null: none. No other is decided meanwhile.</summary>
+    public Entry? Unfinished { get; private init; }
+
+    /// <summary>Without the latest <see cref="EntryPayload.OrderDone"/>, a replay would carry out an old order again.</summary>
+    internal IEnumerable<LogIndex> Retained =>
+        Recent.Select(static entry => entry.Index).Concat(DoneAt == default ? [] : [DoneAt]);
+
+    private ImmutableList<Entry> Recent { get; init; } = [];
+
+    private LogIndex DoneAt { get; init; }
+
+    /// <summary>The entry with the decision on this order; null: there is none, or it is forgotten.</summary>
+    public Entry? Find(ulong id) => Recent.FindLast(entry => ((EntryPayload.Ordered)entry.Payload).Order.Id == id);
+
+    /// <summary>The order is decided, and carried out if it changes anything.</summary>
+    internal bool IsDone(ulong id) => Find(id) is { } entry && entry.Index != Unfinished?.Index;
+
+    /// <summary>A decision on a request that was made at this commit index may have been forgotten.</summary>
+    internal bool MayHaveForgotten(LogIndex after) => Recent.Count == RecentMax && after.Value < Recent[0].Index.Value;
+
+    internal OrderRecord Apply(Entry entry) =>
+        entry.Payload is EntryPayload.Ordered ordered
+            ? this with
+            {
+                Recent = (Recent.Count == RecentMax ? Recent.RemoveAt(0) : Recent).Add(entry),
+                Unfinished = ordered.IsChange ? entry : Unfinished,
+            }
+            : this with
+            {
+                Unfinished = null,
+                DoneAt = entry.Index,
+            };
+}

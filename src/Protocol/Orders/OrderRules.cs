@@ -1,0 +1,40 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>What an order changes in a given state, or why it is refused.</summary>
+internal static class OrderRules
+{
+    /// <returns>The entry, which names the nodes that change, or those that the refusal is about.</returns>
+    public static EntryPayload.Ordered Decide(IncidentBook book, Topology members, Order order)
+    {
+        return Refusal(OrderRefusal.Removed, node => !IsListed(book, members, node))
+            ?? Refusal(OrderRefusal.Replaced, IsReplaced)
+            ?? Refusal(OrderRefusal.TooManyLabels, HasTooManyLabels)
+            ?? new(Of(node => Changes(book, order, node)), OrderRefusal.None);
+
+        Order Of(Func<NodeId, bool> matches) => order with { Nodes = [.. order.Nodes.Where(matches)] };
+
+        EntryPayload.Ordered? Refusal(OrderRefusal code, Func<NodeId, bool> applies) =>
+            Of(applies) is { Nodes.Count: > 0 } refused ? new(refused, code) : null;
+
+        bool IsReplaced(NodeId node) =>
+            order.Only != default
+            && !Changes(book, order, node)
+            && book.Conditions.ActiveOf(node).Any(record => order.Selects(record.Condition));
+
+        bool HasTooManyLabels(NodeId node) =>
+            order.Kind == OrderKind.Label && order.Relabel(book.Agents.LabelsOf(node)).Count > NodeLabel.CountMax;
+    }
+
+    public static bool IsListed(IncidentBook book, Topology members, NodeId node) =>
+        book.Agents.Listed(node) is not null || members.FindNode(node) is not null;
+
+    private static bool Changes(IncidentBook book, Order order, NodeId node) =>
+        order.Kind switch
+        {
+            OrderKind.Quarantine => !book.Conditions.IsQuarantined(node),
+            OrderKind.Label => book.Agents.LabelsOf(node) is var labels && order.Relabel(labels) != labels,
+            _ => book.Conditions.ActiveOf(node).Any(order.Ends),
+        };
+}

@@ -1,0 +1,105 @@
+using ClusterRas.Fabric;
+
+namespace ClusterRas.Protocol;
+
+/// <summary>On the master: decides operators' orders one at a time, and carries each out, also one that an earlier master decided.</summary>
+internal sealed class OrderRunner(
+    ClusterState state,
+    MapInForce map,
+    IReplicatedLog log,
+    ConditionController conditions
+)
+{
+    // How many nodes of this order are done. A new term may have lost their entries.
+    private (Term Term, LogIndex Order, int Count) progress;
+
+    private IncidentBook Book => state.Appended;
+
+    /// <returns>Why no decision can be made; empty: it is appended, or waits its turn while the caller repeats the request.</returns>
+    public string Decide(EntryPayload.OrderRequested request)
+    {
+        if (Book.Orders.Find(request.Order.Id) is not null)
+        {
+            return "";
+        }
+
+        if (Book.Orders.MayHaveForgotten(request.After))
+        {
+            return "too many other orders were decided while this one waited; check rasctl audit, and repeat it if it is not there";
+        }
+
+        if (
+            Book.Orders.Unfinished is null
+            && !conditions.IsBusy
+            && log.Propose(OrderRules.Decide(Book, map.Topology, request.Order))
+        )
+        {
+            Continue();
+        }
+
+        return "";
+    }
+
+    /// <summary>Appends what the unfinished order still needs, as far as the log has room.</summary>
+    public void Continue()
+    {
+        if (Book.Orders.Unfinished is not { Payload: EntryPayload.Ordered { Order: var order } } entry)
+        {
+            return;
+        }
+
+        if (order.Kind == OrderKind.Label ? TryLabel(order) : TryChangeConditions(order, entry.Index))
+        {
+            log.Propose(new EntryPayload.OrderDone());
+        }
+    }
+
+    /// <summary>One entry for each resulting set of labels.</summary>
+    private bool TryLabel(Order order) =>
+        order
+            .Nodes.Where(IsListed)
+            .Select(node =>
+                (Node: node, Before: Book.Agents.LabelsOf(node), After: order.Relabel(Book.Agents.LabelsOf(node)))
+            )
+            .Where(static one => one.After != one.Before && one.After.Count <= NodeLabel.CountMax)
+            // The hash code of a label set covers only its ends, so its text is the key.
+            .GroupBy(static one => one.After.ToString())
+            .All(same =>
+                !conditions.IsBusy
+                && log.Propose(
+                    new EntryPayload.NodesLabelled(
+                        [.. same.Select(static one => one.Node)],
+                        same.First().After,
+                        order.Warrant
+                    )
+                )
+            );
+
+    private bool TryChangeConditions(Order order, LogIndex index)
+    {
+        if ((progress.Term, progress.Order) != (log.Term, index))
+        {
+            progress = (log.Term, index, 0);
+        }
+
+        while (progress.Count < order.Nodes.Count && !conditions.IsBusy && TryChange(order.Nodes[progress.Count]))
+        {
+            progress.Count++;
+        }
+
+        return progress.Count == order.Nodes.Count;
+
+        // A condition that was set after the order is not one that the operator meant.
+        bool TryChange(NodeId node) =>
+            order.Kind == OrderKind.Quarantine
+                ? !IsListed(node)
+                    || Book.Conditions.IsQuarantined(node)
+                    || conditions.Set(node, Condition.OfQuarantine(order.Reason), index)
+                : Book
+                    .Conditions.ActiveOf(node)
+                    .Where(record => order.Ends(record) && record.Incident.Index.Value < index.Value)
+                    .All(record => conditions.Clear(record, order.Warrant.By));
+    }
+
+    private bool IsListed(NodeId node) => OrderRules.IsListed(Book, map.Topology, node);
+}
