@@ -155,6 +155,13 @@ public sealed partial class AccessControlTests : IDisposable
             using var own =
                 rpc.Service == Agents.Descriptor && code == StatusCode.Unauthenticated ? Client(login) : null;
             var status = await CallAsync(own ?? http, rpc);
+
+            // On a busy machine that end can overtake the reply. An agent asks again, on a new connection.
+            for (var left = 3; own is not null && left > 0 && status.DebugException is HttpRequestException; left--)
+            {
+                status = await CallAsync(own, rpc);
+            }
+
             status.StatusCode.ShouldBe(code, $"{rpc.FullName} ({login.Reason}): {status}");
             status.Detail.ShouldMatch(login.Reason);
         }
