@@ -32,7 +32,7 @@ public sealed record MemberFacts(string Name, Reachability Reachability, bool Da
     public (string Reason, string Fix)? PanicReporting { get; init; }
 }
 
-/// <summary>The input of <see cref="HealthJudgement"/>: what the status of every release contains.</summary>
+/// <summary>The input of <see cref="HealthJudgement"/>.</summary>
 /// <param name="Node">The judging node.</param>
 public sealed record HealthFacts(
     string Node,

@@ -17,7 +17,7 @@ public static class HealthJudgement
         [
             .. found
                 .Where(problem => problem.Level == HealthLevel.Critical && problem.Node == facts.Node)
-                .Append(Blocker(facts))
+                .Append(Blocker(facts, found))
                 .Concat(facts.Members.Select(member => OfMember(facts, member)))
                 .Concat(found)
                 .OfType<HealthProblem>()
@@ -39,7 +39,7 @@ public static class HealthJudgement
     private static bool KeepsOut(HealthProblem cause, string? node) =>
         cause.Node == node && cause.Code is "certificate_invalid" or "clock_wrong" or "link_rejected";
 
-    private static HealthProblem? Blocker(HealthFacts facts)
+    private static HealthProblem? Blocker(HealthFacts facts, IReadOnlyCollection<HealthProblem> found)
     {
         var node = facts.Node;
         if (facts.Excluded is { } reason)
@@ -71,9 +71,22 @@ public static class HealthJudgement
 
         if (QuorumDiagnosis.Of(facts) is { } diagnosis)
         {
+            // Advice to start or to give up a voter that runs would lead to a needless recovery.
+            var keptOut = string.Join(
+                ", ",
+                facts
+                    .Voters.Where(voter =>
+                        !voter.Reachable && voter.Name != node && found.Any(cause => KeepsOut(cause, voter.Name))
+                    )
+                    .Select(voter => voter.Name)
+            );
+            var fix =
+                keptOut.Length > 0
+                    ? $"rasd runs on {keptOut} but cannot join; correct that first, as rasctl health says"
+                    : diagnosis.Fix;
             return facts.HasMaster
-                ? Critical("no_quorum", node, $"no quorum: {diagnosis.Cause}", diagnosis.Fix)
-                : Critical("no_master", node, $"no master: {diagnosis.Cause}", diagnosis.Fix);
+                ? Critical("no_quorum", node, $"no quorum: {diagnosis.Cause}", fix)
+                : Critical("no_master", node, $"no master: {diagnosis.Cause}", fix);
         }
 
         return facts.MasterAge is { } age && age > StaleAfter

@@ -68,7 +68,7 @@ internal static class LinkProblems
                 "link_rejected",
                 node,
                 message,
-                $"compare the configuration of {node} with this node's"
+                $"compare the release and the configuration of {node} with this node's"
             );
 
         bool Says(string text) => reason.Contains(text, StringComparison.Ordinal);
