@@ -98,7 +98,7 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
         peers.TryGetValue(node, out var peer)
         && ((uint)peer.KeyIds == (uint)keyIds || peer.KeyIds >> 32 == (uint)keyIds);
 
-    /// <summary>The ids of a node's cluster keys; null: not heard, or too old to say.</summary>
+    /// <summary>The ids of a node's cluster keys; null: not heard in its current boot.</summary>
     public ulong? KeyIdsOf(NodeId node) =>
         node == self ? keyIds
         : peers.TryGetValue(node, out var peer) && peer.State != PanicReportingState.Unknown ? peer.KeyIds
@@ -126,6 +126,13 @@ internal sealed class PanicReportingTracker(NodeId self, ImmutableArray<Immutabl
     /// <summary>Reads a peer's state from an incoming heartbeat.</summary>
     public void Note(NodeId node, Frame frame)
     {
+        // A new boot joins before its first heartbeat, and what the last boot had armed is gone.
+        if (frame.Message is Message.Hello hello && peers.TryGetValue(node, out var old) && old.Boot != hello.Life.Boot)
+        {
+            peers[node] = old with { State = PanicReportingState.Unknown, SelfTestUnixSeconds = 0 };
+            changed();
+        }
+
         if (node == self || frame.Message is not Message.Heartbeat beat)
         {
             return;

@@ -64,6 +64,21 @@ public sealed class ArmingTests
             new(new NodeId(node), [.. keys.Select(key => ImmutableArray.Create((byte)key))], () => { });
     }
 
+    [Theory]
+    [InlineData(1, PanicReportingState.Armed)]
+    [InlineData(2, PanicReportingState.Unknown)]
+    public void PeersState_OutlastsARestartOfItsRasd_ButNotAReboot(int boot, PanicReportingState expected)
+    {
+        var (tracker, peer) = (new PanicReportingTracker(new(0), [], () => { }), new NodeId(1));
+        var beat = new Message.Heartbeat(new(new(1), 1), []) { PanicReporting = PanicReportingState.Armed };
+        tracker.Note(peer, new Frame(0, 0, 0, beat));
+
+        var life = new Life(new((UInt128)boot), boot);
+        tracker.Note(peer, new Frame(0, 0, 0, new Message.Hello(peer, life, default, default, "", 7, 0, true)));
+
+        tracker.Status().Nodes[peer].ShouldBe(expected);
+    }
+
     [Fact]
     public void RouteToLoopback_IsFoundAndIsNotEthernet()
     {
