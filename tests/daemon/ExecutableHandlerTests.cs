@@ -93,6 +93,42 @@ public sealed class ExecutableHandlerTests : IDisposable
         await GoneAsync();
     }
 
+    [Fact]
+    public async Task RemovedSchedulerHandler_RunsWhileAServerOffersIt_AndIsThenDropped()
+    {
+        const string Declaration = "slurm:panic:20000:required";
+        using var three = new RealCluster(nodeCount: 3);
+        three[1].Options.AddRange(["--handler", $"{Declaration}=/bin/true"]);
+        three[2].Options.AddRange(["--handler", $"{Declaration}=/usr/libexec/clusterras/slurm mark"]);
+        await three.StartAsync();
+        await three.UntilAsync(
+            "the handler is declared",
+            async () => await three[2].StatusAsync() is { Handlers.Count: 1 }
+        );
+        (await VerdictAsync("n3")).ShouldBe(Verdict.Handled, three.LastWords());
+
+        await three[1].StopAsync();
+        three[1].Options[^1] = three[2].Options[^1];
+        three[1].Start();
+        await three.UntilAsync(
+            "the handler is dropped",
+            async () => await three[2].StatusAsync() is { Handlers.Count: 0 }
+        );
+
+        (await VerdictAsync("n1")).ShouldBe(Verdict.Recorded, three.LastWords());
+
+        async Task<Verdict> VerdictAsync(string victim)
+        {
+            var drill = new DrillRequest
+            {
+                Kind = EventKind.Panic,
+                VictimNodeName = victim,
+                WindowMs = 35_000,
+            };
+            return (await three[2].Operator.DrillAsync(drill)).Verdict;
+        }
+    }
+
     public void Dispose() => cluster.Dispose();
 
     private async Task StartAsync(string script, int deadlineMs)

@@ -22,6 +22,9 @@ internal sealed record NodeOptions : LocalOptions
     /// <summary>What the rules of maps have to say about it all the same: told at the start, and no reason not to.</summary>
     public ImmutableArray<TopologyProblem> TopologyWarnings { get; init; } = [];
 
+    /// <summary>The names of the configured handlers that run a removed program.</summary>
+    public ImmutableArray<string> IgnoredHandlers { get; init; } = [];
+
     /// <summary>Where the map was read from, for messages.</summary>
     public required string TopologyPath { get; init; }
 

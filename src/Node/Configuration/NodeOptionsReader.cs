@@ -58,6 +58,7 @@ internal static class NodeOptionsReader
             IsInsecure = values.Get(CoreOptions.Insecure),
             ConsoleHosts = values.Get(CoreOptions.ConsoleHosts),
             Handlers = [.. settings.Handlers.Select(HandlerOf)],
+            IgnoredHandlers = settings.IgnoredHandlers,
             Channels = channels,
             Serial = settings.Serial,
             Scheduler = settings.Scheduler,

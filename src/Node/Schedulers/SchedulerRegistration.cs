@@ -12,6 +12,17 @@ internal static class SchedulerRegistration
     public static IServiceCollection AddScheduler(this IServiceCollection services, NodeOptions options)
     {
         services.AddSingleton<SchedulerService>().AddProblemSource(_ => _ => RemovedHandlerProblems(options));
+        if (!options.IgnoredHandlers.IsEmpty)
+        {
+            services.AddWorker(
+                "dropping of removed handlers",
+                (provider, stop) =>
+                    provider
+                        .GetRequiredService<ClusterClient>()
+                        .KeepDroppedAsync(options.IgnoredHandlers, provider.GetRequiredService<StatusFeed>(), stop)
+            );
+        }
+
         if (options.Scheduler is not { } scheduler)
         {
             return services;

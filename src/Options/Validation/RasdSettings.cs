@@ -29,6 +29,7 @@ public sealed class RasdSettings
         Scheduler = SchedulerOptions.Read(Values);
         Machines = MachineOptions.Read(Values, Topology);
         Handlers = Values.Get(CoreOptions.Handlers).RemoveAll(one => WarnIfRemoved("handler", one.Name, one.Command));
+        IgnoredHandlers = [.. Values.Get(CoreOptions.Handlers).Except(Handlers).Select(one => one.Name.Value)];
         Notifications = ReadNamedFile(
             CoreOptions.Notifications,
             (bytes, path) => NotificationFileReader.Read(bytes, path),
@@ -91,6 +92,9 @@ public sealed class RasdSettings
     public MachineOptions Machines { get; }
 
     public ImmutableArray<HandlerSetting> Handlers { get; }
+
+    /// <summary>The names of the configured handlers that run a removed program.</summary>
+    public ImmutableArray<string> IgnoredHandlers { get; }
 
     public NotificationFile Notifications { get; }
 

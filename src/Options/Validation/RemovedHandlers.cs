@@ -23,7 +23,7 @@ internal static class RemovedHandlers
                 $"{subject} {name.Value} is ignored, because the slurm and kubernetes handlers have been removed",
                 "\"scheduler\": \"slurm\" or \"kubernetes\" in rasd.json on every server",
                 subject == "handler"
-                    ? $"remove the handler there, restart rasd, and run rasctl handlers drop {name.Value}"
+                    ? $"remove the handler there, restart rasd, and run rasctl handlers drop {name.Value} if rasctl status still lists it"
                     : "remove the channel there, and restart rasd"
             )
             : null;
