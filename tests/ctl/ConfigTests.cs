@@ -49,6 +49,17 @@ public sealed class ConfigTests : IDisposable
     }
 
     [Fact]
+    public async Task Check_OfAChannelWithARemovedProgram_Warns()
+    {
+        const string Channels = """
+            { "version": 1, "channels": [{ "name": "k", "command": ["/usr/bin/rasctl", "scheduler", "mark", "kubernetes"] }] }
+            """;
+        var run = await Run.OfAsync("config", "check", Write("notifications.json", Channels));
+
+        run.Out.ShouldContain("notifications.json:1:40: warning: channel k is ignored");
+    }
+
+    [Fact]
     public async Task Check_OfAPipe_ReadsItOnce()
     {
         var pipe = Path.Combine(folder, "pipe");

@@ -129,6 +129,27 @@ public sealed class ExecutableHandlerTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task RemovedSchedulerHandler_AndItsChannel_AreBothNamedByHealth()
+    {
+        var channels = Path.Combine(cluster.Folder, "notifications.json");
+        await File.WriteAllTextAsync(
+            channels,
+            """{ "version": 1, "channels": [{ "name": "c", "command": ["/usr/libexec/clusterras/slurm", "release"] }] }"""
+        );
+        Node.Options.AddRange([
+            "--notifications",
+            channels,
+            "--handler",
+            "h:panic:20000=/usr/libexec/clusterras/slurm mark",
+        ]);
+        await cluster.StartAloneAsync(Node);
+
+        var run = await Rasctl.RunAsync(cluster.TopologyPath, "health --node n1".Split(' '));
+
+        run.Out.ShouldContain("n1 ignores handler h and channel c");
+    }
+
     public void Dispose() => cluster.Dispose();
 
     private async Task StartAsync(string script, int deadlineMs)

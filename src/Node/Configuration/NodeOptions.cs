@@ -25,6 +25,9 @@ internal sealed record NodeOptions : LocalOptions
     /// <summary>The names of the configured handlers that run a removed program.</summary>
     public ImmutableArray<string> IgnoredHandlers { get; init; } = [];
 
+    /// <summary>The same for channels.</summary>
+    public ImmutableArray<string> IgnoredChannels { get; init; } = [];
+
     /// <summary>Where the map was read from, for messages.</summary>
     public required string TopologyPath { get; init; }
 

@@ -59,6 +59,7 @@ internal static class NodeOptionsReader
             ConsoleHosts = values.Get(CoreOptions.ConsoleHosts),
             Handlers = [.. settings.Handlers.Select(HandlerOf)],
             IgnoredHandlers = settings.IgnoredHandlers,
+            IgnoredChannels = settings.IgnoredChannels,
             Channels = channels,
             Serial = settings.Serial,
             Scheduler = settings.Scheduler,

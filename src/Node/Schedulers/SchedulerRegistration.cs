@@ -55,10 +55,18 @@ internal static class SchedulerRegistration
                 HealthProblem.Warning(
                     "scheduler_handler_removed",
                     options.Node.Name,
-                    $"{options.Node.Name}: {warning.Found}",
-                    $"set {warning.Expected}; {warning.Advice}"
+                    $"{options.Node.Name} ignores {NamesOfIgnored(options)}, because the slurm and kubernetes handlers have been removed",
+                    $"set {warning.Expected}; then remove what is ignored, and restart rasd"
                 )
             );
+
+    private static string NamesOfIgnored(NodeOptions options) =>
+        string.Join(
+            " and ",
+            options
+                .IgnoredHandlers.Select(static name => $"handler {name}")
+                .Concat(options.IgnoredChannels.Select(static name => $"channel {name}"))
+        );
 
     // A master without the option does nothing, and cannot know that it should.
     private static async Task CompareWithMasterAsync(IServiceProvider provider, CancellationToken stop)

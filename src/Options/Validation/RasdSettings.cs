@@ -35,10 +35,9 @@ public sealed class RasdSettings
             (bytes, path) => NotificationFileReader.Read(bytes, path),
             new([])
         );
-        Notifications = Notifications with
-        {
-            Channels = Notifications.Channels.RemoveAll(one => WarnIfRemoved("channel", one.Name, one.Command)),
-        };
+        var channels = Notifications.Channels.RemoveAll(one => WarnIfRemoved("channel", one.Name, one.Command));
+        IgnoredChannels = [.. Notifications.Channels.Except(channels).Select(one => one.Name.Value)];
+        Notifications = Notifications with { Channels = channels };
         KernelLogs = new(
             ReadNamedFile(KernelLogOptions.KernelLogRules, (bytes, path) => SiteRuleFile.Read(bytes, path), []),
             NetconsoleSettings.Read(Values),
@@ -95,6 +94,9 @@ public sealed class RasdSettings
 
     /// <summary>The names of the configured handlers that run a removed program.</summary>
     public ImmutableArray<string> IgnoredHandlers { get; }
+
+    /// <summary>The same for channels.</summary>
+    public ImmutableArray<string> IgnoredChannels { get; }
 
     public NotificationFile Notifications { get; }
 

@@ -4,7 +4,7 @@ using ClusterRas.Fabric;
 namespace ClusterRas.Options;
 
 /// <summary>Finds the slurm and kubernetes handlers in a configuration. They are ignored with a warning, so that an upgraded rasd still starts.</summary>
-internal static class RemovedHandlers
+public static class RemovedHandlers
 {
     /// <param name="subject">"handler" or "channel".</param>
     /// <returns>Null: the command is something else.</returns>
