@@ -5,6 +5,15 @@ namespace ClusterRas.Ctl.Tests;
 
 public sealed class EventFilterTests
 {
+    [Fact]
+    public async Task FleetEvents_WithAnImpossibleSignature_IsRefused()
+    {
+        var run = await Run.OfAsync("fleet", "events", "--signature", "0x3c0c");
+
+        run.ExitCode.ShouldBe(2);
+        run.Error.ShouldContain("--signature takes up to 16 hex digits without 0x, not \"0x3c0c\"");
+    }
+
     [Theory]
     [InlineData("--since|2h", "250 249 248", false)]
     [InlineData("--since|1h30m", "250 249", false)]

@@ -50,6 +50,13 @@ internal sealed class FleetCommands(AskingOptions asking, Surroundings surroundi
             Description = "Only crash signatures that start with this",
             HelpName = "HEX",
         };
+        signature.Validators.Add(given =>
+        {
+            if (given.Tokens is [var token] && SignatureFilter.Refusal(token.Value) is { } refusal)
+            {
+                given.AddError($"--{refusal}.");
+            }
+        });
         var kind = KindOption.Create();
         var since = TimeOption.Create("--since", "Only incidents opened at or after this time", surroundings.Clock);
         var count = WholeNumber.Option("--count", "N", 1, 100_000);

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using ClusterRas.Etcd;
 using ClusterRas.Etcd.Fleet;
+using ClusterRas.Fabric;
 using ClusterRas.Options;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -30,18 +31,34 @@ internal sealed class FleetRoutes(EtcdSettings settings) : IDisposable
             "/api/fleet/status",
             context => ServeAsync(context, clusters => FleetStatus.Of(clusters).ToJson())
         );
-        routes.MapGet(
-            "/api/fleet/events",
-            context => ServeAsync(context, clusters => Events(clusters, context.Request.Query["signature"].ToString()))
-        );
+        routes.MapGet("/api/fleet/events", ServeEventsAsync);
     }
 
     public void Dispose() => etcd?.Dispose();
 
     private static string Events(IReadOnlyList<PublishedCluster> clusters, string signature) =>
         FleetEvents
-            .Of(clusters, incident => signature.Length == 0 || incident.Signature == signature, EventsShown)
+            .Of(
+                clusters,
+                incident => incident.Signature.StartsWith(signature, StringComparison.OrdinalIgnoreCase),
+                EventsShown
+            )
             .ToJson();
+
+    private static Task RefuseAsync(HttpContext context, int status, string reason)
+    {
+        context.Response.StatusCode = status;
+        context.Response.ContentType = "text/plain; charset=utf-8";
+        return context.Response.WriteAsync(reason + "\n", context.RequestAborted);
+    }
+
+    private Task ServeEventsAsync(HttpContext context)
+    {
+        var signature = context.Request.Query["signature"].ToString();
+        return SignatureFilter.Refusal(signature) is { } refusal
+            ? RefuseAsync(context, StatusCodes.Status400BadRequest, refusal)
+            : ServeAsync(context, clusters => Events(clusters, signature));
+    }
 
     private async Task ServeAsync(HttpContext context, Func<IReadOnlyList<PublishedCluster>, string> render)
     {
@@ -51,9 +68,7 @@ internal sealed class FleetRoutes(EtcdSettings settings) : IDisposable
         }
         catch (EtcdException error)
         {
-            context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-            context.Response.ContentType = "text/plain; charset=utf-8";
-            await context.Response.WriteAsync(error.Message + "\n", context.RequestAborted).ConfigureAwait(false);
+            await RefuseAsync(context, StatusCodes.Status503ServiceUnavailable, error.Message).ConfigureAwait(false);
         }
     }
 

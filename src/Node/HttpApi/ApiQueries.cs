@@ -105,11 +105,6 @@ internal sealed class ApiQueries(ClusterService cluster, NodesService nodes, Sta
             Before = request.Number("before") ?? 0,
             Count = (uint)(request.Number("count", IncidentsMax) ?? 20),
         };
-        if (!filter.Signature.All(char.IsAsciiHexDigit))
-        {
-            throw Invalid($"signature takes hex digits, not {Spelling.Shown(filter.Signature)}");
-        }
-
         if (request.Choice<IncidentState>("state") is { } state)
         {
             filter.State = state;

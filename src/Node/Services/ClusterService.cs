@@ -53,6 +53,11 @@ internal sealed class ClusterService(
             throw new RpcException(new Status(StatusCode.InvalidArgument, "since_unix_ms is later than until_unix_ms"));
         }
 
+        if (SignatureFilter.Refusal(request.Signature) is { } refusal)
+        {
+            throw new RpcException(new Status(StatusCode.InvalidArgument, refusal));
+        }
+
         var candidates = status
             .Book.NewestFirst(request.Before is 0 or > long.MaxValue ? long.MaxValue : (long)request.Before)
             .Where(incident =>
