@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace ClusterRas.Fabric;
 
 /// <summary>A member that the format has.</summary>
@@ -5,7 +7,30 @@ namespace ClusterRas.Fabric;
 /// <param name="Expected">What its value is, for problems.</param>
 /// <param name="Example">A value, as it is written in the file.</param>
 /// <param name="Required">False: it may be missing.</param>
-public sealed record JsonMemberForm(string Name, string Expected, string Example, bool Required = true);
+public sealed record JsonMemberForm(string Name, string Expected, string Example, bool Required = true)
+{
+    /// <summary>Advice that does not use the written value. A literal is marked as an example; other text describes the value.</summary>
+    public string ExampleAdvice =>
+        Example is "true" or "false" or not [>= 'a' and <= 'z', ..]
+            ? $"for example, write {Example}"
+            : $"write {Example}";
+
+    /// <summary>Advice for a value of the wrong type: that value in the example's form, where its meaning is plain.</summary>
+    public string AdviceFor(JsonTree written)
+    {
+        var text = (written as JsonTree.Text)?.Value ?? "";
+        var isOneWord = text != "" && text.All(one => char.IsAsciiLetterOrDigit(one) || "/._-:".Contains(one));
+        return Example switch
+        {
+            "true" or "false" when bool.TryParse(text, out var flag) => flag ? "write true" : "write false",
+            [>= '0' and <= '9', ..]
+                when int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) =>
+                $"write {number}",
+            ['[', '"', ..] when isOneWord => $"write [\"{text}\"]",
+            _ => ExampleAdvice,
+        };
+    }
+}
 
 /// <summary>The members of one object, held against the format.</summary>
 /// <remarks>Unknown, double and missing members become problems at once, wrong values when they are read.</remarks>
@@ -20,7 +45,7 @@ public sealed class JsonMembers
         this.problems = problems;
         Owner = owner;
         var first = new Dictionary<string, int>(StringComparer.Ordinal);
-        var misspelt = new HashSet<string?>(StringComparer.Ordinal);
+        var misspelt = new HashSet<string>(StringComparer.Ordinal);
         foreach (var member in tree.Members.TakeWhile(_ => !problems.IsFull))
         {
             if (!first.TryAdd(member.Name, member.Offset))
@@ -40,14 +65,14 @@ public sealed class JsonMembers
             }
             else
             {
-                var guess = Spelling.Closest(member.Name, forms.Select(f => f.Name));
-                misspelt.Add(guess);
+                var guesses = Guesses(member.Name, [.. forms.Select(f => f.Name)]);
+                misspelt.UnionWith(guesses);
                 problems.Add(
                     member.Offset,
                     TopologyProblemCode.UnknownMember,
                     $"{owner}: unknown member {Spelling.Shown(member.Name)}",
                     $"only {string.Join(", ", forms.Select(f => f.Name))}",
-                    guess is null ? "remove it" : $"did you mean \"{guess}\"?"
+                    guesses is [] ? "remove it" : $"did you mean {string.Join(" or ", guesses.Select(Spelling.Shown))}?"
                 );
             }
         }
@@ -120,7 +145,7 @@ public sealed class JsonMembers
         }
 
         var found = $"{Owner}: {form.Name} is {number.Shown}";
-        problems.Add(number.Offset, code, found, form.Expected, $"write {form.Example}");
+        problems.Add(number.Offset, code, found, form.Expected, form.ExampleAdvice);
         return null;
     }
 
@@ -185,8 +210,17 @@ public sealed class JsonMembers
             TopologyProblemCode.WrongType,
             $"{what} is {value.Shown}",
             form.Expected,
-            $"write {form.Example}"
+            form.AdviceFor(value)
         );
         return null;
+    }
+
+    /// <summary>The name that is spelled like it; otherwise those with a suffix that it lacks, or with another unit of time.</summary>
+    private static string[] Guesses(string name, string[] known)
+    {
+        var stem = name.Split('_') is [_, .., "ms" or "s" or "seconds"] ? name[..name.LastIndexOf('_')] : name;
+        return Spelling.Closest(name, known) is { } closest
+            ? [closest]
+            : Array.FindAll(known, one => one.StartsWith($"{stem}_", StringComparison.Ordinal));
     }
 }

@@ -59,6 +59,24 @@ public sealed class ConfigTests : IDisposable
         run.Out.ShouldContain("notifications.json:1:40: warning: channel k is ignored");
     }
 
+    [Theory]
+    [InlineData("'data': 'd', 'verbose': 'true'", "; write true [")]
+    [InlineData("'data': 'd', 'verbose': 'on'", "; for example, write false [")]
+    [InlineData("'data': 'd', 'dump_keep': '5'", "; write 5 [")]
+    [InlineData("'data': 'd', 'dump_keep': 0", "; for example, write 3 [")]
+    [InlineData("'data': 'd', 'sources': 'kmsg'", "; write ['kmsg'] [")]
+    [InlineData("'data': 'd', 'sources': 'kmsg,logind'", "; for example, write [")]
+    [InlineData("'data': 'd', 'checks': [{ 'name': 'a', 'interval': 60 }]", "did you mean 'interval_seconds'?")]
+    [InlineData("'data': 'd', 'checks': [{ 'name': 'a', 'interval_ms': 60 }]", "did you mean 'interval_seconds'?")]
+    [InlineData("'rules': [{ 'name': 'a', 'pattern': 'x', 'condition': { 'count': '5' } }]", "; write 5 [")]
+    [InlineData("'channels': [{ 'name': 'a', 'tls_config': { 'ca': 'x' } }]", "did you mean 'ca_file'?")]
+    public async Task Check_AdvisesTheWrittenValue_OrMarksAnExample(string members, string advice)
+    {
+        var file = Write("file.json", $"{{ 'version': 1, {members} }}".Replace('\'', '"'));
+
+        (await Run.OfAsync("config", "check", file)).Out.ShouldContain(advice.Replace('\'', '"'));
+    }
+
     [Fact]
     public async Task Check_OfAPipe_ReadsItOnce()
     {

@@ -149,7 +149,7 @@ public class TopologyFileTests
                 "t.json:11:33: node \"n01\" die0: eid fd00:0000:0000:0000:0000:0000:0000:0002 "
                     + "is already taken by node \"n01\" die1 on line 8; "
                     + "expected a unique value; change one of the two",
-                "t.json:11:78: node \"n01\" die1 is 5; expected an object with an eid; write { \"eid\": ... }",
+                "t.json:11:78: node \"n01\" die1 is 5; expected an object with an eid; for example, write { \"eid\": ... }",
             ]);
     }
 

@@ -33,7 +33,8 @@ internal sealed record JsonInput(JsonTree Tree, string Owner, JsonMemberForm For
                 $"an item of {Form.Name} is {Tree.Shown}",
             null => $"{Form.Name} {(IsItem ? "has" : "is")} {Tree.Shown}",
         };
-        var advice = error.Advice ?? $"write {Form.Example}";
+        var usesValue = error.Code == TopologyProblemCode.WrongType && !IsSecret && !IsItem;
+        var advice = error.Advice ?? (usesValue ? Form.AdviceFor(Tree) : Form.ExampleAdvice);
         Problems.Add(Tree.Offset, error.Code, $"{Owner}: {found}", error.Expected ?? Form.Expected, advice);
     }
 }
